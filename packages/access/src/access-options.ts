@@ -1,16 +1,9 @@
 import type { Capture } from '@aepkit/envelope';
 
 import { AccessConfigError } from './errors.js';
-import { parseAddress, parseHost, type ParsedHost } from './host.js';
-import { isLoopback } from './loopback.js';
-import { originKey } from './origin.js';
+import { isLoopback, originKey, parseAddress, type ParsedHost, parseHost } from './host.js';
 import type { Scope } from './principal.js';
-import type { TokenEntry } from './token-entry.js';
-
-/** Default for `queryTokens`. */
-export const DEFAULT_QUERY_TOKENS = true;
-/** Default for `publicDiscovery`. */
-export const DEFAULT_PUBLIC_DISCOVERY = true;
+import type { TokenEntry } from './tokens.js';
 
 /** Scopes that a caller without a token can have. */
 const ANONYMOUS_SCOPES: readonly Scope[] = ['emit', 'observe'];
@@ -98,7 +91,7 @@ function allowedOrigin(text: string, index: number): string {
 function anonymousScopes({ anonymous, tokens = [] }: AccessOptions): readonly Scope[] {
   if (anonymous === undefined) return tokens.length > 0 ? [] : ANONYMOUS_SCOPES;
   if (!Array.isArray(anonymous) || !anonymous.every((scope: unknown) => ANONYMOUS_SCOPES.some((known) => known === scope))) {
-    throw new AccessConfigError('invalid-scope', `anonymous: scopes are of ${ANONYMOUS_SCOPES.join(', ')}; control needs a token, always`);
+    throw new AccessConfigError('invalid-scope', `anonymous: the possible scopes are ${ANONYMOUS_SCOPES.join(', ')}. Control always needs a token`);
   }
   return ANONYMOUS_SCOPES.filter((scope) => anonymous.includes(scope));
 }
@@ -124,8 +117,8 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
     publicHosts: new Set(urls.map((url) => url.host)),
     publicOrigins: new Set(urls.map((url) => url.origin)),
     allowedOrigins: new Set((options.allowedOrigins ?? []).map(allowedOrigin)),
-    queryTokens: options.queryTokens ?? DEFAULT_QUERY_TOKENS,
-    publicDiscovery: options.publicDiscovery ?? DEFAULT_PUBLIC_DISCOVERY,
+    queryTokens: options.queryTokens ?? true,
+    publicDiscovery: options.publicDiscovery ?? true,
     anonymous,
     servesOthers,
   };

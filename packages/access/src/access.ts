@@ -1,11 +1,10 @@
-import { resolveAccess, type AccessOptions, type ResolvedAccess } from './access-options.js';
-import { isTokenText, parseBearer } from './bearer.js';
+import { type AccessOptions, resolveAccess, type ResolvedAccess } from './access-options.js';
 import { AccessError } from './errors.js';
-import { originKey } from './origin.js';
+import { originKey } from './host.js';
 import type { Principal, Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
-import { checkHostAndOrigin, headerOf, isLocal, refuseProxied } from './request-rules.js';
-import { ANONYMOUS, TokenTable } from './token-table.js';
+import { checkHostAndOrigin, headerOf, isLocal, rejectProxied } from './request-rules.js';
+import { ANONYMOUS, isTokenText, parseBearer, TokenTable } from './tokens.js';
 
 /** Options of a route. */
 export interface AdmitOptions {
@@ -28,13 +27,13 @@ export class Access {
   readonly #access: ResolvedAccess;
   readonly #tokens: TokenTable;
   readonly #place: string;
-  readonly #anybody: Principal;
+  readonly #anonymous: Principal;
   #findToken: (token: string) => Principal | undefined = () => undefined;
 
   constructor(options: AccessOptions) {
     this.#access = resolveAccess(options);
     this.#tokens = new TokenTable(options.tokens ?? [], options.ownerKey);
-    this.#anybody = Object.freeze({ name: ANONYMOUS, scopes: new Set(this.#access.anonymous), authenticated: false, ceiling: options.anonymousCeiling ?? 'metadata' });
+    this.#anonymous = Object.freeze({ name: ANONYMOUS, scopes: new Set(this.#access.anonymous), authenticated: false, ceiling: options.anonymousCeiling ?? 'metadata' });
     const { name, kind } = this.#access.bound;
     this.#place = `${kind === 'ipv6' ? `[${name}]` : name}${options.port === undefined ? '' : `:${options.port}`}`;
   }
@@ -80,7 +79,7 @@ export class Access {
   /** Like {@link Access.admit}, for a route that needs no scope. */
   authenticate(request: RequestInfo, options: AdmitOptions = {}): Principal {
     this.checkOrigin(request);
-    if (!this.#looksAtTokens(request)) return this.#anybody;
+    if (!this.#looksAtTokens(request)) return this.#anonymous;
     const token = this.#tokenOf(request, options.queryToken === true);
     const principal = this.#tokens.find(token) ?? this.#findToken(token);
     if (!principal) throw new AccessError('invalid-token', 'the token is not known');
@@ -93,7 +92,7 @@ export class Access {
    * @throws AccessError `host-not-allowed`, `origin-not-allowed`, `proxied-without-token`
    */
   checkOrigin(request: RequestInfo): void {
-    if (!this.#access.servesOthers) refuseProxied(request);
+    if (!this.#access.servesOthers) rejectProxied(request);
     checkHostAndOrigin(request, this.#access, this.#place);
   }
 

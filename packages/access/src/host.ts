@@ -50,3 +50,69 @@ export function parseAddress(text: string): ParsedHost | undefined {
   const host = parseHost(isIPv6(text) ? `[${text.replace(/%.*$/, '')}]` : text);
   return host?.port === undefined ? host : undefined;
 }
+
+// ::ffff:127.0.0.0/104: a dual-stack socket shows IPv4 clients like this.
+const MAPPED_LOOPBACK = /^::ffff:7f[0-9a-f]{2}:[0-9a-f]{1,4}$/;
+const UNSPECIFIED: ReadonlySet<string> = new Set(['0.0.0.0', '::', '::ffff:0:0']);
+
+/** Returns whether a host always means this machine. */
+export function isLoopback(host: ParsedHost): boolean {
+  switch (host.kind) {
+    case 'name':
+      return host.name === 'localhost';
+    case 'ipv4':
+      return host.name.startsWith('127.');
+    case 'ipv6':
+      return host.name === '::1' || MAPPED_LOOPBACK.test(host.name);
+  }
+}
+
+/** Returns whether an address to bind to means all network interfaces. */
+export function isUnspecified(host: ParsedHost): boolean {
+  return UNSPECIFIED.has(host.name);
+}
+
+/**
+ * Returns whether an address to bind to, or of a client, is loopback: `localhost`, an IPv4 address in `127.0.0.0/8`, `::1` (with
+ * or without brackets) or an IPv4-mapped loopback address. `127.attacker.example`, `localhost.`,
+ * `a.localhost`, `127.1`, `0.0.0.0` and `::` are not.
+ *
+ * @example
+ * isLoopbackHost('127.0.0.1'); // true
+ * isLoopbackHost('0.0.0.0');   // false: every interface
+ */
+export function isLoopbackHost(host: string): boolean {
+  const parsed = parseAddress(host);
+  return parsed !== undefined && isLoopback(parsed);
+}
+
+/** Origin with the scheme `http` or `https`. */
+export interface WebOrigin {
+  readonly scheme: 'http' | 'https';
+  readonly host: ParsedHost;
+  readonly port: number;
+}
+
+const DEFAULT_PORTS = { http: 80, https: 443 } as const;
+const OPAQUE_ORIGIN = /^[a-z][a-z0-9+.-]{0,31}:\/\/[A-Za-z0-9._-]{1,253}$/;
+
+/** Returns the port of a host, or else the default port of the scheme. */
+export function portOf(host: ParsedHost, scheme: 'http' | 'https'): number {
+  return host.port ?? DEFAULT_PORTS[scheme];
+}
+
+/** Parses an `Origin` header with a web scheme. Returns undefined for `null`, paths, several values and other schemes. */
+export function parseWebOrigin(text: string): WebOrigin | undefined {
+  const scheme = text.startsWith('http://') ? 'http' : text.startsWith('https://') ? 'https' : undefined;
+  if (scheme === undefined) return undefined;
+  const host = parseHost(text.slice(scheme.length + 3));
+  return host && { scheme, host, port: portOf(host, scheme) };
+}
+
+/** Returns a string that is equal for equal origins. Undefined if the header is not an origin. */
+export function originKey(text: string): string | undefined {
+  const web = parseWebOrigin(text);
+  if (web) return `${web.scheme}://${web.host.name} ${web.port}`;
+  if (/^https?:/i.test(text)) return undefined;
+  return OPAQUE_ORIGIN.test(text) ? text : undefined;
+}

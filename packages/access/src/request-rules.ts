@@ -1,13 +1,10 @@
 import type { ResolvedAccess } from './access-options.js';
 import { AccessError } from './errors.js';
-import { parseHost, type ParsedHost } from './host.js';
-import { isLoopback, isLoopbackHost, isUnspecified } from './loopback.js';
-import { originKey, parseWebOrigin, portOf } from './origin.js';
-import { rememberLast } from './remember-last.js';
+import { isLoopback, isLoopbackHost, isUnspecified, originKey, type ParsedHost, parseHost, parseWebOrigin, portOf } from './host.js';
 import type { RequestInfo } from './request-info.js';
 
 /** Headers that only a proxy writes. One of them means that the caller is not on this machine. */
-export const PROXY_HEADERS: readonly string[] = Object.freeze([
+const PROXY_HEADERS: readonly string[] = Object.freeze([
   'forwarded',
   'via',
   'x-forwarded-for',
@@ -25,6 +22,9 @@ export const PROXY_HEADERS: readonly string[] = Object.freeze([
   'fastly-client-ip',
 ]);
 
+/** Longer strings are not remembered. */
+const MAX_CHARS = 512;
+
 const hostOf: (text: string) => ParsedHost | undefined = rememberLast(parseHost);
 const PROXY_NAMES: ReadonlySet<string> = new Set(PROXY_HEADERS);
 const isLocalPeer: (address: string) => boolean = rememberLast(isLoopbackHost);
@@ -35,7 +35,7 @@ export function headerOf(request: RequestInfo, name: string): string | undefined
 }
 
 /** AEP-0003 §8.1: through a proxy, other machines can reach a loopback address, so they need a token. */
-export function refuseProxied(request: RequestInfo): void {
+export function rejectProxied(request: RequestInfo): void {
   if (isProxied(request)) throw new AccessError('proxied-without-token', 'no token is configured, and the request was not made on this machine');
 }
 
@@ -70,7 +70,7 @@ function isOwnHost(host: ParsedHost, access: ResolvedAccess): boolean {
 }
 
 /** Pages of other sites also send requests without `Origin`: for images, scripts and frames. Only opening a link is accepted. */
-function refuseCrossSite(request: RequestInfo): void {
+function rejectCrossSite(request: RequestInfo): void {
   const site = headerOf(request, 'sec-fetch-site');
   if (site === undefined || site === 'same-origin' || site === 'none' || headerOf(request, 'sec-fetch-dest') === 'document') return;
   throw new AccessError('origin-not-allowed', 'a page of another site sends this request');
@@ -88,11 +88,25 @@ export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess,
   }
   const origin = headerOf(request, 'origin');
   if (origin === undefined) {
-    refuseCrossSite(request);
+    rejectCrossSite(request);
     return;
   }
   const key = originKey(origin);
   if (key !== undefined && (access.publicOrigins.has(key) || access.allowedOrigins.has(key))) return;
   if (own && isSameOrigin(origin, host, request, access)) return;
   throw new AccessError('origin-not-allowed', 'the Origin header names another site; configured are public URLs and allowed origins');
+}
+
+/**
+ * Returns a function that remembers the last result of `compute`. Successive requests of a client have the same `Host`. Callers must not change
+ * the result.
+ */
+export function rememberLast<T>(compute: (text: string) => T): (text: string) => T {
+  let last: { readonly text: string; readonly answer: T } | undefined;
+  return (text) => {
+    if (last?.text === text) return last.answer;
+    const answer = compute(text);
+    if (text.length <= MAX_CHARS) last = { text, answer };
+    return answer;
+  };
 }

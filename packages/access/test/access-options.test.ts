@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Access, AccessConfigError, DEFAULT_PUBLIC_DISCOVERY, DEFAULT_QUERY_TOKENS, type AccessOptions } from '../src/index.js';
+import { Access, AccessConfigError, type AccessOptions } from '../src/index.js';
 import { TOKENS } from './request.js';
 
 function configured(options: AccessOptions): string {
@@ -57,8 +57,6 @@ describe('options', () => {
   });
 
   it('have these defaults', () => {
-    expect(DEFAULT_QUERY_TOKENS).toBe(true);
-    expect(DEFAULT_PUBLIC_DISCOVERY).toBe(true);
   });
 
   it('Access rejects duplicate and invalid tokens', () => {

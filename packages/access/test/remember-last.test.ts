@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { rememberLast } from '../src/remember-last.js';
+
+import { rememberLast } from '../src/request-rules.js';
 
 describe('rememberLast', () => {
   it('computes the result of a repeated string once, and again after another string', () => {

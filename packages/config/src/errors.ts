@@ -3,15 +3,15 @@
  *
  * - `unreadable-file`: the settings file cannot be read.
  * - `invalid-file`: the text of the file is not TOML.
- * - `unknown-key`: no setting has this name; `suggestion` holds the nearest one that exists.
- * - `invalid-value`: the value has another type, or lies outside its bounds.
+ * - `unknown-key`: no setting has this name; `suggestion` is the most similar name.
+ * - `invalid-value`: the value has the wrong type or is out of range.
  */
 export type ConfigErrorCode = 'unreadable-file' | 'invalid-file' | 'unknown-key' | 'invalid-value';
 
 /** Where a value came from. */
 export type ConfigOrigin = 'flag' | 'environment' | 'file' | 'default';
 
-/** Settings that cannot be used. The message names the key, where it stands and what is allowed there. */
+/** Settings that cannot be used. The message names the key, its origin and the allowed values. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly code: ConfigErrorCode;

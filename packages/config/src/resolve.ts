@@ -1,7 +1,6 @@
 import { parse, TomlError } from 'smol-toml';
 
 import { ConfigError, type ConfigOrigin } from './errors.js';
-import { nearest } from './nearest.js';
 import type { Setting, Settings, Values } from './setting.js';
 import { settingGroups } from './settings.js';
 
@@ -23,6 +22,8 @@ export interface Resolved<T extends Settings> {
 }
 
 const PREFIX = 'AEP_';
+/** Characters of a misspelt name that are compared. */
+const MAX_LENGTH = 64;
 
 /** Programs share an environment and can share a file, so each ignores the settings of the others. */
 const allSettings: Settings = Object.fromEntries(Object.values(settingGroups).flatMap((settings) => Object.entries(settings)));
@@ -120,4 +121,33 @@ function problem(setting: Setting, value: unknown): string | undefined {
 
 function isText(value: unknown): boolean {
   return typeof value === 'string' && value !== '' && !value.includes('\0');
+}
+
+/** Returns the most similar name, if `given` looks like a typing error. */
+export function nearest(given: string, names: readonly string[]): string | undefined {
+  const wanted = given.slice(0, MAX_LENGTH);
+  let best: string | undefined;
+  let least = Math.max(2, Math.floor(wanted.length / 3)) + 1;
+  for (const name of names) {
+    const distance = edits(wanted, name);
+    if (distance < least) {
+      least = distance;
+      best = name;
+    }
+  }
+  return best;
+}
+
+/** Returns the Levenshtein distance. */
+function edits(a: string, b: string): number {
+  let row = Array.from({ length: b.length + 1 }, (_, index) => index);
+  for (let i = 1; i <= a.length; i += 1) {
+    const next = [i];
+    for (let j = 1; j <= b.length; j += 1) {
+      const swap = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
+      next.push(Math.min(swap, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
+    }
+    row = next;
+  }
+  return row[b.length] ?? 0;
 }

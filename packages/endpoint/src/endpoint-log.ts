@@ -1,9 +1,9 @@
 /** The log of an endpoint. It never contains a token, a query string, or content of an Event. */
 export interface EndpointLog {
-  info(facts: object, message: string): void;
-  warn(facts: object, message: string): void;
-  error(facts: object, message: string): void;
-  debug(facts: object, message: string): void;
+  info(info: object, message: string): void;
+  warn(info: object, message: string): void;
+  error(info: object, message: string): void;
+  debug(info: object, message: string): void;
 }
 
 /** A log that drops everything. */

@@ -30,3 +30,8 @@ export class EndpointError extends Error {
     this.code = code;
   }
 }
+
+/** Returns the message of an error. */
+export function reason(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,16 +1,16 @@
-import { createServer, type IncomingMessage, type ServerOptions } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import type { Duplex } from 'node:stream';
 
+import { rejectUpgrade } from '@aepkit/binding-ws/server';
+import { RouteError } from '@aepkit/envelope/internal';
 import { getRequestListener, RequestError } from '@hono/node-server';
 import type { Hono } from 'hono';
 
-import { rejectBrokenRequests } from './broken-requests.js';
 import { EndpointError } from './errors.js';
-import { removeWorker } from './foreign-worker.js';
 import { json } from './routes.js';
 import type { TlsPair } from './tls.js';
-import { handleUpgrades, upgradeHandler, type UpgradeHandlers } from './upgrades.js';
 
 /** Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so that their error messages name these. */
 export const MAX_HEAD_BYTES = 98_304;
@@ -96,4 +96,87 @@ export async function listen({ app, host, port, tls, sockets = {}, onError = () 
       for (const socket of upgraded) socket.destroy();
     },
   };
+}
+
+/** Serves WebSockets on one path. */
+export interface UpgradeHandler {
+  handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
+}
+
+/** Handlers by path, such as `/socket`. */
+export type UpgradeHandlers = Readonly<Record<string, UpgradeHandler>>;
+
+/** Returns the handler that a request asks for. Other upgrades are ordinary requests: `curl --http2` asks for one each time. */
+function upgradeHandler({ url = '', headers }: IncomingMessage, handlers: UpgradeHandlers): UpgradeHandler | undefined {
+  const protocols = (headers.upgrade ?? '').split(',').map((name) => name.trim().toLowerCase());
+  const path = url.split(/[?#]/, 1)[0] ?? '';
+  return protocols.includes('websocket') && Object.hasOwn(handlers, path) ? handlers[path] : undefined;
+}
+
+/** Passes upgrades to their handler. Returns the open sockets, because the server no longer knows them. */
+function handleUpgrades(server: Server, handlers: UpgradeHandlers): ReadonlySet<Duplex> {
+  const open = new Set<Duplex>();
+  server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+    const handler = upgradeHandler(request, handlers);
+    // Node has removed its own listener.
+    socket.on('error', () => socket.destroy());
+    if (handler === undefined) {
+      // Before Node 24.9, such a request cannot be answered like an ordinary one.
+      rejectUpgrade(socket, new RouteError(400, 'invalid-request', 'there is nothing to upgrade to here; send the request without Upgrade'));
+      return;
+    }
+    open.add(socket);
+    socket.once('close', () => open.delete(socket));
+    handler.handleUpgrade(request, socket, head);
+  });
+  return open;
+}
+
+/** Status, code and message by the code of Node's parser. */
+const REJECTIONS: Readonly<Record<string, readonly [number, string, string]>> = {
+  HPE_HEADER_OVERFLOW: [431, 'too-large', 'request line and headers are too long'],
+  HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, 'too-large', 'the extensions of a chunk are too long'],
+  ERR_HTTP_REQUEST_TIMEOUT: [408, 'timeout', 'the request took too long'],
+};
+
+/** Rejects requests that Node does not pass to the app, in the same form as the app does. */
+function rejectBrokenRequests(server: Server): void {
+  const pending = new WeakMap<Duplex, Set<ServerResponse>>();
+  server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+    const responses = pending.get(socket) ?? new Set();
+    pending.set(socket, responses.add(response));
+    response.once('close', () => responses.delete(response));
+  });
+  server.on('clientError', (error: NodeJS.ErrnoException, socket: Duplex) => {
+    // If a response has begun, the bytes of another one would become part of it.
+    const hasBegun = [...(pending.get(socket) ?? [])].some(({ headersSent }) => headersSent);
+    if (hasBegun || !socket.writable || error.code === 'ECONNRESET') socket.destroy();
+    else rejectUpgrade(socket, new RouteError(...(REJECTIONS[error.code ?? ''] ?? ([400, 'invalid-request', 'the request is not well-formed HTTP'] as const))));
+  });
+  server.on('connect', (_request: IncomingMessage, socket: Duplex) => {
+    // Node has removed its own listener.
+    socket.on('error', () => socket.destroy());
+    rejectUpgrade(socket, new RouteError(405, 'method-not-allowed', 'this is not a proxy', { Allow: 'GET, HEAD, POST' }));
+  });
+  server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
+    response.writeHead(417, { 'content-type': 'application/json', 'cache-control': 'no-store', connection: 'close' });
+    response.end(JSON.stringify({ error: 'expectation-failed', detail: 'the only supported value of Expect is 100-continue' }));
+  });
+}
+
+/**
+ * Script that removes a service worker and loads its pages again. No endpoint of aepkit has a service worker. If a browser asks for its script, another
+ * program has served this address before, and its worker would still answer in our place.
+ */
+const WORKER_SCRIPT = `self.addEventListener('install', () => self.skipWaiting());
+self.addEventListener('activate', (event) => event.waitUntil((async () => {
+  await self.registration.unregister();
+  for (const client of await self.clients.matchAll({ type: 'window' })) await client.navigate(client.url).catch(() => undefined);
+})()));
+`;
+
+/** Replaces a service worker of another program, whatever the path of its script is. */
+function removeWorker(response: ServerResponse): void {
+  response.writeHead(200, { 'content-type': 'text/javascript', 'cache-control': 'no-store', 'service-worker-allowed': '/' });
+  response.end(WORKER_SCRIPT);
 }

@@ -1,10 +1,14 @@
-import { type Access, type Principal, type RequestInfo, requestInfo, type Scope } from '@aepkit/access';
+import { createRequire } from 'node:module';
+
+import { type Access, AccessError, type Principal, type RequestInfo, requestInfo, type Scope } from '@aepkit/access';
+import { EnvelopeError } from '@aepkit/envelope';
 import { RouteError } from '@aepkit/envelope/internal';
+import { HubError } from '@aepkit/hub';
 import type { HttpBindings } from '@hono/node-server';
 import { type Context, Hono } from 'hono';
 
-import { errorResponse, type ErrorReader } from './error-response.js';
-import { VERSION } from './version.js';
+/** Version of aepkit: its packages are released together. */
+export const VERSION: string = (createRequire(import.meta.url)('../package.json') as { version: string }).version;
 
 /** Options of {@link endpointRoutes}. */
 export interface EndpointRoutesOptions {
@@ -100,3 +104,24 @@ const NOBODY: Principal = { name: 'anonymous', scopes: new Set(), authenticated:
 export function json(body: object, status: number): Response {
   return new Response(JSON.stringify(body), { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store' } });
 }
+
+/** Returns the response to an error of a plug-in, or `undefined` if it does not know the error. */
+export type ErrorReader = (error: unknown) => RouteError | undefined;
+
+/** Returns the response to an error. An unknown error becomes a 500 without details. */
+export function errorResponse(c: Context, error: unknown, read?: ErrorReader): Response {
+  const { status, code, message, headers, members } = routeError(error) ?? read?.(error) ?? new RouteError(500, 'internal-error', 'the endpoint failed; its log says why');
+  const text = c.req.method === 'HEAD' ? null : JSON.stringify({ error: code, detail: message, ...members });
+  return new Response(text, { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers } });
+}
+
+const routeError: ErrorReader = (error) => {
+  if (error instanceof RouteError) return error;
+  if (error instanceof AccessError) {
+    const headers: Record<string, string> = error.wwwAuthenticate === undefined ? {} : { 'www-authenticate': error.wwwAuthenticate };
+    return new RouteError(error.status, error.status === 401 ? 'unauthorized' : error.code, error.message, headers, { code: error.code });
+  }
+  if (error instanceof EnvelopeError) return new RouteError(error.status, error.code, error.message, {}, { path: error.path });
+  if (error instanceof HubError) return new RouteError(error.status, error.code, error.message, error.status === 503 ? { 'retry-after': '1' } : {});
+  return undefined;
+};

@@ -11,22 +11,22 @@ import type { Hono } from 'hono';
 import { endpointAccess } from './endpoint-access.js';
 import { type EndpointHub, endpointHub, SOCKET_PATH } from './endpoint-hub.js';
 import { type EndpointLog, SILENT_LOG } from './endpoint-log.js';
-import { EndpointError } from './errors.js';
-import { type Listening, listen } from './listen.js';
+import { EndpointError, reason } from './errors.js';
+import { listen, type Listening } from './listen.js';
 import { localUrl, removeOwnerToken, writeOwnerToken } from './owner-token.js';
-import { reason } from './reason.js';
-import type { ErrorReader } from './error-response.js';
-import { endpointRoutes, type Route } from './routes.js';
+import { endpointRoutes, type ErrorReader, type Route } from './routes.js';
 import { loadTls } from './tls.js';
 import { OwnChain } from './upstream/chain.js';
-import type { LinkState } from './upstream/link.js';
-import { upstreamLinks } from './upstream/links.js';
+import { Link, type LinkState } from './upstream/link.js';
 import { loadUpstreams } from './upstream/load-upstreams.js';
+
+/** Minimum number of sessions whose position a link remembers. */
+const MIN_SESSIONS = 10_000;
 
 /** Options for {@link startEndpoint}. */
 export interface EndpointOptions {
   readonly role: 'collector' | 'relay';
-  /** Settled settings. Default of those that are missing: the one in the table. */
+  /** Settings that differ from their defaults. */
   readonly values?: Partial<EndpointValues>;
   /** Default: nothing is logged. */
   readonly log?: EndpointLog | undefined;
@@ -94,7 +94,7 @@ export interface Endpoint {
   stats(): HubStats;
   /** State of the link to each upstream, by URL. */
   upstreams(): ReadonlyMap<string, LinkState>;
-  /** Closes the plug-ins, says goodbye to consumers, commits what was accepted, closes the store. Settles within `shutdown-ms` and a moment. */
+  /** Closes the plug-ins, ends the streams of consumers, commits what was accepted, closes the store. Settles within `shutdown-ms` and a moment. */
   close(): Promise<void>;
 }
 
@@ -112,7 +112,9 @@ export async function startEndpoint({ role, values: given, log = SILENT_LOG, own
   const started: Lifecycle[] = [];
   let serving: EndpointHub | undefined;
   let listening: Listening | undefined;
+  let links: readonly Link[] = [];
   const end = async (): Promise<void> => {
+    await Promise.all(links.map((link) => link.close()));
     for (const plugin of started.toReversed()) await plugin.close?.();
     const drained = listening?.drain();
     // Consumers get their notice first, then accepted Events are committed, then the store closes.
@@ -144,8 +146,7 @@ export async function startEndpoint({ role, values: given, log = SILENT_LOG, own
     };
     app.route('/', httpBinding(http));
     app.route('/', sseBinding({ hub, access, heartbeatMs: values['heartbeat-ms'], onRefusal }));
-    const links = upstreamLinks({ upstreams, chain, hub, log, sessions, positions });
-    const running = [ownerTokenKeeper(ownerTokenFile, ownerToken), ...plugins.map((plugin) => plugin({ id, hub, access, log, route, app, http })), links];
+    const running = [ownerTokenKeeper(ownerTokenFile, ownerToken), ...plugins.map((plugin) => plugin({ id, hub, access, log, route, app, http }))];
     const onForeignWorker = async (request: IncomingMessage): Promise<void> => {
       access.checkOrigin(requestInfo(request));
       for (const plugin of started) await plugin.foreignWorker?.();
@@ -156,9 +157,11 @@ export async function startEndpoint({ role, values: given, log = SILENT_LOG, own
       started.push(plugin);
       await plugin.start?.(listening.url);
     }
+    const stored = upstreams.length === 0 ? [] : ((await positions?.()) ?? []);
+    links = upstreams.map((upstream) => new Link({ upstream, chain, hub, log, positions: stored, maxSessions: Math.max(MIN_SESSIONS, sessions) }));
     const { url, port } = listening;
     let closing: Promise<void> | undefined;
-    return { url, port, id, stats: () => hub.stats(), upstreams: () => links.states(), close: () => (closing ??= end()) };
+    return { url, port, id, stats: () => hub.stats(), upstreams: () => new Map(links.map((link) => [link.url, link.state])), close: () => (closing ??= end()) };
   } catch (error) {
     await end();
     throw error;

@@ -2,8 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 
-import { EndpointError } from './errors.js';
-import { reason } from './reason.js';
+import { EndpointError, reason } from './errors.js';
 
 /** Certificate chain and private key, in PEM. */
 export interface TlsPair {

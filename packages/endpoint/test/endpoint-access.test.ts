@@ -4,8 +4,7 @@ import { endpointSettings, type EndpointValues, resolveSettings } from '@aepkit/
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { endpointAccess } from '../src/endpoint-access.js';
-import { loadTokens, readTokenFile } from '../src/load-tokens.js';
+import { endpointAccess, loadTokens, readTokenFile } from '../src/endpoint-access.js';
 
 const values = (given: Partial<EndpointValues> = {}): EndpointValues => ({ ...resolveSettings(endpointSettings).values, ...given });
 const from = (token?: string) => ({

@@ -4,8 +4,7 @@ import { HubError } from '@aepkit/hub';
 import { describe, expect, it } from 'vitest';
 
 import { RouteError } from '../src/index.js';
-import { endpointRoutes } from '../src/routes.js';
-import { VERSION } from '../src/version.js';
+import { endpointRoutes, VERSION } from '../src/routes.js';
 
 class OwnError extends Error {}
 

@@ -3,12 +3,11 @@ import { backoffMs, delay, systemTimers } from '@aepkit/envelope/internal';
 import type { Hub } from '@aepkit/hub';
 
 import type { EndpointLog } from '../endpoint-log.js';
-import { reason } from '../reason.js';
+import { reason } from '../errors.js';
 import { type OwnChain, readChain } from './chain.js';
-import { type InspectOptions, inspectUpstream, UpstreamRejected } from './inspect-upstream.js';
+import { type InspectOptions, inspectUpstream, LoopWatch, type LoopWatchOptions, UpstreamRejected } from './inspect-upstream.js';
 import { LinkIngest } from './link-ingest.js';
 import { type Upstream, withOwnerToken } from './load-upstreams.js';
-import { LoopWatch, type LoopWatchOptions } from './loop-watch.js';
 import { openUpstream, RETRY_MS, type UpstreamItem, type UpstreamStream } from './upstream-stream.js';
 
 /** Gaps of one connection that are logged one by one. An upstream can report any number. */
@@ -98,12 +97,12 @@ export class Link {
 
   #failed(error: unknown): void {
     const { log } = this.#options;
-    const facts = { upstream: this.url, reason: reason(error) };
+    const info = { upstream: this.url, reason: reason(error) };
     this.#state = error instanceof UpstreamRejected ? 'rejected' : 'connecting';
-    if (this.#reported === facts.reason) return;
-    this.#reported = facts.reason;
-    if (this.#state === 'rejected') log.error(facts, 'cannot read from this upstream; trying again');
-    else log.warn(facts, 'the upstream does not answer; trying again');
+    if (this.#reported === info.reason) return;
+    this.#reported = info.reason;
+    if (this.#state === 'rejected') log.error(info, 'cannot read from this upstream; trying again');
+    else log.warn(info, 'the upstream does not answer; trying again');
   }
 
   async #read(stream: UpstreamStream, hasToken: boolean, inspect: () => Promise<unknown>, opened: () => void): Promise<void> {

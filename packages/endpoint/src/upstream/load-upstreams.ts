@@ -2,8 +2,8 @@ import { isLoopbackHost } from '@aepkit/access';
 import { collectorSettings, type EndpointValues, loadSettings } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
 
+import { readTokenFile } from '../endpoint-access.js';
 import { EndpointError } from '../errors.js';
-import { readTokenFile } from '../load-tokens.js';
 import { ownerTokenFile, readOwnerToken } from '../owner-token.js';
 
 /** An endpoint to read from. */
