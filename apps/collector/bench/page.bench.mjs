@@ -68,7 +68,8 @@ try {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   const entrance = await context.newPage();
   await entrance.goto(await pageAddress(owner));
-  await entrance.locator('.strip').first().waitFor();
+  // Empty strips are there from the start. A prompt shows that the key is stored.
+  await entrance.getByText('Step 0 of long').waitFor();
   await entrance.close();
   const firsts = [];
   const paints = [];
@@ -79,7 +80,7 @@ try {
     blanks.push(await blank.evaluate('performance.getEntriesByType("navigation")[0].loadEventEnd'));
     await blank.close();
     const page = await context.newPage();
-    await page.addInitScript(`new MutationObserver(() => { if (globalThis.strips === undefined && document.querySelectorAll('.strip').length >= 8) strips = performance.now(); }).observe(document, { childList: true, subtree: true })`);
+    await page.addInitScript(`new MutationObserver(() => { if (globalThis.strips === undefined && document.querySelectorAll('a.strip').length >= 8) strips = performance.now(); }).observe(document, { childList: true, subtree: true })`);
     await page.goto(`${collector.url}/`);
     await page.waitForFunction(() => globalThis.strips !== undefined, undefined, { polling: 20 });
     firsts.push(await page.evaluate('strips'));

@@ -17,6 +17,9 @@ export interface OpenPage {
   readonly problems: readonly string[];
 }
 
+/** Time zone in which the tests begin at 00:01. So every run sees the same times of day, with the long labels of yesterday. */
+const TIME_ZONE = `GMT-${new Date(Date.now() - 60_000).toISOString().slice(11, 16)}`;
+
 /** Starts a collector that may change the settings of agents in a folder. */
 function start(dir: Awaited<ReturnType<typeof tempDir>>, port: number): Promise<Collector> {
   const program = { sources: { userConfig: dir.file('config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
@@ -66,7 +69,7 @@ export class PageTest {
 
   /** Opens the page as the collector's owner. */
   async open(path = '/', options: BrowserContextOptions = {}, prepare?: (page: Page) => Promise<unknown>): Promise<OpenPage> {
-    const context = await this.browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
+    const context = await this.browser.newContext({ viewport: { width: 1440, height: 900 }, timezoneId: TIME_ZONE, ...options });
     const page = await context.newPage();
     const problems: string[] = [];
     page.on('pageerror', ({ message }) => problems.push(message));
