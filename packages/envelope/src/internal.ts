@@ -1,4 +1,7 @@
 // Small helpers for the packages of this project. This entry may change in any release.
+export { Fifo, serial, Wakeup, withDeadline, within } from './internal/async.js';
+export { bearer, endpointUrl, isWireEvent } from './internal/client.js';
+export { defined, ignoreErrors } from './internal/values.js';
 export { BoundedMap } from './internal/bounded-map.js';
 export { isStatusError, RouteError } from './internal/errors.js';
 export { checkDuration, checkInteger, checkLimit, resolveLimits } from './internal/options.js';
@@ -13,3 +16,4 @@ export type { BoundedMapOptions } from './internal/bounded-map.js';
 export type { RejectedRequest } from './internal/errors.js';
 export type { Backoff } from './internal/retry.js';
 export type { Timers } from './internal/timers.js';
+export type { FetchLike } from './internal/client.js';

@@ -1,0 +1,77 @@
+import { after, type Timers } from './timers.js';
+
+/** A first-in, first-out queue. Unlike that of a long array, its `shift` takes constant time on average. */
+export class Fifo<T> {
+  #newer: T[] = [];
+  /** The oldest items, in reverse order. */
+  #older: T[] = [];
+
+  get length(): number {
+    return this.#newer.length + this.#older.length;
+  }
+
+  /** The oldest item. */
+  get first(): T | undefined {
+    return this.#older.at(-1) ?? this.#newer[0];
+  }
+
+  push(item: T): void {
+    this.#newer.push(item);
+  }
+
+  /** Removes and returns the oldest item. */
+  shift(): T | undefined {
+    if (this.#older.length === 0) [this.#older, this.#newer] = [this.#newer.reverse(), this.#older];
+    return this.#older.pop();
+  }
+}
+
+/** Lets tasks wait until another task wakes them. */
+export class Wakeup {
+  #next: PromiseWithResolvers<void> | undefined;
+
+  /** Resolves at the next call of `wake`. */
+  wait(): Promise<void> {
+    this.#next ??= Promise.withResolvers();
+    return this.#next.promise;
+  }
+
+  wake(): void {
+    this.#next?.resolve();
+    this.#next = undefined;
+  }
+}
+
+/** Returns a function that runs tasks one after the other. A task that fails does not stop later ones. */
+export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (task) => {
+    const result = last.then(task);
+    last = result.catch(() => undefined);
+    return result;
+  };
+}
+
+/** Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal aborts. */
+export function within<T>(timers: Timers, ms: number, promise: Promise<T>, signal?: AbortSignal): Promise<T | undefined> {
+  return withDeadline(timers, ms, signal, (deadline) => new Promise((resolve, reject) => {
+    if (deadline.aborted) resolve(undefined);
+    deadline.addEventListener('abort', () => resolve(undefined));
+    promise.then(resolve, reject);
+  }));
+}
+
+/** Runs a task with a signal that aborts after `ms` milliseconds, or with the signal of the caller. */
+export async function withDeadline<T>(timers: Timers, ms: number, signal: AbortSignal | undefined, task: (deadline: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const abort = (): void => controller.abort();
+  if (signal?.aborted === true) abort();
+  signal?.addEventListener('abort', abort);
+  const cancel = after(timers, ms, abort);
+  try {
+    return await task(controller.signal);
+  } finally {
+    cancel();
+    signal?.removeEventListener('abort', abort);
+  }
+}
