@@ -9,7 +9,6 @@ import { makeFolder } from '@aepkit/spool/files';
 
 import { createApi } from './api/api.js';
 import { keyRoutes } from './api/key-routes.js';
-import { Marks } from './api/marks.js';
 import { apiRoutes } from './api/routes.js';
 import { retention } from './retention.js';
 import { setupRoutes } from './api/setup-routes.js';
@@ -73,7 +72,6 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
     readError,
     open: async () => {
       const { id, history, keys } = await openData(data, values);
-      const marks = await Marks.open(data);
       if (history.backup !== undefined) log.info({ copy: history.backup }, 'the history was upgraded; delete this copy of the old one when you no longer need it');
       return {
         id,
@@ -83,7 +81,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
         plugins: [
           consolePage,
           importRoutes,
-          ...createApi([...apiRoutes(history, marks), retention({ history, marks, limits: values, log }), exportRoute(history), keyRoutes(keys, values['public-url']), setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)]),
+          ...createApi([...apiRoutes(history), retention({ history, limits: values, log }), exportRoute(history), keyRoutes(keys, values['public-url']), setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)]),
           () => settings,
         ],
         check: () => history.stats(),

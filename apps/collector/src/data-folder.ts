@@ -11,3 +11,8 @@ export function browserKeyFile(folder: string): string {
 export function historyFile(folder: string): string {
   return join(folder, 'history.sqlite');
 }
+
+/** Returns the file that says which transcripts were imported. */
+export function importedFile(folder: string): string {
+  return join(folder, 'transcripts.json');
+}

@@ -1,6 +1,6 @@
 import type { Filter } from '@aepkit/attr-match';
 import type { WireEvent } from '@aepkit/envelope';
-import type { StoredEvents } from '@aepkit/history';
+import type { HistoryReader } from '@aepkit/history';
 
 /** Maximum size of a page in characters. Its last Event can exceed it. */
 export const EXPORT_PAGE_CHARS = 1_048_576;
@@ -33,7 +33,7 @@ export interface ExportPage {
  * same result.
  */
 export async function exportPage(
-  store: Pick<StoredEvents, 'events'>,
+  store: Pick<HistoryReader, 'events'>,
   { after, through, filter, since, until }: ExportQuery,
   textOf: (event: WireEvent) => string = ({ json }) => json,
 ): Promise<ExportPage> {

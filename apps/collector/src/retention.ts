@@ -3,7 +3,6 @@ import type { Deleted, History } from '@aepkit/history';
 
 import type { ApiPlugin } from './api/api.js';
 import { DELETED } from './api/deletion-routes.js';
-import type { Marks } from './api/marks.js';
 
 const DAY_MS = 86_400_000;
 const INTERVAL_MS = 3_600_000;
@@ -15,11 +14,10 @@ export interface RetentionLimits {
 }
 
 /** Deletes old sessions once an hour, and adds `POST /api/prune`, which does it now. Pinned sessions stay. */
-export function retention({ history, marks, limits, log }: { readonly history: History; readonly marks: Marks; readonly limits: RetentionLimits; readonly log: EndpointLog }): ApiPlugin {
+export function retention({ history, limits, log }: { readonly history: History; readonly limits: RetentionLimits; readonly log: EndpointLog }): ApiPlugin {
   const { 'keep-days': days, 'keep-mb': megabytes } = limits;
   const prune = async (): Promise<Deleted> => {
     const deleted = await history.prune({
-      keep: marks.pinned(),
       ...(days === 0 ? {} : { before: Date.now() - days * DAY_MS }),
       ...(megabytes === 0 ? {} : { maxBytes: megabytes * 1024 ** 2 }),
     });

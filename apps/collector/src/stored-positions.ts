@@ -1,6 +1,5 @@
 import { positionOf } from '@aepkit/envelope';
-import type { History } from '@aepkit/history';
-import type { LogOffset } from '@aepkit/hub';
+import type { History, SessionSummary } from '@aepkit/history';
 
 const PAGE = 1000;
 
@@ -15,7 +14,7 @@ export interface StoredPosition {
 /** Returns how far each session is stored. */
 export async function storedPositions(history: Pick<History, 'sessions' | 'events'>): Promise<StoredPosition[]> {
   const positions: StoredPosition[] = [];
-  for (let before: LogOffset | undefined, isLast = false; !isLast; ) {
+  for (let before: SessionSummary | undefined, isLast = false; !isLast; ) {
     const page = await history.sessions({ limit: PAGE, ...(before === undefined ? {} : { before }) });
     for (const { source, session } of page) {
       for await (const { event } of history.events({ source, session, order: 'descending' })) {
@@ -26,7 +25,7 @@ export async function storedPositions(history: Pick<History, 'sessions' | 'event
         break;
       }
     }
-    before = page.at(-1)?.offset;
+    before = page.at(-1);
     isLast = page.length < PAGE;
   }
   return positions;

@@ -22,6 +22,8 @@ export interface SessionActivity extends Tokens {
   endedAt: number | null;
   /** Working folder. Agents report it from the capture level `redacted` on. */
   folder: string | null;
+  /** Git branch that the agent works on. Transcripts report it from the capture level `redacted` on. */
+  branch: string | null;
   label: string | null;
   model: string | null;
   /** Session of the agent that started this one. */
@@ -43,8 +45,8 @@ export interface SessionActivity extends Tokens {
   unclearCalls: [callId: string, number: number, turn: number | null][];
   /** Requests without an answer, oldest first. */
   openRequests: Request[];
-  /** Inputs of the latest calls: digest, number of the first call with it, number of calls with it. */
-  recentInputs: [digest: string, first: number, times: number][];
+  /** Inputs of the latest calls: digest, number of the first call with it, number of calls with it, and how long the last one took. */
+  recentInputs: [digest: string, first: number, times: number, ms: number | null][];
 }
 
 /**
@@ -70,6 +72,7 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     lastAt: 0,
     endedAt: null,
     folder: null,
+    branch: null,
     label: null,
     model: null,
     parent: null,

@@ -61,7 +61,7 @@ function inOrder(a: AepEvent, b: AepEvent): number {
   return order === 0 ? Number(a.id > b.id) - Number(a.id < b.id) : order;
 }
 
-const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|session\.ended)$/;
+const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|session\.ended|session\.branch)$/;
 
 function readEvent(step: Step): void {
   const { activity, event } = step;
@@ -69,6 +69,9 @@ function readEvent(step: Step): void {
   switch (type) {
     case 'session.started':
       startSession(step);
+      break;
+    case 'session.branch':
+      activity.branch = textOf(step.data, 'branch') ?? activity.branch;
       break;
     case 'session.ended':
       giveUp(step);

@@ -1,5 +1,6 @@
 import type { JsonValue } from '@aepkit/envelope';
 
+import { changedLines, exitCodeOf } from './call-results.js';
 import { memberOf, numberOf, type Step, textOf } from './payload.js';
 import { turnOf } from './turns.js';
 
@@ -21,6 +22,11 @@ export interface Call {
   /** `unfinished`: no end was reported, and the turn has ended. */
   outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
   error: string | null;
+  /** Exit code of a command that failed. Null unless the stored output says it. */
+  exitCode: number | null;
+  /** Changes to files. Null unless the stored input or result says them. */
+  linesAdded: number | null;
+  linesRemoved: number | null;
   readonly inputDigest: string | null;
   resultDigest: string | null;
   /** Number of the first recent call with the same input, which may be this one. Null without a digest. */
@@ -70,6 +76,11 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
   call.ms = duration ?? (known === undefined ? null : Math.max(0, time - call.startedAt));
   call.resultDigest = textOf(data, 'result_digest');
   call.error = textOf(data, 'error', 'message') ?? textOf(data, 'error', 'type');
+  const result = memberOf(data, 'result') ?? memberOf(data, 'result_redacted');
+  if (call.outcome === 'failed') call.exitCode = exitCodeOf(result, call.error);
+  if (call.linesAdded === null) Object.assign(call, changedLines(result));
+  const input = activity.recentInputs.find(([digest]) => digest === call.inputDigest);
+  if (input !== undefined && outcome !== 'denied') input[3] = call.ms;
   if (status === 'unknown' && id !== null) {
     activity.unclearCalls.push([id, call.number, call.turn]);
     if (activity.unclearCalls.length > MAX_UNCLEAR_CALLS) activity.unclearCalls.shift();
@@ -112,11 +123,12 @@ function addCall(step: Step, startedAt: number): Call {
   activity.calls += 1;
   const inputDigest = textOf(data, 'args_digest');
   const [, sameInputAs, timesSeen] = inputDigest === null ? [null, null, 1] : noteInput(activity.recentInputs, inputDigest, activity.calls);
+  const input = memberOf(data, 'args') ?? memberOf(data, 'args_redacted');
   const call: Call = {
     number: activity.calls,
     turn: turn?.number ?? null,
     tool: textOf(data, 'tool', 'name') ?? event.subject ?? '',
-    text: describeInput(memberOf(data, 'args') ?? memberOf(data, 'args_redacted')),
+    text: describeInput(input),
     helper: textOf(data, 'subagent'),
     callId: textOf(data, 'tool', 'call_id'),
     startedAt,
@@ -124,6 +136,8 @@ function addCall(step: Step, startedAt: number): Call {
     ms: null,
     outcome: 'running',
     error: null,
+    exitCode: null,
+    ...changedLines(input),
     inputDigest,
     resultDigest: null,
     sameInputAs,
@@ -139,13 +153,14 @@ function addCall(step: Step, startedAt: number): Call {
   return call;
 }
 
-type Input = [digest: string, first: number, times: number];
+type Input = [digest: string, first: number, times: number, ms: number | null];
 
 /** Counts an input and makes it the latest. */
 function noteInput(inputs: Input[], digest: string, call: number): Input {
   const at = inputs.findIndex(([known]) => known === digest);
-  const [, first, times] = at < 0 ? [digest, call, 0] : (inputs.splice(at, 1)[0] ?? [digest, call, 0]);
-  const input: Input = [digest, first, times + 1];
+  const [known] = at < 0 ? [] : inputs.splice(at, 1);
+  const [, first, times, ms] = known ?? [digest, call, 0, null];
+  const input: Input = [digest, first, times + 1, ms];
   inputs.push(input);
   if (inputs.length > MAX_RECENT_INPUTS) inputs.shift();
   return input;

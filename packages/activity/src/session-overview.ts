@@ -14,13 +14,14 @@ export interface SessionOverview extends SessionStatus, Readonly<Tokens> {
   /** Label, else the last part of the folder, else the beginning of the id. */
   readonly name: string;
   readonly folder: string | null;
+  readonly branch: string | null;
   readonly model: string | null;
   readonly startedAt: number;
   readonly lastAt: number;
   /** The latest turn. */
   readonly turn: Readonly<Turn> | null;
-  /** The call that runs now. */
-  readonly doing: Pick<Call, 'tool' | 'text' | 'startedAt'> | null;
+  /** The call that runs now. `usualMs` is how long the last call with the same input took. */
+  readonly doing: (Pick<Call, 'tool' | 'text' | 'startedAt'> & { readonly usualMs: number | null }) | null;
   /** The oldest request that waits for an answer. */
   readonly asks: Pick<Request, 'tool' | 'text'> | null;
   /** Number of requests that wait for an answer. */
@@ -37,16 +38,17 @@ const SHORT_ID_LENGTH = 8;
 
 /** Returns what a list of sessions shows. For the parameters see {@link statusOf}. */
 export function overviewOf(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
-  const { source, session, agent, label, folder, model, startedAt, lastAt, recentTurns, openCalls, openRequests } = activity;
+  const { source, session, agent, label, folder, branch, model, startedAt, lastAt, recentTurns, openCalls, openRequests } = activity;
   const { turns, calls, failedCalls, toolMs, waitedMs, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens } = activity;
   const running = openCalls.findLast(({ outcome }) => outcome === 'running');
+  const [, , , usualMs = null] = activity.recentInputs.find(([digest]) => digest === running?.inputDigest) ?? [];
   const [asked] = openRequests;
   return {
-    ...{ source, session, agent, folder, model, startedAt, lastAt },
+    ...{ source, session, agent, folder, branch, model, startedAt, lastAt },
     name: label ?? folder?.split(/[\\/]/).findLast((part) => part !== '') ?? session.slice(0, SHORT_ID_LENGTH),
     ...statusOf(activity, now, seenAt),
     turn: recentTurns.at(-1) ?? null,
-    doing: running === undefined ? null : { tool: running.tool, text: running.text, startedAt: running.startedAt },
+    doing: running === undefined ? null : { tool: running.tool, text: running.text, startedAt: running.startedAt, usualMs },
     asks: asked === undefined ? null : { tool: asked.tool, text: asked.text },
     openRequests: openRequests.length,
     ...{ turns, calls, failedCalls, toolMs, waitedMs, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens },

@@ -2,8 +2,8 @@ import type { AepEvent, JsonValue } from '@aepkit/envelope';
 
 import { memberOf } from './payload.js';
 
-/** Where a text of an Event comes from. `command` is all that a tool was given: commands, files, queries. */
-export type TextPlace = 'prompt' | 'command' | 'output' | 'answer' | 'error' | 'question';
+/** Where a text of an Event comes from. `path` is the input of a tool that works on one file, and `command` that of any other tool. */
+export type TextPlace = 'prompt' | 'command' | 'path' | 'output' | 'answer' | 'error' | 'question';
 
 /** A text that people search for. */
 export interface EventText {
@@ -28,6 +28,8 @@ const MEMBERS: Readonly<Record<string, readonly [place: TextPlace, ...paths: rea
   'error.raised': ['error', ['error', 'message']],
 };
 
+const FILE_MEMBERS = ['file_path', 'filePath', 'notebook_path', 'absolute_path'];
+
 /** Returns the text of an Event that people search for. Undefined if it has none, as below the capture level `redacted`. */
 export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
   if (!Object.hasOwn(MEMBERS, type)) return undefined;
@@ -35,8 +37,10 @@ export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
   for (const path of paths) {
     const parts: string[] = [];
     collect(memberOf(data, ...path), parts);
+    if (place === undefined || parts.length === 0) continue;
+    const isFile = place === 'command' && FILE_MEMBERS.some((name) => memberOf(data, ...path, name) !== undefined);
     // macOS writes accents in file names as separate characters.
-    if (place !== undefined && parts.length > 0) return { place, text: shorten(parts.join(' ')).replace(/[\s\0]+/g, ' ').normalize() };
+    return { place: isFile ? 'path' : place, text: shorten(parts.join(' ')).replace(/[\s\0]+/g, ' ').normalize() };
   }
   return undefined;
 }

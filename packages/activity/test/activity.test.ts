@@ -1,6 +1,6 @@
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
-import { activityOf, addEvent, type Call, type Change, emptyActivity, readPermission, type Request, type SessionActivity, type Turn, type Usage } from '../src/index.js';
+import { activityOf, addEvent, type Call, type Change, emptyActivity, overviewOf, readPermission, type Request, type SessionActivity, type Turn, type Usage } from '../src/index.js';
 import { SOURCE, START, writer } from './events.js';
 
 interface Rows {
@@ -218,4 +218,27 @@ it.each([
   ['Which region?\nAll of them?', 'Which region?\nAll of them?', null],
 ])('readPermission separates what the agent wants to do from the reason: %j', (prompt, what, why) => {
   expect(readPermission(prompt)).toEqual({ what, why });
+});
+
+it('calls have the exit code and the changed lines that the agents report', () => {
+  const event = writer();
+  const { calls } = read([
+    event('tool.failed', tool('Bash', { error: { message: 'Exit code 2\noops' } })),
+    event('tool.completed', tool('Bash', { status: 'error', result: { llmContent: 'Output: oops\nExit Code: 1\n' } })),
+    event('tool.completed', tool('Edit', { result: { structuredPatch: [{ lines: [' a', '-b', '+c', '+d'] }, null] } })),
+    event('tool.completed', tool('replace', { result: { returnDisplay: { diffStat: { model_added_lines: 4, model_removed_lines: 0 } } } })),
+    event('tool.requested', tool('apply_patch', { args: { command: '*** Begin Patch\n@@\n-a\n*** End Patch' } })),
+  ]);
+  expect(calls.map(({ exitCode, linesAdded, linesRemoved }) => [exitCode, linesAdded, linesRemoved])).toEqual([[2, null, null], [1, null, null], [null, 2, 1], [null, 4, 0], [null, 0, 1]]);
+});
+
+it('the overview has the branch, and how long the running call took last time', () => {
+  const event = writer();
+  const { activity } = read([
+    event('tool.requested', tool('Bash', { args_digest: 'same' })),
+    event('tool.completed', { cause: 'e0', ...tool('Bash', { duration_ms: 700 }) }),
+    event('x.a.session.branch', { data: { branch: 'prices' } }),
+    event('tool.requested', tool('Bash', { args_digest: 'same' })),
+  ]);
+  expect(overviewOf(activity, START)).toMatchObject({ branch: 'prices', doing: { usualMs: 700 } });
 });

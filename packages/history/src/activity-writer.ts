@@ -42,8 +42,7 @@ export class ActivityWriter {
     this.#db = db;
     this.#clear = Object.values(TABLES).map((table) => db.prepare(`DELETE FROM ${table} WHERE session = ?`));
     this.#next = db.prepare(`SELECT offset, session, kind, json FROM events WHERE offset > ? ORDER BY offset LIMIT ${String(STEP_EVENTS)}`);
-    // As bytes: Node 22 ends a text at U+0000.
-    this.#find = db.prepare('SELECT CAST(json AS BLOB) AS json, behind FROM activities WHERE session = ?');
+    this.#find = db.prepare('SELECT json, behind FROM activities WHERE session = ?');
     this.#save = db.prepare('INSERT OR REPLACE INTO activities (session, json, behind, revision) VALUES (?, ?, ?, ?)');
     this.#behind = db.prepare('SELECT session FROM activities WHERE behind > 0 LIMIT 1');
     this.#session = db.prepare(
@@ -119,10 +118,7 @@ export class ActivityWriter {
     if (cached !== undefined) return cached;
     const row = this.#find.get(session);
     if (row === undefined) return undefined;
-    const json = new TextDecoder('utf-8', { ignoreBOM: true }).decode(row.json as Uint8Array);
-    const activity = JSON.parse(json) as SessionActivity;
-    // An older version may have written it, before members were added.
-    const stored = { activity: { ...emptyActivity(activity.source, activity.session), ...activity }, behind: Number(row.behind) };
+    const stored = { activity: JSON.parse(String(row.json)) as SessionActivity, behind: Number(row.behind) };
     this.#cache.set(session, stored);
     return stored;
   }

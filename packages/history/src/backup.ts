@@ -4,7 +4,7 @@ import { DAMAGED, HistoryError, historyError } from './errors.js';
 import { lockFile } from './file-lock.js';
 import { hasContent, locateFile, newerSchema, schemaVersionOf } from './prepare-file.js';
 import { SCHEMA_VERSION } from './schema.js';
-import { openStored } from './stored-events.js';
+import { openStored } from './read-history.js';
 
 /** All pages in one step. Otherwise each commit of another process would make it start again. */
 const ALL_PAGES = 2 ** 31 - 1;

@@ -3,7 +3,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { HistoryError, historyError } from './errors.js';
 import { hashOf, NEWEST, Positions } from './positions.js';
 import { copiesOf } from './prepare-file.js';
-import { DERIVED_TABLES, NOBODY, SEQUENCED } from './schema.js';
+import { ANCHORED, DERIVED_TABLES, NOBODY, SEQUENCED } from './schema.js';
 
 /** Events that one step deletes. */
 export const DELETED_EVENTS = 200;
@@ -15,6 +15,21 @@ export interface Deleted {
   readonly sessions: number;
   readonly events: number;
 }
+
+/** Sessions to keep, for {@link History.prune}. Pinned sessions stay in any case. */
+export interface Retention {
+  /** Delete sessions whose last Event is before this time, in milliseconds since 1970. */
+  readonly before?: number;
+  /** Delete the oldest sessions until the history needs at most this much space. */
+  readonly maxBytes?: number;
+  /** Keep sessions that have an Event after this offset, for example because it was not sent yet. */
+  readonly keepAfter?: number;
+}
+
+/** Sessions that one step of a retention deletes: few, so that the size is not missed by much. */
+const STEP_SESSIONS = 20;
+/** For their size, sessions are deleted only after this time without an Event. */
+const QUIET_MS = 3_600_000;
 
 /** Next step to remove deleted text from the file: `state.erase`. */
 const NOTHING = 0;
@@ -29,6 +44,8 @@ const VACUUM = 3;
 export class Deletion {
   readonly #db: DatabaseSync;
   readonly #positions: Positions;
+  readonly #oldest: StatementSync;
+  readonly #size: StatementSync;
   readonly #start: StatementSync;
   readonly #find: StatementSync;
   readonly #foreign: StatementSync;
@@ -46,8 +63,15 @@ export class Deletion {
   constructor(db: DatabaseSync) {
     this.#db = db;
     this.#positions = new Positions(db);
+    this.#oldest = db.prepare(
+      `SELECT session FROM sessions WHERE last_time < :before AND pinned = 0 AND +last_offset <= :keepAfter
+         AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session AND kind = ${String(ANCHORED)} AND +offset > :keepAfter)
+       ORDER BY last_time LIMIT ${String(STEP_SESSIONS)}`,
+    );
+    // Space of deleted Events is free for new ones.
+    this.#size = db.prepare('SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count, pragma_freelist_count, pragma_page_size');
     this.#start = db.prepare('UPDATE state SET lastOffset = ?, revision = revision + 1 RETURNING revision');
-    this.#find = db.prepare('SELECT CAST(name AS BLOB) AS name, events FROM sessions WHERE session = ?');
+    this.#find = db.prepare('SELECT CAST(name AS BLOB) AS name, events, last_time FROM sessions WHERE session = ?');
     this.#foreign = db.prepare(`SELECT session FROM sessions WHERE name = (SELECT name FROM sessions WHERE session = ?) AND source = ${String(NOBODY)}`);
     this.#remember = db.prepare(
       `INSERT INTO deleted (session, name, time, epoch, seq, last_offset, revision, erased)
@@ -65,11 +89,17 @@ export class Deletion {
     this.#setErase = db.prepare('UPDATE state SET erase = ?');
   }
 
+  /** Returns the keys of some sessions that a retention does not keep, the oldest first. Empty: all others stay. */
+  expired({ before = -NEWEST, maxBytes = Infinity, keepAfter = NEWEST }: Retention): readonly number[] {
+    const isTooLarge = Number(this.#size.get()?.bytes) > maxBytes;
+    return this.#oldest.all({ before: isTooLarge ? Math.max(before, Date.now() - QUIET_MS) : before, keepAfter }).map(({ session }) => Number(session));
+  }
+
   /**
    * Removes sessions from all lists. `offset` is the highest one, which no later Event may get again. `erase`: their text must be nowhere in the
    * file. Call it in a transaction.
    */
-  start(sessions: readonly number[], { time, offset, erase }: { readonly time: number; readonly offset: number; readonly erase: boolean }): Deleted {
+  start(sessions: readonly number[], { offset, erase }: { readonly offset: number; readonly erase: boolean }): Deleted {
     const deleted = { sessions: 0, events: 0 };
     const revision = Number(this.#start.get(offset)?.revision);
     for (const session of sessions) {
@@ -77,6 +107,8 @@ export class Deletion {
       if (row === undefined) continue;
       deleted.sessions += 1;
       deleted.events += Number(row.events);
+      // An old session may have continued, with Events that are still on their way. A retention must not reject those.
+      const time = Math.max(Number(row.last_time), erase ? Date.now() : 0);
       const name = hashOf(row.name as Uint8Array);
       const foreign = this.#foreign.get(session)?.session;
       const highest = this.#positions.fromTop(session, SEQUENCED, 1, NEWEST);

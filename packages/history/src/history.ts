@@ -2,8 +2,7 @@ import type { Position, WireEvent } from '@aepkit/envelope';
 import type { SessionActivity } from '@aepkit/activity';
 import type { EventLog, LogOffset } from '@aepkit/hub';
 import type { RowQuery, Rows, StoredRow } from './activity-queries.js';
-import type { Deleted } from './deletion.js';
-import type { Retention } from './retention.js';
+import type { Deleted, Retention } from './deletion.js';
 import type { SearchPage, SearchQuery } from './search-queries.js';
 import type { PeriodQuery, ToolTotals, TurnUsage, Wait } from './trend-queries.js';
 
@@ -23,12 +22,23 @@ export interface SessionSummary {
   readonly lastType: string;
   /** Whether there was a `session.ended`. It ends a session for all epochs (AEP-0002 §7.2). */
   readonly ended: boolean;
-  /** Offset of the latest Event. {@link History.sessions} sorts by it. */
+  /** Offset of the Event that arrived last. */
   readonly offset: LogOffset;
   /** State, turns and calls of the session. Undefined until its first Events were read, see {@link History.caughtUp}. */
   readonly activity: SessionActivity | undefined;
   /** Number of the latest change of its activity; 0 if there is none. */
   readonly revision: number;
+  readonly marks: SessionMarks;
+}
+
+/** Notes of people about a session. */
+export interface SessionMarks {
+  /** Name that a person gave. */
+  readonly name: string | null;
+  /** {@link History.prune} does not delete a pinned session. */
+  readonly pinned: boolean;
+  /** When a person last looked at it, in milliseconds since 1970. It is at least the note `seenAt`, which counts for all sessions. */
+  readonly seenAt: number;
 }
 
 /** Sessions that changed. */
@@ -49,12 +59,14 @@ export interface SessionQuery {
   readonly prefix?: string;
   /** Folder that the agent works in, or one above it. */
   readonly folder?: string;
+  /** Sessions whose first Event is not before this time, in milliseconds since 1970. */
+  readonly since?: number;
   /** Sessions whose last Event is before this time, in milliseconds since 1970. */
   readonly until?: number;
   /** {@link SessionSummary.key} */
   readonly key?: number;
-  /** For the next page: `offset` of the last summary on this one. */
-  readonly before?: LogOffset;
+  /** For the next page: the last summary on this one. */
+  readonly before?: Pick<SessionSummary, 'lastTime' | 'key'>;
   /** Default 100. */
   readonly limit?: number;
 }
@@ -107,18 +119,46 @@ export interface HistoryStats {
   readonly appended: number;
 }
 
-/** A durable `EventLog` in one SQLite file, and queries over it. */
-export interface History extends EventLog {
-  /** The file, symbolic links resolved. */
-  readonly path: string;
-  /** Copy of the file from before an upgrade. Undefined if opening it upgraded nothing. */
-  readonly backup: string | undefined;
-  /** Returns sessions, the one with the latest commit first. */
+/** Queries over a history. They reject with HistoryError, and with RangeError for an invalid query. */
+export interface HistoryReader {
+  /** Offset of the latest Event. 0 if there is none. */
+  offset(): LogOffset;
+  /** Returns sessions, the one with the latest Event first. */
   sessions(query?: SessionQuery): Promise<readonly SessionSummary[]>;
   /** Returns what changed after a {@link revision}. Default limit: 100 sessions. */
   changes(after: number, limit?: number): Promise<Changes>;
   /** Number of the latest change of an activity. It only grows, also after a restart. */
   revision(): number;
+  /** Returns the highest position of the Events of a session that were deleted. An emitter has to continue after it. */
+  deletedPosition(session: string): Promise<Pick<Position, 'epoch' | 'seq'> | undefined>;
+  /** Returns turns, calls, requests and usage: the rows of `@aepkit/activity`. */
+  rows<Table extends keyof Rows, Column extends keyof StoredRow<Table> = keyof StoredRow<Table>>(table: Table, query?: RowQuery<Column>): Promise<readonly Pick<StoredRow<Table>, Column>[]>;
+  /** Returns Events, read in small pieces. It may include Events that are committed meanwhile. */
+  events(query?: EventQuery): AsyncIterable<StoredEvent>;
+  /** Finds Events by the words in them: prompts, commands, output, answers, errors and questions. The newest come first. */
+  search(query: SearchQuery): Promise<SearchPage>;
+  /** Returns the tokens that each turn of a period used, by session and turn, read in small pieces. */
+  usage(query: PeriodQuery): AsyncIterable<TurnUsage>;
+  /** Returns the questions that agents asked people in a period, by session, read in small pieces. */
+  waits(query: PeriodQuery): AsyncIterable<Wait>;
+  /** Adds up the calls of a period by tool. The tool with the most time comes first. */
+  tools(query: PeriodQuery): Promise<readonly ToolTotals[]>;
+  /** Returns where Events of a session are missing, by its {@link SessionSummary.key}. It reads all positions of the session, up to 100 gaps. */
+  gaps(session: number): Promise<readonly EventGap[]>;
+  /** Returns the Event with this `(source, id)`. */
+  event(source: string, id: string): Promise<StoredEvent | undefined>;
+  /** Returns whether an Event with this `(source, id)` is stored. Without a source: with this id, from any source. */
+  has(source: string | undefined, id: string): Promise<boolean>;
+  /** Returns a value that {@link History.setNote} has stored. */
+  note(name: string): Promise<number | undefined>;
+}
+
+/** A durable `EventLog` in one SQLite file, and queries over it. */
+export interface History extends EventLog, HistoryReader {
+  /** The file, symbolic links resolved. */
+  readonly path: string;
+  /** Copy of the file from before an upgrade. Undefined if opening it upgraded nothing. */
+  readonly backup: string | undefined;
   /** Registers a listener that is called after activities have changed. Returns a function that removes it. */
   onChange(listener: () => void): () => void;
   /**
@@ -140,26 +180,11 @@ export interface History extends EventLog {
    * from the disk as well, use {@link delete}.
    */
   prune(retention: Retention): Promise<Deleted>;
-  /** Returns the highest position of the Events of a session that were deleted. An emitter has to continue after it. */
-  deletedPosition(session: string): Promise<Pick<Position, 'epoch' | 'seq'> | undefined>;
-  /** Returns turns, calls, requests and usage: the rows of `@aepkit/activity`. */
-  rows<Table extends keyof Rows, Column extends keyof StoredRow<Table> = keyof StoredRow<Table>>(table: Table, query?: RowQuery<Column>): Promise<readonly Pick<StoredRow<Table>, Column>[]>;
-  /** Returns Events, read in small pieces. It may include Events that are committed meanwhile. */
-  events(query?: EventQuery): AsyncIterable<StoredEvent>;
-  /** Finds Events by the words in them: prompts, commands, output, answers, errors and questions. The newest come first. */
-  search(query: SearchQuery): Promise<SearchPage>;
-  /** Returns the tokens that each turn of a period used, by session and turn, read in small pieces. */
-  usage(query: PeriodQuery): AsyncIterable<TurnUsage>;
-  /** Returns the questions that agents asked people in a period, by session, read in small pieces. */
-  waits(query: PeriodQuery): AsyncIterable<Wait>;
-  /** Adds up the calls of a period by tool. The tool with the most time comes first. */
-  tools(query: PeriodQuery): Promise<readonly ToolTotals[]>;
-  /** Returns where Events of a session are missing, by its {@link SessionSummary.key}. It reads all positions of the session, up to 100 gaps. */
-  gaps(session: number): Promise<readonly EventGap[]>;
-  /** Returns the Event with this `(source, id)`. */
-  event(source: string, id: string): Promise<StoredEvent | undefined>;
-  /** Returns whether an Event with this `(source, id)` is stored. Without a source: with this id, from any source. */
-  has(source: string | undefined, id: string): Promise<boolean>;
+  /** Changes marks of a session, by its {@link SessionSummary.key}. {@link changes} reports it. */
+  mark(session: number, marks: Partial<SessionMarks>): Promise<void>;
+  /** Stores a whole number beside the Events, such as the offset that a reader has reached. Backups have it as well. */
+  setNote(name: string, value: number): Promise<void>;
+  /** Returns the size of the history. Rejects with HistoryError `corrupt` once the file is known to be damaged. */
   stats(): Promise<HistoryStats>;
   /** Commits what was appended, closes the file and releases the lock. Later calls reject with `closed`. */
   close(): Promise<void>;

@@ -64,6 +64,27 @@ export class Reader {
     }
   }
 
+  /** As {@link once}, but rejects instead of throwing. */
+  ask<T>(read: () => T): Promise<T> {
+    return new Promise((resolve) => {
+      resolve(this.once(read));
+    });
+  }
+
+  /** Runs a read step by step and returns its result. */
+  async result<T>(read: Iterator<void, T>): Promise<T> {
+    for (;;) {
+      const step = this.once(() => read.next());
+      if (step.done === true) return step.value;
+      await nextTick();
+    }
+  }
+
+  /** As {@link steps}, but item by item. */
+  async *each<T>(read: Iterator<readonly T[], void>): AsyncGenerator<T, void, void> {
+    for await (const chunk of this.steps(read)) yield* chunk;
+  }
+
   /** Runs a read step by step and passes on what the steps return. A step that only scanned returns nothing. */
   async *steps<T>(read: Iterator<readonly T[], void>): AsyncGenerator<readonly T[], void, void> {
     for (;;) {

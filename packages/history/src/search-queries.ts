@@ -8,6 +8,7 @@ import { LogEvent } from './log-event.js';
 import { NEWEST } from './positions.js';
 import { type ReadRows, type Reader, SCAN_ROWS } from './reader.js';
 import { type Excerpt, SearchWords } from './search-words.js';
+import { IN_FOLDER } from './session-queries.js';
 
 /** Conditions of {@link History.search}. An Event has to meet all of them. */
 export interface SearchQuery {
@@ -17,6 +18,8 @@ export interface SearchQuery {
   readonly session?: number;
   readonly agent?: string;
   readonly tool?: string;
+  /** Folder that the agent works in, or one above it. */
+  readonly folder?: string;
   /** Outcomes of the call, or of the turn if the Event belongs to no call. */
   readonly outcomes?: readonly string[];
   /** Earliest `time`, in milliseconds since 1970. */
@@ -70,6 +73,7 @@ export class SearchQueries {
   readonly #all: ReadRows;
   readonly #matching: ReadRows;
   readonly #skip: StatementSync;
+  readonly #trigram: StatementSync;
   readonly #call: StatementSync;
   readonly #turn: StatementSync;
 
@@ -77,13 +81,15 @@ export class SearchQueries {
     // Numbers of JavaScript are bound as REAL, which FTS5 does not compare with.
     const range = (column: string): string => `${column} < CAST(:before AS INTEGER) AND ${column} >= CAST(:floor AS INTEGER)`;
     const columns = `e.recency, e.offset, e.session, e.time,
-      iif((:session IS NULL OR e.session = :session) AND e.time >= :since AND e.time < :until, e.json, NULL) AS json`;
+      iif((:session IS NULL OR e.session = :session) AND e.time >= :since AND e.time < :until
+        AND (:folder IS NULL OR (SELECT ${IN_FOLDER} FROM activities WHERE session = e.session)), e.json, NULL) AS json`;
     this.#all = reader.prepareRows(`SELECT ${columns} FROM events AS e WHERE ${range('e.recency')} ORDER BY e.recency DESC LIMIT :limit`);
     this.#matching = reader.prepareRows(
       `SELECT ${columns} FROM texts CROSS JOIN events AS e ON e.offset = texts.rowid % ${String(HOUR)}
        WHERE texts MATCH :match AND ${range('texts.rowid')} ORDER BY texts.rowid DESC LIMIT :limit`,
     );
     this.#skip = reader.prepare(`SELECT recency FROM events WHERE ${range('recency')} ORDER BY recency DESC LIMIT 1 OFFSET ${String(STEP_ENTRIES)}`);
+    this.#trigram = reader.prepare('SELECT term FROM trigrams WHERE term >= ? LIMIT 1');
     // With the plus, SQLite does not read all calls of the session.
     this.#call = reader.prepare('SELECT * FROM calls WHERE +session = :session AND (startEvent = :event OR endEvent = :event)');
     this.#turn = reader.prepare(
@@ -92,18 +98,19 @@ export class SearchQueries {
     );
   }
 
-  /** Returns one page, after steps that return nothing. */
-  *run(query: SearchQuery): Generator<readonly SearchPage[], void, void> {
+  /** Returns one page, after several steps. */
+  *run(query: SearchQuery): Generator<void, SearchPage, void> {
     const { text, session, since = -NEWEST, until = NEWEST, limit = DEFAULT_LIMIT } = query;
     checkLimit('limit', limit);
     const words = text === undefined ? undefined : new SearchWords(text);
-    const filter = { session: session ?? null, since, until, limit: SCAN_ROWS };
+    const match = words?.match((from) => this.#trigram.get(from)?.term as string | undefined);
+    const filter = { session: session ?? null, folder: query.folder ?? null, since, until, limit: SCAN_ROWS };
     const floor = recencyOf(since);
     let before = Math.min(query.before ?? NEWEST, recencyOf(until) + HOUR);
     const hits: SearchHit[] = [];
     for (let step = 0; step < PAGE_STEPS; step += 1) {
-      const end = words?.match === undefined ? floor : Number(this.#skip.get({ before, floor })?.recency ?? floor);
-      const rows = words?.match === undefined ? this.#all({ ...filter, before, floor }) : this.#matching({ ...filter, before, floor: end, match: words.match });
+      const end = match === undefined ? floor : Number(this.#skip.get({ before, floor })?.recency ?? floor);
+      const rows = match === undefined ? this.#all({ ...filter, before, floor }) : this.#matching({ ...filter, before, floor: end, match });
       let looked = 0;
       let chars = 0;
       for (const [recency, offset, key, time, json] of rows) {
@@ -112,24 +119,18 @@ export class SearchQueries {
         if (typeof json === 'string') {
           const candidate = { event: new LogEvent(json, Number(offset)), session: key === null ? null : Number(key), time: Number(time) };
           const hit = this.#hitOf(candidate, query, words);
-          if (hit !== undefined && hits.push(hit) === limit) {
-            yield [{ hits, next: before }];
-            return;
-          }
+          if (hit !== undefined && hits.push(hit) === limit) return { hits, next: before };
           chars += json.length;
         }
         if (chars >= STEP_CHARS) break;
       }
       if (looked < SCAN_ROWS && chars < STEP_CHARS) {
-        if (end === floor) {
-          yield [{ hits, next: undefined }];
-          return;
-        }
+        if (end === floor) return { hits, next: undefined };
         before = end;
       }
-      yield [];
+      yield;
     }
-    yield [{ hits, next: before }];
+    return { hits, next: before };
   }
 
   #hitOf(candidate: Candidate, { agent, tool, outcomes, matches }: SearchQuery, words: SearchWords | undefined): SearchHit | undefined {

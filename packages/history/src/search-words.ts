@@ -8,26 +8,39 @@ export interface Excerpt {
 const MAX_CHARS = 1000;
 /** More of them hardly exclude another Event. */
 const MAX_TRIGRAMS = 40;
+const MAX_SHORT_WORDS = 3;
+/** A short word that begins more groups than this is common, so reading all Events soon finds it. */
+const MAX_ENDINGS = 100;
 const EXCERPT_CHARS = 200;
 const CHARS_BEFORE = 60;
 
 /** Words that a string must have, in any order and case, also as parts of other words. Words in quotes must follow each other. */
 export class SearchWords {
-  /** Query for the index. Undefined if every word has only one or two characters, since the index has groups of three. */
-  readonly match: string | undefined;
+  readonly #words: readonly string[];
   readonly #patterns: readonly RegExp[];
   readonly #any: RegExp;
 
   /** Throws RangeError. */
   constructor(text: string) {
     if (text.length > MAX_CHARS) throw new RangeError(`the text to search for has at most ${String(MAX_CHARS)} characters`);
-    const words = Array.from(text.replace(/[\s\0]+/g, ' ').normalize().matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, quoted]) => quoted ?? word).filter((word) => word !== ' ');
+    const words = Array.from(text.replace(/[\s\0]+/g, ' ').normalize().matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, phrase]) => phrase ?? word).filter((word) => word !== ' ');
     if (words.length === 0) throw new RangeError('there is no word to search for');
-    const trigrams = new Set(words.flatMap(trigramsOf));
-    this.match = trigrams.size === 0 ? undefined : [...trigrams].slice(0, MAX_TRIGRAMS).join(' AND ');
+    this.#words = words;
     const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
     this.#patterns = sources.map((source) => new RegExp(source, 'iu'));
     this.#any = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'giu');
+  }
+
+  /**
+   * Returns the query for the index, which has groups of three characters. Undefined: the index is no help, so read all Events.
+   *
+   * @param firstFrom returns the first group in the index that is not before a string
+   */
+  match(firstFrom: (from: string) => string | undefined): string | undefined {
+    const trigrams = new Set(this.#words.flatMap(trigramsOf));
+    const short = this.#words.filter((word) => trigramsOf(word).length === 0).slice(0, MAX_SHORT_WORDS);
+    const conditions = [...[...trigrams].slice(0, MAX_TRIGRAMS).map(quoted), ...short.flatMap((word) => startsWith(word, firstFrom) ?? [])];
+    return conditions.length === 0 ? undefined : conditions.join(' AND ');
   }
 
   /** Returns the surroundings of the first word if the text has all of them. */
@@ -43,5 +56,22 @@ export class SearchWords {
 
 function trigramsOf(word: string): string[] {
   const characters = Array.from(word);
-  return characters.slice(2).map((last, index) => `"${characters.slice(index, index + 2).join('')}${last}"`);
+  return characters.slice(2).map((last, index) => characters.slice(index, index + 2).join('') + last);
+}
+
+/** Returns the condition for any group that begins with a word of one or two characters. */
+function startsWith(word: string, firstFrom: (from: string) => string | undefined): string | undefined {
+  // The index has small letters. Outside of ASCII, SQLite and JavaScript do not always agree on them.
+  if (/(?!\p{ASCII})\p{Cased}/u.test(word)) return undefined;
+  const start = word.toLowerCase();
+  // A condition must not be empty, even if no text has the word.
+  const groups = [`${start}${' '.repeat(3 - Array.from(start).length)}`];
+  for (let group = firstFrom(start); group?.startsWith(start) === true; group = firstFrom(`${group} `)) {
+    if (groups.push(group) > MAX_ENDINGS) return undefined;
+  }
+  return `(${groups.map(quoted).join(' OR ')})`;
+}
+
+function quoted(group: string): string {
+  return `"${group.replaceAll('"', '""')}"`;
 }

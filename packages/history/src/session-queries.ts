@@ -7,7 +7,10 @@ import type { Reader } from './reader.js';
 
 const DEFAULT_LIMIT = 100;
 
-/** Summaries of sessions, the one with the latest commit first. */
+/** Condition for a row of `activities`: its agent works in `:folder`, or below it. */
+export const IN_FOLDER = `substr((activities.json ->> '$.folder') || '/', 1, length(:folder) + 1) IN (:folder || '/', :folder || '\\')`;
+
+/** Summaries of sessions, the one with the latest Event first. */
 export class SessionQueries {
   readonly #recent: StatementSync;
   readonly #named: StatementSync;
@@ -16,15 +19,16 @@ export class SessionQueries {
   readonly #changed: StatementSync;
   readonly #deleted: StatementSync;
   readonly #revision: StatementSync;
-  readonly #totals: StatementSync;
 
   constructor(reader: Reader) {
     // Strings as bytes: Node 22 ends a string at U+0000.
     const select = `SELECT CAST(uri AS BLOB) AS uri, CAST(name AS BLOB) AS name, CAST(agent AS BLOB) AS agent,
-        first_time, last_time, events, last_type, ended, last_offset, session, revision, CAST(json AS BLOB) AS activity`;
-    const filter = `FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session) WHERE last_offset < :before AND (:source IS NULL OR uri = :source)
-      AND (:until IS NULL OR last_time < :until) AND (:folder IS NULL OR json ->> '$.folder' = :folder OR substr(json ->> '$.folder', 1, length(:folder) + 1) IN (:folder || '/', :folder || '\\'))`;
-    const page = 'ORDER BY last_offset DESC LIMIT :limit';
+      first_time, last_time, events, last_type, ended, last_offset, session, revision, json AS activity,
+      label, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seen_at`;
+    const filter = `FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)
+      WHERE (last_time, session) < (:lastTime, :lastKey) AND (:source IS NULL OR uri = :source) AND (:folder IS NULL OR ${IN_FOLDER})
+        AND (:since IS NULL OR first_time >= :since) AND (:until IS NULL OR last_time < :until)`;
+    const page = 'ORDER BY last_time DESC, session DESC LIMIT :limit';
     this.#recent = reader.prepare(`${select} ${filter} ${page}`);
     this.#named = reader.prepare(`${select} ${filter} AND name = :session ${page}`);
     this.#prefixed = reader.prepare(`${select} ${filter} AND name >= :prefix AND name < :prefix || char(1114111) ${page}`);
@@ -32,20 +36,19 @@ export class SessionQueries {
     this.#changed = reader.prepare(`${select} FROM activities CROSS JOIN sessions USING (session) CROSS JOIN sources USING (source) WHERE revision > ? ORDER BY revision LIMIT ?`);
     this.#deleted = reader.prepare('SELECT session FROM deleted WHERE revision > ?');
     this.#revision = reader.prepare('SELECT revision FROM state');
-    // Only deletions leave gaps between offsets.
-    this.#totals = reader.prepare(
-      'SELECT (SELECT max(lastOffset, ifnull((SELECT max(offset) FROM events), 0)) - deletedEvents FROM state) AS events, (SELECT count(*) FROM sessions WHERE last_offset IS NOT NULL) AS sessions',
-    );
   }
 
-  totals(): { readonly events: number; readonly sessions: number } {
-    const row = this.#totals.get();
-    return { events: Number(row?.events ?? 0), sessions: Number(row?.sessions) };
-  }
-
-  list({ source, session, prefix, key, folder, until, before = NEWEST, limit = DEFAULT_LIMIT }: SessionQuery): readonly SessionSummary[] {
+  list({ source, session, prefix, key, folder, since, until, before, limit = DEFAULT_LIMIT }: SessionQuery): readonly SessionSummary[] {
     checkLimit('limit', limit, 0);
-    const page = { before, source: source ?? null, folder: folder ?? null, until: until ?? null, limit: limit === Infinity ? -1 : limit };
+    const page = {
+      lastTime: before?.lastTime ?? NEWEST,
+      lastKey: before?.key ?? NEWEST,
+      source: source ?? null,
+      folder: folder ?? null,
+      since: since ?? null,
+      until: until ?? null,
+      limit: limit === Infinity ? -1 : limit,
+    };
     const rows =
       key !== undefined ? this.#keyed.all({ ...page, key })
       : session !== undefined ? this.#named.all({ ...page, session })
@@ -76,7 +79,8 @@ function summaryOf(row: Readonly<Record<string, unknown>>): SessionSummary {
     lastType: String(row.last_type),
     ended: row.ended === 1,
     offset: Number(row.last_offset),
-    activity: row.activity === null ? undefined : (JSON.parse(text(row.activity)) as SessionActivity),
+    activity: row.activity === null ? undefined : (JSON.parse(row.activity as string) as SessionActivity),
     revision: Number(row.revision ?? 0),
+    marks: { name: row.label as string | null, pinned: row.pinned === 1, seenAt: Number(row.seen_at) },
   };
 }

@@ -7,6 +7,9 @@ const STEP_EVENTS = 100;
 /** Adding this much takes about 3 ms. */
 const STEP_CHARS = 32 * 1024;
 
+/** With it, each character of a text begins a group of three. That is how words of one or two characters are found. */
+const PADDING = '  ';
+
 /** Adds stored Events to the index of words. Call it in a transaction. */
 export class TextIndex {
   readonly #next: StatementSync;
@@ -25,7 +28,7 @@ export class TextIndex {
     let events = 0;
     for (const { offset, recency, json } of this.#next.iterate(state.texts)) {
       const text = textOfEvent(JSON.parse(String(json)) as AepEvent)?.text;
-      if (text !== undefined) found.push({ recency: Number(recency), text });
+      if (text !== undefined) found.push({ recency: Number(recency), text: text + PADDING });
       chars += text?.length ?? 0;
       events += 1;
       if (events < STEP_EVENTS && chars < STEP_CHARS) continue;

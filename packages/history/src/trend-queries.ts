@@ -145,14 +145,14 @@ export class TrendQueries {
     }
   }
 
-  /** Returns one chunk with all tools, the one with the most time first, after steps that return nothing. */
-  *tools(query: PeriodQuery): Generator<readonly (readonly ToolTotals[])[], void, void> {
+  /** Returns all tools, the one with the most time first, after several steps. */
+  *tools(query: PeriodQuery): Generator<void, readonly ToolTotals[], void> {
     let sessions: string | null = null;
     if (query.agent !== undefined || query.folder !== undefined || query.session !== undefined) {
       const keys: number[] = [];
       for (const page of this.#pages(query)) {
         keys.push(...page.map(({ session }) => session));
-        yield [];
+        yield;
       }
       sessions = JSON.stringify(keys);
     }
@@ -173,9 +173,9 @@ export class TrendQueries {
         tool.lengths[length] = (tool.lengths[length] ?? 0) + 1;
       }
       since = until;
-      yield [];
+      yield;
     }
-    yield [Array.from(tools, ([tool, { lengths, ...totals }]) => ({ tool, ...totals, medianMs: medianOf(lengths) })).sort((a, b) => b.ms - a.ms || b.calls - a.calls)];
+    return Array.from(tools, ([tool, { lengths, ...totals }]) => ({ tool, ...totals, medianMs: medianOf(lengths) })).sort((a, b) => b.ms - a.ms || b.calls - a.calls);
   }
 
   *#pages({ since, until, agent, folder, session }: PeriodQuery): Generator<readonly SessionOfPeriod[], void, void> {

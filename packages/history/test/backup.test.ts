@@ -15,10 +15,12 @@ function damage(path: string, part: number): void {
   closeSync(file);
 }
 
-it('a backup that is made during writes can be restored', async () => {
+it('a backup that is made during writes can be restored, with marks and notes', async () => {
   await using store = await testStore();
   const { history, path } = store;
   await history.append(Array.from({ length: 1000 }, (_, seq) => prompt(seq, 's1')));
+  await history.mark(1, { name: 'Shop', pinned: true });
+  await history.setNote('sent', 7);
   const copy = `${path}.copy`;
   const making = backupHistory(path, copy);
   await Promise.all(Array.from({ length: 20 }, (_, index) => history.append([prompt(1000 + index, 's1')])));
@@ -32,7 +34,8 @@ it('a backup that is made during writes can be restored', async () => {
   if (process.platform !== 'win32') expect(statSync(path).mode & 0o777).toBe(0o600);
   const restored = await store.reopen();
   expect((await restored.stats()).events).toBeGreaterThanOrEqual(1000);
-  expect((await restored.sessions()).map(({ session }) => session)).toEqual(['s1']);
+  expect(await restored.sessions()).toMatchObject([{ session: 's1', marks: { name: 'Shop', pinned: true } }]);
+  expect(await restored.note('sent')).toBe(7);
   const old = await openHistory({ path: replaced! });
   expect((await old.stats()).events).toBe(1021);
   await old.close();

@@ -24,7 +24,7 @@ async function keptBatches(history: History, session?: string): Promise<Map<stri
   return kept;
 }
 
-it('keeps every acknowledged batch whole and once, with its calls and words, whenever the process is killed', async () => {
+it('keeps every acknowledged batch whole and once, with the same tables as a rebuild, whenever the process is killed', async () => {
   await using folder = await tempDir();
   const path = folder.file('history.db');
   const acknowledged = new Set<string>();
@@ -57,6 +57,13 @@ it('keeps every acknowledged batch whole and once, with its calls and words, whe
   const events = [...kept.values()].reduce((sum, count) => sum + count, 0);
   const db = new DatabaseSync(path);
   for (const table of ['calls', 'texts_docsize']) expect(db.prepare(`SELECT count(*) AS rows FROM ${table}`).get()).toEqual({ rows: events });
+  const tables = (): unknown => ['* FROM calls', '* FROM turns', 'session, json FROM activities'].map((rows) => db.prepare(`SELECT ${rows}`).all());
+  const afterCrashes = tables();
+  db.exec('DELETE FROM calls; DELETE FROM turns; DELETE FROM activities; UPDATE state SET activities = 0');
+  const rebuilt = await openHistory({ path, writer: 'inline' });
+  await rebuilt.caughtUp();
+  await rebuilt.close();
+  expect(tables()).toEqual(afterCrashes);
   db.close();
   expect(acknowledged.size).toBeGreaterThan(ROUNDS);
 }, 300_000);

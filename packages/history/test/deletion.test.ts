@@ -29,6 +29,7 @@ it('the text of a deleted session is in no file of the folder', async () => {
   await history.append([command(SECRET, { data: { reason: SECRET } })]);
   await history.caughtUp();
   await fill(history, 'after', 'other');
+  await history.mark(2, { name: SECRET });
   writeFileSync(`${path}.v1.bak`, SECRET);
   expect(filesWith(path, SECRET).length).toBeGreaterThan(1);
   const [summary] = await history.sessions({ session: SECRET });
@@ -46,7 +47,7 @@ it('a deletion continues after a crash', async () => {
   await fill(store.history, SECRET, SECRET);
   await store.history.close();
   const writer = new Writer({ path: store.path, buffer: 10, synchronous: 'NORMAL', maxBytes: Infinity });
-  writer.delete([1], { time: Date.now(), erase: true });
+  writer.edit({ type: 'delete', sessions: [1] });
   writer.deleteSome();
   writer.close();
   const history = await store.reopen();
@@ -83,18 +84,19 @@ it('a consumer learns that Events of a deleted session are missing', async () =>
   expect(await replay(history, from(position(0)))).toMatchObject([{ type: 'exhausted', seq: 3 }, { type: 'event' }, { type: 'session-end' }]);
 });
 
-it('prune deletes the oldest sessions by age and by size, and keeps those that are named', async () => {
+it('prune deletes the oldest sessions by age and by size, and keeps pinned ones', async () => {
   await using store = await testStore();
   const { history } = store;
   for (const [index, name] of ['a', 'b', 'c', 'd'].entries()) {
     await history.append([at(0, { session: name, type: 'run.started', time: `2026-01-0${index + 1}T00:00:00Z`, data: { prompt: 'x'.repeat(200_000) } })]);
   }
   const left = async (): Promise<string[]> => (await history.sessions()).map(({ session }) => session);
-  expect(await history.prune({ before: Date.parse('2026-01-03T00:00:00Z'), keep: [1] })).toEqual({ sessions: 1, events: 1 });
+  await history.mark(1, { pinned: true });
+  expect(await history.prune({ before: Date.parse('2026-01-03T00:00:00Z') })).toEqual({ sessions: 1, events: 1 });
   expect(await left()).toEqual(['d', 'c', 'a']);
   expect(await history.prune({ maxBytes: 1024 ** 3 })).toEqual({ sessions: 0, events: 0 });
-  expect(await history.prune({ maxBytes: 1, keep: [4] })).toMatchObject({ sessions: 2 });
-  expect(await left()).toEqual(['d']);
+  expect(await history.prune({ maxBytes: 1 })).toMatchObject({ sessions: 2 });
+  expect(await left()).toEqual(['a']);
 });
 
 it('a replay ends with an error if its Events are deleted meanwhile', async () => {
@@ -108,4 +110,37 @@ it('a replay ends with an error if its Events are deleted meanwhile', async () =
     await history.delete((await history.sessions()).map(({ key }) => key));
     await expect((async () => { while ((await chunks.next()).done !== true); })()).rejects.toMatchObject({ code: 'replay-evicted' });
   }
+});
+
+it('prune keeps sessions with an Event or a command after keepAfter', async () => {
+  await using store = await testStore();
+  await store.history.append([...['a', 'b', 'c'].map((session) => at(0, { session })), command('a')]);
+  await store.history.prune({ before: Infinity, keepAfter: 2 });
+  expect((await store.history.sessions()).map(({ session }) => session).sort()).toEqual(['a', 'c']);
+});
+
+it('a session that continued before prune deleted it keeps the Events that arrive afterwards', async () => {
+  await using store = await testStore();
+  const [old, waited] = [at(0, { time: '2020-01-01T00:00:00Z' }), at(1, { time: '2021-01-01T00:00:00Z' })];
+  await store.history.append([old]);
+  await store.history.prune({ before: Date.parse('2020-06-01') });
+  expect(await store.history.append([old, waited])).toEqual(['duplicate', 'admitted']);
+});
+
+it('prune during appends and a replay loses nothing of the sessions that stay', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  const recent = (seq: number) => at(seq, { time: '2026-06-01T00:00:00Z' });
+  for (let index = 0; index < 30; index += 1) await fill(history, `old-${index}`, 'x', 20);
+  await history.append(Array.from({ length: 600 }, (_, seq) => recent(seq)));
+  const replayed: unknown[] = [];
+  let next = 600;
+  for await (const chunk of history.replay(from(position(0)), history.offset())) {
+    replayed.push(...chunk.flatMap((step) => (step.type === 'event' ? [step.event.event.seq] : [])));
+    const pruning = history.prune({ before: Date.parse('2026-02-01') });
+    for (const end = next + 20; next < end; next += 1) await history.append([recent(next)]);
+    await pruning;
+  }
+  expect(replayed).toEqual(Array.from({ length: 599 }, (_, index) => index + 1));
+  expect(await history.stats()).toMatchObject({ sessions: 1, events: next });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { at, command, testStore } from './support.js';
 
 describe('sessions', () => {
-  it('sums up what is kept of each, the latest commit first', async () => {
+  it('sums up what is kept of each, the latest Event first, whenever it arrived', async () => {
     await using store = await testStore({ writer: 'inline' });
     await store.history.append([
       at(0, { type: 'session.started', time: '2026-01-01T10:00:00Z' }),
@@ -10,7 +10,7 @@ describe('sessions', () => {
       at(2, { type: 'session.ended', time: '2026-01-01T09:00:00.5Z' }),
       command('s2', { time: '2026-01-01T12:00:00Z' }),
     ]);
-    expect(await store.history.sessions()).toMatchObject([
+    expect((await store.history.sessions()).toReversed()).toMatchObject([
       {
         source: 'aep://test/agent/a1/session/s1',
         session: 's1',
@@ -49,14 +49,14 @@ describe('sessions', () => {
   it('comes in pages, and by source and name', async () => {
     await using store = await testStore({ writer: 'inline' });
     for (let index = 0; index < 5; index += 1) {
-      await store.history.append([at(0, { session: `s${index % 4}`, source: `aep://test/${index % 2}`, id: `e${index}` })]);
+      await store.history.append([at(0, { session: `s${index % 4}`, source: `aep://test/${index % 2}`, id: `e${index}`, time: `2026-01-0${index === 4 ? 2 : 1}T00:00:00Z` })]);
     }
     const named = async (query: Parameters<typeof store.history.sessions>[0]): Promise<string[]> =>
       (await store.history.sessions(query)).map(({ session, source }) => `${session}@${source.slice(-1)}`);
     const first = await store.history.sessions({ limit: 2 });
     expect(first.map(({ session }) => session)).toEqual(['s0', 's3']);
-    expect(await named({ limit: 2, before: first[1]?.offset ?? 0 })).toEqual(['s2@0', 's1@1']);
-    expect(await named({ before: 0 })).toEqual([]);
+    expect(await named({ limit: 2, before: first[1]! })).toEqual(['s2@0', 's1@1']);
+    expect(await named({ before: { lastTime: 0, key: 0 } })).toEqual([]);
     expect(await named({ source: 'aep://test/1' })).toEqual(['s3@1', 's1@1']);
     expect(await named({ session: 's2' })).toEqual(['s2@0']);
     expect(await named({ session: 's2', source: 'aep://test/1' })).toEqual([]);

@@ -16,6 +16,7 @@ export const TURN: Schema<StoredRow<'turns'>> = object({ ...turn, session: numbe
 export const CALL: Schema<StoredRow<'calls'>> = object({
   session: number, number, turn: numberOrNull, tool: string, text: stringOrNull, helper: stringOrNull, callId: stringOrNull,
   startedAt: number, endedAt: numberOrNull, ms: numberOrNull, outcome: oneOf('running', 'completed', 'failed', 'denied', 'unfinished'), error: stringOrNull,
+  exitCode: numberOrNull, linesAdded: numberOrNull, linesRemoved: numberOrNull,
   inputDigest: stringOrNull, resultDigest: stringOrNull, sameInputAs: numberOrNull, timesSeen: number, startEvent: stringOrNull, endEvent: stringOrNull,
 });
 
@@ -41,9 +42,9 @@ export const USAGE: Schema<StoredRow<'usages'>> = object({
 });
 
 export const SESSION: Schema<ApiSession> = object({
-  ...TOKENS, key: number, source: string, session: string, agent: string, name: string, folder: stringOrNull, model: stringOrNull, pinned: boolean, seenAt: optional(number),
+  ...TOKENS, key: number, source: string, session: string, agent: string, name: string, folder: stringOrNull, branch: stringOrNull, model: stringOrNull, pinned: boolean, seenAt: number,
   state: oneOf('ended', 'asks-you', 'working', 'failed', 'quiet', 'your-turn'), since: number, inferred: boolean, startedAt: number, lastAt: number,
-  turn: orNull(object(turn)), doing: orNull(object({ tool: string, text: stringOrNull, startedAt: number })), asks: orNull(object({ tool: stringOrNull, text: stringOrNull })),
+  turn: orNull(object(turn)), doing: orNull(object({ tool: string, text: stringOrNull, startedAt: number, usualMs: numberOrNull })), asks: orNull(object({ tool: stringOrNull, text: stringOrNull })),
   openRequests: number, turns: number, calls: number, failedCalls: number, toolMs: number, waitedMs: number,
 });
 

@@ -1,10 +1,8 @@
-import type { History, SearchPage, SearchQuery } from '@aepkit/history';
+import type { HistoryReader, SearchPage, SearchQuery } from '@aepkit/history';
 
 /** Hits that one answer counts. The search itself ends a page after bounded work, so an answer can have fewer. */
 const PAGE_HITS = 500;
 const PAGES = 4;
-/** Sessions whose names an answer has. */
-const NAMED_SESSIONS = 20;
 /** Width of a bar of the histogram. */
 const STEP_MS = 600_000;
 
@@ -15,14 +13,12 @@ export interface HitCounts {
   readonly from: number | undefined;
   /** `before` for the next answer. Undefined: nothing is left to count. */
   readonly next: number | undefined;
-  /** Keys of the sessions with the most hits. */
-  readonly sessions: readonly number[];
   /** `turn` has keys such as `12 3`: session and number. `time` has the start of each ten minutes. */
   readonly by: Readonly<Record<'session' | 'agent' | 'tool' | 'outcome' | 'place' | 'turn' | 'time', Readonly<Record<string, number>>>>;
 }
 
 /** Counts what a search finds, the newest first, until a bounded amount of work is done. */
-export async function countHits(search: (query: SearchQuery) => ReturnType<History['search']>, query: SearchQuery): Promise<HitCounts> {
+export async function countHits(search: (query: SearchQuery) => ReturnType<HistoryReader['search']>, query: SearchQuery): Promise<HitCounts> {
   const tallies = { session: new Map<string, number>(), agent: new Map<string, number>(), tool: new Map<string, number>(), outcome: new Map<string, number>(), place: new Map<string, number>(), turn: new Map<string, number>(), time: new Map<string, number>() };
   const add = (name: keyof typeof tallies, key: string | number | undefined): void => {
     if (key !== undefined && key !== '') tallies[name].set(String(key), (tallies[name].get(String(key)) ?? 0) + 1);
@@ -45,7 +41,6 @@ export async function countHits(search: (query: SearchQuery) => ReturnType<Histo
       add('time', Math.floor(time / STEP_MS) * STEP_MS);
     }
   }
-  const sessions = [...tallies.session].sort(([, a], [, b]) => b - a).slice(0, NAMED_SESSIONS).map(([key]) => Number(key));
   const by = Object.fromEntries(Object.entries(tallies).map(([name, tally]) => [name, Object.fromEntries(tally)])) as HitCounts['by'];
-  return { hits, from: page?.next === undefined ? undefined : from, next: page?.next, sessions, by };
+  return { hits, from: page?.next === undefined ? undefined : from, next: page?.next, by };
 }

@@ -2,7 +2,7 @@ import type { Principal } from '@aepkit/access';
 import { textOfEvent } from '@aepkit/activity';
 import { RouteError } from '@aepkit/endpoint';
 import type { AepEvent } from '@aepkit/envelope';
-import type { History, SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
+import type { HistoryReader, SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 
 import { CALL, SESSIONS, TURN } from './answers.js';
 import type { ApiPlugin } from './api.js';
@@ -17,6 +17,7 @@ const CONDITIONS = {
   session: whole('`key` of a session'),
   agent: text('name of an agent'),
   tool: text('name of a tool'),
+  folder: text('folder of the session, or one above it; needs a key'),
   outcome: texts('outcomes of the call, or of the turn'),
   place: text('where the words are, such as `prompt`, `command` or `error`; needs a key'),
   since: whole('earliest time'),
@@ -33,7 +34,7 @@ const HITS = object({ now: number, hits: list(HIT), sessions: SESSIONS, next: op
 const COUNTS = object({ hits: number, from: optional(number), next: optional(number), sessions: map(object({ name: string, startedAt: number })), by: map(map(number)) });
 
 /** Adds `GET /api/find`, and the numbers of what it finds. */
-export function findRoute(history: History): ApiPlugin {
+export function findRoute(history: HistoryReader): ApiPlugin {
   return ({ api }) => {
     const summary = 'Events that contain words or meet other conditions, the newest first. While there is a `next`, continue with it as `before`';
     api('GET /api/find', { summary, scope: 'observe', parameters: { ...CONDITIONS, limit: limit(200, 50) }, answer: HITS }, async ({ limit, ...conditions }, reader) => {
@@ -44,12 +45,15 @@ export function findRoute(history: History): ApiPlugin {
       return { now, hits: visibleTo(reader, hits.map(viewHit)), sessions: summaries.flat().flatMap((summary) => viewSession(summary, now, reader) ?? []), next };
     });
 
-    const counting = 'how many Events that finds, by session, agent, tool, outcome, place and time. It stops after 2,000: continue with `next` as `before`, and add up';
+    const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place and time. It stops after 2,000: continue with `next` as `before`, and add up';
     api('GET /api/find/counts', { summary: counting, scope: 'observe', parameters: CONDITIONS, answer: COUNTS }, async (conditions, reader) => {
       const counts = await countHits((query) => search(history, query), queryOf(conditions, reader));
-      const summaries = (await Promise.all(counts.sessions.map((key) => history.sessions({ key })))).flat();
-      const now = Date.now();
-      return { ...counts, sessions: Object.fromEntries(summaries.flatMap((summary) => viewSession(summary, now, reader) ?? []).map(({ key, name, startedAt }) => [key, { name, startedAt }])) };
+      const summaries = await Promise.all(Object.keys(counts.by.session).map((key) => history.sessions({ key: Number(key) })));
+      const sessions = summaries.flat().flatMap((summary) => viewSession(summary, Date.now(), reader) ?? []);
+      const folders = new Map<string, number>();
+      for (const { key, folder } of sessions) if (folder !== null) folders.set(folder, (folders.get(folder) ?? 0) + (counts.by.session[key] ?? 0));
+      const names = sessions.map(({ key, name, startedAt }) => [key, { name, startedAt }] as const);
+      return { ...counts, by: { ...counts.by, folder: Object.fromEntries(folders) }, sessions: Object.fromEntries(names) };
     });
     return undefined;
   };
@@ -57,12 +61,12 @@ export function findRoute(history: History): ApiPlugin {
 
 function queryOf({ outcome, place, filter, ...query }: ObjectOf<typeof CONDITIONS>, reader: Principal): SearchQuery {
   // Even the number of hits would tell what is in the texts.
-  if ((query.text ?? place) !== undefined && !mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can search for words');
+  if ((query.text ?? query.folder ?? place) !== undefined && !mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can search for words');
   const matches = (event: AepEvent): boolean => filter?.matches(event) !== false && (place === undefined || place === textOfEvent(event)?.place);
   return { ...query, ...(outcome === undefined ? {} : { outcomes: outcome }), ...(filter === undefined && place === undefined ? {} : { matches }) };
 }
 
-async function search(history: History, query: SearchQuery): Promise<SearchPage> {
+async function search(history: HistoryReader, query: SearchQuery): Promise<SearchPage> {
   try {
     return await history.search(query);
   } catch (error) {

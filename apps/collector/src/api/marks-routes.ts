@@ -1,42 +1,46 @@
 import { RouteError } from '@aepkit/endpoint';
-import type { History } from '@aepkit/history';
+import type { History, HistoryReader } from '@aepkit/history';
 
 import type { ApiPlugin } from './api.js';
 import { jsonBody } from './body.js';
-import type { Marks } from './marks.js';
 import { sessionKey } from './parameters.js';
-import { boolean, number, object, optional, string, stringOrNull } from './schema.js';
+import { boolean, number, object, optional, stringOrNull } from './schema.js';
 
 const MAX_NAME_CHARS = 100;
 const MAX_ROWS = 5000;
 /** A turn that ended since a person looked began at most this long before. */
 const LONGEST_TURN_MS = 86_400_000;
 
-/** Adds routes for notes of people: names, pins, and what they have seen. */
-export function marksRoutes(history: History, marks: Marks): ApiPlugin {
+/** Adds `GET /api/seen`. */
+export function seenRoute(history: HistoryReader): ApiPlugin {
   return ({ api }) => {
     const seen = object({ seenAt: number, finished: number, failed: number, waitedMs: number });
     api('GET /api/seen', { summary: 'turns and waits since a person looked', scope: 'observe', answer: seen }, async () => {
-      const { seenAt } = marks;
-      const turns = await history.rows('turns', { since: seenAt - LONGEST_TURN_MS, limit: MAX_ROWS, columns: ['endedAt', 'outcome'] });
+      const seenAt = (await history.note('seenAt')) ?? 0;
+      const turns = await history.rows('turns', { since: seenAt - LONGEST_TURN_MS, order: 'descending', limit: MAX_ROWS, columns: ['endedAt', 'outcome'] });
       const ended = turns.filter(({ endedAt }) => endedAt !== null && endedAt > seenAt);
-      const requests = await history.rows('requests', { since: seenAt, limit: MAX_ROWS, columns: ['askedAt', 'settledAt'] });
+      const requests = await history.rows('requests', { since: seenAt, order: 'descending', limit: MAX_ROWS, columns: ['askedAt', 'settledAt'] });
       const now = Date.now();
       const waitedMs = requests.reduce((sum, { askedAt, settledAt }) => sum + (settledAt ?? now) - askedAt, 0);
       return { seenAt, finished: ended.length, failed: ended.filter(({ outcome }) => outcome === 'failed').length, waitedMs };
     });
+  };
+}
 
+/** Adds routes that store notes of people: names, pins, and what they have seen. */
+export function marksRoutes(history: History): ApiPlugin {
+  return ({ api }) => {
     api('PUT /api/seen', { summary: 'marks everything up to a time as seen', scope: 'control', body: object({ at: number }), answer: object({ seenAt: number }) }, async (_parameters, _caller, c) => {
       const { at } = await jsonBody(c);
       if (typeof at !== 'number' || !(at >= 0 && at <= Date.now() + 1000)) throw invalid('at is a time that has passed, in milliseconds since 1970');
-      await marks.seen(at);
+      await history.setNote('seenAt', Math.floor(at));
       return { seenAt: at };
     });
 
     const change = {
       summary: 'changes the name of a session, whether it is pinned, and when a person saw it. `null` removes the name', scope: 'control', parameters: { key: sessionKey },
       body: object({ name: optional(stringOrNull), pinned: optional(boolean), seenAt: optional(number) }),
-      answer: object({ name: optional(string), pinned: optional(boolean), seenAt: optional(number) }),
+      answer: object({ name: stringOrNull, pinned: boolean, seenAt: number }),
     } as const;
     api('PUT /api/sessions/{key}/marks', change, async ({ key }, _caller, c) => {
       const [session] = await history.sessions({ key });
@@ -44,13 +48,14 @@ export function marksRoutes(history: History, marks: Marks): ApiPlugin {
       const { name, pinned, seenAt } = await jsonBody(c);
       if (name !== undefined && name !== null && (typeof name !== 'string' || name.trim() === '' || name.length > MAX_NAME_CHARS)) throw invalid(`name has 1 to ${MAX_NAME_CHARS} characters, or is null`);
       if (pinned !== undefined && typeof pinned !== 'boolean') throw invalid('pinned is true or false');
-      if (seenAt !== undefined && typeof seenAt !== 'number') throw invalid('seenAt is a number');
-      await marks.mark(key, {
-        ...(name === undefined ? {} : { name: name?.trim() }),
-        ...(pinned === undefined ? {} : { pinned: pinned || undefined }),
-        ...(seenAt === undefined ? {} : { seenAt }),
-      });
-      return marks.of(key);
+      if (seenAt !== undefined && (typeof seenAt !== 'number' || Math.abs(seenAt) > Number.MAX_SAFE_INTEGER)) throw invalid('seenAt must be milliseconds since 1970');
+      const marks = {
+        ...(name === undefined ? {} : { name: name?.trim() ?? null }),
+        ...(pinned === undefined ? {} : { pinned }),
+        ...(seenAt === undefined ? {} : { seenAt: Math.floor(seenAt) }),
+      };
+      await history.mark(key, marks);
+      return { ...session.marks, ...marks };
     });
   };
 }

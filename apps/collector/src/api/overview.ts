@@ -1,4 +1,4 @@
-import type { History, StoredRow } from '@aepkit/history';
+import type { HistoryReader, StoredRow } from '@aepkit/history';
 
 /** Bars of an overview. */
 const BARS = 345;
@@ -17,7 +17,7 @@ export interface Overview {
 }
 
 /** Returns the overview of a session. */
-export async function overviewOfSession(history: History, session: number, now: number): Promise<Overview> {
+export async function overviewOfSession(history: HistoryReader, session: number, now: number): Promise<Overview> {
   const turns = await readAll(history, 'turns', session, ['number', 'startedAt', 'endedAt', 'outcome']);
   const calls = await readAll(history, 'calls', session, ['number', 'startedAt', 'outcome']);
   const requests = await readAll(history, 'requests', session, ['number', 'askedAt', 'settledAt', 'outcome']);
@@ -77,7 +77,7 @@ function placeIn(axis: Overview['axis'], segment: number, time: number): number 
   return start + Math.min(1, Math.max(0, (time - from) / Math.max(1, to - from))) * (end - start);
 }
 
-async function readAll<Table extends 'turns' | 'calls' | 'requests', Column extends keyof StoredRow<Table>>(history: History, table: Table, session: number, columns: readonly (Column | 'number')[]): Promise<readonly Pick<StoredRow<Table>, Column | 'number'>[]> {
+async function readAll<Table extends 'turns' | 'calls' | 'requests', Column extends keyof StoredRow<Table>>(history: HistoryReader, table: Table, session: number, columns: readonly (Column | 'number')[]): Promise<readonly Pick<StoredRow<Table>, Column | 'number'>[]> {
   const rows: Pick<StoredRow<Table>, Column | 'number'>[] = [];
   for (;;) {
     const page = await history.rows(table, { session, after: rows.at(-1)?.number ?? 0, limit: PAGE_ROWS, columns });

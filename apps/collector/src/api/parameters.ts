@@ -83,6 +83,18 @@ export function limit(max: number, usual: number): Parameter<number> {
 /** `key` of a session in the path. */
 export const sessionKey: Parameter<number> = inPath(whole('`key` of the session'));
 
+/** A place in the list of sessions. */
+export const sessionCursor: Parameter<{ readonly lastTime: number; readonly key: number }> & Optional = {
+  description: '`next` of the answer before',
+  json: { type: 'string' },
+  isOptional: true,
+  read([text = ''], name) {
+    const [, lastTime, key] = /^(-?\d{1,16})_(\d{1,16})$/.exec(text) ?? [];
+    if (key === undefined) throw invalid(`${name} must be the value of next in an earlier answer`);
+    return { lastTime: Number(lastTime), key: Number(key) };
+  },
+};
+
 /** Returns the parameters of a request. Others are ignored. Throws RouteError. */
 export function readParameters<P extends Parameters>(c: Context, parameters: P): ObjectOf<P> {
   const values = Object.entries(parameters).map(([name, { json, read }]) => {

@@ -6,14 +6,12 @@ import { changeRoutes } from './change-routes.js';
 import { deletionRoutes } from './deletion-routes.js';
 import { findRoute } from './find-route.js';
 import { hourRoute } from './hour-route.js';
-import type { Marks } from './marks.js';
-import { marksRoutes } from './marks-routes.js';
+import { marksRoutes, seenRoute } from './marks-routes.js';
 import { requestRoutes } from './request-routes.js';
 import { sessionRoutes } from './session-routes.js';
 import { trendRoutes } from './trend-routes.js';
 
 /** Returns plug-ins with the routes that read and change the history. Each file beside this one serves a subject. */
-export function apiRoutes(stored: History, marks: Marks): readonly ApiPlugin[] {
-  const history = marks.over(stored);
-  return [...[sessionRoutes, requestRoutes, findRoute, trendRoutes, hourRoute, changeRoutes, deletionRoutes].map((routes) => routes(history)), marksRoutes(history, marks), agentsRoute];
+export function apiRoutes(history: History): readonly ApiPlugin[] {
+  return [...[sessionRoutes, requestRoutes, findRoute, trendRoutes, hourRoute, changeRoutes, deletionRoutes, seenRoute, marksRoutes].map((routes) => routes(history)), agentsRoute];
 }

@@ -1,12 +1,12 @@
 import { RouteError } from '@aepkit/endpoint';
-import type { History } from '@aepkit/history';
+import type { HistoryReader } from '@aepkit/history';
 
 import { CALL, REQUEST, SESSION, SESSIONS, TURN, USAGE } from './answers.js';
 import type { ApiPlugin } from './api.js';
 import { eventFor, mayReadTexts, visibleTo } from './content.js';
 import { overviewOfSession } from './overview.js';
-import { choice, inPath, limit, sessionKey, text, texts, whole, withDefault } from './parameters.js';
-import { anyObject, either, list, number, numberOrNull, object, oneOf, optional, tuple } from './schema.js';
+import { choice, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
+import { anyObject, either, list, number, numberOrNull, object, oneOf, optional, string, tuple } from './schema.js';
 import { viewSession } from './sessions.js';
 import { othersOf, ROW_FILTERS, TurnOutlines, withCalls } from './turn-rows.js';
 
@@ -30,16 +30,17 @@ const TURN_ROW = either(
 );
 
 /** Adds the routes under `/api/sessions`: what agents did, and what they do now. */
-export function sessionRoutes(history: History): ApiPlugin {
+export function sessionRoutes(history: HistoryReader): ApiPlugin {
   const outlines = new TurnOutlines(history);
   return ({ api }) => {
     const sessions = {
       summary: 'sessions with what they do and need, the latest first. While there is a `next`, continue with it as `before`', scope: 'observe',
       parameters: {
-        id: text('beginning of the id of the session'), folder: text('folder, or one above it; needs a key'), until: whole('sessions whose last Event is before this time'),
-        before: whole('`next` of the answer before'), limit: limit(500, 100),
+        id: text('beginning of the id of the session'), folder: text('folder, or one above it; needs a key'),
+        since: whole('sessions whose first Event is not before this time'), until: whole('sessions whose last Event is before this time'),
+        before: sessionCursor, limit: limit(500, 100),
       },
-      answer: object({ now: number, revision: number, sessions: SESSIONS, next: optional(number) }),
+      answer: object({ now: number, revision: number, sessions: SESSIONS, next: optional(string) }),
     } as const;
     api('GET /api/sessions', sessions, async ({ id, ...query }, reader) => {
       const now = Date.now();
@@ -48,7 +49,8 @@ export function sessionRoutes(history: History): ApiPlugin {
       // The folder of a session is content.
       if (query.folder !== undefined && !mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can search for folders');
       const sessions = await history.sessions({ ...query, ...(id === undefined ? {} : { prefix: id }) });
-      const next = sessions.length === query.limit ? sessions.at(-1)?.offset : undefined;
+      const last = sessions[query.limit - 1];
+      const next = last && `${last.lastTime}_${last.key}`;
       return { now, revision, sessions: sessions.flatMap((summary) => viewSession(summary, now, reader) ?? []), next };
     });
 

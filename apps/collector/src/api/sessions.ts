@@ -3,7 +3,6 @@ import { overviewOf, type SessionOverview } from '@aepkit/activity';
 import type { SessionSummary } from '@aepkit/history';
 
 import { visibleTo } from './content.js';
-import type { SessionMarks } from './marks.js';
 
 /** A session in the API. */
 export interface ApiSession extends SessionOverview {
@@ -11,10 +10,10 @@ export interface ApiSession extends SessionOverview {
   readonly key: number;
   readonly pinned: boolean;
   /** Up to this time, a person has seen what it did. */
-  readonly seenAt?: number | undefined;
+  readonly seenAt: number;
 }
 
 /** Returns a session for the API. Undefined until its first Events were read. */
-export function viewSession({ key, activity, marks = {} }: SessionSummary & { readonly marks?: SessionMarks }, now: number, reader: Principal): ApiSession | undefined {
-  return activity && { key, pinned: marks.pinned === true, seenAt: marks.seenAt, ...overviewOf(visibleTo(reader, activity), now, marks.seenAt) };
+export function viewSession({ key, activity, marks: { name, pinned, seenAt } }: SessionSummary, now: number, reader: Principal): ApiSession | undefined {
+  return activity && { key, pinned, seenAt, ...overviewOf(visibleTo(reader, { ...activity, label: name ?? activity.label }), now, seenAt) };
 }

@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
 import { RouteError } from '@aepkit/endpoint';
-import type { History, PeriodQuery, TurnUsage, Wait } from '@aepkit/history';
+import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/history';
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
 import { TOKENS } from './answers.js';
@@ -50,7 +50,7 @@ const WAITS = { requests: number, waitedMs: number, answered: number, medianMs: 
 const TOOL = { calls: number, failed: number, toolMs: number };
 
 /** Adds the routes of the trends: what agents cost, how long they waited for people, and the time and failures of their tools. */
-export function trendRoutes(history: History): ApiPlugin {
+export function trendRoutes(history: HistoryReader): ApiPlugin {
   let prices: Promise<EstimateCost> | undefined;
   return ({ api }) => {
     const usage = {
@@ -126,7 +126,7 @@ function viewRow(row: UsageRow<unknown> | undefined): UsageSums & { readonly mod
 }
 
 /** Returns what tells a session or a turn from others. */
-async function detailsOf(history: History, by: keyof typeof KEYS, { example: { session: key, turn: number } }: UsageRow<unknown>, reader: Principal): Promise<object> {
+async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { example: { session: key, turn: number } }: UsageRow<unknown>, reader: Principal): Promise<object> {
   if (by !== 'session' && by !== 'turn') return {};
   const [summary] = await history.sessions({ key });
   const session = summary && viewSession(summary, Date.now(), reader);

@@ -1,4 +1,4 @@
-import type { History, SessionSummary, StoredRow } from '@aepkit/history';
+import type { HistoryReader, SessionSummary, StoredRow } from '@aepkit/history';
 
 /** Filters of the rows of a turn. */
 export const ROW_FILTERS = ['failed', 'repeated', 'slow'] as const;
@@ -19,7 +19,7 @@ export type Row =
 type Other = Extract<Row, { readonly kind: 'gap' | 'request' }>;
 
 /** Returns the questions of a turn that were settled, and the gaps in its Events, by time. */
-export async function othersOf(history: History, { key, count, activity }: SessionSummary, turn: number): Promise<readonly Other[]> {
+export async function othersOf(history: HistoryReader, { key, count, activity }: SessionSummary, turn: number): Promise<readonly Other[]> {
   const requests = await history.rows('requests', { session: key, turn, outcomes: SETTLED });
   const rows = requests.map((request): Other => ({ kind: 'request', at: request.askedAt, until: request.settledAt ?? request.askedAt, request }));
   const [epoch, seq] = activity?.last ?? [0, 0];
@@ -129,7 +129,7 @@ function continues(before: CallOutline, next: CallOutline): boolean {
 }
 
 /** Returns a row with its calls: one, or the first ones of a fold. `sameAs` is the time of the first call of the turn with the same input. */
-export async function withCalls(history: History, session: number, row: Row, repeated: ReadonlyMap<string, CallOutline>): Promise<object> {
+export async function withCalls(history: HistoryReader, session: number, row: Row, repeated: ReadonlyMap<string, CallOutline>): Promise<object> {
   if (!('number' in row)) return row;
   const found = await history.rows('calls', { session, after: row.number - 1, limit: row.kind === 'fold' ? MIN_FOLD : 1 });
   if (row.kind === 'fold') return { ...row, calls: found };
@@ -166,10 +166,10 @@ function isSame(a: CallOutline | undefined, b: CallOutline | undefined): boolean
 
 /** Outlines of the turns that were asked for last. */
 export class TurnOutlines {
-  readonly #history: History;
+  readonly #history: HistoryReader;
   readonly #turns = new Map<string, TurnOutline>();
 
-  constructor(history: History) {
+  constructor(history: HistoryReader) {
     this.#history = history;
   }
 

@@ -1,7 +1,6 @@
 import type { HookAdapter } from '@aepkit/emitter/hooks';
 import type { AepEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import type { LogOffset } from '@aepkit/hub';
 
 type Reads = Pick<History, 'events' | 'sessions'>;
 
@@ -23,11 +22,6 @@ export async function* eventsOf(history: Reads, { agent, stateTypes }: Pick<Hook
 
 /** Returns the latest source of the session for this agent. Other agents may use the same session id. */
 async function newestSource(history: Reads, author: string, session: string): Promise<string | undefined> {
-  let before: LogOffset | undefined;
-  for (;;) {
-    const page = await history.sessions({ session, ...(before === undefined ? {} : { before }) });
-    const found = page.find(({ agent }) => agent === author);
-    if (found !== undefined || page.length === 0) return found?.source;
-    before = page.at(-1)?.offset;
-  }
+  const sessions = await history.sessions({ session, limit: Infinity });
+  return sessions.toSorted((a, b) => b.offset - a.offset).find(({ agent }) => agent === author)?.source;
 }

@@ -1,41 +1,43 @@
+import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 
 import type { Transcript } from '@aepkit/agents/transcripts';
 import { replaceFile } from '@aepkit/spool/files';
 
-type Entries = Record<string, readonly [bytes: number, modifiedAt: number]>;
+import { importedFile } from '../data-folder.js';
 
 /** Transcripts that were imported as they are now, so that the next import skips them. It is harmless to lose this list. */
 export class ReadFiles {
   readonly #path: string;
-  readonly #entries: Map<string, readonly [bytes: number, modifiedAt: number]>;
-  #hasChanged = false;
+  readonly #digests: Set<string>;
 
-  private constructor(path: string, entries: Entries) {
+  private constructor(path: string, digests: Set<string>) {
     this.#path = path;
-    this.#entries = new Map(Object.entries(entries));
+    this.#digests = digests;
   }
 
   /** @param folder data folder of the collector */
   static async load(folder: string): Promise<ReadFiles> {
-    const path = join(folder, 'transcripts.json');
-    const entries = await readFile(path, 'utf8').then((text) => JSON.parse(text) as Entries).catch(() => ({}));
-    return new ReadFiles(path, entries);
+    const path = importedFile(folder);
+    const digests = await readFile(path, 'utf8').then((text) => new Set(JSON.parse(text) as string[])).catch(() => new Set<string>());
+    return new ReadFiles(path, digests);
   }
 
   /** @param project folder to which the import is limited */
-  has({ path, bytes, modifiedAt }: Transcript, project: string | undefined): boolean {
-    const names = project === undefined ? [path] : [path, `${project}\n${path}`];
-    return names.map((name) => this.#entries.get(name)).some((entry) => entry?.[0] === bytes && entry[1] === modifiedAt);
+  has(file: Transcript, project: string | undefined): boolean {
+    return this.#digests.has(digestOf(file, undefined)) || this.#digests.has(digestOf(file, project));
   }
 
-  add({ path, bytes, modifiedAt }: Transcript, project: string | undefined): void {
-    this.#entries.set(project === undefined ? path : `${project}\n${path}`, [bytes, modifiedAt]);
-    this.#hasChanged = true;
+  add(file: Transcript, project: string | undefined): void {
+    this.#digests.add(digestOf(file, project));
   }
 
   async save(): Promise<void> {
-    if (this.#hasChanged) await replaceFile(this.#path, JSON.stringify(Object.fromEntries(this.#entries)));
+    await replaceFile(this.#path, JSON.stringify([...this.#digests]));
   }
+}
+
+/** The path names a project and a session, and must not outlast their deletion. */
+function digestOf({ path, bytes, modifiedAt }: Transcript, project: string | undefined): string {
+  return hash('sha256', JSON.stringify([path, bytes, modifiedAt, project]), 'base64url');
 }

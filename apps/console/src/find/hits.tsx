@@ -62,7 +62,7 @@ function addressOf({ session, turn, call }: Hit, withCall = true): string {
 
 function Row({ hit }: { readonly hit: Hit }): VNode {
   const { time: at, place, call, turn } = hit;
-  const isCode = place === undefined ? call !== undefined : place === 'command' || place === 'output' || place === 'error';
+  const isCode = place === undefined ? call !== undefined : place === 'command' || place === 'path' || place === 'output' || place === 'error';
   return (
     <a class="hit" data-row href={addressOf(hit)}>
       <time>{timeWithSeconds(at)}</time>

@@ -2,22 +2,22 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from
 import { DatabaseSync } from 'node:sqlite';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
-import { openHistory, openStoredEvents } from '../src/index.js';
+import { openHistory, readHistory } from '../src/index.js';
 import { at, command, testStore } from './support.js';
 
 const read = async (path: string): Promise<string[]> => {
-  const stored = openStoredEvents(path);
+  const stored = readHistory(path);
   const lines = await Array.fromAsync(stored.events(), ({ json }) => json);
   stored.close();
   return lines;
 };
 
-describe('openStoredEvents', () => {
+describe('readHistory', () => {
   it('reads what is committed while a writer runs, and stops neither it nor the next one', async () => {
     await using store = await testStore();
     const events = [at(1), command(), at(2)];
     await store.history.append(events);
-    const stored = openStoredEvents(store.path);
+    const stored = readHistory(store.path);
     expect(stored.offset()).toBe(3);
     await store.history.append([at(3)]);
     expect(stored.offset()).toBe(4);
@@ -46,7 +46,7 @@ describe('openStoredEvents', () => {
     await using dir = await tempDir();
     const code = (path: string): unknown => {
       try {
-        return openStoredEvents(path);
+        return readHistory(path);
       } catch (error) {
         return (error as { code?: unknown }).code;
       }
