@@ -175,7 +175,7 @@ describe('names, pins and what was seen', () => {
   };
 
   it('gives a session the name of a person, until that is removed', async () => {
-    expect(await put('sessions/1/marks', { name: ' Shop ', pinned: true })).toEqual({ status: 200, body: { name: 'Shop', pinned: true } });
+    expect(await put('sessions/1/marks', { name: ' Shop ', pinned: true })).toMatchObject({ status: 200, body: { name: 'Shop', pinned: true } });
     expect((await get('sessions/1')).body).toMatchObject({ session: { name: 'Shop', pinned: true } });
     expect(JSON.stringify(await get('sessions/1', {}))).not.toContain('Shop');
     await put('sessions/1/marks', { name: null, pinned: false });

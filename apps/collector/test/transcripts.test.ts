@@ -110,6 +110,7 @@ it('an import does not bring deleted sessions back', async () => {
   await withMachine(async ({ runImport, history }) => {
     await runImport();
     await history.delete((await history.sessions()).map(({ key }) => key));
+    expect(readFileSync(join(history.path, '../transcripts.json'), 'utf8')).not.toContain('home-dev-shop');
     rmSync(join(history.path, '../transcripts.json'));
     expect(await runImport()).toMatchObject({ state: 'done', events: 0, sessions: 0, turns: 0 });
     expect(await history.stats()).toMatchObject({ events: 0 });
@@ -130,7 +131,7 @@ it.each([
 
 it.each([
   // With the tokens and the call of a helper, for which the hooks of this test were silent.
-  [CODEX, '2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl', ['run.usage', 'run.usage', 'tool.completed', 'tool.requested', 'tool.status'], [1300, 0], ['cat hats']],
+  [CODEX, '2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl', ['run.usage', 'run.usage', 'session.branch', 'tool.completed', 'tool.requested', 'tool.status'], [1300, 0], ['cat hats']],
   [GEMINI, 'shop/chats/session-2026-10-01T10-00-a0000000.jsonl', ['run.usage', 'run.usage', 'run.usage', 'run.usage'], [2100, 1500], ['npm test', '~/shop/shoes.txt']],
 ] as const)('transcripts add tokens and failures to the turns that hooks of $adapter.agent have reported', async (agent, file, added, inputTokens, failed) => {
   await withMachine(async ({ runImport, hook, history, liveTokens, events }) => {
@@ -140,7 +141,7 @@ it.each([
     const steps = readFileSync(path, 'utf8').trimEnd().split('\n').flatMap((line) => reader.read(line) ?? []);
     // Hooks of Gemini CLI do not name turns.
     for (const { payload: { run: _run, ...payload }, time } of steps) {
-      if (payload.hook_event_name !== 'Answer') await hook({ ...payload, ...(agent === CODEX ? { transcript_path: path } : {}) }, time);
+      if (payload.hook_event_name !== 'Answer' && payload.hook_event_name !== 'Branch') await hook({ ...payload, ...(agent === CODEX ? { transcript_path: path } : {}) }, time);
     }
     if (agent === CODEX) await vi.waitFor(async () => expect((await events()).map(({ type }) => type)).toContain('x.codex.run.usage'));
     await liveTokens.close();
@@ -152,17 +153,6 @@ it.each([
     // Hooks of Codex cannot say so.
     expect((await history.rows('calls', { session: 1, outcomes: ['failed'] })).map(({ text }) => text)).toEqual(failed);
   }, agent);
-});
-
-it('another import does not restore deleted sessions', async () => {
-  await withMachine(async ({ runImport, folder, history }) => {
-    await runImport();
-    const [session] = await history.sessions({ session: SESSION });
-    await history.delete([session?.key ?? 0]);
-    rmSync(join(folder, '../../transcripts.json'));
-    expect(await runImport()).toMatchObject({ state: 'done', events: 0, sessions: 0 });
-    expect(await history.sessions({ session: SESSION })).toEqual([]);
-  });
 });
 
 it('a transcript that grows between imports gives the same Events as one that is imported whole', async () => {
@@ -203,6 +193,7 @@ it('an import adds only the calls that hooks have missed, and the tokens', async
       'tool.requested run-a1 Bash',
       'tool.requested run-a1 Edit',
       ...['a1', 'a1', 'a1', 'a1', 'a1', 'a2', 'a3', 'a5'].map((run) => `x.claude-code.run.usage run-${run} undefined`),
+      'x.claude-code.session.branch run-a1 undefined',
     ]);
   });
 });
@@ -261,4 +252,16 @@ it('turns of agents that do not name them are found by their time', async () => 
     const turns = await history.rows('turns', { session: summary?.key ?? 0 });
     expect(turns).toMatchObject([{ prompt: 'List the files', outcome: 'finished', calls: 1, inputTokens: 9005 + 9043 }]);
   });
+});
+
+it.each([
+  [CODEX, '2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl', 1300],
+  [GEMINI, 'shop/chats/session-2026-10-01T10-00-a0000000.jsonl', 3600],
+] as const)('tokens of the helpers of $adapter.agent come without an import', async (agent, file, inputTokens) => {
+  await withMachine(async ({ hook, history }) => {
+    const path = join(history.path, '..', agent.folder, file);
+    const session_id = agent === CODEX ? 'c0000000-0000-7000-8000-00000000000c' : SESSION;
+    for (const name of ['SessionStart', 'SessionEnd']) await hook({ session_id, hook_event_name: name, transcript_path: path }, Date.parse('2026-10-01'));
+    await expect.poll(() => history.sessions(), { timeout: 20_000 }).toMatchObject([{ activity: { inputTokens } }]);
+  }, agent);
 });

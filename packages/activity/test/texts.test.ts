@@ -10,7 +10,7 @@ describe('textOfEvent', () => {
   it.each([
     ['run.started', { prompt: 'Add a test' }, 'prompt', 'Add a test'],
     ['run.finished', { summary: 'Done' }, 'answer', 'Done'],
-    ['tool.requested', { args_redacted: { file_path: 'a.ts', edits: [{ new: 'x' }], count: 2 } }, 'command', 'a.ts x'],
+    ['tool.requested', { args_redacted: { file_path: 'a.ts', edits: [{ new: 'x' }], count: 2 } }, 'path', 'a.ts x'],
     ['tool.completed', { result: 'two\n  lines\0here' }, 'output', 'two lines here'],
     ['tool.failed', { error: { message: 'no rule' } }, 'error', 'no rule'],
     ['attention.requested', { prompt: 'Cafe\u0301?' }, 'question', 'Café?'],

@@ -1,4 +1,4 @@
-import { type AnswerTokens, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { type AnswerTokens, branchEvent, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/envelope/internal';
 
@@ -15,6 +15,7 @@ interface Prompt {
   readonly run: string;
   readonly prompt: string;
   readonly cwd: string | undefined;
+  readonly branch: string | undefined;
 }
 
 interface Answer {
@@ -29,6 +30,7 @@ type Members = Readonly<Record<string, JsonValue | undefined>>;
 export class TranscriptSession {
   readonly #session: string;
   #isStarted = false;
+  #branch: string | undefined;
   #run: string | undefined;
   /** Whether the turn has no end yet. */
   #isOpen = false;
@@ -84,7 +86,7 @@ export class TranscriptSession {
     }
     const steps = [...this.#report(undefined), ...this.#endTurn()];
     this.#isCopy = false;
-    this.#prompt = { ...said, uuid, time, run: textOf(line.promptId) ?? uuid, cwd: textOf(line.cwd) };
+    this.#prompt = { ...said, uuid, time, run: textOf(line.promptId) ?? uuid, cwd: textOf(line.cwd), branch: textOf(line.gitBranch) };
     return steps;
   }
 
@@ -99,7 +101,14 @@ export class TranscriptSession {
     this.#run = run;
     this.#isOpen = true;
     this.#last = undefined;
-    return [...start, this.#step(`prompt ${prompt.uuid}`, time, 'UserPromptSubmit', { prompt: prompt.prompt, cwd })];
+    return [...start, this.#step(`prompt ${prompt.uuid}`, time, 'UserPromptSubmit', { prompt: prompt.prompt, cwd }), ...this.#changeBranch(prompt)];
+  }
+
+  /** Outside of a repository, the agent writes `HEAD`. */
+  #changeBranch({ branch, uuid, time }: Prompt): readonly TranscriptStep[] {
+    if (branch === undefined || branch === 'HEAD' || branch === this.#branch) return [];
+    this.#branch = branch;
+    return [this.#step(`branch ${uuid}`, time, 'Branch', {}, [branchEvent(AGENT, branch)])];
   }
 
   #answer(line: Line, message: Line, time: number): readonly TranscriptStep[] {

@@ -1,4 +1,4 @@
-import { parsePayload, type TranscriptFormat, type TranscriptReader, type TranscriptStep } from '@aepkit/emitter/hooks';
+import { type HelperFiles, parsePayload, type TranscriptFormat, type TranscriptReader, type TranscriptStep } from '@aepkit/emitter/hooks';
 import { BoundedMap } from '@aepkit/envelope/internal';
 
 import { TranscriptSession } from './transcript-session.js';
@@ -48,6 +48,11 @@ class Reader implements TranscriptReader {
     } catch {
       return undefined;
     }
+  }
+
+  helpers(): HelperFiles | undefined {
+    const folder = [...this.#sessions.keys()].at(-1);
+    return folder === undefined ? undefined : { folder };
   }
 
   end(): readonly TranscriptStep[] {

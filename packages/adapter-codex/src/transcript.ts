@@ -1,4 +1,4 @@
-import { type HookEvent, own, parsePayload, textOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { branchEvent, type HelperFiles, type HookEvent, own, parsePayload, textOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/envelope/internal';
 
@@ -14,6 +14,9 @@ const COPY_MS = 1000;
 /** `codex migrate-rollouts` names turns of older versions after the line where they start. Many sessions have the same names then. */
 const MIGRATED_TURN = /^rollout-\d+$/;
 
+/** A UUID of version 7 begins with its time. */
+const TIMED_ID = /^[\da-f]{8}-[\da-f]{4}-7/;
+
 /** Kinds of lines that are known, and say nothing about turns, calls or tokens. */
 const IGNORED = new Set(['world_state', 'ghost_snapshot', 'turn_ended', 'inter_agent_communication']);
 
@@ -26,7 +29,7 @@ const IGNORED = new Set(['world_state', 'ghost_snapshot', 'turn_ended', 'inter_a
  */
 export const transcript: TranscriptFormat = {
   folders: ['sessions', 'archived_sessions'],
-  files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl$/,
+  files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl(?:\.zst)?$/,
   createReader: () => new Reader(),
 };
 
@@ -36,6 +39,8 @@ class Reader implements TranscriptReader {
   /** Id of the helper that wrote the file. */
   #helper: string | undefined;
   #cwd: string | undefined;
+  #branch: string | undefined;
+  readonly #helpers = new BoundedMap<true>(MAX_OPEN);
   #model: string | undefined;
   #startedAt = 0;
   #isStarted = false;
@@ -60,6 +65,7 @@ class Reader implements TranscriptReader {
       if (type === undefined || !(time >= 0)) return undefined;
       if (type === 'session_meta') return this.#open(payload, time);
       if (this.#session === '') return undefined;
+      if (time < this.#ownFrom.time) this.#findEndOfCopy(textOf(payload, 'turn_id') ?? '');
       const ordinal = own(line, 'ordinal');
       const isCopy = time < this.#ownFrom.time || (typeof ordinal === 'number' && ordinal < this.#ownFrom.ordinal);
       const steps = this.#steps(type, payload, time);
@@ -73,18 +79,31 @@ class Reader implements TranscriptReader {
     return this.#endTurn();
   }
 
+  /** Each day has a folder, and a helper can start on a later day than its session. */
+  helpers(): HelperFiles | undefined {
+    const ids = [...this.#helpers.keys()];
+    return ids.length === 0 ? undefined : { folder: '../../..', ids };
+  }
+
+  /** A helper starts to work immediately, so time alone cannot tell its lines from the copy. Its own turns are younger than its id. */
+  #findEndOfCopy(turn: string): void {
+    const id = this.#helper ?? this.#session;
+    if (TIMED_ID.test(turn) && TIMED_ID.test(id)) this.#ownFrom.time = turn < id ? Infinity : 0;
+  }
+
   /** The first line counts. Copied histories have the line of the other session as well. */
   #open(meta: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
     const id = textOf(meta, 'id');
     if (id === undefined) return undefined;
     this.version = textOf(meta, 'cli_version') ?? this.version;
     if (this.#session !== '') {
-      if (id !== this.#session && this.#ownFrom.ordinal === 0) this.#ownFrom = { ordinal: 0, time: time + COPY_MS };
+      if (id !== (this.#helper ?? this.#session) && this.#ownFrom.ordinal === 0) this.#ownFrom = { ordinal: 0, time: time + COPY_MS };
       return [];
     }
     this.#session = textOf(meta, 'session_id') ?? id;
     this.#helper = this.#session === id ? undefined : id;
     this.#cwd = textOf(meta, 'cwd');
+    this.#branch = textOf(own(meta, 'git'), 'branch');
     this.#startedAt = time;
     const ordinal = own(meta, 'subagent_history_start_ordinal');
     if (typeof ordinal === 'number') this.#ownFrom = { ordinal, time: 0 };
@@ -149,6 +168,7 @@ class Reader implements TranscriptReader {
     const text = (Array.isArray(own(item, 'content')) ? (own(item, 'content') as readonly JsonValue[]) : []).map((part) => textOf(part, 'text') ?? '').join('\n');
     if (type === 'UserMessage') return this.#prompt(text, time);
     if (type === 'AgentMessage') return this.#say(text, time);
+    for (const helper of [own(item, 'receiver_thread_ids')].flat()) if (typeof helper === 'string') this.#helpers.set(helper, true);
     const id = textOf(item, 'id');
     if (id !== undefined && this.#calls.has(id)) this.#ended.set(id, endedIn(item));
     return [];
@@ -171,8 +191,10 @@ class Reader implements TranscriptReader {
     if (!this.#isNamed) this.#run = `${this.#session}.${this.#prompts}`;
     this.#isOpen = true;
     if (!this.#isStarted) steps.push(this.#step(`session ${this.#session}`, this.#startedAt, 'SessionStart', { cwd: this.#cwd, model: this.#model }));
+    steps.push(this.#step(`prompt ${String(this.#run)}`, time, 'UserPromptSubmit', { prompt }));
+    if (!this.#isStarted && this.#branch !== undefined) steps.push(this.#step(`branch ${this.#session}`, time, 'Branch', {}, [branchEvent(AGENT, this.#branch)]));
     this.#isStarted = true;
-    return [...steps, this.#step(`prompt ${String(this.#run)}`, time, 'UserPromptSubmit', { prompt })];
+    return steps;
   }
 
   #say(text: string | undefined, time: number): readonly TranscriptStep[] {

@@ -53,9 +53,9 @@ it('transcripts show no text below the level redacted', () => {
   }
 });
 
-it('the format finds sessions, archived ones as well, and no other files', () => {
+it('the format finds sessions, archived and compressed ones as well, and no other files', () => {
   const found = ['2026/01/31/rollout-a.jsonl', 'rollout-a.jsonl', '2026/01/31/rollout-a.jsonl.zst', '2026/01/31/notes.jsonl', 'x/rollout-a.jsonl'].filter((path) => transcript.files.test(path));
-  expect(found).toEqual(['2026/01/31/rollout-a.jsonl', 'rollout-a.jsonl']);
+  expect(found).toEqual(['2026/01/31/rollout-a.jsonl', 'rollout-a.jsonl', '2026/01/31/rollout-a.jsonl.zst']);
 });
 
 it('the reader survives lines of any form', () => {
@@ -71,4 +71,20 @@ it('the reader survives lines of any form', () => {
   for (const payload of ['{"type":"function_call","name":"x","call_id":"c","arguments":"{"}', '{"type":"function_call_output","call_id":"c","output":{"success":true}}']) {
     expect(reader.read(`{"type":"response_item",${time},"payload":${payload}}`)).toHaveLength(1);
   }
+});
+
+it('a helper counts its own tokens only, also if nothing marks the end of the copied history', () => {
+  const [parent, parentTurn, helper, helperTurn] = ['1', '2', '3', '4'].map((time) => `0000000${time}-0000-7000-8000-000000000000`);
+  const total = (input_tokens: number): object => ({ type: 'token_count', info: { total_token_usage: { input_tokens }, last_token_usage: { input_tokens } } });
+  const lines = [
+    ['session_meta', { id: helper, session_id: parent }],
+    ['session_meta', { id: parent }],
+    ['event_msg', { type: 'task_started', turn_id: parentTurn }],
+    ['event_msg', total(1000)],
+    ['event_msg', { type: 'task_started', turn_id: helperTurn, root_turn_id: parentTurn }],
+    ['event_msg', total(1030)],
+  ];
+  const reader = transcript.createReader();
+  const steps = lines.flatMap(([type, payload]) => reader.read(JSON.stringify({ timestamp: '2026-01-01T00:00:00Z', type, payload })) ?? expect.fail());
+  expect(steps).toMatchObject([{ payload: { session_id: parent, turn_id: parentTurn }, events: [{ data: { models: [{ input: 30 }] } }] }]);
 });

@@ -1,8 +1,9 @@
-import { own, parsePayload, textOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { type HelperFiles, own, parsePayload, textOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/envelope/internal';
 
 import { AGENT } from './agent.js';
+import { DocumentReader } from './transcript-document.js';
 
 /** Records that are remembered, since the agent repeats them. A forgotten one gives the same steps again, and these count once. */
 const MAX_RECORDS = 20_000;
@@ -13,6 +14,8 @@ const HELPER = /[\\/]chats[\\/]([^\\/]+)[\\/][^\\/]+$/;
 /** The agent's first message tells the model where it works. */
 const CONTEXT = /^(?:<session_context>\s*)?This is the Gemini CLI\. We are setting up the context/;
 const FOLDER = /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
+/** After such a notice, the text before it was not the answer. */
+const BROKE_OFF = /^(?:Request cancelled|User cancelled|\[API Error)/;
 /** Records that the agent makes itself have a digest as id. Those of a person and of the model have a UUID. */
 const OWN_ID = /^[\da-f]{32}$/;
 
@@ -25,8 +28,8 @@ const OWN_ID = /^[\da-f]{32}$/;
  */
 export const transcript: TranscriptFormat = {
   folders: ['tmp'],
-  files: /^[^/]+\/chats\/(?:[^/]+\/)?[^/]+\.jsonl$/,
-  createReader: (path = '') => new Reader(HELPER.exec(path)?.[1]),
+  files: /^[^/]+\/chats\/(?:[^/]+\/)?[^/]+\.jsonl?$/,
+  createReader: (path = '') => (path.endsWith('.json') ? new DocumentReader(new Reader(undefined)) : new Reader(HELPER.exec(path)?.[1])),
 };
 
 class Reader implements TranscriptReader {
@@ -73,6 +76,10 @@ class Reader implements TranscriptReader {
     return [this.#step(`end ${this.#run}`, last.time, 'AfterAgent', {}, [{ type: 'run.finished', data: { summary: last.text }, endsCalls: true }])];
   }
 
+  helpers(): HelperFiles | undefined {
+    return this.#session === undefined ? undefined : { folder: this.#session };
+  }
+
   #open(header: JsonValue, session: string): readonly TranscriptStep[] {
     this.#isHelper = textOf(header, 'kind') === 'subagent';
     this.#session = this.#isHelper ? this.#parent : session;
@@ -86,6 +93,8 @@ class Reader implements TranscriptReader {
     if (id === undefined || !(time >= 0)) return undefined;
     if (type === 'gemini') return this.#answer(record, id, time);
     if (type === 'user') return this.#say(record, id, time);
+    if (!this.#records.has(id) && BROKE_OFF.test(textIn(own(record, 'content')) ?? '')) this.#last = undefined;
+    this.#records.set(id, 'seen');
     return type === 'info' || type === 'warning' || type === 'error' ? [] : undefined;
   }
 
@@ -120,7 +129,6 @@ class Reader implements TranscriptReader {
     const calls = own(record, 'toolCalls');
     const text = textIn(own(record, 'content'));
     if (Array.isArray(calls) && calls.length > 0) {
-      if (this.#last?.time === time) this.#last = undefined;
       return [...steps, ...(calls as readonly JsonValue[]).flatMap((call) => this.#call(call, time))];
     }
     if (known === undefined) this.#last = text === undefined ? undefined : { time, text };
@@ -131,6 +139,7 @@ class Reader implements TranscriptReader {
     const [id, name, status] = [textOf(call, 'id'), textOf(call, 'name'), textOf(call, 'status')];
     if (id === undefined || name === undefined || this.#calls.has(id)) return [];
     this.#calls.set(id, true);
+    this.#last = undefined;
     const tool = { tool_name: name, tool_input: own(call, 'args') ?? null };
     const start = this.#step(`call ${id}`, time, 'BeforeTool', tool);
     // A refused call has no result. `AfterAgent` ends it, as with hooks.

@@ -39,7 +39,7 @@ it('transcripts show no text below the level redacted', () => {
 
 it('the format finds sessions and helpers, and no other files', () => {
   const found = ['shop/chats/session-1.jsonl', 'shop/chats/s1/h1.jsonl', 'shop/logs.json', 'shop/chats/session-1.json', 'shop/checkpoints/1.jsonl'].filter((path) => transcript.files.test(path));
-  expect(found).toEqual(['shop/chats/session-1.jsonl', 'shop/chats/s1/h1.jsonl']);
+  expect(found).toEqual(['shop/chats/session-1.jsonl', 'shop/chats/s1/h1.jsonl', 'shop/chats/session-1.json']);
 });
 
 it('the reader survives lines of any form', () => {
@@ -49,4 +49,24 @@ it('the reader survives lines of any form', () => {
   expect(reader.read('{"sessionId":"s"}')).toEqual([]);
   for (const line of ['7', '{}', '{"type":"user"}', `{${head},"type":"tale"}`]) expect(reader.read(line)).toBeUndefined();
   for (const line of ['{"$set":null}', '{"$set":{"messages":[null,7]}}', '{"$rewindTo":"i"}', `{${head},"type":"gemini","content":{},"tokens":7,"toolCalls":[null,{"id":"c"}]}`]) expect(reader.read(line)).toEqual([]);
+});
+
+const PROMPT = { id: 'p', timestamp: '2026-01-01T00:00:00Z', type: 'user', content: 'Test it' };
+const TEXT = { id: 't', timestamp: '2026-01-01T00:00:01Z', type: 'gemini', content: 'I will run the tests.', tokens: { input: 7 } };
+const CALL = { id: 'c', timestamp: '2026-01-01T00:00:02Z', type: 'gemini', toolCalls: [{ id: 'c1', name: 'shell', args: {}, status: 'cancelled' }] };
+
+function hooksOf(path: string, lines: readonly string[]): unknown[] {
+  const reader = transcript.createReader(path);
+  return [...lines.flatMap((line) => reader.read(line) ?? expect.fail(line)), ...reader.end()].map(({ payload }) => payload.hook_event_name);
+}
+
+it('a turn that broke off after a text of the agent is not finished', () => {
+  for (const last of [CALL, { ...CALL, type: 'info', content: 'Request cancelled.' }]) {
+    expect(hooksOf('s.jsonl', [{ sessionId: 's' }, PROMPT, TEXT, last].map((line) => JSON.stringify(line)))).not.toContain('AfterAgent');
+  }
+});
+
+it('a session of an older version, which is one JSON document, gives turns, calls and tokens', () => {
+  const document = JSON.stringify({ sessionId: 's', projectHash: '0', messages: [PROMPT, CALL, TEXT] }, null, 2);
+  expect(hooksOf('s.json', document.split('\n'))).toEqual(['SessionStart', 'BeforeAgent', 'BeforeTool', 'Answer', 'AfterAgent']);
 });

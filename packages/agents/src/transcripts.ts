@@ -1,8 +1,8 @@
 import { type Dirent, type Stats } from 'node:fs';
 import { lstat, readdir, realpath } from 'node:fs/promises';
-import { extname, join, relative, sep } from 'node:path';
+import { basename, join, relative, sep } from 'node:path';
 
-import type { TranscriptFormat } from '@aepkit/emitter/hooks';
+import type { HelperFiles, TranscriptFormat } from '@aepkit/emitter/hooks';
 
 import { agentFolder } from './agent-folder.js';
 import { AGENTS } from './list.js';
@@ -53,11 +53,15 @@ export async function transcriptAt(agent: string, path: string): Promise<Transcr
   return isInside ? await describe(agent, file) : undefined;
 }
 
-/** Returns the transcripts of helpers that are in a folder with the name of a session's transcript. */
-export async function helperTranscripts({ agent, path }: Transcript): Promise<readonly Transcript[]> {
+/** Returns the transcripts of the helpers of a session, at the place that its reader names. It looks only inside the agent's own folder. */
+export async function helperTranscripts({ agent, path }: Transcript, { folder, ids = [''] }: HelperFiles): Promise<readonly Transcript[]> {
+  const format = await TRANSCRIPT_FORMATS.get(agent)?.();
+  const start = join(path, '..', folder);
+  if (format === undefined || !(await rootsOf(agent, format)).some((root) => (start + sep).startsWith(root + sep))) return [];
   const found: Transcript[] = [];
-  for await (const files of filesBelow(path.slice(0, -extname(path).length))) {
-    const transcripts = await Promise.all(files.map((file) => transcriptAt(agent, file)));
+  for await (const files of filesBelow(start)) {
+    const named = files.filter((file) => ids.some((id) => basename(file).includes(id)));
+    const transcripts = await Promise.all(named.map((file) => transcriptAt(agent, file)));
     found.push(...transcripts.filter((transcript) => transcript !== undefined));
   }
   return found;

@@ -1,5 +1,6 @@
 import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { zstdCompressSync } from 'node:zlib';
 
 import { tempDir } from '@aepkit/testkit';
 import fc from 'fast-check';
@@ -52,6 +53,16 @@ it('leaves an unfinished last line for later, and continues after the last compl
   expect(first).toEqual({ lines: ['{"a":1}', '{"b":2}'], end: 17 });
   writeFileSync(path, '3}\n', { flag: 'a' });
   expect((await linesOf(path, first.end)).lines).toEqual(['{"c":3}']);
+});
+
+it('a compressed transcript is unpacked, and a damaged one is an error', async () => {
+  await using dir = await tempDir();
+  const path = dir.file('a.jsonl.zst');
+  const lines = Array.from({ length: 5000 }, (_, index) => `{"a":${index}}`);
+  writeFileSync(path, zstdCompressSync(`${lines.join('\n')}\n`));
+  expect((await linesOf(path)).lines).toEqual(lines);
+  writeFileSync(path, 'something else');
+  await expect(linesOf(path)).rejects.toHaveProperty('errno');
 });
 
 it('cuts long strings in long lines, and keeps everything else', async () => {

@@ -5,9 +5,9 @@ export { isExpendable, mayBeSilent, RECORD_VERSION } from './hooks/hook-record.j
 export { isToken, MAX_IDENTIFIER_LENGTH, MAX_PAYLOAD_DEPTH } from './hooks/hook-call.js';
 export { parsePayload } from './hooks/parse-payload.js';
 export { permissionPrompt, permissionRequest } from './hooks/permission-request.js';
-export { callKey } from './hooks/call-key.js';
+export { callKey, isCallKey } from './hooks/call-key.js';
 export { questionAnswers, questionFields, questionReplies, schemaFields } from './hooks/forms.js';
-export { usageEvent } from './hooks/transcript.js';
+export { branchEvent, usageEvent } from './hooks/transcript.js';
 export { own, textOf } from './members.js';
 
 export type { AdapterDefinition, AdapterSpec, HookMapping, QuestionHook } from './hooks/define-adapter.js';
@@ -16,4 +16,4 @@ export type { AdapterOptions, Decision, EventDraft, HookAdapter, ReadOptions, Te
 export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from './hooks/hook-event.js';
 export type { HookCall } from './hooks/hook-call.js';
 export type { HookRecord } from './hooks/hook-record.js';
-export type { AnswerTokens, TranscriptFormat, TranscriptReader, TranscriptStep } from './hooks/transcript.js';
+export type { AnswerTokens, HelperFiles, TranscriptFormat, TranscriptReader, TranscriptStep } from './hooks/transcript.js';

@@ -38,7 +38,7 @@ async function ask(history: History, question: string): Promise<unknown> {
       .join(' ');
   if (question === 'log') return await ids();
   if (question === 'all') return await replayed(ALL);
-  if (question === 'sessions') return (await history.sessions()).map(({ key: _, activity: __, revision: ___, ...summary }) => Object.values(summary).join(' '));
+  if (question === 'sessions') return (await history.sessions()).toSorted((a, b) => b.offset - a.offset).map(({ key: _key, activity: _activity, revision: _revision, marks: _marks, ...summary }) => Object.values(summary).join(' '));
   if (question === 'stats') {
     const { events, sessions } = await history.stats();
     return { events, sessions };

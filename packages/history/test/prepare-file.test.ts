@@ -23,7 +23,7 @@ function versionOf(path: string): unknown {
 const nextVersion: Migration = {
   from: SCHEMA_VERSION,
   to: SCHEMA_VERSION + 1,
-  sql: 'ALTER TABLE sessions ADD COLUMN note TEXT; CREATE TABLE notes (x INTEGER)',
+  sql: 'ALTER TABLE sessions ADD COLUMN note TEXT; CREATE TABLE extras (x INTEGER)',
 };
 
 describe('a new store', () => {
@@ -150,11 +150,11 @@ describe('another schema', () => {
     const second: Migration = {
       from: SCHEMA_VERSION + 1,
       to: SCHEMA_VERSION + 2,
-      sql: 'INSERT INTO notes VALUES (7)',
+      sql: 'INSERT INTO extras VALUES (7)',
     };
     expect(() => prepareFile(store.path, [...MIGRATIONS, second])).toThrow(expect.objectContaining({ code: 'migration-failed' }) as Error);
     expect(versionOf(store.path)).toBe(SCHEMA_VERSION);
     prepareFile(store.path, [second, ...MIGRATIONS, nextVersion]);
-    expect(inFile(store.path, (db) => db.prepare('SELECT x FROM notes').get())).toEqual({ x: 7 });
+    expect(inFile(store.path, (db) => db.prepare('SELECT x FROM extras').get())).toEqual({ x: 7 });
   });
 });

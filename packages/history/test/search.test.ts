@@ -110,11 +110,11 @@ describe('search', () => {
 
   it('ends a page after bounded work', async () => {
     await using store = await testStore({ writer: 'inline' });
-    for (let from = 0; from < 21_000; from += 3000) await store.history.append(Array.from({ length: 3000 }, (_, index) => prompt(from + index, from + index === 0 ? 'db' : 'no')));
-    const { hits, next } = await store.history.search({ text: 'db' });
+    for (let from = 0; from < 21_000; from += 3000) await store.history.append(Array.from({ length: 3000 }, (_, index) => prompt(from + index, from + index === 0 ? 'да' : 'no')));
+    const { hits, next } = await store.history.search({ text: 'да' });
     expect(hits).toEqual([]);
     expect(next).toBeGreaterThan(0);
-    expect(await found(store.history, { text: 'db' })).toHaveLength(1);
+    expect(await found(store.history, { text: 'да' })).toHaveLength(1);
   }, 60_000);
 
   it.each([[{ text: '' }], [{ text: '" ' }], [{ text: 'x'.repeat(1001) }], [{ limit: 0 }]])('rejects %j', async (query) => {

@@ -35,6 +35,8 @@ export interface TranscriptParts {
 export interface FileOptions {
   readonly count: ImportCount;
   readonly signal: AbortSignal;
+  /** Called with the number of bytes that were read so far. */
+  readonly onRead: (bytes: number) => void;
   /** Returns whether sessions of a working folder are imported. */
   readonly isWanted: (folder: string) => boolean;
 }
@@ -53,11 +55,12 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
   // An adapter of its own, so that links depend on this file alone.
   const adapter = parts.createAdapter(file.agent);
   if (format === undefined || adapter === undefined) return 'done';
-  const { count, signal, isWanted } = options;
+  const { count, signal, isWanted, onRead } = options;
   const reader = format.createReader(file.path);
   const writer = new PastWriter(file.agent, parts, count);
   const slices = new Slices();
-  for await (const { lines } of readTranscript(file.path)) {
+  for await (const { lines, end } of readTranscript(file.path)) {
+    onRead(Math.min(end, file.bytes));
     for (const line of lines) {
       if (signal.aborted) return 'stopped';
       await slices.next();

@@ -129,13 +129,18 @@ class Job {
     const readAll = async (files: readonly Transcript[]): Promise<void> => {
       for (const file of files) {
         if (signal.aborted) break;
+        const before = state.bytesDone;
+        const onRead = (bytes: number): void => {
+          state.bytesDone = before + bytes;
+        };
         let isDone = read.has(file, project);
         if (!isDone) {
           try {
-            const result = await importFile(file, parts, { count: this.#count, signal, isWanted: isInside(project) });
+            const result = await importFile(file, parts, { count: this.#count, signal, onRead, isWanted: isInside(project) });
             // The session of a helper can come later, and even in a later import.
             if (result === 'orphan' && files !== orphans) {
               orphans.push(file);
+              onRead(0);
               continue;
             }
             isDone = result === 'done';
@@ -148,7 +153,7 @@ class Job {
           if (isDone && isQuiet(file)) read.add(file, project);
         }
         state.filesDone += 1;
-        state.bytesDone += file.bytes;
+        onRead(file.bytes);
       }
     };
     try {
@@ -165,7 +170,7 @@ function sizeOf(files: readonly Transcript[]): number {
 }
 
 function isFileError(error: unknown): error is NodeJS.ErrnoException {
-  return error instanceof Error && 'syscall' in error;
+  return error instanceof Error && 'errno' in error;
 }
 
 /** Returns whether a working folder is a project or lies in it. */

@@ -37,24 +37,27 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog): Live
   /** By session: one read after the other. */
   const reads = new Map<string, Promise<void>>();
 
-  /** Returns the new steps of a transcript. */
-  const readOn = async ({ agent, path }: Transcript): Promise<readonly TranscriptStep[]> => {
+  /** Reads the new lines of a transcript, and stores their tokens. Returns whether they tell of the hook call: then all before it is there. */
+  const readOn = async ({ agent, path }: Transcript, record: HookRecord, endedRun: string | undefined): Promise<boolean> => {
     const format = await TRANSCRIPT_FORMATS.get(agent)?.();
-    if (format === undefined) return [];
+    if (format === undefined) return true;
     const place = places.get(path) ?? { reader: format.createReader(path), offset: 0 };
-    places.set(path, place);
-    const steps: TranscriptStep[] = [];
+    // Other files do not grow at their end, but are written anew.
+    if (path.endsWith('.jsonl')) places.set(path, place);
     const slices = new Slices();
+    let hasCall = false;
     for await (const { lines, end } of readTranscript(path, place.offset)) {
+      const steps: TranscriptStep[] = [];
       for (const line of lines) {
         await slices.next();
-        // Hooks report the others. Only the name of the hook is needed of them.
-        for (const step of place.reader.read(line) ?? []) steps.push(isUnreported(step) ? step : { id: step.id, time: step.time, payload: withoutContent(step.payload) });
+        steps.push(...(place.reader.read(line) ?? []));
       }
       place.offset = end;
+      hasCall ||= steps.some(({ payload }) => payload.hook_event_name === record.hook && (record.run === undefined || Object.values(payload).includes(record.run)));
+      await store(record, steps, endedRun);
       if (closing.signal.aborted) break;
     }
-    return steps;
+    return hasCall;
   };
 
   /** Stores tokens of turns that hooks have reported. Those from before belong to the past, which people import if they want to. */
@@ -77,13 +80,16 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog): Live
     if (file === undefined) return;
     const deadline = performance.now() + MAX_WAIT_MS;
     for (let isComplete = false; !isComplete && !closing.signal.aborted; ) {
-      const steps = await readOn(file);
-      await store(record, steps, endedRun);
-      // The transcript tells of the same hook call, so all before it is there.
-      isComplete = endedRun === undefined || performance.now() > deadline || steps.some(({ payload }) => payload.hook_event_name === record.hook && (record.run === undefined || Object.values(payload).includes(record.run)));
+      isComplete = (await readOn(file, record, endedRun)) || endedRun === undefined || performance.now() > deadline;
       if (!isComplete) await sleep(RETRY_MS, undefined, { signal: closing.signal }).catch(() => undefined);
     }
-    for (const helper of await helperTranscripts(file)) await store(record, await readOn(helper), undefined);
+    // Helpers can have helpers. The loop reaches those that it adds.
+    const files = new Map([[file.path, file]]);
+    for (const each of files.values()) {
+      if (each !== file) await readOn(each, record, endedRun);
+      const place = places.get(each.path)?.reader.helpers?.();
+      for (const helper of place === undefined ? [] : await helperTranscripts(each, place)) files.set(helper.path, helper);
+    }
   };
 
   return {
@@ -108,12 +114,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog): Live
   };
 }
 
-/** Tokens, and calls that have failed without the hooks knowing. */
+/** Tokens, the branch, and calls that have failed without the hooks knowing. */
 function isUnreported({ events }: TranscriptStep): boolean {
-  return events?.some(({ type }) => /\.(?:run\.usage|tool\.status)$/.test(type ?? '')) === true;
-}
-
-/** Memory: a transcript can have gigabytes. */
-function withoutContent(payload: TranscriptStep['payload']): TranscriptStep['payload'] {
-  return Object.fromEntries(Object.entries(payload).filter(([name, value]) => typeof value === 'string' && (name === 'hook_event_name' || value.length < 100)));
+  return events?.some(({ type }) => /\.(?:run\.usage|tool\.status|session\.branch)$/.test(type ?? '')) === true;
 }

@@ -1,11 +1,10 @@
+import { isCallKey } from '@aepkit/emitter/hooks';
 import type { AepEvent } from '@aepkit/envelope';
 import { timeMs } from '@aepkit/envelope/internal';
 import type { History, StoredEvent } from '@aepkit/history';
 
 /** Keys of Events from transcripts have no time; see `callKey` in `@aepkit/emitter/hooks`. */
 const IMPORTED = /^0{10}/;
-/** Run that has its name from a hook call, because the agent gave it none. */
-const NAMELESS_RUN = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 /** Longest time between a hook call and the line in the transcript that tells of the same. */
 const SAME_MS = 5000;
 
@@ -74,7 +73,8 @@ export class StoredSession {
     this.#reported.set(`run ${run}`, id);
     if (type === 'run.started') {
       this.#openRun = run;
-      if (NAMELESS_RUN.test(run)) this.#namelessRuns.push({ run, time: timeMs(time) });
+      // If the agent does not name a run, it has the key of its hook call.
+      if (isCallKey(run)) this.#namelessRuns.push({ run, time: timeMs(time) });
     } else if (type.startsWith('run.') && run === this.#openRun) this.#openRun = undefined;
   }
 

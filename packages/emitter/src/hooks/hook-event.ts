@@ -27,6 +27,8 @@ export interface HookEvent {
   readonly subject?: string | undefined;
   readonly severity?: Severity | undefined;
   readonly data?: HookData;
+  /** For a vendor type, which has no schema: whether `data` is stored only from the level `redacted` on. Default: it is metadata. */
+  readonly isContent?: boolean;
   /** The tool call that the Event is about. Events of type `tool.*` get `data.tool` from it, and `tool.requested` gets `data.args`. */
   readonly tool?: ToolCall;
   /** Prompt for `metadata`, made from structure. Default: `{agent} requests {kind}: {subject}`. */
@@ -95,7 +97,7 @@ export function recordEvent(event: HookEvent, defaultType: string, common: CallM
     type,
     ...present('subject', subject),
     ...present('severity', event.severity ?? SEVERITIES[type]),
-    ...lowered(type, data, level, { subject, prompt, fields }, options),
+    ...(event.isContent === true ? loweredContent(data, level, options) : lowered(type, data, level, { subject, prompt, fields }, options)),
     // At `none` there is no digest and no id of a call.
     ...present('tool', tool === undefined || type === 'tool.requested' ? undefined : { name: tool.name, ...(shown ? { ...present('call', tool.call), input: digest(tool.input) } : {}) }),
     ...present('prompt', shown ? prompt : undefined),
@@ -124,6 +126,11 @@ export function lowered(
 ): { readonly capture: Capture; readonly data?: JsonObject } {
   const { capture, data: shown } = lowerData(type, data, level, { agent, subject, prompt, fields: fields as never, redactor, maxBytes });
   return { capture, ...present('data', shown) };
+}
+
+function loweredContent(data: JsonObject, capture: Capture, { redactor }: LowerOptions): Pick<RecordedEvent, 'capture' | 'data'> {
+  if (capture === 'redacted') return { capture, data: redactor.value(data) as JsonObject };
+  return capture === 'full' ? { capture, data } : { capture };
 }
 
 function withoutUndefined(value: unknown): unknown {

@@ -1,5 +1,6 @@
 import type { JsonObject } from '@aepkit/envelope';
 
+import { MAX_IDENTIFIER_LENGTH } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
 
 /**
@@ -28,8 +29,18 @@ export interface TranscriptReader {
   read(line: string): readonly TranscriptStep[] | undefined;
   /** Returns what is still open after the last line of a file that the agent no longer writes, such as a turn without an end. */
   end(): readonly TranscriptStep[];
+  /** Returns where the transcripts of the helpers are, as far as the lines have said. Undefined: there are none. */
+  helpers?(): HelperFiles | undefined;
   /** Version of the agent that wrote the latest line, if it says so. */
   readonly version: string | undefined;
+}
+
+/** Place of the transcripts of a session's helpers. */
+export interface HelperFiles {
+  /** Folder that has them at any depth, relative to the folder of the session's transcript. */
+  readonly folder: string;
+  /** The name of each file contains one of these ids. Default: all transcripts in the folder. */
+  readonly ids?: readonly string[];
 }
 
 /**
@@ -69,4 +80,9 @@ export interface AnswerTokens {
 export function usageEvent(agent: string, { model, input, output, cacheRead = 0, cacheWrite = 0, cacheWrite1h }: AnswerTokens): HookEvent {
   const tokens = { model, requests: 1, input, output, cache_read: cacheRead, cache_write: cacheWrite, cache_write_1h: cacheWrite1h === 0 ? undefined : cacheWrite1h };
   return { type: `x.${agent}.run.usage`, data: { models: [tokens] } };
+}
+
+/** Returns the Event for the Git branch that a session works on from now on: `x.{agent}.session.branch`. Hooks do not report it. */
+export function branchEvent(agent: string, branch: string): HookEvent {
+  return { type: `x.${agent}.session.branch`, data: { branch: branch.slice(0, MAX_IDENTIFIER_LENGTH) }, isContent: true };
 }
