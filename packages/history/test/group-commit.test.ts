@@ -35,7 +35,7 @@ function fakeEngine(): FakeEngine {
       const codes = result.codes ?? next.group.ids.map(() => 0);
       next.done({ admissions: Uint8Array.from(codes), failures: result.failures ?? [], offset });
     },
-    delete: () => Promise.reject(new Error('not used')),
+    edit: () => Promise.reject(new Error('not used')),
     close: () => Promise.resolve(),
   };
 }
