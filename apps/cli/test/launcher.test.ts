@@ -83,12 +83,13 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
 
   it('the launcher passes a call in pieces from an agent that never closes the pipe, although it is replaced meanwhile', async () => {
     const hook = spawn('/bin/sh', [`${me.folder}/launch`, 'claude-code'], { env: cleanEnv(me.home.path), stdio: ['pipe', 'ignore', 'ignore'] });
-    const text = call('open', '} " \\ {{');
-    hook.stdin.write(text.slice(0, 60));
+    const text = call('open', `} " \\ {{${' '.repeat(2_000_000)}`);
+    const exit = once(hook, 'exit');
+    // A pipe takes less than this. So when the write ends, the launcher is running.
+    await new Promise((resolve) => hook.stdin.write(text.slice(0, -60), resolve));
     await replaceFile(`${me.folder}/launch`, 'exit 2\n');
-    await setImmediate();
-    hook.stdin.write(text.slice(60));
-    expect(await once(hook, 'exit')).toEqual([0, null]);
+    hook.stdin.write(text.slice(-60));
+    expect(await exit).toEqual([0, null]);
     expect(await stored('open')).toBe(1);
     await me.aep.run(['hooks', 'install', 'claude-code']);
   });
