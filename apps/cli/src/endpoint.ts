@@ -1,6 +1,16 @@
-import { usersCollector } from './collector-settings.js';
-import { CliError, EXIT } from './exit-code.js';
-import { say } from './stdout.js';
+import { ownerTokenFile } from '@aepkit/collector/data-folder';
+import { collectorSettings, type CollectorValues, loadSettings } from '@aepkit/config';
+import { settingsFile } from '@aepkit/config/folders';
+import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readPrivateFile } from '@aepkit/spool/files';
+
+import { CliError, EXIT } from './command.js';
+import { say } from './terminal.js';
+
+/** Returns the settings that a collector of this user has if it starts without flags. Throws ConfigError. */
+export function usersCollector(env: NodeJS.ProcessEnv = process.env): CollectorValues {
+  return loadSettings(collectorSettings, { env, userConfig: settingsFile() }).values;
+}
 
 /** Address and token of a collector. */
 export interface Endpoint {
@@ -103,4 +113,54 @@ export function causeOf(error: unknown): string {
   const cause = error.cause instanceof Error ? error.cause : error;
   const code = 'code' in cause && typeof cause.code === 'string' ? cause.code : undefined;
   return code !== undefined && ofTls(code) !== undefined ? code : cause.message;
+}
+
+/** Flags that select a collector and a token. */
+export interface EndpointFlags {
+  readonly url?: string;
+  readonly tokenFile?: string;
+}
+
+/**
+ * Returns the address of the collector and the token to use there. That is the one of `--token-file`, then the key of the owner for this user's own
+ * collector, then `AEP_TOKEN`. The key of the owner is only sent to the address in its file.
+ */
+export async function findEndpoint({ url, tokenFile }: EndpointFlags, env: Readonly<Record<string, string | undefined>> = process.env): Promise<Endpoint> {
+  const endpoint = endpointOf(url, env);
+  if (tokenFile !== undefined) return { url: endpoint.url, token: await readToken(tokenFile) };
+  const owner = await readOwnerToken(ownerTokenFile(usersCollector(env).data), { url: endpoint.url });
+  if (owner === undefined) return endpoint;
+  // A certificate may be for the name that was given.
+  return { url: owner.url.startsWith('https:') ? endpoint.url : new URL(owner.url).href, token: owner.token };
+}
+
+async function readToken(path: string): Promise<string> {
+  const content = await readPrivateFile(path).catch((error: unknown) => {
+    throw new CliError(`cannot read the token: ${causeOf(error)}`, EXIT.usage);
+  });
+  const token = tokenOf(content);
+  if (token === undefined) throw new CliError(`${path} has no token with the scope control`, EXIT.usage);
+  return token;
+}
+
+/** Reads a single token, the key file of an owner, or the first line with the scope `control` in a token file of a collector. */
+function tokenOf(text: string): string | undefined {
+  for (const line of text.replace(/^\ufeff/, '').split(/\r?\n/)) {
+    const content = line.trim();
+    if (content === '' || content.startsWith('#')) continue;
+    if (content.startsWith('{')) return ownerToken(content);
+    const [first, scopes, token] = content.split(/[ \t]+/);
+    if (scopes === undefined) return first;
+    if (token !== undefined && !token.startsWith('sha256:') && (scopes === 'all' || scopes.split(',').includes('control'))) return token;
+  }
+  return undefined;
+}
+
+function ownerToken(text: string): string | undefined {
+  try {
+    const { token } = JSON.parse(text) as { token?: unknown };
+    return typeof token === 'string' ? token : undefined;
+  } catch {
+    return undefined;
+  }
 }

@@ -37,8 +37,8 @@ export interface HookCall {
 export async function runHook([agent = '', ...options]: readonly string[]): Promise<void> {
   const report = async (problem: unknown): Promise<void> => {
     if (process.env.AEP_HOOK_DEBUG !== '1') return;
-    const { plain } = await import('./terminal.js');
-    process.stderr.write(`aep hook: ${plain(problem instanceof Error ? problem.message : String(problem))}\n`);
+    const { escapeText } = await import('./terminal.js');
+    process.stderr.write(`aep hook: ${escapeText(problem instanceof Error ? problem.message : String(problem))}\n`);
   };
   try {
     // First, whatever else is wrong: an agent that cannot write its call reports a broken hook.

@@ -5,6 +5,8 @@ if ((command === '--version' || command === '-V') && rest.length === 0) {
   const { VERSION } = await import('./version.js');
   process.stdout.write(`${VERSION}\n`);
 } else {
+  const { quietPipes } = await import('./terminal.js');
+  quietPipes();
   const { runProgram } = await import('./program.js');
   process.exitCode = await runProgram(process.argv);
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { CliError } from '../src/exit-code.js';
-import { filterOf } from '../src/filter-flags.js';
+import { CliError } from '../src/command.js';
+import { filterOf } from '../src/flags.js';
 
 describe('filterOf', () => {
   it('returns no filter without flags', () => {

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { readLogs } from '../src/import-lines.js';
+import { readLogs } from '../src/logs/import-lines.js';
 
 const at = (id: string, second: string, more: Readonly<Record<string, unknown>> = {}): string => `${buildWire({ id, time: `2026-01-01T00:00:${second}Z`, ...more }).json}\n`;
 const foreign = { type: 'control.cancel', seq: undefined, data: undefined };

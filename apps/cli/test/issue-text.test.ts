@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { issueText } from '../src/issue-text.js';
+import { issueText } from '../src/event-issues.js';
 
 describe('issueText', () => {
   it('has the path once, even if the message starts with it', () => {

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { LogPositions } from '../src/log-positions.js';
+import { LogPositions } from '../src/logs/positions.js';
 
 const place = (offset: number) => ({ file: '1:2', offset, line: 2, check: '00' });
 

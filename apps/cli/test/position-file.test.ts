@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { defaultPositionFile, PositionFile } from '../src/position-file.js';
+import { defaultPositionFile, PositionFile } from '../src/logs/positions.js';
 
 const position = { source: 'aep://h/agent/a/session/s', session: 's', epoch: 0, seq: 3 };
 
@@ -40,7 +40,7 @@ describe('PositionFile', () => {
 });
 
 it.runIf(process.platform === 'linux')('PositionFile fails immediately if its folder cannot be created', async () => {
-  await expect(new PositionFile('/proc/aepkit/positions.json').save([position])).rejects.toMatchObject({ code: 'ENOENT' });
+  await expect(new PositionFile('/proc/aepkit/positions.json').save([position])).rejects.toThrow('ENOENT');
 });
 
 describe('defaultPositionFile', () => {

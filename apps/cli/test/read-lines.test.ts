@@ -1,7 +1,7 @@
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type Line, readLines } from '../src/read-lines.js';
+import { type Line, readLines } from '../src/logs/read-lines.js';
 
 async function read(chunks: readonly Uint8Array[], maxLineBytes?: number): Promise<Line[]> {
   async function* input(): AsyncGenerator<Uint8Array> {

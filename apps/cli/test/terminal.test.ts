@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
-import { clip, painter, plain } from '../src/terminal.js';
+import { clip, painter, escapeText } from '../src/terminal.js';
 
-describe('plain', () => {
+describe('escapeText', () => {
   it.each([
     ['a clipboard write', '\u001b]52;c;aGk=\u0007', '\\x1b]52;c;aGk=\\x07'],
     ['a cleared screen', '\u001b[2Jx', '\\x1b[2Jx'],
@@ -17,12 +17,12 @@ describe('plain', () => {
     ['a text in tags', 'ok\u{e0041}', 'ok\\u{e0041}'],
     ['half a character', 'a\ud83d', 'a\\ud83d'],
   ])('shows %s instead of obeying it', (_, hostile, shown) => {
-    expect(plain(hostile)).toBe(shown);
+    expect(escapeText(hostile)).toBe(shown);
   });
 
   it('leaves ordinary text of any script alone', () => {
     const text = 'tool — Ünïcode 日本語 👩‍💻 עברית';
-    expect(plain(text)).toBe(text);
+    expect(escapeText(text)).toBe(text);
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { timeOfFlag } from '../src/time-flag.js';
+import { timeOfFlag } from '../src/flags.js';
 
 describe('timeOfFlag', () => {
   it('parses times, dates and durations before now', () => {

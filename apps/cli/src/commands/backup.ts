@@ -1,35 +1,41 @@
-import { backupData, rescueData, restoreData } from '@aepkit/collector/stored-events';
 import { formatCount } from '@aepkit/activity';
+import { Command } from '@commander-js/extra-typings';
 
-import { usersCollector } from '../collector-settings.js';
-import { EXIT } from '../exit-code.js';
-import { say } from '../stdout.js';
+import { usersCollector } from '../endpoint.js';
+import { DATA_FLAG } from '../flags.js';
+import { say } from '../terminal.js';
 
-/** Options of `aep backup`, `aep restore` and `aep rescue`. */
-export interface DataOptions {
-  /** Data folder. Default: the one of your collector. */
-  readonly data?: string;
-}
+/** `aep backup`. */
+export const backupCommand = new Command('backup')
+  .description('Copy the history to a file. The collector can run meanwhile.')
+  .argument('<file>', 'New file')
+  .option(...DATA_FLAG)
+  .addHelpText('after', '\nExample: aep backup ~/aepkit-backup.sqlite')
+  .action(async (file, { data = usersCollector().data }) => {
+    const { backupData } = await import('@aepkit/collector/stored-events');
+    await backupData(data, file);
+    say(`Copied the history to ${file}. Only you can read that file.`);
+  });
 
-/** Copies the history to a file. The collector can run meanwhile. */
-export async function backupHistory(file: string, { data = usersCollector().data }: DataOptions): Promise<number> {
-  await backupData(data, file);
-  say(`Copied the history to ${file}. Only you can read that file.`);
-  return EXIT.ok;
-}
+/** `aep restore`. */
+export const restoreCommand = new Command('restore')
+  .description('Replace the history with a backup. Stop the collector first.')
+  .argument('<file>', 'File that aep backup wrote')
+  .option(...DATA_FLAG)
+  .action(async (file, { data = usersCollector().data }) => {
+    const { restoreData } = await import('@aepkit/collector/stored-events');
+    const replaced = restoreData(data, file);
+    say(`Restored the history from ${file}.`);
+    if (replaced !== undefined) say(`The replaced history is in ${replaced}. Delete it when you no longer need it.`);
+  });
 
-/** Replaces the history with a backup. */
-export function restoreHistory(file: string, { data = usersCollector().data }: DataOptions): number {
-  const replaced = restoreData(data, file);
-  say(`Restored the history from ${file}.`);
-  if (replaced !== undefined) say(`The replaced history is in ${replaced}. Delete it when you no longer need it.`);
-  return EXIT.ok;
-}
-
-/** Replaces a damaged history with its readable part. */
-export function rescueHistory({ data = usersCollector().data }: DataOptions): number {
-  const { events, lost, damaged } = rescueData(data);
-  say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost. You can start the collector again.`);
-  if (damaged !== undefined) say(`The damaged history is in ${damaged}. Delete it when you no longer need it.`);
-  return EXIT.ok;
-}
+/** `aep rescue`. */
+export const rescueCommand = new Command('rescue')
+  .description('Save the readable part of a damaged history. Stop the collector first.')
+  .option(...DATA_FLAG)
+  .action(async ({ data = usersCollector().data }) => {
+    const { rescueData } = await import('@aepkit/collector/stored-events');
+    const { events, lost, damaged } = rescueData(data);
+    say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost. You can start the collector again.`);
+    if (damaged !== undefined) say(`The damaged history is in ${damaged}. Delete it when you no longer need it.`);
+  });

@@ -2,9 +2,24 @@ import { existsSync } from 'node:fs';
 
 import { collectorSettings, configPath, describeSettings, loadSettings, relaySettings, type Settings, settingsReference } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
+import { Argument, Command } from '@commander-js/extra-typings';
 
-import { EXIT } from '../exit-code.js';
-import { print, say } from '../stdout.js';
+import { print, say } from '../terminal.js';
+
+/** `aep config`. */
+export const configCommand = new Command('config').description('Check or list the settings of the collector and the relay.');
+
+configCommand
+  .command('check')
+  .description('Show the settings in force and where each comes from, or report invalid ones.')
+  .addArgument(new Argument('[program]', 'Program that has the settings').choices(['collector', 'relay']).default('collector'))
+  .option('--config <file>', 'Settings file (TOML)')
+  .action((program, { config }) => checkConfig(config, program));
+
+configCommand
+  .command('reference')
+  .description('Print all settings with flag, environment variable, default and meaning.')
+  .action(() => print(settingsReference()));
 
 /** A program that has settings. */
 export type Configured = 'collector' | 'relay';
@@ -12,18 +27,11 @@ export type Configured = 'collector' | 'relay';
 const SETTINGS: Readonly<Record<Configured, Settings>> = { collector: collectorSettings, relay: relaySettings };
 
 /** Prints the settings in force. Throws if they are invalid. */
-export async function checkConfig(config: string | undefined, program: Configured): Promise<number> {
+async function checkConfig(config: string | undefined, program: Configured): Promise<void> {
   const sources = { config, userConfig: program === 'collector' ? settingsFile() : undefined, env: process.env };
   const resolved = loadSettings(SETTINGS[program], sources);
   const file = configPath(sources);
   if (file !== undefined) say(`settings file: ${file}${existsSync(file) ? '' : ' (does not exist)'}`);
   for (const warning of resolved.warnings) say(`aep: warning: ${warning}`);
   await print(describeSettings(SETTINGS[program], resolved));
-  return EXIT.ok;
-}
-
-/** Prints the reference of all settings. */
-export async function printReference(): Promise<number> {
-  await print(settingsReference());
-  return EXIT.ok;
 }

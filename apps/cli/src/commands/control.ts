@@ -1,40 +1,73 @@
+import type { SocketClient } from '@aepkit/binding-ws/client';
 import { checkAnswer, type CommandOutcome, type Observation, type SentCommand } from '@aepkit/control';
-import type { AepEvent, JsonObject, JsonValue, WireEvent } from '@aepkit/envelope';
+import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+import { Argument, Command } from '@commander-js/extra-typings';
 
-import { type ControlFlags, controlEndpoint } from '../control/control-endpoint.js';
-import { type ControlLink, endsRequest, openLink } from '../control/control-link.js';
-import { heldEvents } from '../control/held-events.js';
-import { isSameRequest } from '../control/same-request.js';
-import { outcomeCode, outcomeJson, outcomeText } from '../control/outcome-text.js';
-import type { Endpoint } from '../endpoint.js';
+import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
+import { type ControlLink, endsRequest, openLink, outcomeCode, outcomeJson, outcomeText, storedEvents } from '../control/control-link.js';
+import { isSameRequest } from '../control/open-requests.js';
+import { member } from '../control/request-text.js';
+import { type Endpoint, type EndpointFlags, findEndpoint } from '../endpoint.js';
 import { eventLine } from '../event-line.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { print, say } from '../stdout.js';
-import { painter, plain } from '../terminal.js';
+import { jsonObjectFlag, positive, TOKEN_FLAG, URL_FLAG, whole } from '../flags.js';
+import { escapeText, exactJson, painter, print, say } from '../terminal.js';
 
-/** Flags of all commands that control an agent. */
-export interface CommandFlags extends ControlFlags {
-  readonly id?: string;
-  readonly ackWindow?: number;
-  readonly retries?: number;
-  /** Seconds. */
-  readonly wait?: number;
-  readonly json?: boolean;
+/** Creates a command with the flags of all commands that control an agent. */
+function controlCommand(name: string) {
+  return new Command(name)
+    .option(...URL_FLAG)
+    .option(...TOKEN_FLAG)
+    .option('--id <id>', 'Id of an earlier command, to send it again. The agent obeys it once')
+    .option('--ack-window <ms>', 'Time for the agent to accept, in milliseconds (default: as the agent declares, or 10000)', positive)
+    .option('--retries <n>', 'How often to send the command again after that time (default: 1)', whole)
+    .option('--wait <seconds>', 'Wait up to this many seconds for the result, and print it', positive)
+    .option('--json', 'Print the answer of the agent as a JSON object')
+    .addHelpText('after', '\nExit codes: 0 accepted; 1 no collector, or unknown question; 2 wrong usage; 3 rejected; 4 no answer in time.');
 }
 
-/** Flags of `aep respond`. */
-export interface RespondFlags extends CommandFlags {
-  readonly option?: string;
-  readonly text?: string;
-  readonly values?: string;
-}
+type CommandFlags = FlagsOf<ReturnType<typeof controlCommand>>;
+
+/** `aep respond`. */
+export const respondCommand = controlCommand('respond')
+  .description('Answer a question of an agent, from a script.')
+  .addArgument(new Argument('<request...>', 'Id of the question, or id of its session and id of the question'))
+  .option('--option <id>', 'Id of the option to choose')
+  .option('--text <text>', 'Answer in words, or reason for the option')
+  .option('--values <json>', 'Answers to a form, a JSON object')
+  .addHelpText('after', '\nExample: aep respond 01JC8Z5W3V0000000000000000 --option allow --wait 10');
+respondCommand.action(withExitCode(respond));
+
+type RespondFlags = FlagsOf<typeof respondCommand>;
+
+/** `aep cancel`. */
+export const cancelCommand = controlCommand('cancel')
+  .description('Ask an agent to stop its session, or one turn.')
+  .argument('<session>', 'Id of the session')
+  .option('--run <run>', 'Stop only the turn with this id')
+  .option('--reason <text>', 'Reason that the agent gets')
+  .addHelpText('after', '\nExample: aep cancel s1 --run r1')
+  .action(withExitCode(cancel));
+
+/** `aep pause`. */
+export const pauseCommand = controlCommand('pause')
+  .description('Ask an agent to pause.')
+  .argument('<session>', 'Id of the session')
+  .addHelpText('after', '\nExample: aep pause s1')
+  .action(withExitCode((session, flags) => pauseOrResume('control.pause', session, flags)));
+
+/** `aep resume`. */
+export const resumeCommand = controlCommand('resume')
+  .description('Ask a paused agent to continue.')
+  .argument('<session>', 'Id of the session')
+  .addHelpText('after', '\nExample: aep resume s1')
+  .action(withExitCode((session, flags) => pauseOrResume('control.resume', session, flags)));
 
 /** Answers a question of an agent. */
 export async function respond(targets: readonly string[], flags: RespondFlags): Promise<number> {
   const [request = '', named] = targets.toReversed();
   if (targets.length > 2) throw new CliError('give the id of the question, or the id of its session and the id of the question', EXIT.usage);
   const answer = answerOf(flags);
-  const endpoint = await controlEndpoint(flags);
+  const endpoint = await findEndpoint(flags);
   const asked = await requestOf(endpoint, request, named);
   if (asked === undefined && named === undefined) throw new CliError(`found no question ${request}. If you know its session, run: aep respond <session> ${request}`);
   const verdict = asked === undefined ? undefined : checkAnswer(asked, answer);
@@ -53,27 +86,17 @@ export async function respond(targets: readonly string[], flags: RespondFlags): 
 function offered(asked: AepEvent | undefined, { option }: JsonObject): string {
   const options = (asked?.data as { readonly options?: unknown } | undefined)?.options;
   const ids = Array.isArray(options) ? options.flatMap((each) => (each as { readonly id?: string } | null)?.id ?? []) : [];
-  return option === undefined || ids.includes(option as string) || ids.length === 0 ? '' : plain(`: ${ids.join(', ')}`);
+  return option === undefined || ids.includes(option as string) || ids.length === 0 ? '' : escapeText(`: ${ids.join(', ')}`);
 }
 
 function answerOf({ option, text, values }: RespondFlags): JsonObject {
   if (option === undefined && text === undefined && values === undefined) throw new CliError('add your answer: --option, --text or --values', EXIT.usage);
-  return { ...(option === undefined ? {} : { option }), ...(text === undefined ? {} : { text }), ...(values === undefined ? {} : { values: objectOf(values) }) };
-}
-
-function objectOf(text: string): JsonObject {
-  try {
-    const value = JSON.parse(text) as JsonValue;
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as JsonObject;
-  } catch {
-    // Same error as for JSON that is not an object.
-  }
-  throw new CliError('--values must be a JSON object', EXIT.usage);
+  return { ...(option === undefined ? {} : { option }), ...(text === undefined ? {} : { text }), ...(values === undefined ? {} : { values: jsonObjectFlag('values', values) }) };
 }
 
 async function requestOf(endpoint: Endpoint, id: string, session: string | undefined): Promise<AepEvent | undefined> {
   let found: WireEvent | undefined;
-  for await (const wire of heldEvents(endpoint, { type: 'attention.requested', ...(session === undefined ? {} : { session }) })) {
+  for await (const wire of storedEvents(endpoint, { type: 'attention.requested', ...(session === undefined ? {} : { session }) })) {
     const { event } = wire;
     if (event.id !== id) continue;
     // You may have read one question, and your answer would go to the other.
@@ -84,10 +107,10 @@ async function requestOf(endpoint: Endpoint, id: string, session: string | undef
 }
 
 /** Asks an agent to stop one turn, or its session. */
-export async function cancel(session: string, flags: CommandFlags & { readonly run?: string; readonly reason?: string }): Promise<number> {
+async function cancel(session: string, flags: CommandFlags & { readonly run?: string; readonly reason?: string }): Promise<number> {
   const { run, reason } = flags;
   const data = { scope: run === undefined ? 'session' : 'run', ...(reason === undefined ? {} : { reason }) };
-  return send(await controlEndpoint(flags), flags, session, {
+  return send(await findEndpoint(flags), flags, session, {
     make: (link, ackWindowMs) => link.sender.command('control.cancel', { session, ...(run === undefined ? {} : { run }), data, ...(ackWindowMs === undefined ? {} : { ackWindowMs }) }),
     isOutcome: (event, linked) => (linked && event.type === 'run.cancelled' && run !== undefined) || event.type === 'session.ended',
   });
@@ -95,7 +118,7 @@ export async function cancel(session: string, flags: CommandFlags & { readonly r
 
 /** Asks an agent to pause, or to continue. */
 export async function pauseOrResume(type: 'control.pause' | 'control.resume', session: string, flags: CommandFlags): Promise<number> {
-  return send(await controlEndpoint(flags), flags, session, {
+  return send(await findEndpoint(flags), flags, session, {
     make: (link, ackWindowMs) => link.sender.command(type, { session, data: {}, ...(ackWindowMs === undefined ? {} : { ackWindowMs }) }),
     isOutcome: (_event, linked) => linked,
   });
@@ -122,7 +145,7 @@ async function send(endpoint: Endpoint, flags: CommandFlags, session: string, { 
   try {
     // A repeated command may have its answer already.
     const held: WireEvent[] = [];
-    if (flags.id !== undefined) for await (const wire of heldEvents(endpoint, { session })) held.push(wire);
+    if (flags.id !== undefined) for await (const wire of storedEvents(endpoint, { session })) held.push(wire);
     let id = '';
     const outcome = await link.command(
       session,
@@ -142,9 +165,9 @@ async function send(endpoint: Endpoint, flags: CommandFlags, session: string, { 
 
 async function report(id: string, session: string, outcome: CommandOutcome, { json }: CommandFlags): Promise<void> {
   if (json === true) await print(outcomeJson(id, session, outcome));
-  else if (outcome.type === 'accepted') await print(`accepted  ${plain(id)}`);
+  else if (outcome.type === 'accepted') await print(`accepted  ${escapeText(id)}`);
   else say(`aep: ${outcomeText(outcome)}`);
-  if (outcome.type === 'timeout') say(plain(`to send the same command again, add --id ${id}`));
+  if (outcome.type === 'timeout') say(escapeText(`to send the same command again, add --id ${id}`));
 }
 
 async function waitFor(came: Promise<WireEvent>, seconds: number, json: boolean): Promise<number> {
@@ -160,4 +183,36 @@ async function waitFor(came: Promise<WireEvent>, seconds: number, json: boolean)
   }
   await print(json ? wire.json : eventLine(wire.event, painter(process.stdout)));
   return EXIT.ok;
+}
+
+/** `aep roster`. */
+export const rosterCommand = new Command('roster')
+  .description('List the connected sessions, and the commands that each accepts.')
+  .option('--json', 'Print each session as a JSON object')
+  .option(...URL_FLAG)
+  .option(...TOKEN_FLAG)
+  .addHelpText('after', '\nExample: aep roster')
+  .action(roster);
+
+type RosterEntry = Awaited<ReturnType<SocketClient['roster']>>[number];
+
+/** Lists the sessions of connected agents, and the commands that each accepts. */
+async function roster(flags: EndpointFlags & { readonly json?: boolean }): Promise<void> {
+  const endpoint = await findEndpoint(flags);
+  const link = await openLink(endpoint, { filter: { type: 'control.accepted' } });
+  try {
+    const entries = await link.client.roster();
+    const paint = painter(process.stdout);
+    if (flags.json !== true && process.stdout.isTTY && entries.length > 0) await print(paint.dim('session  agent  instance  accepts'));
+    for (const entry of entries) await print(flags.json === true ? exactJson(entry) : line(entry));
+    if (entries.length === 0) say('no agent with a session is connected');
+  } finally {
+    await link.close();
+  }
+}
+
+function line({ session, agent, instance, control }: RosterEntry): string {
+  const accepts = member(control, 'accepts');
+  const takes = Array.isArray(accepts) ? accepts.filter((type) => typeof type === 'string').map((type) => type.replace(/^control\./, '')) : [];
+  return [session, agent ?? '-', instance ?? '-', takes.length === 0 ? 'nothing' : takes.join(', ')].map(escapeText).join('  ');
 }

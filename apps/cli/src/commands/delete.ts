@@ -1,24 +1,35 @@
 import { createInterface } from 'node:readline/promises';
 
 import { formatCount } from '@aepkit/activity';
+import { Command } from '@commander-js/extra-typings';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { type Endpoint, fetchJson } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { print, say } from '../stdout.js';
-import { painter } from '../terminal.js';
-import { timeOfFlag } from '../time-flag.js';
+import { CliError, EXIT, type FlagsOf } from '../command.js';
+import { type Endpoint, fetchJson, findEndpoint } from '../endpoint.js';
+import { timeOfFlag, URL_FLAG } from '../flags.js';
+import { painter, print, say } from '../terminal.js';
 import { findSession, loadPage, type Session, sessionLines } from './sessions.js';
 import { folderOf } from './usage.js';
 
-/** Options of `aep delete`. */
-export interface DeleteOptions {
-  readonly url?: string;
-  readonly folder?: string;
-  readonly before?: string;
-  readonly yes?: boolean;
-  readonly json?: boolean;
-}
+/** `aep delete`. */
+export const deleteCommand = new Command('delete')
+  .description('Delete sessions, with all that is stored about them.')
+  .argument('[session...]', 'Ids of sessions, or their first characters')
+  .option('--folder <path>', 'All sessions in this folder, as aep show names it')
+  .option('--before <time>', 'All sessions whose last Event is older: 2026-01-31, or 90d')
+  .option('--yes', 'Delete without a question')
+  .option(...URL_FLAG)
+  .option('--json', 'Print the number of deleted sessions and Events as a JSON object')
+  .addHelpText('after', '\nExample: aep delete --folder ~/code/shop --before 30d');
+deleteCommand.action(deleteSessions);
+
+type DeleteOptions = FlagsOf<typeof deleteCommand>;
+
+/** `aep prune`. */
+export const pruneCommand = new Command('prune')
+  .description('Delete old sessions now, by the settings keep-days and keep-mb. The collector also does this every hour.')
+  .option(...URL_FLAG)
+  .option('--json', 'Print the number of deleted sessions and Events as a JSON object')
+  .action(async (flags) => send(await findEndpoint(flags), 'api/prune', {}, flags));
 
 const MAX_PAGE = 500;
 /** Maximum number of sessions that are listed before the question. */
@@ -27,19 +38,19 @@ const MAX_SHOWN = 10;
 const TIMEOUT_MS = 30 * 60_000;
 
 /** Deletes sessions with all that is stored about them. Asks first. */
-export async function deleteSessions(ids: readonly string[], options: DeleteOptions): Promise<number> {
+async function deleteSessions(ids: readonly string[], options: DeleteOptions): Promise<void> {
   const { folder, before, yes = false } = options;
   if (ids.length > 0 === (folder !== undefined || before !== undefined)) throw new CliError('name the sessions to delete, or use --folder, --before or both', EXIT.usage);
   if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
   // With the capture level `full`, sessions have the whole path.
   const searches = folder === undefined ? [options] : [...new Set([folder, folderOf(folder)])].map((name) => ({ ...options, folder: name }));
-  const endpoint = await controlEndpoint(options);
+  const endpoint = await findEndpoint(options);
   const now = Date.now();
   const found = ids.length > 0 ? await Promise.all(ids.map(async (id) => (await findSession(endpoint, id)).session)) : (await Promise.all(searches.map((search) => findAll(endpoint, search)))).flat();
   const sessions = [...new Map(found.map((session) => [session.key, session])).values()];
   if (sessions.length === 0) {
     say('no session matches: nothing was deleted');
-    return EXIT.ok;
+    return;
   }
   if (!yes) {
     if (!process.stdin.isTTY) throw new CliError('cannot ask without a terminal. Use --yes to delete without a question', EXIT.usage);
@@ -47,18 +58,14 @@ export async function deleteSessions(ids: readonly string[], options: DeleteOpti
     if (sessions.length > MAX_SHOWN) say(`… and ${sessions.length - MAX_SHOWN} more`);
     if (!(await confirm(`Delete ${formatCount(sessions.length, 'session')} for good? [y/N] `))) {
       say('nothing was deleted');
-      return EXIT.failure;
+      process.exitCode = EXIT.failure;
+      return;
     }
   }
-  return await send(endpoint, 'api/delete', { sessions: sessions.map(({ key }) => key) }, options);
+  await send(endpoint, 'api/delete', { sessions: sessions.map(({ key }) => key) }, options);
 }
 
-/** Deletes old sessions, by the settings of the collector. */
-export async function pruneSessions(options: Pick<DeleteOptions, 'url' | 'json'>): Promise<number> {
-  return await send(await controlEndpoint(options), 'api/prune', {}, options);
-}
-
-async function send(endpoint: Endpoint, path: string, request: object, { json }: DeleteOptions): Promise<number> {
+async function send(endpoint: Endpoint, path: string, request: object, { json }: DeleteOptions): Promise<void> {
   const deleted = (await fetchJson(endpoint, path, {
     method: 'POST',
     body: JSON.stringify(request),
@@ -67,7 +74,6 @@ async function send(endpoint: Endpoint, path: string, request: object, { json }:
     missing: 'cannot delete sessions',
   })) as { readonly sessions: number; readonly events: number };
   await print(json === true ? JSON.stringify(deleted) : `Deleted ${formatCount(deleted.sessions, 'session')} with ${formatCount(deleted.events, 'Event')}.`);
-  return EXIT.ok;
 }
 
 async function findAll(endpoint: Endpoint, { folder, before }: DeleteOptions): Promise<readonly Session[]> {

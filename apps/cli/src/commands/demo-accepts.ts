@@ -1,15 +1,12 @@
 import type { SocketStatus } from '@aepkit/binding-ws/client';
-import { createId } from '@aepkit/envelope';
-import { type CheckedAnswer, type CommandHandler, type CommandDecision, createEmitter, type Session } from '@aepkit/emitter';
+import { type CheckedAnswer, type CommandDecision, type CommandHandler, createEmitter, type Session } from '@aepkit/emitter';
 import { webSocketTransport } from '@aepkit/emitter/websocket';
+import { createId } from '@aepkit/envelope';
 import type { PayloadOf } from '@aepkit/taxonomy';
 
-import { type ControlFlags, controlEndpoint } from '../control/control-endpoint.js';
-import { notReached } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { interruptible } from '../interrupt.js';
-import { say } from '../stdout.js';
-import { plain } from '../terminal.js';
+import { CliError, EXIT, interruptible } from '../command.js';
+import { type EndpointFlags, findEndpoint, notReached } from '../endpoint.js';
+import { escapeText, say } from '../terminal.js';
 
 const AGENT = 'aep-demo';
 const ACCEPTS = ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume'];
@@ -38,8 +35,8 @@ const QUESTIONS: readonly { readonly subject: string; readonly hint: string; rea
 ];
 
 /** Plays an agent that asks questions and obeys commands, to try `aep inbox`, `respond`, `cancel`, `pause` and `resume`. */
-export async function demoAccepts(flags: ControlFlags): Promise<number> {
-  const endpoint = await controlEndpoint(flags);
+export async function demoAccepts(flags: EndpointFlags): Promise<void> {
+  const endpoint = await findEndpoint(flags);
   const status = Promise.withResolvers<SocketStatus>();
   const play = createPlay();
   const emitter = createEmitter({
@@ -55,9 +52,9 @@ export async function demoAccepts(flags: ControlFlags): Promise<number> {
     if (first.type === 'refused') throw new CliError(`${endpoint.url} rejects the connection: ${first.code}: ${first.detail}`, EXIT.refused);
     if (first.type === 'closed') throw new CliError(notReached(endpoint.url, first.detail));
     const session = await emitter.session();
-    say(plain(`session ${session.name} accepts commands. Press Ctrl-C to end it`));
+    say(escapeText(`session ${session.name} accepts commands. Press Ctrl-C to end it`));
     if (endpoint.token === undefined) say('without a token, no command can reach it. See --token-file in: aep demo --help');
-    return await interruptible((signal) => play.run(session, signal));
+    await interruptible((signal) => play.run(session, signal));
   } finally {
     await emitter.close({ timeoutMs: CLOSE_TIMEOUT_MS });
   }
@@ -73,7 +70,7 @@ interface Asked {
 }
 
 /** Creates the agent. It has one session and one turn, and asks one question at a time. */
-function createPlay(): { readonly decide: CommandHandler; run(session: Session, signal: AbortSignal): Promise<number> } {
+function createPlay(): { readonly decide: CommandHandler; run(session: Session, signal: AbortSignal): Promise<void> } {
   const run = createId();
   let asked: Asked | undefined;
   let cancelled = false;
@@ -112,12 +109,12 @@ function createPlay(): { readonly decide: CommandHandler; run(session: Session, 
         resolve(undefined);
       });
       if (signal.aborted) resolve(undefined);
-      say(plain(`${subject}: aep respond ${id} ${hint}`));
+      say(escapeText(`${subject}: aep respond ${id} ${hint}`));
     });
 
   return {
     decide(command, _session, respond) {
-      say(plain(`${command.type} ${command.id}`));
+      say(escapeText(`${command.type} ${command.id}`));
       if (command.type === 'control.attention.respond') return answer(respond);
       if (command.type === 'control.cancel') return cancel();
       const phase = command.type === 'control.pause' ? 'paused' : 'working';
@@ -129,18 +126,17 @@ function createPlay(): { readonly decide: CommandHandler; run(session: Session, 
       for (const question of QUESTIONS) {
         const given = await ask(session, question, signal);
         if (given === undefined) break;
-        say(plain(`answered: ${JSON.stringify(given)}`));
+        say(escapeText(`answered: ${JSON.stringify(given)}`));
       }
-      if (cancelled) return EXIT.ok;
+      if (cancelled) return;
       if (signal.aborted) {
         if (asked !== undefined) session.emit('attention.resolved', { subject: asked.id, run, cause: asked.id, data: { resolution: 'dismissed' } });
         session.emit('run.cancelled', { run, data: { by: 'user' } });
         session.end({ data: { reason: 'killed' } });
-        return EXIT.ok;
+        return;
       }
       session.emit('run.finished', { run });
       session.end();
-      return EXIT.ok;
     },
   };
 }

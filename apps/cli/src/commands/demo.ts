@@ -3,17 +3,26 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { fetchJson } from '../endpoint.js';
-import { EXIT } from '../exit-code.js';
-import { say } from '../stdout.js';
+import { Command, Option } from '@commander-js/extra-typings';
 
-/** Options of `aep demo`. */
-export interface DemoOptions {
-  readonly url?: string;
-  readonly scenario: string;
-  readonly pace: number;
-}
+import type { FlagsOf } from '../command.js';
+import { fetchJson, findEndpoint } from '../endpoint.js';
+import { URL_FLAG, whole } from '../flags.js';
+import { say } from '../terminal.js';
+import { demoAccepts } from './demo-accepts.js';
+
+/** `aep demo`. */
+export const demoCommand = new Command('demo')
+  .description('Play recorded sessions of an agent, to try aepkit.')
+  .addOption(new Option('--scenario <name>', 'Recording to play').choices(['success', 'failure', 'approved', 'denied', 'all']).default('all'))
+  .option('--pace <ms>', 'Time between hook calls in milliseconds', whole, 300)
+  .option('--accepts', 'Play an agent that asks questions and obeys commands instead, to try aep inbox, respond, cancel, pause and resume')
+  .option('--token-file <file>', 'With --accepts: file with a token that has the scope control (default: the key of your own collector, or AEP_TOKEN)')
+  .option(...URL_FLAG)
+  .addHelpText('after', '\nExamples: aep demo --scenario approved --pace 1000\n          aep demo --accepts');
+demoCommand.action((flags) => (flags.accepts === true ? demoAccepts(flags) : demo(flags)));
+
+type DemoOptions = FlagsOf<typeof demoCommand>;
 
 interface Recorded {
   readonly hook: string;
@@ -24,8 +33,8 @@ interface Recorded {
 const SCENARIOS = ['success', 'failure', 'approved', 'denied'];
 
 /** Plays recorded hook calls of Claude Code. Each session gets a new id. */
-export async function demo(options: DemoOptions): Promise<number> {
-  const endpoint = await controlEndpoint(options);
+async function demo(options: DemoOptions): Promise<void> {
+  const endpoint = await findEndpoint(options);
   const recordings = await readRecordings();
   for (const [index, calls] of recordings.entries()) {
     const scenario = SCENARIOS[index] ?? `session ${index + 1}`;
@@ -42,7 +51,6 @@ export async function demo(options: DemoOptions): Promise<number> {
       });
     }
   }
-  return EXIT.ok;
 }
 
 async function readRecordings(): Promise<readonly (readonly Recorded[])[]> {

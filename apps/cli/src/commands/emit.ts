@@ -3,33 +3,35 @@ import { createReadStream } from 'node:fs';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
 import { AEP_VERSION, type AepEvent, createId, EnvelopeError, isAgentScoped, isForeignEmitter, sourceUri, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { checkEmission } from '@aepkit/taxonomy';
+import { Command } from '@commander-js/extra-typings';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { causeOf, notReached } from '../endpoint.js';
-import { eventIssues } from '../event-issues.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { issueText } from '../issue-text.js';
-import { readLines } from '../read-lines.js';
-import { severityFlag } from '../severity-flag.js';
-import { print, say } from '../stdout.js';
-import { plain } from '../terminal.js';
-import { unknownMembers } from '../unknown-members.js';
+import { CliError, EXIT, type FlagsOf } from '../command.js';
+import { causeOf, findEndpoint, notReached } from '../endpoint.js';
+import { eventIssues, issueText, unknownMembers } from '../event-issues.js';
+import { severityFlag, URL_FLAG, whole } from '../flags.js';
+import { readLines } from '../logs/read-lines.js';
+import { escapeText, print, say } from '../terminal.js';
 
-/** Options of `aep emit`. */
-export interface EmitOptions {
-  readonly url?: string;
-  readonly type?: string;
-  readonly session?: string;
-  readonly agent?: string;
-  readonly subject?: string;
-  readonly run?: string;
-  readonly severity?: string;
-  readonly data?: string;
-  readonly seq?: number;
-  readonly epoch?: number;
-  readonly strict?: boolean;
-  readonly dryRun?: boolean;
-}
+/** `aep emit`. */
+export const emitCommand = new Command('emit')
+  .description('Send one Event made from flags, or a file of Events.')
+  .argument('[file]', 'File of Events (JSONL), or - for standard input')
+  .option('--type <type>', 'Type of the Event, such as progress.status')
+  .option('--session <session>', 'Id of its session')
+  .option('--agent <agent>', 'Name of the agent that reports it', 'aep-cli')
+  .option('--subject <subject>', 'Its subject, such as the name of a tool')
+  .option('--run <run>', 'Id of its turn')
+  .option('--severity <level>', 'Its severity: debug, info, notice, warning, error or critical')
+  .option('--data <json>', 'Its payload, a JSON object')
+  .option('--seq <n>', 'Its number in the session (default: 0)', whole)
+  .option('--epoch <n>', 'Epoch of that number (default: the time in milliseconds, so that each call starts a new epoch)', whole)
+  .option('--strict', 'Send nothing that aep validate would report (default: warn, and send it)')
+  .option('--dry-run', 'Print the Events instead of sending them')
+  .option(...URL_FLAG)
+  .addHelpText('after', '\nExample: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'');
+emitCommand.action(emit);
+
+type EmitOptions = FlagsOf<typeof emitCommand>;
 
 /** Number of Events in one request. */
 const BATCH = 500;
@@ -37,14 +39,14 @@ const BATCH = 500;
 const MAX_WARNED = 20;
 
 /** Sends the Event that the flags describe, or the Events of a file unchanged. */
-export async function emit(file: string | undefined, options: EmitOptions): Promise<number> {
+async function emit(file: string | undefined, options: EmitOptions): Promise<void> {
   if ((file === undefined) === (options.type === undefined)) throw new CliError('name a file of Events, or use --type to send one Event', EXIT.usage);
   const batches = file === undefined ? [[eventOf(options)]] : readBatches(file, options.strict === true);
   if (options.dryRun === true) {
     for await (const batch of batches) for (const { json } of batch) await print(json);
-    return EXIT.ok;
+    return;
   }
-  const endpoint = await controlEndpoint(options);
+  const endpoint = await findEndpoint(options);
   const emitter = new HttpEmitter({
     url: new URL('events', endpoint.url),
     ...(endpoint.token === undefined ? {} : { token: endpoint.token }),
@@ -66,11 +68,10 @@ export async function emit(file: string | undefined, options: EmitOptions): Prom
     throw error;
   }
   say(`${sent} accepted`);
-  return EXIT.ok;
 }
 
 function eventOf(options: EmitOptions): WireEvent {
-  const { type = '', session, agent = 'aep-cli', subject, run, severity } = options;
+  const { type = '', session, agent, subject, run, severity } = options;
   const positioned = !isAgentScoped(type) && !isForeignEmitter(type);
   const event: Record<string, unknown> = {
     aep: AEP_VERSION,
@@ -99,7 +100,7 @@ function eventOf(options: EmitOptions): WireEvent {
   const words = problemsOf(wire.event);
   words.push(...unknownMembers(wire.event).map((path) => `unknown-member at ${path}: the schema of ${type} does not list it`));
   if (words.length > 0 && options.strict === true) throw new CliError(`${words.join('; ')}. Nothing was sent`);
-  for (const text of words) say(plain(`aep: warning: ${text}`));
+  for (const text of words) say(escapeText(`aep: warning: ${text}`));
   return wire;
 }
 
@@ -129,7 +130,7 @@ async function* readBatches(file: string, strict: boolean): AsyncGenerator<WireE
       const text = `${file}:${line.number}: ${words.join('; ')}`;
       if (strict) throw new CliError(`${text}. Lines from ${first} on were not sent`);
       faulty += 1;
-      if (faulty <= MAX_WARNED) say(plain(`aep: warning: ${text}`));
+      if (faulty <= MAX_WARNED) say(escapeText(`aep: warning: ${text}`));
     }
     batch.push(line.event);
     if (batch.length === BATCH) {

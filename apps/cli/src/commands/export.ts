@@ -1,27 +1,29 @@
 import { once } from 'node:events';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { openExportFolder } from '../export-folder.js';
-import { collectorPages, type Pages, storedPages, type Wanted } from '../export-source.js';
-import { type FilterFlags, filterOf } from '../filter-flags.js';
-import { interruptible } from '../interrupt.js';
-import { counted, Progress } from '../progress.js';
-import { say } from '../stdout.js';
-import { plain } from '../terminal.js';
-import { timeOfFlag } from '../time-flag.js';
+import { formatCount } from '@aepkit/activity';
 
-/** Options of `aep export`. */
-export interface ExportOptions extends FilterFlags {
-  readonly url?: string;
-  readonly data?: string;
-  readonly since?: string;
-  readonly until?: string;
-  readonly force?: boolean;
-}
+import { CliError, EXIT, type FlagsOf, interruptible } from '../command.js';
+import { findEndpoint } from '../endpoint.js';
+import { filterCommand, filterOf, timeOfFlag, TIMES } from '../flags.js';
+import { openExportFolder } from '../logs/export-folder.js';
+import { collectorPages, type Pages, storedPages, type Wanted } from '../logs/export-source.js';
+import { escapeText, Progress, say } from '../terminal.js';
+
+/** `aep export`. */
+export const exportCommand = filterCommand('export')
+  .description('Write stored Events as JSON lines: a folder with one file per session, or one stream.')
+  .argument('[target]', 'Folder, or - for standard output', '-')
+  .option('--data <folder>', 'Read this data folder instead of asking a collector. A collector can use it at the same time')
+  .option('--since <time>', `Only this time and later: ${TIMES}`)
+  .option('--until <time>', 'Only before this time')
+  .option('--force', 'Replace an earlier export in this folder')
+  .addHelpText('after', '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history');
+exportCommand.action(exportEvents);
+
+type ExportOptions = FlagsOf<typeof exportCommand>;
 
 /** Writes the Events of a collector or a data folder as JSONL, to a folder of logs or to standard output. */
-export async function exportEvents(target: string, options: ExportOptions): Promise<number> {
+async function exportEvents(target: string, options: ExportOptions): Promise<void> {
   if (options.data !== undefined && options.url !== undefined) throw new CliError('use --url or --data, not both', EXIT.usage);
   if (options.force === true && target === '-') throw new CliError('--force needs a folder to replace', EXIT.usage);
   const wanted: Wanted = {
@@ -29,23 +31,22 @@ export async function exportEvents(target: string, options: ExportOptions): Prom
     since: options.since === undefined ? undefined : timeOfFlag('since', options.since),
     until: options.until === undefined ? undefined : timeOfFlag('until', options.until),
   };
-  return await interruptible(async (signal) => {
-    const pages = options.data === undefined ? collectorPages(await controlEndpoint(options), wanted, signal) : storedPages(options.data, wanted);
-    return target === '-' ? await toStandardOutput(pages, signal) : await toFolder(pages, target, options.force === true, signal);
+  await interruptible(async (signal) => {
+    const pages = options.data === undefined ? collectorPages(await findEndpoint(options), wanted, signal) : storedPages(options.data, wanted);
+    await (target === '-' ? toStandardOutput(pages, signal) : toFolder(pages, target, options.force === true, signal));
   });
 }
 
-async function toStandardOutput(pages: Pages, signal: AbortSignal): Promise<number> {
+async function toStandardOutput(pages: Pages, signal: AbortSignal): Promise<void> {
   for await (const page of guarded(pages, signal)) {
     if (page.length > 0 && !process.stdout.write(page.map(({ json }) => `${json}\n`).join(''))) await once(process.stdout, 'drain', { signal }).catch(() => undefined);
   }
-  return EXIT.ok;
 }
 
-async function toFolder(pages: Pages, target: string, force: boolean, signal: AbortSignal): Promise<number> {
+async function toFolder(pages: Pages, target: string, force: boolean, signal: AbortSignal): Promise<void> {
   const folder = await openExportFolder(target, force, (path, what) => {
     const left = what === 'partial' ? `an unfinished export is in ${path}. Delete it` : `the export that an unfinished one was replacing is in ${path}. Move or delete it`;
-    say(plain(`aep: ${left}, unless an export is running`));
+    say(escapeText(`aep: ${left}, unless an export is running`));
   });
   const progress = new Progress();
   let events = 0;
@@ -53,12 +54,11 @@ async function toFolder(pages: Pages, target: string, force: boolean, signal: Ab
     for await (const page of guarded(pages, signal)) {
       await folder.append(page);
       events += page.length;
-      progress.show(() => counted(events, 'Event'));
+      progress.show(() => formatCount(events, 'Event'));
     }
     progress.clear();
     const files = await folder.finish();
-    say(`${counted(events, 'Event')} in ${counted(files, 'file')}`);
-    return EXIT.ok;
+    say(`${formatCount(events, 'Event')} in ${formatCount(files, 'file')}`);
   } catch (error) {
     progress.clear();
     await folder.discard();

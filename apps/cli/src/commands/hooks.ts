@@ -1,18 +1,57 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { formatCount } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
-import { type HookChange, HookError, type HookStatus, hookStatus, installHooks, uninstallHooks } from '@aepkit/agents/hooks';
+import { type HookChange, HookError, type HookStatus, hookStatus, installHooks, textDiff, uninstallHooks } from '@aepkit/agents/hooks';
 import { hookFolder } from '@aepkit/config/folders';
+import { Argument, Command } from '@commander-js/extra-typings';
 
-import { usersCollector } from '../collector-settings.js';
-import { endpointOf } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
+import { CliError, EXIT, withExitCode } from '../command.js';
+import { endpointOf, usersCollector } from '../endpoint.js';
+import { positive } from '../flags.js';
 import { HOOK_PROGRAM } from '../hook-program.js';
 import { accepts, collectorLog } from '../start-collector.js';
-import { print, say } from '../stdout.js';
-import { painter, plain } from '../terminal.js';
-import { paintedDiff } from '../text-diff.js';
+import { escapeText, type Paint, painter, print, say } from '../terminal.js';
+
+/** `aep hooks`. */
+export const hooksCommand = new Command('hooks').description('Connect agents to aepkit, or disconnect them.');
+
+const AGENT = new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys()]);
+const change = (name: string) =>
+  hooksCommand
+    .command(name)
+    .addArgument(AGENT)
+    .option('--all', 'Every agent on this machine')
+    .option('--project', 'Change the settings of the project in this folder instead of your own')
+    .option('--dry-run', 'Show the change without making it');
+
+change('install')
+  .description('Add hooks to the settings of an agent. Nothing else in the file changes.')
+  .option('--hold <seconds>', 'Answer permission prompts of Codex, and forms in Claude Code, in aepkit first. The agent shows them this many seconds later (default: off)', positive)
+  .option('--events <name...>', 'Install only these hooks')
+  .addHelpText('after', '\nExample: aep hooks install claude-code --dry-run')
+  .action(withExitCode((name, flags) => forAgents(name, flags, install)));
+
+change('uninstall')
+  .description('Remove the hooks of aepkit from the settings of an agent. Nothing else in the file changes.')
+  .addHelpText('after', '\nExample: aep hooks uninstall claude-code')
+  .action(withExitCode((name, flags) => forAgents(name, flags, uninstall)));
+
+hooksCommand
+  .command('status')
+  .description('Show which hooks are installed, and whether they work. If they do not, the exit code is 1.')
+  .addArgument(AGENT)
+  .option('--json', 'Print one JSON object')
+  .addHelpText('after', '\nExample: aep hooks status claude-code')
+  .action(withExitCode(status));
+
+/** Help of `aep hook`. The command itself starts in run-hook.ts. */
+export const hookCommand = new Command('hook')
+  .description('Report one hook call from standard input. Agents run this command.')
+  .addArgument(new Argument('<agent>', 'Agent that calls').choices([...AGENTS.keys()]))
+  .option('--hold <seconds>', 'If the agent asks a question, wait this many seconds for your answer in aepkit (default: 0)')
+  .addHelpText('after', '\nIt always ends with exit code 0, and prints only your answer to a question.\nExample, in the settings of Claude Code: "command": "aep hook claude-code", "timeout": 5');
 
 /** Flags of `aep hooks install` and `aep hooks uninstall`. */
 export interface HookFlags {
@@ -28,9 +67,9 @@ export interface HookFlags {
 const HEALTH_TIMEOUT_MS = 1000;
 
 /** Runs a command for the named agent, or with `--all` for every agent that is found on this machine. */
-export async function forAgents(name: string | undefined, flags: HookFlags, run: (agent: string, flags: HookFlags) => Promise<number>): Promise<number> {
+async function forAgents(name: string | undefined, flags: HookFlags, run: (agent: string, flags: HookFlags) => Promise<void>): Promise<number> {
   if ((name !== undefined) === (flags.all === true)) throw new CliError('name an agent, or use --all', EXIT.usage);
-  if (name !== undefined) return await run(name, flags);
+  if (name !== undefined) return await run(name, flags).then(() => EXIT.ok);
   let [found, code]: [boolean, number] = [false, EXIT.ok];
   for (const agent of AGENTS.keys()) {
     if (!(await hookStatus(agent)).found) continue;
@@ -39,7 +78,7 @@ export async function forAgents(name: string | undefined, flags: HookFlags, run:
       await run(agent, flags);
     } catch (error) {
       if (!(error instanceof HookError)) throw error;
-      say(plain(`${agent}: ${error.message}`));
+      say(escapeText(`${agent}: ${error.message}`));
       code = EXIT.failure;
     }
   }
@@ -49,35 +88,33 @@ export async function forAgents(name: string | undefined, flags: HookFlags, run:
 }
 
 /** `aep hooks install`. */
-export async function install(agent: string, { project, dryRun, hold, events }: HookFlags): Promise<number> {
+async function install(agent: string, { project, dryRun, hold, events }: HookFlags): Promise<void> {
   const change = await installHooks(agent, { program: HOOK_PROGRAM, data: usersCollector().data, project: project === true ? process.cwd() : undefined, dryRun, holdS: hold, events });
   if (dryRun === true) return showDiff(change);
   sayBackup(change);
   const [user, inProject] = await bothStatuses(agent);
   const { title, hooks, problems, notes } = project === true ? inProject : user;
-  say(plain(`${change.before === change.after ? 'nothing to do: ' : ''}${title} has ${countOf(hooks)} in ${change.file}`));
-  for (const text of [...problems, ...notes]) say(plain(text));
-  if (user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0) say(plain(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is stored twice. Remove one: aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`));
+  say(escapeText(`${change.before === change.after ? 'nothing to do: ' : ''}${title} has ${formatCount(hooks.length, 'hook')} in ${change.file}`));
+  for (const text of [...problems, ...notes]) say(escapeText(text));
+  if (user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0) say(escapeText(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is stored twice. Remove one: aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`));
   const url = process.env.AEP_URL ?? '';
-  if (url !== '' && !(await accepts(socketPath()))) say(plain(`set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`));
+  if (url !== '' && !(await accepts(socketPath()))) say(escapeText(`set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`));
   const terminal = (await AGENTS.get(agent)?.())?.adapter.questions.PermissionRequest;
   if (hold === undefined && terminal === 'afterwards') {
     say(`${title} asks for permission in its terminal. To answer in aepkit first, run: aep hooks install ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`);
   }
-  return EXIT.ok;
 }
 
 /** `aep hooks uninstall`. */
-export async function uninstall(agent: string, { project, dryRun }: HookFlags): Promise<number> {
+async function uninstall(agent: string, { project, dryRun }: HookFlags): Promise<void> {
   const change = await uninstallHooks(agent, { project: project === true ? process.cwd() : undefined, dryRun });
   if (dryRun === true) return showDiff(change);
   sayBackup(change);
-  say(plain(change.before === change.after ? `nothing to do: no hooks of aep in ${change.file}` : change.after === undefined ? `removed ${change.file}, which had nothing but hooks of aep` : `removed the hooks of aep from ${change.file}`));
-  return EXIT.ok;
+  say(escapeText(change.before === change.after ? `nothing to do: no hooks of aep in ${change.file}` : change.after === undefined ? `removed ${change.file}, which had nothing but hooks of aep` : `removed the hooks of aep from ${change.file}`));
 }
 
 /** `aep hooks status`. The exit code is 1 if calls of the named agent, or of any agent with hooks, do not arrive. */
-export async function status(name: string | undefined, { json }: { readonly json?: boolean }): Promise<number> {
+async function status(name: string | undefined, { json }: { readonly json?: boolean }): Promise<number> {
   const scopes: (HookStatus & { readonly agent: string; readonly scope: string })[] = [];
   for (const agent of name === undefined ? AGENTS.keys() : [name]) {
     const [user, project] = await bothStatuses(agent);
@@ -127,29 +164,39 @@ function socketPath(): string {
 async function show(scopes: readonly (HookStatus & { readonly agent: string; readonly scope: string })[], { address, answers, relay }: CollectorStatus): Promise<void> {
   const paint = painter(process.stdout);
   for (const { agent, scope, file, hooks, missing, problems, notes } of scopes) {
-    await print(plain(`${agent}  ${scope}  ${file}: ${hooks.length === 0 ? 'not installed' : countOf(hooks)}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`));
+    await print(escapeText(`${agent}  ${scope}  ${file}: ${hooks.length === 0 ? 'not installed' : formatCount(hooks.length, 'hook')}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`));
     for (const command of new Set(hooks.map((hook) => hook.command))) {
       const events = hooks.filter((hook) => hook.command === command).map(({ event, matcher }) => (matcher === undefined ? event : `${event} (only for ${matcher})`));
-      await print(paint.dim(plain(`  ${events.length === hooks.length ? 'all' : events.join(', ')}: ${command}`)));
+      await print(paint.dim(escapeText(`  ${events.length === hooks.length ? 'all' : events.join(', ')}: ${command}`)));
     }
-    for (const problem of problems) await print(paint.red(plain(`  problem: ${problem}`)));
-    for (const note of notes) await print(plain(`  ${note}`));
+    for (const problem of problems) await print(paint.red(escapeText(`  problem: ${problem}`)));
+    for (const note of notes) await print(escapeText(`  ${note}`));
   }
   const found = relay === true ? 'is a relay, which does not accept hook calls. Set AEP_URL to a collector' : answers ? 'answers' : 'does not answer. Hook calls are saved until it does (aep spool)';
-  await print(plain(`collector  ${address}: ${found}`));
-  if (!answers && existsSync(collectorLog())) await print(plain(`  log of the last collector that a hook has started: ${collectorLog()}`));
+  await print(escapeText(`collector  ${address}: ${found}`));
+  if (!answers && existsSync(collectorLog())) await print(escapeText(`  log of the last collector that a hook has started: ${collectorLog()}`));
 }
 
-async function showDiff(change: HookChange): Promise<number> {
+async function showDiff(change: HookChange): Promise<void> {
   await print(paintedDiff(change, painter(process.stdout)));
   say('dry run: nothing was written');
-  return EXIT.ok;
 }
 
 function sayBackup({ backup }: HookChange): void {
-  if (backup !== undefined) say(plain(`copy of the file before the change: ${backup}`));
+  if (backup !== undefined) say(escapeText(`copy of the file before the change: ${backup}`));
 }
 
-function countOf(hooks: readonly unknown[]): string {
-  return `${hooks.length} ${hooks.length === 1 ? 'hook' : 'hooks'}`;
+/** Returns a unified diff for people. Characters that a terminal would obey are escaped. */
+export function paintedDiff(change: HookChange, paint: Paint): string {
+  return textDiff(change)
+    .trimEnd()
+    .split('\n')
+    .map((line) => {
+      const shown = escapeText(line.replace(/\r$/, '')).replaceAll(String.raw`\x09`, '\t');
+      if (/^(---|\+\+\+) /.test(line)) return paint.bold(shown);
+      if (line.startsWith('+')) return paint.green(shown);
+      if (line.startsWith('-')) return paint.red(shown);
+      return line.startsWith('@@') ? paint.cyan(shown) : shown;
+    })
+    .join('\n');
 }

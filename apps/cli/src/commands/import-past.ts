@@ -3,14 +3,10 @@ import { resolve } from 'node:path';
 import { formatCount } from '@aepkit/activity';
 import type { FoundTranscripts, ImportProgress } from '@aepkit/collector';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { type Endpoint, fetchJson } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { interruptible } from '../interrupt.js';
-import { Progress } from '../progress.js';
-import { print, say } from '../stdout.js';
-import { plain } from '../terminal.js';
-import { timeOfFlag } from '../time-flag.js';
+import { CliError, EXIT, interruptible } from '../command.js';
+import { type Endpoint, fetchJson, findEndpoint } from '../endpoint.js';
+import { timeOfFlag } from '../flags.js';
+import { escapeText, print, Progress, say } from '../terminal.js';
 
 /** Options of `aep import --from`. */
 export interface ImportPastOptions {
@@ -42,7 +38,7 @@ const STORED = {
 
 /** Imports the past sessions of agents from the files in which they keep them. */
 export async function importPast(options: ImportPastOptions): Promise<number> {
-  const endpoint = await controlEndpoint(options);
+  const endpoint = await findEndpoint(options);
   const query = {
     ...(options.from === 'all' ? {} : { from: [options.from] }),
     ...(options.since === undefined ? {} : { since: timeOfFlag('since', options.since) }),
@@ -88,8 +84,8 @@ function parameters(query: { readonly from?: readonly string[]; readonly since?:
 
 function foundLines({ agents, capture }: Found): string[] {
   const lines = agents.map(({ agent, files, bytes, since, newFiles }) => {
-    if (files === 0 || since === null) return `${plain(agent)}: no past sessions found`;
-    return `${plain(agent)}: ${formatCount(files, 'file')} since ${new Date(since).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })}, ${formatBytes(bytes)}; ${newFiles === 0 ? 'all imported' : `${newFiles.toLocaleString('en')} new or changed`}`;
+    if (files === 0 || since === null) return `${escapeText(agent)}: no past sessions found`;
+    return `${escapeText(agent)}: ${formatCount(files, 'file')} since ${new Date(since).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })}, ${formatBytes(bytes)}; ${newFiles === 0 ? 'all imported' : `${newFiles.toLocaleString('en')} new or changed`}`;
   });
   if (agents.every(({ newFiles }) => newFiles === 0)) return lines;
   return [...lines, `Stores ${STORED[capture]}. A later import cannot add text to these sessions. The setting "capture" decides this: aep config check`];
@@ -106,7 +102,7 @@ export function resultLines({ state, sessions, turns, calls, inputTokens, output
     events === 0 ? 'Nothing new.' : `Imported ${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')} and ${tokens} tokens.`,
     ...(state === 'stopped' ? ['Stopped before the end. Run it again to continue.'] : []),
     ...(unreadable > 0 ? [`${formatCount(unreadable, 'file')} could not be read. The log of the collector says why.`] : []),
-    ...(unknownLines > 0 ? [`${formatCount(unknownLines, 'line')} ${unknownLines === 1 ? 'was' : 'were'} not understood, written by ${plain(unknownVersions.join(', '))}. A newer version of aepkit may know them.`] : []),
+    ...(unknownLines > 0 ? [`${formatCount(unknownLines, 'line')} ${unknownLines === 1 ? 'was' : 'were'} not understood, written by ${escapeText(unknownVersions.join(', '))}. A newer version of aepkit may know them.`] : []),
   ];
 }
 

@@ -1,23 +1,33 @@
+import { formatCount } from '@aepkit/activity';
+import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
 import type { WireEvent } from '@aepkit/envelope';
+import { Command, Option } from '@commander-js/extra-typings';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { causeOf, type Endpoint, notReached } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { findLogs } from '../import-files.js';
-import { type LinePlace, readLogs } from '../import-lines.js';
-import { interruptible } from '../interrupt.js';
-import { counted, Progress } from '../progress.js';
-import { print, say } from '../stdout.js';
-import { plain } from '../terminal.js';
+import { CliError, EXIT, type FlagsOf, interruptible, withExitCode } from '../command.js';
+import { causeOf, type Endpoint, findEndpoint, notReached } from '../endpoint.js';
+import { positive, URL_FLAG } from '../flags.js';
+import { findLogs } from '../logs/import-files.js';
+import { type LinePlace, readLogs } from '../logs/import-lines.js';
+import { escapeText, print, Progress, say } from '../terminal.js';
+import { importPast } from './import-past.js';
 
-/** Options of `aep import`. */
-export interface ImportOptions {
-  readonly url?: string;
-  readonly keepGoing?: boolean;
-  readonly maxLineBytes?: number;
-  readonly json?: boolean;
-}
+/** `aep import`. */
+export const importCommand = new Command('import')
+  .description('Import past sessions of an agent, or log files. If you repeat an import, it adds only what is new.')
+  .argument('[path...]', 'Log files (JSONL), folders of them, or - for standard input')
+  .addOption(new Option('--from <agent>', 'Import the past sessions that this agent has stored on this machine').choices([...TRANSCRIPT_FORMATS.keys(), 'all']))
+  .option('--since <time>', 'With --from: only sessions used since then, such as 30d or 2026-01-31')
+  .option('--project <folder>', 'With --from: only sessions in this folder')
+  .option('--dry-run', 'With --from: show how much there is, and import nothing')
+  .option('--keep-going', 'Skip and report invalid lines (default: stop at the first)')
+  .option('--max-line-bytes <n>', 'Maximum length of a line in bytes (default: 67108864)', positive)
+  .option(...URL_FLAG)
+  .option('--json', 'Print the result as a JSON object')
+  .addHelpText('after', '\nExamples: aep import --from claude-code --since 30d\n          aep import backup\n          zcat old.jsonl.gz | aep import -');
+importCommand.action(withExitCode(importEvents));
+
+type ImportOptions = FlagsOf<typeof importCommand>;
 
 /** Maximum number of Events in one request. */
 const BATCH_EVENTS = 1000;
@@ -31,9 +41,12 @@ const MAX_LINE_BYTES = 67_108_864;
 type Placed = LinePlace & { readonly event: WireEvent };
 
 /** Sends the Events of logs to a collector, unchanged. The collector ignores duplicates, so an import can be repeated. */
-export async function importEvents(paths: readonly string[], options: ImportOptions): Promise<number> {
+async function importEvents(paths: readonly string[], options: ImportOptions): Promise<number> {
+  const { from } = options;
+  if ((from === undefined) === (paths.length === 0)) throw new CliError('name an agent with --from, or files to import', EXIT.usage);
+  if (from !== undefined) return await importPast({ ...options, from });
   if (paths.filter((path) => path === '-').length > 1) throw new CliError('use - only once: it is standard input', EXIT.usage);
-  const endpoint = await controlEndpoint(options);
+  const endpoint = await findEndpoint(options);
   const progress = new Progress();
   return await interruptible((signal) => new Import(endpoint, options, progress, signal).run(paths)).finally(() => {
     progress.clear();
@@ -73,9 +86,9 @@ class Import {
     let leftOut = 0;
     const groups = await findLogs(paths, (path) => {
       leftOut += 1;
-      if (leftOut <= MAX_NAMED) say(plain(`skipped, because it is not a log: ${path}`));
+      if (leftOut <= MAX_NAMED) say(escapeText(`skipped, because it is not a log: ${path}`));
     });
-    if (leftOut > MAX_NAMED) say(`skipped ${counted(leftOut - MAX_NAMED, 'more file')}`);
+    if (leftOut > MAX_NAMED) say(`skipped ${formatCount(leftOut - MAX_NAMED, 'more file')}`);
     let sending: Promise<void> = Promise.resolve();
     const send = async (batch: readonly Placed[]): Promise<void> => {
       await sending;
@@ -105,7 +118,7 @@ class Import {
           await send(batch);
           batch = [];
           chars = 0;
-          this.#progress.show(() => `${counted(this.#accepted, 'Event')}, log ${index + 1} of ${groups.length}`);
+          this.#progress.show(() => `${formatCount(this.#accepted, 'Event')}, log ${index + 1} of ${groups.length}`);
         }
         batch.push(line);
         chars += size;
@@ -125,8 +138,8 @@ class Import {
     if (this.#options.json === true) {
       await print(JSON.stringify({ accepted: this.#accepted, new: fresh, duplicates: this.#accepted - fresh, bad: this.#bad }));
     } else {
-      const bad = this.#bad === 0 ? '' : `, ${counted(this.#bad, 'invalid line')} skipped`;
-      say(`${counted(this.#accepted, 'Event')} accepted: ${fresh.toLocaleString('en-US')} new, ${(this.#accepted - fresh).toLocaleString('en-US')} already stored${bad}`);
+      const bad = this.#bad === 0 ? '' : `, ${formatCount(this.#bad, 'invalid line')} skipped`;
+      say(`${formatCount(this.#accepted, 'Event')} accepted: ${fresh.toLocaleString('en-US')} new, ${(this.#accepted - fresh).toLocaleString('en-US')} already stored${bad}`);
     }
     return this.#bad === 0 ? EXIT.ok : EXIT.failure;
   }
@@ -149,7 +162,6 @@ class Import {
         if (this.#options.keepGoing !== true && before.length > 0) {
           // The import stops at this line, so send the lines before it.
           await this.#deliver(before);
-          this.#report(refused, error.message);
         }
         this.#report(refused, error.message);
         rest = [...before, ...after];
@@ -161,18 +173,18 @@ class Import {
   #report({ file, line }: LinePlace, reason: string): void {
     this.#progress.clear();
     const text = `${file}:${line}: ${reason}`;
-    if (this.#options.keepGoing !== true) throw new CliError(`${text}. ${counted(this.#accepted, 'Event')} accepted before it. --keep-going skips such lines`);
+    if (this.#options.keepGoing !== true) throw new CliError(`${text}. ${formatCount(this.#accepted, 'Event')} accepted before it. --keep-going skips such lines`);
     this.#bad += 1;
-    say(plain(text));
+    say(escapeText(text));
   }
 
   #interrupted(): CliError {
-    return new CliError(`interrupted. ${counted(this.#accepted, 'Event')} accepted. Run the command again to continue`, EXIT.interrupted);
+    return new CliError(`interrupted. ${formatCount(this.#accepted, 'Event')} accepted. Run the command again to continue`, EXIT.interrupted);
   }
 
   #failure(error: HttpEmitError): CliError {
     if (error.code === 'aborted') return this.#interrupted();
-    const before = `${counted(this.#accepted, 'Event')} accepted before the error. Run the command again to continue`;
+    const before = `${formatCount(this.#accepted, 'Event')} accepted before the error. Run the command again to continue`;
     if (error.code === 'network' && error.status === undefined) return new CliError(`${notReached(this.#endpoint.url, causeOf(error.cause))}. ${before}`);
     if (error.status === 404 || error.status === 405) return new CliError(`${this.#endpoint.url} does not accept imports: it is not a collector, or an older version`);
     return new CliError(`${error.message} (${error.code}). ${before}`);

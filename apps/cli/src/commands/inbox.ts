@@ -2,35 +2,36 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
 
 import { dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { Command } from '@commander-js/extra-typings';
 
+import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
 import { askAnswer, type Talk } from '../control/ask-answer.js';
-import { type ControlFlags, controlEndpoint } from '../control/control-endpoint.js';
-import { type ControlLink, openLink } from '../control/control-link.js';
-import { heldEvents } from '../control/held-events.js';
+import { type ControlLink, openLink, outcomeText, storedEvents } from '../control/control-link.js';
 import { createOpenRequests, type OpenRequests, REQUEST_TYPES } from '../control/open-requests.js';
-import { outcomeText } from '../control/outcome-text.js';
 import { fieldLines, isAnswerable, requestLines } from '../control/request-text.js';
-import type { Endpoint } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { print, say } from '../stdout.js';
-import { painter, plain } from '../terminal.js';
+import { type Endpoint, findEndpoint } from '../endpoint.js';
+import { TOKEN_FLAG, URL_FLAG } from '../flags.js';
+import { escapeText, painter, print, say } from '../terminal.js';
 
-/** Flags of `aep inbox`. */
-export interface InboxFlags extends ControlFlags {
-  readonly session?: readonly string[];
-  readonly json?: boolean;
-  /** Only list the questions, also in a terminal. */
-  readonly list?: boolean;
-  /** Take answers from standard input, also if it is not a terminal. */
-  readonly interactive?: boolean;
-  /** Wait for more questions after the last answer. */
-  readonly watch?: boolean;
-}
+/** `aep inbox`. */
+export const inboxCommand = new Command('inbox')
+  .description('Answer the questions of your agents. In a script, it only lists them.')
+  .option('--session <session...>', 'Only these sessions')
+  .option('--list', 'Only list the questions, also in a terminal')
+  .option('-i, --interactive', 'Take answers from standard input, also in a script')
+  .option('--watch', 'Wait for more questions after the last answer')
+  .option('--json', 'Print each question as a JSON object')
+  .option(...URL_FLAG)
+  .option(...TOKEN_FLAG)
+  .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
+inboxCommand.action(withExitCode(inbox));
+
+type InboxFlags = FlagsOf<typeof inboxCommand>;
 
 /** Lists the open questions of agents. In a terminal, it also asks you for the answers. */
 export async function inbox(flags: InboxFlags): Promise<number> {
   if (flags.interactive === true && (flags.json === true || flags.list === true)) throw new CliError('use --interactive without --json and --list', EXIT.usage);
-  const endpoint = await controlEndpoint(flags);
+  const endpoint = await findEndpoint(flags);
   const talks = flags.interactive ?? (process.stdin.isTTY && process.stdout.isTTY && flags.json !== true && flags.list !== true);
   return talks ? answerAll(endpoint, flags) : list(endpoint, flags);
 }
@@ -41,7 +42,7 @@ function filterOf({ session }: InboxFlags, types: readonly string[]): { type: st
 
 async function list(endpoint: Endpoint, flags: InboxFlags): Promise<number> {
   const requests = createOpenRequests();
-  for await (const wire of heldEvents(endpoint, filterOf(flags, REQUEST_TYPES))) requests.push(wire);
+  for await (const wire of storedEvents(endpoint, filterOf(flags, REQUEST_TYPES))) requests.push(wire);
   const open = requests.list();
   for (const wire of open) await show(wire, requests, flags.json === true);
   if (open.length === 0) say('no agent waits for an answer');
@@ -90,7 +91,7 @@ async function answerAll(endpoint: Endpoint, flags: InboxFlags): Promise<number>
   });
   const lines = lineReader(reader, gone.signal, terminal);
   try {
-    for await (const wire of heldEvents(endpoint, filterOf(flags, REQUEST_TYPES))) requests.push(wire);
+    for await (const wire of storedEvents(endpoint, filterOf(flags, REQUEST_TYPES))) requests.push(wire);
     const seen = new Set<string>();
     const unseen = (): WireEvent | undefined => requests.list().find(({ event }) => !seen.has(dedupeKey(event)));
     while (!lines.over()) {
@@ -143,7 +144,7 @@ async function answerOne({ wire, requests, changes, link, lines }: Answering): P
     for (;;) {
       const asked = over.signal.aborted ? { type: 'skip' as const } : await askAnswer(event, talk);
       if (over.signal.aborted) {
-        process.stdout.write(`\n${plain(requests.isDisputed(event) ? DISPUTED : endText(requests.endOf(event)?.type))}\n`);
+        process.stdout.write(`\n${escapeText(requests.isDisputed(event) ? DISPUTED : endText(requests.endOf(event)?.type))}\n`);
         await lines.confirm();
         return 'done';
       }

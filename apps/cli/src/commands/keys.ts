@@ -1,8 +1,28 @@
-import { type ControlFlags, controlEndpoint } from '../control/control-endpoint.js';
-import { fetchJson } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { print, say } from '../stdout.js';
-import { column, plain } from '../terminal.js';
+import { Command } from '@commander-js/extra-typings';
+
+import { CliError, EXIT } from '../command.js';
+import { type EndpointFlags, fetchJson, findEndpoint } from '../endpoint.js';
+import { URL_FLAG } from '../flags.js';
+import { column, escapeText, print, say } from '../terminal.js';
+
+/** `aep keys`. */
+export const keysCommand = new Command('keys').description('List or remove the browsers that can read text and answer agents.');
+
+keysCommand
+  .command('list', { isDefault: true })
+  .description('List the browsers that have a key.')
+  .option(...URL_FLAG)
+  .option('--json', 'Print each key as a JSON object')
+  .action(listKeys);
+
+keysCommand
+  .command('remove')
+  .description('Remove keys. Their browsers can then no longer read text or answer agents.')
+  .argument('[id...]', 'Ids of keys, as aep keys lists them')
+  .option('--all', 'Remove all keys')
+  .option(...URL_FLAG)
+  .addHelpText('after', '\nExample: aep keys remove --all')
+  .action(removeKeys);
 
 interface BrowserKey {
   readonly id: string;
@@ -11,25 +31,23 @@ interface BrowserKey {
 }
 
 /** Lists the browsers that can read text and answer agents. */
-export async function listKeys({ json, ...flags }: ControlFlags & { readonly json?: boolean }): Promise<number> {
+async function listKeys({ json, ...flags }: EndpointFlags & { readonly json?: boolean }): Promise<void> {
   const keys = await loadKeys(flags);
   if (keys.length === 0 && json !== true) say('no browser has a key. To let one in, open the address from: aep console');
-  for (const key of keys) await print(json === true ? JSON.stringify(key) : `${key.id}  ${column(plain(key.name), 20)}  last used ${new Date(key.usedAt).toLocaleString('sv-SE')}`);
-  return EXIT.ok;
+  for (const key of keys) await print(json === true ? JSON.stringify(key) : `${key.id}  ${column(escapeText(key.name), 20)}  last used ${new Date(key.usedAt).toLocaleString('sv-SE')}`);
 }
 
 /** Removes the named keys, or all. */
-export async function removeKeys(ids: readonly string[], { all, ...flags }: ControlFlags & { readonly all?: boolean }): Promise<number> {
+async function removeKeys(ids: readonly string[], { all, ...flags }: EndpointFlags & { readonly all?: boolean }): Promise<void> {
   if ((ids.length === 0) === (all !== true)) throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
-  const endpoint = await controlEndpoint(flags);
+  const endpoint = await findEndpoint(flags);
   for (const id of all === true ? (await loadKeys(flags)).map((key) => key.id) : ids) {
     await fetchJson(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
-    say(`removed ${plain(id)}`);
+    say(`removed ${escapeText(id)}`);
   }
-  return EXIT.ok;
 }
 
-async function loadKeys(flags: ControlFlags): Promise<readonly BrowserKey[]> {
-  const { keys } = (await fetchJson(await controlEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' })) as { readonly keys: readonly BrowserKey[] };
+async function loadKeys(flags: EndpointFlags): Promise<readonly BrowserKey[]> {
+  const { keys } = (await fetchJson(await findEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' })) as { readonly keys: readonly BrowserKey[] };
   return keys;
 }

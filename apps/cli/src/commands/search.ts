@@ -1,26 +1,30 @@
 import type { Call, TextPlace, Turn } from '@aepkit/activity';
+import { Command, Option } from '@commander-js/extra-typings';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { fetchJson } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { print } from '../stdout.js';
-import { clip, column, type Paint, painter, plain } from '../terminal.js';
-import { timeOfFlag } from '../time-flag.js';
+import { CliError, type FlagsOf } from '../command.js';
+import { fetchJson, findEndpoint } from '../endpoint.js';
+import { positive, timeOfFlag, TIMES, URL_FLAG } from '../flags.js';
+import { clip, column, escapeText, type Paint, painter, print } from '../terminal.js';
 import { findSession, type Session } from './sessions.js';
 
-/** Options of `aep search`. */
-export interface SearchOptions {
-  readonly url?: string;
-  readonly agent?: string;
-  readonly tool?: string;
-  readonly outcome?: string;
-  readonly place?: string;
-  readonly session?: string;
-  readonly since?: string;
-  readonly until?: string;
-  readonly limit: number;
-  readonly json?: boolean;
-}
+/** `aep search`. */
+export const searchCommand = new Command('search')
+  .description('Find words in prompts, commands, output, answers, errors and questions. The latest results come first.')
+  .argument('<words...>', 'Words, or parts of words. Put quotes around words that follow each other')
+  .option('--agent <name>', 'Only this agent, such as claude-code')
+  .option('--tool <name>', 'Only calls of this tool, such as Bash')
+  .option('--outcome <outcomes>', 'Only calls and turns with these outcomes, such as failed,denied')
+  .addOption(new Option('--place <place>', 'Only words in this part').choices(['prompt', 'command', 'output', 'answer', 'error', 'question']))
+  .option('--session <id>', 'Only this session: its id, or its first characters')
+  .option('--since <time>', `Only this time and later: ${TIMES}`)
+  .option('--until <time>', 'Only before this time')
+  .option('--limit <n>', 'Maximum number of results', positive, 20)
+  .option(...URL_FLAG)
+  .option('--json', 'Print each result as a JSON object')
+  .addHelpText('after', '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed');
+searchCommand.action(search);
+
+type SearchOptions = FlagsOf<typeof searchCommand>;
 
 /** An Event that was found. */
 export interface Hit {
@@ -42,8 +46,8 @@ interface Page {
 const MAX_PAGE = 200;
 
 /** Prints where words occur in prompts, commands, output, answers, errors and questions, the newest first. */
-export async function search(words: readonly string[], options: SearchOptions): Promise<number> {
-  const endpoint = await controlEndpoint(options);
+async function search(words: readonly string[], options: SearchOptions): Promise<void> {
+  const endpoint = await findEndpoint(options);
   // The shell has removed the quotes around words that belong together.
   const query = new URLSearchParams({ text: words.map((word) => (/\s/.test(word) && !word.includes('"') ? `"${word}"` : word)).join(' ') });
   if (options.session !== undefined) query.set('session', String((await findSession(endpoint, options.session)).session.key));
@@ -66,18 +70,17 @@ export async function search(words: readonly string[], options: SearchOptions): 
     query.set('before', String(next));
   } while (before !== undefined && left > 0);
   if (left === options.limit && options.json !== true) process.stderr.write('aep: found nothing\n');
-  return EXIT.ok;
 }
 
 /** Returns a result as a line: time, session, place, and the text around the words. */
-export function hitLine({ time, call, place, text, matches }: Hit, session: Session | undefined, paint: Paint): string {
+function hitLine({ time, call, place, text, matches }: Hit, session: Session | undefined, paint: Paint): string {
   let end = 0;
   const parts = matches.map(([start, next]) => {
-    const part = `${plain(text.slice(end, start))}${paint.bold(plain(text.slice(start, next)))}`;
+    const part = `${escapeText(text.slice(end, start))}${paint.bold(escapeText(text.slice(start, next)))}`;
     end = next;
     return part;
   });
   const where = call === undefined ? place : `${call.tool} ${place}`;
-  const cells = [new Date(time).toLocaleString('sv-SE'), column(plain(session?.name ?? ''), 18), paint.dim(plain(session?.session ?? '').slice(0, 8).padEnd(8)), clip(plain(where), 24)];
-  return `${cells.join('  ')}: ${parts.join('')}${plain(text.slice(end))}`;
+  const cells = [new Date(time).toLocaleString('sv-SE'), column(escapeText(session?.name ?? ''), 18), paint.dim(escapeText(session?.session ?? '').slice(0, 8).padEnd(8)), clip(escapeText(where), 24)];
+  return `${cells.join('  ')}: ${parts.join('')}${escapeText(text.slice(end))}`;
 }

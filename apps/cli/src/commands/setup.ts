@@ -3,18 +3,23 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { AGENTS } from '@aepkit/agents';
 import { type HookStatus, hookStatus, installHooks } from '@aepkit/agents/hooks';
-import { saveSettings } from '@aepkit/collector';
 import { ownerTokenFile } from '@aepkit/collector/data-folder';
 import { collectorSettings, configPath, loadSettings } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT } from '../exit-code.js';
+import { CliError } from '../command.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
 import { collectorLog, launchCollector } from '../start-collector.js';
-import { print } from '../stdout.js';
-import { painter, plain } from '../terminal.js';
-import { paintedDiff } from '../text-diff.js';
+import { escapeText, painter, print } from '../terminal.js';
+import { printConsoleAddress } from './console.js';
+import { paintedDiff } from './hooks.js';
+
+/** `aep setup`. */
+export const setupCommand = new Command('setup')
+  .description('Connect your agents, and choose what aepkit stores.')
+  .action(setup);
 
 /** Longest wait for a collector that starts in the background, in milliseconds. */
 const MAX_START_MS = 15_000;
@@ -24,7 +29,8 @@ const START_CHECK_MS = 100;
 type Ask = (question: string) => Promise<string>;
 
 /** `aep setup`: asks which agents to connect, what to store, and whether agents start the collector. Each answer applies immediately. */
-export async function setup(): Promise<number> {
+async function setup(): Promise<void> {
+  const { saveSettings } = await import('@aepkit/collector');
   const sources = { env: process.env, userConfig: settingsFile() };
   const file = configPath(sources) ?? settingsFile();
   const { values, origins } = loadSettings(collectorSettings, sources);
@@ -47,11 +53,11 @@ export async function setup(): Promise<number> {
     const autostart = await yes(ask, '\nShould your agents start aepkit in the background if it does not run?', values.autostart);
     await saveSettings(file, { autostart });
     await print('');
-    await print(plain(`Your settings are in ${file}`));
+    await print(escapeText(`Your settings are in ${file}`));
     if (!(await isRunning(values.data))) {
       if (!autostart) {
         await print('Now start aepkit: npm start in its folder, or aep collector');
-        return EXIT.ok;
+        return;
       }
       await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], process.env);
       await untilRunning(values.data);
@@ -59,9 +65,8 @@ export async function setup(): Promise<number> {
   } finally {
     reader.close();
   }
-  const { printConsoleAddress } = await import('./console.js');
   await print('aepkit runs. Open this address to see your agents, and to bring in past sessions:');
-  return await printConsoleAddress({});
+  await printConsoleAddress({});
 }
 
 async function connectAgents(ask: Ask, data: string): Promise<void> {
@@ -75,7 +80,7 @@ async function connectAgents(ask: Ask, data: string): Promise<void> {
       await print(`${status.title} is connected`);
       continue;
     }
-    const question = `Connect ${status.title}? This adds hooks to ${plain(status.file)} [Y/n, s shows the change]:`;
+    const question = `Connect ${status.title}? This adds hooks to ${escapeText(status.file)} [Y/n, s shows the change]:`;
     let answer = await ask(question);
     for (; !['', 'y', 'yes', 'n', 'no'].includes(answer); answer = await ask(question)) {
       if (answer === 's') await print(paintedDiff(await installHooks(agent, { ...options, dryRun: true }), painter(process.stdout)));
@@ -88,7 +93,7 @@ async function connectAgents(ask: Ask, data: string): Promise<void> {
 
 async function showProblems({ title, problems, notes }: HookStatus): Promise<void> {
   await print(problems.length === 0 ? `${title} is connected` : `${title} is connected, but:`);
-  for (const text of [...problems, ...notes]) await print(`  ${plain(text)}`);
+  for (const text of [...problems, ...notes]) await print(`  ${escapeText(text)}`);
 }
 
 async function yes(ask: Ask, question: string, byDefault: boolean): Promise<boolean> {

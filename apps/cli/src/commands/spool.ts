@@ -7,14 +7,34 @@ import { hookFolder } from '@aepkit/config/folders';
 import { openSpool, SpoolError, type SpoolStats } from '@aepkit/spool';
 import { hasLines } from '@aepkit/spool/peek';
 import { spoolRoot } from '@aepkit/spool/place';
+import { Command } from '@commander-js/extra-typings';
 
-import { usersCollector } from '../collector-settings.js';
-import { endpointOf, notReached } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
+import { CliError, EXIT } from '../command.js';
+import { endpointOf, notReached, usersCollector } from '../endpoint.js';
+import { URL_FLAG } from '../flags.js';
 import { deliverSpool } from '../hook-record.js';
 import { hookTarget } from '../hook-target.js';
-import { print, say } from '../stdout.js';
-import { plain } from '../terminal.js';
+import { escapeText, print, say } from '../terminal.js';
+
+/** `aep spool`. */
+export const spoolCommand = new Command('spool').description('Show or deliver hook calls that wait for a collector.');
+
+spoolCommand
+  .command('status', { isDefault: true })
+  .description('Show how many calls wait for each collector, and how many were dropped because the spool was full.')
+  .option('--json', 'Print one JSON object per collector')
+  .allowExcessArguments()
+  .action(async (flags, { args: [extra] }) => {
+    if (extra !== undefined) spoolCommand.error(spoolCommand.args[0] === 'status' ? `error: too many arguments for 'status': ${escapeText(extra)}` : `error: unknown command '${escapeText(extra)}' (spool has: status, flush)`);
+    await spoolStatus(flags);
+  });
+
+spoolCommand
+  .command('flush')
+  .description('Deliver the calls that wait for one collector now. Your own collector takes its calls automatically.')
+  .option(...URL_FLAG)
+  .addHelpText('after', '\nExample: aep spool flush --url https://events.example')
+  .action(flushSpool);
 
 /** Timeout of one request, in milliseconds. */
 const FLUSH_TIMEOUT_MS = 30_000;
@@ -22,25 +42,24 @@ const FLUSH_TIMEOUT_MS = 30_000;
 const ANY_AGENT = 'claude-code';
 
 /** Shows the number of calls that wait for each collector. */
-export async function spoolStatus({ json }: { readonly json?: boolean }): Promise<number> {
+async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void> {
   const root = spoolRoot({ platform: process.platform, env: process.env, home: homedir() });
   if (root === undefined) {
     say('the spool is turned off: AEP_SPOOL=off');
-    return EXIT.ok;
+    return;
   }
   const own = join(hookFolder(usersCollector().data), 'spool');
-  const names = await readdir(join(root, 'hooks')).catch(() => []);
+  const names = await readdir(join(root, 'hooks')).catch((): string[] => []);
   const spools = [...(existsSync(own) ? [['collector', own] as const] : []), ...names.sort().map((name) => [name, join(root, 'hooks', name)] as const)];
   for (const [target, path] of spools) {
     const stats = await statsOf(path).catch((error: unknown) => {
       if (!(error instanceof SpoolError)) throw error;
-      say(plain(`aep: ${error.message}`));
+      say(escapeText(`aep: ${error.message}`));
     });
     if (stats === undefined) continue;
     await print(json === true ? JSON.stringify({ target, ...stats }) : line(target, stats));
   }
   if (spools.length === 0) say('no hook calls are waiting');
-  return EXIT.ok;
 }
 
 async function statsOf(path: string): Promise<SpoolStats> {
@@ -53,17 +72,17 @@ async function statsOf(path: string): Promise<SpoolStats> {
 }
 
 function line(target: string, { lines, bytes, dropped }: SpoolStats): string {
-  return `${plain(target)}  ${lines} waiting  ${bytes} bytes  ${dropped} dropped`;
+  return `${escapeText(target)}  ${lines} waiting  ${bytes} bytes  ${dropped} dropped`;
 }
 
 /** Delivers the calls that wait for one collector. */
-export async function flushSpool(options: { readonly url?: string }): Promise<number> {
+async function flushSpool(options: { readonly url?: string }): Promise<void> {
   const { url } = endpointOf(options.url);
   const target = await hookTarget(ANY_AGENT, options.url === undefined ? process.env : { ...process.env, AEP_URL: url });
   if (target.spool === undefined) throw new CliError('the spool is turned off: AEP_SPOOL=off', EXIT.usage);
   if (!hasLines(target.spool)) {
-    say(`no hook calls are waiting for ${plain(url)}`);
-    return EXIT.ok;
+    say(`no hook calls are waiting for ${escapeText(url)}`);
+    return;
   }
   const spool = await openSpool({ path: target.spool });
   try {
@@ -71,8 +90,7 @@ export async function flushSpool(options: { readonly url?: string }): Promise<nu
       throw error instanceof Error && 'syscall' in error ? new CliError(notReached(url, error.message)) : error;
     });
     if (busy) throw new CliError(`another process is delivering ${basename(target.spool)}`);
-    say(`${delivered} delivered to ${plain(url)}`);
-    return EXIT.ok;
+    say(`${delivered} delivered to ${escapeText(url)}`);
   } finally {
     await spool.close();
   }

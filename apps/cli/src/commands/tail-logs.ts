@@ -6,14 +6,13 @@ import { followJsonl, JsonlFollowError, type JsonlPosition } from '@aepkit/bindi
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
 import type { Capture, WireEvent } from '@aepkit/envelope';
 
-import { CliError, EXIT } from '../exit-code.js';
-import { filterOf } from '../filter-flags.js';
-import { logsBelow } from '../import-files.js';
-import { interruptible } from '../interrupt.js';
-import { defaultLogPositionFile, LogPositions } from '../log-positions.js';
-import { LogView } from '../log-view.js';
-import { sayNothingShown } from '../nothing-shown.js';
-import { say } from '../stdout.js';
+import { CliError, EXIT, interruptible } from '../command.js';
+import { sayNothingShown } from '../event-line.js';
+import { filterOf } from '../flags.js';
+import { logsBelow } from '../logs/import-files.js';
+import { LogView } from '../logs/log-view.js';
+import { defaultPositionFile, LogPositions } from '../logs/positions.js';
+import { say } from '../terminal.js';
 import type { TailOptions } from './tail.js';
 
 /** Minimum time between two checks of a folder, in milliseconds. */
@@ -34,12 +33,12 @@ export async function tailLogs(path: string, options: TailOptions, capture: Capt
   const folder = (await stat(path).catch(() => undefined))?.isDirectory() === true;
   const keep = options.resume !== false && options.live !== true;
   const name = await realpath(path).catch(() => resolve(path));
-  const places = new LogPositions(keep ? (options.state ?? defaultLogPositionFile(name, filter)) : undefined);
+  const positions = new LogPositions(keep ? (options.state ?? defaultPositionFile(name, filter)) : undefined);
   const anew = options.fromStart === true || lines !== undefined;
-  const resumed = !anew && (await places.load()) > 0;
+  const resumed = !anew && (await positions.load()) > 0;
   if (resumed) say('continuing after the last run (--from-start shows everything)');
   return await interruptible(async (signal) => {
-    const logs = new Logs({ path, view, places, signal, start: options.live === true ? 'end' : 'start' });
+    const logs = new Logs({ path, view, positions, signal, start: options.live === true ? 'end' : 'start' });
     try {
       if (lines !== undefined) await logs.last(folder, lines);
       if (folder) await logs.followFolder(follow);
@@ -48,7 +47,7 @@ export async function tailLogs(path: string, options: TailOptions, capture: Capt
       if (error instanceof JsonlFollowError) throw new CliError(`cannot follow ${path}: ${error.message}`, EXIT.usage);
       throw error;
     } finally {
-      await places.save();
+      await positions.save();
       view.end();
     }
     if (view.empty && !follow && lines !== 0 && !signal.aborted) sayNothingShown({ filtered: filter !== undefined, resumed: resumed || options.live === true });
@@ -59,7 +58,7 @@ export async function tailLogs(path: string, options: TailOptions, capture: Capt
 interface LogsOptions {
   readonly path: string;
   readonly view: LogView;
-  readonly places: LogPositions;
+  readonly positions: LogPositions;
   readonly signal: AbortSignal;
   /** Start in a log that no run has shown. */
   readonly start: Start;
@@ -94,7 +93,7 @@ class Logs {
    * appear later from their beginning.
    */
   async followFolder(follow: boolean): Promise<void> {
-    const { path: root, places, view, signal } = this.#options;
+    const { path: root, positions, view, signal } = this.#options;
     let { start } = this.#options;
     for (;;) {
       const began = performance.now();
@@ -114,7 +113,7 @@ class Logs {
         }
       }
       for (const log of this.#states.keys()) if (!seen.has(log)) this.#states.delete(log);
-      places.keepOnly(seen);
+      positions.keepOnly(seen);
       if (!follow || signal.aborted) return;
       start = 'start';
       const rest = Math.max(MIN_INTERVAL_MS, (performance.now() - began) * REST_FACTOR);
@@ -159,20 +158,20 @@ class Logs {
 
   /** Reads a log from its stored position on. Returns `false` to stop. */
   async #read(log: string, path: string, start: Start, how: { once: boolean; watch?: false }, take: Take): Promise<boolean> {
-    const { places, view, signal } = this.#options;
-    const from: JsonlPosition | Start = places.get(log) ?? start;
+    const { positions, view, signal } = this.#options;
+    const from: JsonlPosition | Start = positions.get(log) ?? start;
     const follower = followJsonl(path, { ...how, from, signal, maxLineBytes: MAX_LINE_BYTES });
     if (view.full) return false;
-    places.reading(log, () => follower.position());
+    positions.reading(log, () => follower.position());
     let more = true;
     for await (const item of follower) {
-      places.showing();
+      positions.showing();
       if (item.type !== 'event') view.note(path, item);
       else if (view.wants(item.event)) more = await take(item.event);
-      places.shown();
+      positions.shown();
       if (!more) break;
     }
-    places.read();
+    positions.read();
     return more && !signal.aborted;
   }
 }

@@ -1,30 +1,31 @@
 import { type PositionStore, SseConsumer, type SseItem } from '@aepkit/binding-sse/client';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { type Endpoint, notReached, ofTls, sayWaiting } from '../endpoint.js';
-import { eventLine } from '../event-line.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { type FilterFlags, filterOf } from '../filter-flags.js';
-import { interruptible } from '../interrupt.js';
-import { sayNothingShown } from '../nothing-shown.js';
-import { defaultPositionFile, PositionFile } from '../position-file.js';
-import { print, say } from '../stdout.js';
-import { painter, plain } from '../terminal.js';
+import { CliError, EXIT, type FlagsOf, interruptible, withExitCode } from '../command.js';
+import { type Endpoint, findEndpoint, notReached, ofTls, sayWaiting } from '../endpoint.js';
+import { eventLine, sayNothingShown } from '../event-line.js';
+import { filterCommand, filterOf, positive, whole } from '../flags.js';
+import { defaultPositionFile, PositionFile } from '../logs/positions.js';
+import { escapeText, painter, print, say } from '../terminal.js';
 
-/** Options of `aep tail`. */
-export interface TailOptions extends FilterFlags {
-  readonly url?: string;
-  readonly capture?: string;
-  readonly json?: boolean;
-  readonly live?: boolean;
-  readonly follow?: boolean;
-  readonly resume?: boolean;
-  readonly state?: string;
-  readonly count?: number;
-  readonly fromStart?: boolean;
-  readonly lines?: number;
-}
+/** `aep tail`. */
+export const tailCommand = filterCommand('tail')
+  .description('Show every Event as it happens. The next run continues where this one stopped.')
+  .argument('[log]', 'Log file, folder of log files, or - for standard input (default: the collector)')
+  .option('--capture <level>', 'Show at most this much of each Event: none, metadata, redacted or full')
+  .option('--live', 'Show new Events only')
+  .option('--from-start', 'Start with the first stored Event, even if an earlier run has shown it')
+  .option('-n, --lines <n>', 'Start with the last N Events of a log', whole)
+  .option('--no-follow', 'Stop after the stored Events')
+  .option('--no-resume', 'Show all stored Events, and do not remember where this run stopped')
+  .option('--state <file>', 'File that remembers where a run stopped (default: one for each collector or log, and filter)')
+  .option('--count <n>', 'Stop after N Events', positive)
+  .option('--json', 'Print each Event as it was received, one per line')
+  .addHelpText('after', "\nExamples: aep tail --type 'tool.*' --severity warning\n          aep tail -n 20 logs/claude/s1.jsonl");
+tailCommand.action(withExitCode(tail));
+
+/** Flags of `aep tail`. */
+export type TailOptions = Partial<FlagsOf<typeof tailCommand>>;
 
 /**
  * Shows the stored Events that no earlier run has shown, then new ones. Positions are stored per collector and filter, so that the next run
@@ -44,7 +45,7 @@ export async function tail(path: string | undefined, given: TailOptions): Promis
 }
 
 async function tailCollector(options: TailOptions): Promise<number> {
-  const endpoint = await controlEndpoint(options);
+  const endpoint = await findEndpoint(options);
   const filter = filterOf(options);
   const capture = captureOf(options.capture);
   const keep = options.resume !== false && options.live !== true;
@@ -116,22 +117,22 @@ function notice(item: Exclude<SseItem, { type: 'event' }>, { url }: Endpoint): b
     case 'open':
       return false;
     case 'exhausted':
-      say(plain(`session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`));
+      say(escapeText(`session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`));
       return false;
     case 'gap':
-      say(plain(`Events may be missing${item.session === undefined ? '' : ` in session ${item.session}`} (${item.reason})`));
+      say(escapeText(`Events may be missing${item.session === undefined ? '' : ` in session ${item.session}`} (${item.reason})`));
       return false;
     case 'invalid':
-      say(plain(`skipped an invalid Event: ${item.code}: ${item.detail}`));
+      say(escapeText(`skipped an invalid Event: ${item.code}: ${item.detail}`));
       return false;
     case 'closed':
       if (item.retryInMs !== undefined) {
         const what = item.reason === 'no-answer' ? `no answer from ${url}` : `stream closed (${item.reason})`;
-        say(plain(`${what}${item.detail === undefined ? '' : `: ${ofTls(item.detail) ?? item.detail}`}, next attempt in ${Math.ceil(item.retryInMs / 1000)} s`));
+        say(escapeText(`${what}${item.detail === undefined ? '' : `: ${ofTls(item.detail) ?? item.detail}`}, next attempt in ${Math.ceil(item.retryInMs / 1000)} s`));
       }
       return false;
     case 'refused':
-      say(plain(`aep: rejected with status ${item.status}: ${item.code}: ${item.detail}`));
+      say(escapeText(`aep: rejected with status ${item.status}: ${item.code}: ${item.detail}`));
       return true;
   }
 }

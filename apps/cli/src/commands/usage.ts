@@ -2,27 +2,30 @@ import { homedir } from 'node:os';
 import { resolve, sep } from 'node:path';
 
 import { formatCount } from '@aepkit/activity';
+import { Command, Option } from '@commander-js/extra-typings';
 import stringWidth from 'string-width';
 
-import { controlEndpoint } from '../control/control-endpoint.js';
-import { fetchJson } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
-import { print } from '../stdout.js';
-import { column, type Paint, painter, plain } from '../terminal.js';
-import { timeOfFlag } from '../time-flag.js';
+import { CliError, type FlagsOf } from '../command.js';
+import { fetchJson, findEndpoint } from '../endpoint.js';
+import { positive, timeOfFlag, URL_FLAG } from '../flags.js';
+import { column, escapeText, type Paint, painter, print } from '../terminal.js';
 
-/** Options of `aep usage`. */
-export interface UsageOptions {
-  readonly url?: string;
-  readonly by: 'day' | 'model' | 'agent' | 'folder' | 'session' | 'turn';
-  readonly since?: string;
-  readonly until?: string;
-  readonly agent?: string;
-  readonly folder?: string;
-  readonly limit: number;
-  readonly explain?: boolean;
-  readonly json?: boolean;
-}
+/** `aep usage`. */
+export const usageCommand = new Command('usage')
+  .description('Show how many tokens your agents used, and what they cost.')
+  .addOption(new Option('--by <group>', 'Print one line for each of these').choices(['day', 'model', 'agent', 'folder', 'session', 'turn']).default('day'))
+  .option('--since <time>', 'First day, or how long ago. 7d is today and the six days before', '7d')
+  .option('--until <time>', 'Only before this time')
+  .option('--agent <name>', 'Only this agent, such as claude-code')
+  .option('--folder <path>', 'Only sessions in exactly this folder')
+  .option('--limit <n>', 'Maximum number of lines', positive, 20)
+  .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
+  .option(...URL_FLAG)
+  .option('--json', 'Print one JSON object')
+  .addHelpText('after', '\nExamples: aep usage --by model --since 30d\n          aep usage --by turn --limit 5');
+usageCommand.action(usage);
+
+type UsageOptions = FlagsOf<typeof usageCommand>;
 
 /** Tokens and cost of some turns. */
 interface Sums {
@@ -57,18 +60,17 @@ export interface Usage {
 const MAX_NAME_COLUMNS = 40;
 
 /** Prints tokens and cost of a period. */
-export async function usage(options: UsageOptions): Promise<number> {
-  const endpoint = await controlEndpoint(options);
+async function usage(options: UsageOptions): Promise<void> {
+  const endpoint = await findEndpoint(options);
   const query = new URLSearchParams({ by: options.by, limit: String(options.limit), zone: Intl.DateTimeFormat().resolvedOptions().timeZone });
   if (options.agent !== undefined) query.set('agent', options.agent);
   if (options.folder !== undefined) query.set('folder', folderOf(options.folder));
-  if (options.since !== undefined) query.set('since', String(startOfDays(options.since) ?? timeOfFlag('since', options.since)));
+  query.set('since', String(startOfDays(options.since) ?? timeOfFlag('since', options.since)));
   if (options.until !== undefined) query.set('until', String(timeOfFlag('until', options.until)));
   const answer = (await fetchJson(endpoint, `api/usage?${query.toString()}`, { missing: 'has no list of usage' })) as Partial<Usage> | undefined;
   if (!Array.isArray(answer?.rows)) throw new CliError(`${endpoint.url} is not a collector`);
   const lines = options.json === true ? [JSON.stringify(answer)] : usageLines(answer as Usage, painter(process.stdout), options.explain);
   for (const line of lines) await print(line);
-  return EXIT.ok;
 }
 
 /** Returns a folder as sessions name it, with `~` for the home folder. */
@@ -93,7 +95,7 @@ export function usageLines(usage: Usage, paint: Paint, explain = false): string[
   const { by, total, groups } = usage;
   if (isEmpty(total)) return ['No turns in this period.'];
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;
-  const names = rows.map((row) => plain(nameOf(row, usage)));
+  const names = rows.map((row) => escapeText(nameOf(row, usage)));
   const width = Math.min(MAX_NAME_COLUMNS, Math.max(5, ...names.map((name) => stringWidth(name))));
   const line = (name: string, cells: readonly string[]): string => `${column(name, width)}  ${cells.map((cell, index) => cell.padStart(index === 4 ? 11 : 10)).join('')}`.trimEnd();
   const more = groups > usage.rows.length ? [paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`)] : [];

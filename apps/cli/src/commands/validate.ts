@@ -1,22 +1,27 @@
 import { createReadStream } from 'node:fs';
 
+import { formatCount } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { StreamValidator } from '@aepkit/taxonomy';
+import { Command } from '@commander-js/extra-typings';
 
-import { eventIssues } from '../event-issues.js';
-import { EXIT } from '../exit-code.js';
-import { issueText } from '../issue-text.js';
-import { counted } from '../progress.js';
-import { readLines } from '../read-lines.js';
-import { print, say } from '../stdout.js';
-import { plain } from '../terminal.js';
+import { EXIT, type FlagsOf, withExitCode } from '../command.js';
+import { eventIssues, issueText } from '../event-issues.js';
+import { positive } from '../flags.js';
+import { readLines } from '../logs/read-lines.js';
+import { escapeText, print, say } from '../terminal.js';
 
-/** Options of `aep validate`. */
-export interface ValidateOptions {
-  readonly json?: boolean;
-  readonly stream?: boolean;
-  readonly maxLineBytes?: number;
-}
+/** `aep validate`. */
+export const validateCommand = new Command('validate')
+  .description('Check a file of Events: each Event, and how they follow each other.')
+  .argument('<file>', 'File of Events (JSONL), or - for standard input')
+  .option('--no-stream', 'Check each Event separately')
+  .option('--max-line-bytes <n>', 'Maximum length of a line in bytes (default: 1048576)', positive)
+  .option('--json', 'Print each problem as a JSON object')
+  .addHelpText('after', '\nExample: aep tail --json --no-follow --no-resume | aep validate -');
+validateCommand.action(withExitCode(validate));
+
+type ValidateOptions = FlagsOf<typeof validateCommand>;
 
 interface Finding {
   readonly line: number;
@@ -29,8 +34,8 @@ interface Finding {
 /**
  * Checks a file of Events: each Event, and how they follow each other. Returns exit code 1 if there is an error. Warnings do not count.
  */
-export async function validate(file: string, options: ValidateOptions): Promise<number> {
-  const stream = options.stream === false ? undefined : new StreamValidator();
+async function validate(file: string, options: ValidateOptions): Promise<number> {
+  const stream = options.stream ? new StreamValidator() : undefined;
   const lineOf = new Map<string, number>();
   let events = 0;
   const found = { error: 0, warning: 0 };
@@ -64,7 +69,7 @@ export async function validate(file: string, options: ValidateOptions): Promise<
     const at = lineOf.get(issue.eventId);
     await report({ line: at ?? last, severity: issue.severity, code: issue.code, path: issue.path ?? '$', message: issue.message });
   }
-  say(`${counted(events, 'Event')}, ${counted(found.error, 'error')}, ${counted(found.warning, 'warning')}`);
+  say(`${formatCount(events, 'Event')}, ${formatCount(found.error, 'error')}, ${formatCount(found.warning, 'warning')}`);
   return found.error === 0 ? EXIT.ok : EXIT.failure;
 }
 
@@ -84,6 +89,5 @@ function remember(lineOf: Map<string, number>, event: AepEvent, line: number): v
 }
 
 function text(file: string, finding: Finding): string {
-  return plain(`${file === '-' ? 'stdin' : file}:${finding.line}: ${finding.severity}: ${issueText(finding)}`);
+  return escapeText(`${file === '-' ? 'stdin' : file}:${finding.line}: ${finding.severity}: ${issueText(finding)}`);
 }
-

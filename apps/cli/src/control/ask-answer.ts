@@ -2,7 +2,7 @@ import { checkAnswer } from '@aepkit/control';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { formOf, type FormField } from '@aepkit/taxonomy';
 
-import { plain } from '../terminal.js';
+import { escapeText } from '../terminal.js';
 import { fieldsOf, member, type OfferedOption, optionsOf, optionText } from './request-text.js';
 
 /** A conversation with a person. */
@@ -22,7 +22,7 @@ export async function askAnswer(event: AepEvent, talk: Talk): Promise<Asked> {
     if (asked.type !== 'answer') return asked;
     const verdict = checkAnswer(event, asked.answer);
     if (verdict.type === 'valid') return asked;
-    talk.tell(plain(verdict.detail));
+    talk.tell(escapeText(verdict.detail));
   }
 }
 
@@ -46,7 +46,7 @@ async function askOption(options: readonly OfferedOption[], talk: Talk): Promise
     // A number always means the place in the list, even if another option has that number as its id.
     const option = /^\d{1,4}$/.test(word) ? options[Number(word) - 1] : options.find(({ id }) => id === word);
     if (option !== undefined) return { type: 'answer', answer: { option: option.id, ...(reason === '' || reason === undefined ? {} : { text: reason }) } };
-    if (word !== '') talk.tell(`${plain(word)} is not an option`);
+    if (word !== '') talk.tell(`${escapeText(word)} is not an option`);
   }
 }
 
@@ -74,7 +74,7 @@ async function askForm(event: AepEvent, talk: Talk): Promise<Asked> {
 
 async function askField(id: string, field: FormField, spec: JsonValue | undefined, talk: Talk): Promise<{ readonly value: JsonValue } | 'gone' | undefined> {
   const label = member(spec, 'label');
-  talk.tell(`${typeof label === 'string' && label !== '' ? plain(label) : plain(id)}${field.required ? ' (required)' : ''}`);
+  talk.tell(`${typeof label === 'string' && label !== '' ? escapeText(label) : escapeText(id)}${field.required ? ' (required)' : ''}`);
   const choices = choicesOf(spec);
   choices.forEach((choice, index) => {
     talk.tell(`  ${index + 1}  ${optionText(choice)}`);

@@ -1,9 +1,11 @@
+import { SseConsumer } from '@aepkit/binding-sse/client';
 import { connectSocket, type SocketClient, type SocketStatus, type SocketSubscription } from '@aepkit/binding-ws/client';
 import { ackWindowOf, type CommandOutcome, ControlError, createSender, type Observation, type Sender, type SentCommand } from '@aepkit/control';
 import { type AepEvent, createId, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
 
+import { CliError, EXIT } from '../command.js';
 import { type Endpoint, notReached } from '../endpoint.js';
-import { CliError, EXIT } from '../exit-code.js';
+import { escapeText, exactJson } from '../terminal.js';
 
 /** Agent name of `aep` in its commands. A repeated command must have the same source as the first one. */
 export const CONTROL_AGENT = 'aep-cli';
@@ -123,4 +125,55 @@ async function windowOf(client: SocketClient, session: string): Promise<number |
 /** Returns whether an Event ends this question. */
 export function endsRequest({ type, subject }: AepEvent, request: string): boolean {
   return subject === request && (type === 'attention.resolved' || type === 'attention.timeout');
+}
+
+/** Yields all stored Events that match a filter. Throws CliError. */
+export async function* storedEvents(endpoint: Endpoint, filter: JsonObject): AsyncGenerator<WireEvent> {
+  const consumer = new SseConsumer({
+    url: new URL('stream', endpoint.url),
+    ...(endpoint.token === undefined ? {} : { token: endpoint.token }),
+    filter: JSON.stringify(filter),
+    from: 'all',
+    live: false,
+  });
+  for await (const item of consumer) {
+    if (item.type === 'event') yield item.event;
+    if (item.type === 'refused') throw new CliError(`${endpoint.url} rejects the request: ${item.code}: ${item.detail}`, EXIT.refused);
+    if (item.type === 'closed' && item.retryInMs !== undefined) {
+      throw new CliError(item.reason === 'no-answer' ? notReached(endpoint.url, item.detail) : `the connection to ${endpoint.url} broke before all stored Events arrived`);
+    }
+  }
+}
+
+/** Returns the exit code for the outcome of a command. */
+export function outcomeCode({ type }: CommandOutcome): number {
+  return type === 'accepted' ? EXIT.ok : type === 'timeout' ? EXIT.timeout : EXIT.refused;
+}
+
+/** Returns the outcome of a command for people. */
+export function outcomeText(outcome: CommandOutcome): string {
+  switch (outcome.type) {
+    case 'accepted':
+      return 'accepted';
+    case 'rejected':
+      return escapeText(`rejected by the agent: ${outcome.reason ?? 'no reason given'}${outcome.detail === undefined ? '' : `: ${outcome.detail}`}`);
+    case 'refused':
+      return escapeText(`rejected: ${outcome.code}${HINTS[outcome.code] ?? ''}${outcome.detail === undefined || outcome.detail === '' ? '' : ` (${outcome.detail})`}`);
+    case 'timeout':
+      return 'no answer in time. The agent may still obey the command';
+  }
+}
+
+/** Explanations of the codes for people (AEP-0004 §4.2). */
+const HINTS: Readonly<Record<string, string | undefined>> = {
+  unauthorized: ': this needs a token with the scope control. Set AEP_TOKEN or --token-file',
+  unsupported: ': the agent does not accept this command',
+  ambiguous: ': several connections claim this session',
+  'no-route': ': no connected agent has this session',
+};
+
+/** Returns the outcome of a command as JSON. */
+export function outcomeJson(id: string, session: string, outcome: CommandOutcome): string {
+  const { type, ...rest } = outcome;
+  return exactJson({ command: id, session, result: type, ...rest });
 }

@@ -1,6 +1,6 @@
 import { type AepEvent, captureOf, type JsonValue } from '@aepkit/envelope';
 
-import { clip, type Paint, plain } from '../terminal.js';
+import { clip, type Paint, escapeText } from '../terminal.js';
 
 /** Maximum number of lines of a prompt. */
 const MAX_PROMPT_LINES = 40;
@@ -16,14 +16,14 @@ export interface OfferedOption {
 /** Returns a question for people: agent, subject, text and options. */
 export function requestLines({ event, now, paint }: { readonly event: AepEvent; readonly now: number; readonly paint: Paint }): string[] {
   const data = event.data ?? {};
-  const head = [paint.bold(plain(event.id)), plain(event.agent), `session ${plain(event.session ?? '')}`, ...(event.run === undefined ? [] : [`run ${plain(event.run)}`])];
+  const head = [paint.bold(escapeText(event.id)), escapeText(event.agent), `session ${escapeText(event.session ?? '')}`, ...(event.run === undefined ? [] : [`run ${escapeText(event.run)}`])];
   const when = [ago(event.time, now), expiry(data.expires_at, now)].filter((text) => text !== '').join(', ');
-  const lines = [`${head.join('  ')}  ${paint.dim(when)}`, `  ${paint.yellow(plain(textOf(data.kind) ?? 'other'))}${event.subject === undefined ? '' : ` ${paint.bold(plain(event.subject))}`}`];
+  const lines = [`${head.join('  ')}  ${paint.dim(when)}`, `  ${paint.yellow(escapeText(textOf(data.kind) ?? 'other'))}${event.subject === undefined ? '' : ` ${paint.bold(escapeText(event.subject))}`}`];
   const prompt = (textOf(data.prompt) ?? '').split(/\r\n|\n|\r/);
   // Each line starts with a bar, so that a prompt cannot imitate our own lines, such as the options.
-  lines.push(...prompt.slice(0, MAX_PROMPT_LINES).map((line) => `  | ${clip(plain(line), MAX_LINE)}`));
+  lines.push(...prompt.slice(0, MAX_PROMPT_LINES).map((line) => `  | ${clip(escapeText(line), MAX_LINE)}`));
   if (prompt.length > MAX_PROMPT_LINES) lines.push(paint.dim(`  … ${prompt.length - MAX_PROMPT_LINES} more lines; --json shows all of it`));
-  if (data.context !== undefined) lines.push(paint.dim(`  ${clip(plain(JSON.stringify(data.context)), MAX_CONTEXT)}`));
+  if (data.context !== undefined) lines.push(paint.dim(`  ${clip(escapeText(JSON.stringify(data.context)), MAX_CONTEXT)}`));
   const options = optionsOf(event);
   if (options.length > 0) lines.push(`  options: ${options.map(optionText).join(', ')}`);
   const level = captureOf(event);
@@ -36,7 +36,7 @@ export function fieldLines(event: AepEvent): string[] {
   return fieldsOf(event).map((field) => {
     const choices = list(member(field, 'choices')).map((choice) => optionText({ id: textOf(member(choice, 'id')) ?? '', label: textOf(member(choice, 'label')) ?? '' }));
     const marks = [textOf(member(field, 'type')) ?? '', ...['required', 'multi', 'other'].filter((mark) => member(field, mark) === true)];
-    return `  ${plain(textOf(member(field, 'id')) ?? '')}: ${clip(plain(textOf(member(field, 'label')) ?? ''), MAX_LINE)} (${marks.join(', ')})${choices.length === 0 ? '' : `: ${choices.join(', ')}`}`;
+    return `  ${escapeText(textOf(member(field, 'id')) ?? '')}: ${clip(escapeText(textOf(member(field, 'label')) ?? ''), MAX_LINE)} (${marks.join(', ')})${choices.length === 0 ? '' : `: ${choices.join(', ')}`}`;
   });
 }
 
@@ -61,7 +61,7 @@ export function fieldsOf(event: AepEvent): readonly JsonValue[] {
 
 /** A choice: its id always, since that is what is answered, whatever its label says. */
 export function optionText({ id, label }: OfferedOption): string {
-  return label === id || label === '' ? plain(id) : `${plain(id)} (${clip(plain(label), 80)})`;
+  return label === id || label === '' ? escapeText(id) : `${escapeText(id)} (${clip(escapeText(label), 80)})`;
 }
 
 function ago(time: string, now: number): string {

@@ -3,12 +3,12 @@ import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { controlEndpoint } from '../../src/control/control-endpoint.js';
+import { findEndpoint } from '../../src/endpoint.js';
 
 const OWNER = 'o'.repeat(43);
 const owner = (over: object = {}): string => JSON.stringify({ url: 'http://127.0.0.1:8787', token: OWNER, pid: process.pid, ...over });
 
-describe('controlEndpoint', () => {
+describe('findEndpoint', () => {
   it.each([
     ['a single token', ' secret-token-1\n', 'secret-token-1'],
     ['the file of an owner', `${owner()}\n`, OWNER],
@@ -17,13 +17,13 @@ describe('controlEndpoint', () => {
   ])('reads a token file: %s', async (_name, text, token) => {
     await using home = await tempDir();
     await writeFile(home.file('t'), text, { mode: 0o600 });
-    expect(await controlEndpoint({ tokenFile: home.file('t') }, { AEP_TOKEN: 'other' })).toEqual({ url: 'http://127.0.0.1:8787/', token });
+    expect(await findEndpoint({ tokenFile: home.file('t') }, { AEP_TOKEN: 'other' })).toEqual({ url: 'http://127.0.0.1:8787/', token });
   });
 
   it.each([
     ['has no token', 'web observe first-token-12\n', 0o600],
     ['other users can read', 'secret', 0o644],
-    ['is not a token file', undefined, 0],
+    ['is not a file', undefined, 0],
     ['cannot read', null, 0],
   ])('rejects an unusable token file without quoting it: %s', async (reason, text, mode) => {
     await using home = await tempDir();
@@ -32,20 +32,20 @@ describe('controlEndpoint', () => {
       await writeFile(home.file('t'), text);
       await chmod(home.file('t'), mode);
     }
-    await expect(controlEndpoint({ tokenFile: home.file('t') }, {})).rejects.toMatchObject({ exitCode: 2, message: expect.stringContaining(reason) as string });
+    await expect(findEndpoint({ tokenFile: home.file('t') }, {})).rejects.toMatchObject({ exitCode: 2, message: expect.stringContaining(reason) as string });
   });
 
   it("uses the owner's key for your own collector, and AEP_TOKEN for others", async () => {
     await using home = await tempDir();
     await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
     const env = { AEP_DATA: home.path };
-    expect(await controlEndpoint({}, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
-    expect(await controlEndpoint({ url: 'http://localhost:8787' }, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
-    expect(await controlEndpoint({}, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: OWNER });
-    expect(await controlEndpoint({ url: 'http://127.0.0.1:9000' }, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: 'mine' });
-    expect(await controlEndpoint({ url: 'http://127.0.0.1:9000' }, env)).toMatchObject({ token: undefined });
-    expect(await controlEndpoint({ url: 'https://elsewhere.example' }, env)).toMatchObject({ token: undefined });
+    expect(await findEndpoint({}, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
+    expect(await findEndpoint({ url: 'http://localhost:8787' }, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
+    expect(await findEndpoint({}, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: OWNER });
+    expect(await findEndpoint({ url: 'http://127.0.0.1:9000' }, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: 'mine' });
+    expect(await findEndpoint({ url: 'http://127.0.0.1:9000' }, env)).toMatchObject({ token: undefined });
+    expect(await findEndpoint({ url: 'https://elsewhere.example' }, env)).toMatchObject({ token: undefined });
     await writeFile(home.file('owner-token'), owner({ pid: 2 ** 22 + 1 }), { mode: 0o600 });
-    expect(await controlEndpoint({}, env)).toMatchObject({ token: undefined });
+    expect(await findEndpoint({}, env)).toMatchObject({ token: undefined });
   });
 });

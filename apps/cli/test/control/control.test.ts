@@ -147,7 +147,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     await expect(respond(['a', 'b', 'c'], { option: 'x' })).rejects.toMatchObject(usage('the id of its session'));
     await expect(respond(['r'], { values: '[' })).rejects.toMatchObject(usage('must be a JSON object'));
     await expect(inbox({ interactive: true, json: true })).rejects.toMatchObject(usage('use --interactive without'));
-    await expect(pauseOrResume('control.pause', 's', { tokenFile: '/nowhere' })).rejects.toMatchObject(usage('cannot read /nowhere'));
+    await expect(pauseOrResume('control.pause', 's', { tokenFile: '/nowhere' })).rejects.toMatchObject(usage('/nowhere'));
   });
 
   it('report a missing collector, and an unknown question', async () => {

@@ -1,10 +1,9 @@
-import { parseFilter, FilterError } from '@aepkit/attr-match';
+import { FilterError, parseFilter } from '@aepkit/attr-match';
 import { JsonlReader } from '@aepkit/binding-jsonl/reader';
-import { openData } from '@aepkit/collector/stored-events';
 import type { WireEvent } from '@aepkit/envelope';
 
-import { causeOf, type Endpoint, notReached, responseError } from './endpoint.js';
-import { CliError, EXIT } from './exit-code.js';
+import { CliError, EXIT } from '../command.js';
+import { causeOf, type Endpoint, notReached, responseError } from '../endpoint.js';
 
 /** Selects the Events to export. */
 export interface Wanted {
@@ -101,6 +100,7 @@ const PAGE_CHARS = 1_048_576;
 /** Yields all Events of a data folder. A collector can use it at the same time. */
 export async function* storedPages(folder: string, { filter, since, until }: Wanted): Pages {
   const matches = localFilter(filter);
+  const { openData } = await import('@aepkit/collector/stored-events');
   const stored = openData(folder);
   try {
     const through = stored.offset();

@@ -3,10 +3,10 @@ import { type FileHandle, lstat, open, opendir, readdir, realpath, rename, rm, r
 import { basename, dirname, join, relative, resolve } from 'node:path';
 
 import { JsonlLog, JsonlWriteError, LOG_EXTENSION, nodeFileSystem } from '@aepkit/binding-jsonl/writer';
-import { makeFolder } from '@aepkit/spool/files';
 import type { WireEvent } from '@aepkit/envelope';
+import { makeFolder } from '@aepkit/spool/files';
 
-import { CliError, EXIT } from './exit-code.js';
+import { CliError, EXIT } from '../command.js';
 
 const PARTIAL = '.partial-';
 const OLD = '.old-';

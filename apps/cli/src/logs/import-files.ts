@@ -1,11 +1,11 @@
-import { type Dirent } from 'node:fs';
+import type { Dirent } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { isRotatedName } from '@aepkit/binding-jsonl/follow';
 import { AGENT_LOG_NAME, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
 
-import { CliError, EXIT } from './exit-code.js';
+import { CliError, EXIT } from '../command.js';
 
 /** Files of one log: the rotated ones, oldest first, then the current one. `-` is standard input. */
 export type LogFiles = readonly string[];

@@ -1,6 +1,6 @@
 import { collectorSettings, flagHelp, flagUsage, relaySettings, type Setting, type Settings, type SettingSources } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
-import { Command, Option } from 'commander';
+import { Command, Option } from '@commander-js/extra-typings';
 
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
 
@@ -12,29 +12,25 @@ interface Program {
   readonly run: (sources: SettingSources) => Promise<number>;
 }
 
-/** Returns `aep collector`, with a flag for each setting. */
-export function collectorCommand(done: (code: number) => void): Command {
-  return endpointCommand(done, {
-    name: 'collector',
-    description: 'Run the collector. It stores what your agents do, and serves the page.',
-    example: 'aep collector --port 9000 --data ./history',
-    settings: collectorSettings,
-    run: async (sources) => (await import('@aepkit/collector')).runCollector({ sources: { userConfig: settingsFile(), ...sources }, hookCommand: HOOK_PROGRAM, main: MAIN_PROGRAM }),
-  });
-}
+/** `aep collector`, with a flag for each setting. */
+export const collectorCommand = serverCommand({
+  name: 'collector',
+  description: 'Run the collector. It stores what your agents do, and serves the page.',
+  example: 'aep collector --port 9000 --data ./history',
+  settings: collectorSettings,
+  run: async (sources) => (await import('@aepkit/collector')).runCollector({ sources: { userConfig: settingsFile(), ...sources }, hookCommand: HOOK_PROGRAM, main: MAIN_PROGRAM }),
+});
 
-/** Returns `aep relay`, with a flag for each setting. */
-export function relayCommand(done: (code: number) => void): Command {
-  return endpointCommand(done, {
-    name: 'relay',
-    description: 'Run a relay. It passes the Events of collectors and other relays on, from memory.',
-    example: 'aep relay --port 9000 --upstream http://127.0.0.1:8787',
-    settings: relaySettings,
-    run: async (sources) => (await import('@aepkit/relay')).runRelay(sources),
-  });
-}
+/** `aep relay`, with a flag for each setting. */
+export const relayCommand = serverCommand({
+  name: 'relay',
+  description: 'Run a relay. It passes the Events of collectors and other relays on, from memory.',
+  example: 'aep relay --port 9000 --upstream http://127.0.0.1:8787',
+  settings: relaySettings,
+  run: async (sources) => (await import('@aepkit/relay')).runRelay(sources),
+});
 
-function endpointCommand(done: (code: number) => void, { name, description, example, settings, run }: Program): Command {
+function serverCommand({ name, description, example, settings, run }: Program) {
   const keys = new Map<string, string>();
   const command = new Command(name)
     .description(description)
@@ -50,6 +46,6 @@ function endpointCommand(done: (code: number) => void, { name, description, exam
   }
   return command.action(async ({ config, ...given }: { config?: string } & Record<string, unknown>) => {
     const flags = Object.fromEntries(Object.entries(given).map(([attribute, value]) => [keys.get(attribute) ?? attribute, value]));
-    done(await run({ flags, config, env: process.env }));
+    process.exitCode = await run({ flags, config, env: process.env });
   });
 }

@@ -5,10 +5,10 @@ import { type JsonlItem, JsonlReader } from '@aepkit/binding-jsonl/reader';
 import type { WireEvent } from '@aepkit/envelope';
 import { timeMs } from '@aepkit/envelope/internal';
 
-import { causeOf } from './endpoint.js';
-import { CliError, EXIT } from './exit-code.js';
+import { CliError, EXIT } from '../command.js';
+import { causeOf } from '../endpoint.js';
+import { issueText } from '../event-issues.js';
 import type { LogFiles, LogGroup } from './import-files.js';
-import { issueText } from './issue-text.js';
 
 /** File and number of a line. */
 export interface LinePlace {

@@ -1,6 +1,6 @@
 import { DEFAULT_MAX_BYTES, EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
 
-import { CliError, EXIT } from './exit-code.js';
+import { CliError, EXIT } from '../command.js';
 
 /** One line of a file of Events. */
 export type Line =

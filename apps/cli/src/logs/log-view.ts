@@ -1,13 +1,12 @@
+import { formatCount } from '@aepkit/activity';
 import type { FollowItem } from '@aepkit/binding-jsonl/follow';
 import type { Capture, WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 
-import { eventLine } from './event-line.js';
+import { issueText } from '../event-issues.js';
+import { eventLine } from '../event-line.js';
+import { escapeText, painter, print, say } from '../terminal.js';
 import { localFilter } from './export-source.js';
-import { issueText } from './issue-text.js';
-import { counted } from './progress.js';
-import { print, say } from './stdout.js';
-import { painter, plain } from './terminal.js';
 
 /** Options of {@link LogView}. */
 export interface LogViewOptions {
@@ -61,19 +60,19 @@ export class LogView {
     switch (item.type) {
       case 'bad':
         this.#bad += 1;
-        say(plain(`${log}:${item.line}: invalid Event: ${issueText(item)}`));
+        say(escapeText(`${log}:${item.line}: invalid Event: ${issueText(item)}`));
         break;
       case 'skipped-version':
         this.#once(`${log}\n${item.version}`, `${log}:${item.line}: unknown protocol version ${JSON.stringify(item.version)}. Its lines are skipped`);
         break;
       case 'missing':
-        say(plain(`waiting for ${log}`));
+        say(escapeText(`waiting for ${log}`));
         break;
       case 'truncated':
-        say(plain(`${log} was truncated. Continuing from its beginning`));
+        say(escapeText(`${log} was truncated. Continuing from its beginning`));
         break;
       case 'lost':
-        say(plain(item.offset > 0 ? `${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing` : `a rotated file of ${log} was removed before it was read. Its Events are missing`));
+        say(escapeText(item.offset > 0 ? `${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing` : `a rotated file of ${log} was removed before it was read. Its Events are missing`));
         break;
       case 'polling':
         this.#once(`polling ${item.directory}`, `the system does not report changes in ${item.directory}. Checking it every second`);
@@ -88,13 +87,13 @@ export class LogView {
   }
 
   end(): void {
-    if (this.#bad > 0) say(counted(this.#bad, 'invalid line'));
+    if (this.#bad > 0) say(formatCount(this.#bad, 'invalid line'));
   }
 
   #once(key: string, text: string): void {
     if (this.#reported.has(key)) return;
     if (this.#reported.size >= MAX_REPORTED) this.#reported.clear();
     this.#reported.add(key);
-    say(plain(text));
+    say(escapeText(text));
   }
 }

@@ -1,11 +1,25 @@
 import { createReadStream, existsSync } from 'node:fs';
 
-import { FrameReader, WeidaError, type Frame, type FrameEvent, type StreamRole } from '@aepkit/weida-codec';
+import { formatCount } from '@aepkit/activity';
+import { type Frame, type FrameEvent, FrameReader, type StreamRole, WeidaError } from '@aepkit/weida-codec';
+import { Command, Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT } from '../exit-code.js';
-import { counted } from '../progress.js';
-import { print, say } from '../stdout.js';
-import { plain } from '../terminal.js';
+import { CliError, EXIT, withExitCode } from '../command.js';
+import { positive } from '../flags.js';
+import { escapeText, print, say } from '../terminal.js';
+
+/** `aep weida`. */
+export const weidaCommand = new Command('weida').description('Inspect streams of the weida wire protocol.');
+
+weidaCommand
+  .command('inspect')
+  .description('Print the frames of a stream, the offset of each, and errors.')
+  .argument('<input>', 'File, - for standard input, or hex digits')
+  .addOption(new Option('--stream <role>', 'Role of the stream. Reports frames that are not allowed there').choices(['uni', 'initiating', 'reply', 'control', 'transfer', 'reverse']))
+  .option('--max-header-bytes <n>', 'Maximum size of a header in bytes', positive)
+  .option('--json', 'Print each line as a JSON object')
+  .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74')
+  .action(withExitCode(weidaInspect));
 
 /** Options of `aep weida inspect`. */
 export interface WeidaInspectOptions {
@@ -27,7 +41,7 @@ const MAGIC = 0x57;
  * Prints the frames of a weida stream with their offsets, and the first error. The input is a file, standard input (`-`) or hex digits. A file can
  * also contain hex digits, and several streams if each ends with its header. Returns exit code 1 if there is an error.
  */
-export async function weidaInspect(input: string, options: WeidaInspectOptions): Promise<number> {
+async function weidaInspect(input: string, options: WeidaInspectOptions): Promise<number> {
   const inspector = new Inspector(options);
   const show = async (findings: readonly Finding[]): Promise<boolean> => {
     const text = findings.map((finding) => (options.json === true ? JSON.stringify(finding, wireValue) : line(finding)));
@@ -40,7 +54,7 @@ export async function weidaInspect(input: string, options: WeidaInspectOptions):
     if (failed) break;
   }
   if (!failed) failed = await show(inspector.end());
-  say(`${counted(inspector.frames, 'frame')}, ${counted(inspector.octets, 'octet')}${failed ? ', then an error' : ''}`);
+  say(`${formatCount(inspector.frames, 'frame')}, ${formatCount(inspector.octets, 'octet')}${failed ? ', then an error' : ''}`);
   return failed ? EXIT.failure : EXIT.ok;
 }
 
@@ -123,7 +137,7 @@ class Inspector {
 }
 
 function line(finding: Finding): string {
-  return plain(`${String(finding.at).padStart(8)}  ${words(finding)}`);
+  return escapeText(`${String(finding.at).padStart(8)}  ${words(finding)}`);
 }
 
 function words(finding: Finding): string {
