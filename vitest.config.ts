@@ -7,6 +7,6 @@ process.env.VITEST_MAX_WORKERS ??= String(Math.max(2, availableParallelism() - 1
 
 export default defineConfig({
   test: {
-    projects: ['packages/*/vitest.config.ts', 'apps/*/vitest.config.ts', 'conformance/vitest.config.ts', 'packaging/vitest.config.ts', 'bench/vitest.config.mjs'],
+    projects: ['packages/*/vitest.config.ts', 'apps/*/vitest.config.ts', 'conformance/vitest.config.ts', 'packaging/vitest.config.ts', 'bench/vitest.config.mjs', 'scripts/vitest.config.mjs'],
   },
 });

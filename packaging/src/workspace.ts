@@ -52,7 +52,7 @@ function workspaceFolders(): string[] {
 
 /** Returns every published package of the workspace, sorted by name. */
 export async function publishedPackages(): Promise<Published[]> {
-  const layers = (await import(pathToFileURL(join(ROOT, 'packages/eslint-config/layers.js')).href)) as {
+  const layers = (await import(pathToFileURL(join(ROOT, 'scripts/layers.mjs')).href)) as {
     LAYERS: readonly { pure?: boolean; packages: readonly string[] }[];
   };
   const pureNames = new Set(layers.LAYERS.filter((layer) => layer.pure).flatMap((layer) => layer.packages));

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 
 /** One package for each agent. */
-const ADAPTERS = readdirSync(new URL('..', import.meta.url)).filter((name) => name.startsWith('adapter-'));
+const ADAPTERS = readdirSync(new URL('../packages', import.meta.url)).filter((name) => name.startsWith('adapter-'));
 
 /**
  * The packages from the bottom up: a package may import those above its own line in this list, never below, and never
@@ -23,7 +23,18 @@ export const LAYERS = [
 ];
 
 /** What a binding may use of ours: what a third-party binding has (CONTRIBUTING, "A new binding"). */
-export const BINDING_IMPORTS = ['envelope', 'access', 'spool', 'hub', 'resume'];
+const BINDING_IMPORTS = ['envelope', 'access', 'spool', 'hub', 'resume'];
 
 /** Apps by what they may import of each other. */
 export const APPS = { console: [], collector: ['console'], relay: [], cli: ['console', 'collector', 'relay'] };
+
+/** Returns whether the sources of a package or app may import a module, such as `@aepkit/hub` or `node:fs`. */
+export function mayImport(name, specifier) {
+  const level = LAYERS.findIndex(({ packages }) => packages.includes(name));
+  const isPure = LAYERS[level]?.pure === true;
+  if (!specifier.startsWith('@aepkit/')) return !(isPure && specifier.startsWith('node:'));
+  const layers = name in APPS ? LAYERS : LAYERS.slice(0, Math.max(0, level));
+  const above = layers.flatMap((layer) => (isPure && !layer.pure ? (layer.pureEntries ?? []) : layer.packages));
+  const allowed = name.startsWith('binding-') ? BINDING_IMPORTS : [...above, ...(APPS[name] ?? [])];
+  return allowed.some((each) => `${specifier}/`.startsWith(`@aepkit/${each}/`));
+}

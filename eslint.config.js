@@ -1,3 +1,0 @@
-import { config } from '@aepkit/eslint-config';
-
-export default config(import.meta.dirname);

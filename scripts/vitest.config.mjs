@@ -1,0 +1,3 @@
+import { defineConfig } from 'vitest/config';
+
+export default defineConfig({ test: { name: 'structure', include: ['test/*.test.mjs'], testTimeout: 60_000 } });
