@@ -59,7 +59,7 @@ Environment: AEP_URL (URL of the collector), AEP_TOKEN (its token), NO_COLOR (no
 /** Runs `aep`. Returns its exit code. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
   try {
-    const program = await createProgram(argv[2]);
+    const program = await createProgram(argv[2] === 'help' ? argv[3] : argv[2]);
     await program.parseAsync(argv);
     return Number(process.exitCode ?? EXIT.ok);
   } catch (error) {
