@@ -25,7 +25,7 @@ export interface BrowserKey {
   readonly origin: string;
   /** ECDSA key on P-256 as SPKI in base64. */
   readonly publicKey: string;
-  /** Name of the token whose rights the browser has. Null: the rights of the owner. */
+  /** `tokenId` of the token whose rights the browser has. Null: the rights of the owner. */
   readonly token: string | null;
   readonly createdAt: number;
   readonly usedAt: number;

@@ -14,13 +14,13 @@ import { retention } from './retention.js';
 import { setupRoutes } from './api/setup-routes.js';
 import { BrowserKeys } from './browser-keys.js';
 import { consolePage } from './console.js';
-import { browserKeyFile, historyFile, ownerTokenFile } from './data-folder.js';
+import { browserKeyFile, historyFile, ownerTokenFile, tokenFile } from './data-folder.js';
 import { endpointId } from './endpoint-id.js';
 import { exportRoute } from './export-route.js';
 import { hookFolders } from './hooks/socket.js';
 import { loadHooks } from './hooks.js';
 import { importRoutes } from './import-routes.js';
-import { createLiveSettings } from './live-settings.js';
+import { createLiveSettings, LIVE_KEYS } from './live-settings.js';
 import { pageAddress } from './page-address.js';
 import { readError } from './read-error.js';
 import { runningCollector } from './running-collector.js';
@@ -69,6 +69,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
     values,
     log,
     ownerTokenFile: ownerTokenFile(data),
+    tokenFile: tokenFile(data),
     readError,
     open: async () => {
       const { id, history, keys } = await openData(data, values);
@@ -85,6 +86,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
           () => settings,
         ],
         check: () => history.stats(),
+        bytes: () => history.stats().then(({ databaseBytes, walBytes }) => databaseBytes + walBytes),
         close: () => history.close(),
       };
     },
@@ -116,7 +118,7 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
   };
   const describe = ({ data }: Collector): string => `history in ${data}`;
   const greet = async ({ url, data }: Collector): Promise<string> => `${await greeting('aepkit runs', (await readOwnerToken(ownerTokenFile(data), { url })) ?? { url })}Press Ctrl-C to stop it.\n`;
-  return await runEndpoint({ name: 'collector', settings: collectorSettings, start, describe, greet }, program.sources);
+  return await runEndpoint({ name: 'collector', settings: collectorSettings, liveKeys: LIVE_KEYS, start, describe, greet }, program.sources);
 }
 
 /** Returns the address of the page for a person at a terminal. Its code lets one browser in. A log does not get that code. */

@@ -16,3 +16,8 @@ export function historyFile(folder: string): string {
 export function importedFile(folder: string): string {
   return join(folder, 'transcripts.json');
 }
+
+/** Returns the file with the access tokens, if the setting `token-file` names no other. */
+export function tokenFile(folder: string): string {
+  return join(folder, 'tokens');
+}

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { AGENTS } from '@aepkit/agents';
 import type { CollectorValues } from '@aepkit/config';
 import { AdapterError, type HookAdapter } from '@aepkit/emitter/hooks';
-import { json, loadTokens, RouteError, type RouteHandler } from '@aepkit/endpoint';
+import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
 import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Context } from 'hono';
@@ -45,7 +45,6 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
   const values = settings.current();
   const capture = captureOf(values);
   const times = approvalTimes(values.hold, [...AGENTS.keys()]);
-  const tokens = (await loadTokens(values)).map(({ token }) => token);
   const definitions = await Promise.all([...AGENTS.values()].map(async (load) => (await load()).adapter));
   return (history) =>
     (endpoint) => {
@@ -76,7 +75,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       transcriptRoutes(imports, settings)(endpoint);
       const approvals = createApprovals({ hub, intake, times, instance: id, log });
       const largeCalls = createLargeCalls();
-      const keys = createHookKeys({ tokens, publicUrls: values['public-url'] });
+      const keys = createHookKeys({ tokens: () => endpoint.access.tokenHashes(), publicUrls: values['public-url'] });
 
       route('/hooks/:agent', ['GET'], 'open', (c) => {
         const proof = keys.answer(c.req.header(PROOF_HEADER) ?? '', c.req.header('host') ?? '');

@@ -11,7 +11,7 @@ import { CAPTURE_KEYS } from './hooks/settings.js';
 const WATCH_MS = 1000;
 
 /** Settings that take effect while the collector runs. */
-const LIVE_KEYS = [...CAPTURE_KEYS, 'autostart'] as const;
+export const LIVE_KEYS: readonly (keyof CollectorValues)[] = [...CAPTURE_KEYS, 'autostart'];
 
 /** Settings that set-up asks for. */
 export const CHOICES = ['capture', 'autostart'] as const;

@@ -45,7 +45,7 @@ async function ownerOf(data: string): Promise<string> {
   return (await readOwnerToken(ownerTokenFile(data)))?.token ?? '';
 }
 
-it('a browser trades a code for a key once, signs in after a restart, and has no rights when its key is removed', async () => {
+it('a browser trades a code for a key once, signs in after a restart, and loses rights and streams when its key is removed', async () => {
   await using dir = await tempDir();
   const start = (port: number): Promise<Collector> => startCollector({ port, data: dir.path, spool: 'off' });
   let collector = await start(0);
@@ -65,8 +65,11 @@ it('a browser trades a code for a key once, signs in after a restart, and has no
   expect((await call(url, 'GET', 'keys', { token: again.body.token })).status).toBe(200);
   expect((await browser.signIn(url, { nonce: again.nonce })).status).toBe(403);
   expect(await readFile(browserKeyFile(dir.path), 'utf8')).not.toMatch(new RegExp([code, first, again.body.token].join('|')));
+  const headers = { authorization: `Bearer ${again.body.token ?? ''}` };
+  const streams = await Promise.all(['stream', 'api/changes'].map((path) => fetch(`${url}/${path}`, { headers })));
   expect((await call(url, 'DELETE', `keys/${browser.id}`, { token: await ownerOf(dir.path) })).status).toBe(200);
   expect([(await call(url, 'GET', 'keys', { token: again.body.token })).status, (await browser.signIn(url)).status]).toEqual([401, 403]);
+  for (const stream of streams) await expect(stream.text()).rejects.toThrow();
   await collector.close();
 });
 
@@ -90,7 +93,7 @@ it('a browser has the rights of the token that let it in, while the collector kn
   const { body } = await browser.signIn(first.url);
   expect([(await call(first.url, 'GET', 'sessions', { token: body.token })).status, (await call(first.url, 'GET', 'keys', { token: body.token })).status]).toEqual([200, 403]);
   await first.close();
-  const second = await startCollector({ port: first.port, data: dir.path, spool: 'off' });
+  const second = await startCollector({ port: first.port, data: dir.path, spool: 'off', token: 'another-token-with-the-same-name' });
   const later = await browser.signIn(second.url);
   expect((await call(second.url, 'GET', 'sessions', { token: later.body.token })).status).toBe(401);
   await second.close();

@@ -2,11 +2,10 @@ import { existsSync } from 'node:fs';
 import { stat, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 
-import { buildSession, rawClient, tempDir } from '@aepkit/testkit';
+import { buildSession, rawClient, selfSigned, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { startCollector } from '../src/index.js';
-import { selfSigned } from './self-signed.js';
 import { launchCollector, ndjson, post, readReplay } from './support.js';
 
 const { cert: CERT, key: KEY } = selfSigned();

@@ -4,7 +4,7 @@ import { originKey } from './host.js';
 import type { Principal, Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
 import { checkHostAndOrigin, headerOf, isLocal, rejectProxied } from './request-rules.js';
-import { ANONYMOUS, isTokenText, parseBearer, TokenTable } from './tokens.js';
+import { ANONYMOUS, hashToken, isTokenText, parseBearer, type TokenEntry, TokenTable } from './tokens.js';
 
 /** Options of a route. */
 export interface AdmitOptions {
@@ -24,15 +24,17 @@ export interface AdmitOptions {
  * const principal = access.admit({ header: (name) => headers.get(name), encrypted: false }, 'observe');
  */
 export class Access {
-  readonly #access: ResolvedAccess;
-  readonly #tokens: TokenTable;
+  #access: ResolvedAccess;
+  #tokens: TokenTable;
+  readonly #ownerHash: string | undefined;
   readonly #place: string;
   readonly #anonymous: Principal;
   #findToken: (token: string) => Principal | undefined = () => undefined;
 
   constructor(options: AccessOptions) {
     this.#access = resolveAccess(options);
-    this.#tokens = new TokenTable(options.tokens ?? [], options.ownerKey);
+    this.#ownerHash = options.ownerKey === undefined ? undefined : hashToken(options.ownerKey, 'ownerKey');
+    this.#tokens = new TokenTable(options.tokens ?? [], this.#ownerHash);
     this.#anonymous = Object.freeze({ name: ANONYMOUS, scopes: new Set(this.#access.anonymous), authenticated: false, ceiling: options.anonymousCeiling ?? 'metadata' });
     const { name, kind } = this.#access.bound;
     this.#place = `${kind === 'ipv6' ? `[${name}]` : name}${options.port === undefined ? '' : `:${options.port}`}`;
@@ -47,14 +49,29 @@ export class Access {
     this.#findToken = (token) => find(token) ?? others(token);
   }
 
-  /** Returns the rights of a configured token, by its name. Undefined if there is none. */
-  scopesOf(name: string): readonly Scope[] | undefined {
-    return this.#tokens.scopesOf(name);
+  /**
+   * Replaces the configured tokens. From the first token on, every caller needs one. That stays so if the last token is removed.
+   *
+   * @throws AccessConfigError. Then the old tokens stay.
+   */
+  setTokens(tokens: readonly TokenEntry[]): void {
+    this.#tokens = new TokenTable(tokens, this.#ownerHash);
+    if (tokens.length > 0) this.#access = { ...this.#access, anonymous: [], servesOthers: true };
+  }
+
+  /** Returns the current rights of a configured token. Undefined if it was removed or has expired. */
+  principalOf(tokenId: string): Principal | undefined {
+    return this.#tokens.byId(tokenId);
+  }
+
+  /** Returns the hashes of the configured tokens, each as `sha256:` and hex digits. Keep them secret. */
+  tokenHashes(): readonly string[] {
+    return this.#tokens.hashes;
   }
 
   /** Whether every caller needs a token. */
   get requiresToken(): boolean {
-    return this.#tokens.size > 0 && this.#access.anonymous.length === 0;
+    return this.#access.servesOthers || (this.#tokens.size > 0 && this.#access.anonymous.length === 0);
   }
 
   /** Whether discovery is served without a token (AEP-0003 §3.4). */
@@ -69,9 +86,9 @@ export class Access {
    */
   admit(request: RequestInfo, scope: Scope, options: AdmitOptions = {}): Principal {
     const principal = this.authenticate(request, options);
-    if (!principal.scopes.has(scope)) {
+    if (!principal.scopes.has(scope) && !(scope === 'metrics' && principal.scopes.has('observe'))) {
       if (scope === 'owner') throw new AccessError('insufficient-scope', 'only the owner of this endpoint may do this, on the machine where it runs');
-      throw new AccessError('insufficient-scope', `${principal.authenticated ? 'this token' : 'a caller without a token'} has no right to ${scope}`);
+      throw new AccessError('insufficient-scope', `${principal.authenticated ? 'this token' : 'a caller without a token'} has no right to ${scope === 'metrics' ? 'read metrics' : scope}`);
     }
     return principal;
   }

@@ -4,7 +4,7 @@ import { isStatusError, RouteError } from '@aepkit/envelope/internal';
  * Reasons to reject a request. A new code is a breaking change.
  *
  * - `missing-token`: the request needs a token (401).
- * - `invalid-token`: the `Authorization` header is not a single bearer token, or the token is unknown (401).
+ * - `invalid-token`: the `Authorization` header is not a single bearer token, or the token is unknown or has expired (401).
  * - `query-token-not-allowed`: this route does not accept a token in the URL (401).
  * - `insufficient-scope`: the caller does not have the required scope (403).
  * - `host-not-allowed`: the `Host` header is missing, invalid or unknown (421).
@@ -79,7 +79,8 @@ export function streamRejection(thrown: unknown): RouteError {
  * - `invalid-origin`: a member of `allowedOrigins` is not a single origin.
  * - `invalid-name`: the name of a token does not have 1 to 64 characters of `A-Z a-z 0-9 . _ -`.
  * - `invalid-token`: a token is too short, too long, or has characters that a header cannot carry.
- * - `invalid-scope`: there is no scope, or one that is not `emit`, `observe` or `control`.
+ * - `invalid-scope`: there is no scope, or one that is not `emit`, `observe`, `control` or `metrics`.
+ * - `invalid-limit`: the agents, sessions, expiry or rate of a token are invalid.
  * - `duplicate-name`: two tokens have the same name.
  * - `duplicate-token`: the same token appears twice.
  * - `too-many-tokens`: there are more than `MAX_TOKENS`.
@@ -94,6 +95,7 @@ export type AccessConfigErrorCode =
   | 'invalid-name'
   | 'invalid-token'
   | 'invalid-scope'
+  | 'invalid-limit'
   | 'duplicate-name'
   | 'duplicate-token'
   | 'too-many-tokens'

@@ -15,6 +15,8 @@ export interface RequestInfo {
   readonly encrypted: boolean;
   /** Address of the client, if the binding knows it. */
   readonly remoteAddress?: string | undefined;
+  /** The request of the Node server. With it, an endpoint finds the streams of a token that was revoked. */
+  readonly incoming?: object;
 }
 
 /**
@@ -49,5 +51,6 @@ export function requestInfo(request: Pick<IncomingMessage, 'headers' | 'rawHeade
     queryToken,
     encrypted: 'encrypted' in socket && socket.encrypted === true,
     remoteAddress: socket.remoteAddress,
+    incoming: request,
   };
 }

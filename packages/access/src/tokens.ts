@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 
-import { AccessConfigError } from './errors.js';
-import { type Principal, type Scope, SCOPES } from './principal.js';
+import { AccessConfigError, AccessError } from './errors.js';
+import { type Principal, type Restriction, type Scope, SCOPES } from './principal.js';
 
 /** Minimum length of a token in characters. */
 export const MIN_TOKEN_CHARS = 16;
@@ -17,6 +17,12 @@ export interface TokenEntry {
   /** The token itself, or `sha256:` and the 64 lower-case hex digits of its SHA-256. */
   readonly token: string;
   readonly scopes: readonly Scope[];
+  /** Default: all agents and sessions. A list has 1 to 100 values, without `*`. */
+  readonly only?: Restriction | undefined;
+  /** Time from which the token is rejected, in milliseconds since 1970. Default: never. */
+  readonly expiresAt?: number | undefined;
+  /** Events or requests per second. `@aepkit/endpoint` enforces it. Default: the limit of the endpoint. */
+  readonly rate?: number | undefined;
 }
 
 // RFC 6750 §2.1, b64token. It has no comma, so two joined headers are rejected.
@@ -46,38 +52,8 @@ export function singleToken(token: string, name = 'default'): TokenEntry {
   return checkEntry({ name, token, scopes: SCOPES }, 'token');
 }
 
-/**
- * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs. `scopes` is a comma-separated list
- * of `emit`, `observe`, `control`, or `all`. `token` is the token, or `sha256:` and 64 hex digits. Empty lines and lines
- * that start with `#` are skipped.
- *
- * Your program reads the file, and checks that only its owner can read it. The returned entries contain hashes instead of tokens.
- *
- * @throws AccessConfigError with the line: `invalid-line`, `invalid-name`, `invalid-scope`, `invalid-token`,
- * `duplicate-name`, `duplicate-token`, `too-many-tokens`.
- * @example
- * parseTokenFile('# who        what          secret\nlaptop-hooks emit          c3VwZXItc2VjcmV0LTE\n');
- */
-export function parseTokenFile(text: string): TokenEntry[] {
-  const entries: TokenEntry[] = [];
-  const lines: number[] = [];
-  for (const [index, raw] of text.replace(/^\uFEFF/, '').split(/\r?\n/).entries()) {
-    const content = raw.trim();
-    if (content === '' || content.startsWith('#')) continue;
-    const line = index + 1;
-    const place = `line ${line}`;
-    const [name, scopes, token, ...rest] = content.split(/[ \t]+/);
-    if (name === undefined || scopes === undefined || token === undefined || rest.length > 0) {
-      throw new AccessConfigError('invalid-line', `${place}: expected "name scopes token"`, line);
-    }
-    const listed = scopes === 'all' ? SCOPES : (scopes.split(',') as Scope[]);
-    entries.push(checkEntry({ name, token, scopes: listed }, place, line));
-    lines.push(line);
-  }
-  checkUnique(entries, (index) => `line ${String(lines[index])}`, lines);
-  return entries;
-}
-
+const TOKEN_SCOPES: readonly Scope[] = [...SCOPES, 'metrics'];
+const MAX_RESTRICTED_VALUES = 100;
 const NAME = /^[A-Za-z0-9._-]{1,64}$/;
 const HASHED = /^sha256:([0-9a-f]{64})$/;
 
@@ -89,7 +65,7 @@ function sha256(text: string): Buffer {
 }
 
 /** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
-function hashToken(token: string, place: string, line?: number): string {
+export function hashToken(token: string, place: string, line?: number): string {
   if (HASHED.test(token)) return token;
   if (token.length < MIN_TOKEN_CHARS || !isTokenText(token)) {
     throw new AccessConfigError(
@@ -102,21 +78,41 @@ function hashToken(token: string, place: string, line?: number): string {
 }
 
 /** Checks an entry. `place` names it in errors. Errors quote no member, because a user may have swapped the columns. */
-function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
-  const { name, token } = entry;
+export function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
+  const { name, token, only, expiresAt, rate } = entry;
   const scopes: unknown = entry.scopes;
   if (typeof name !== 'string' || !NAME.test(name) || name === ANONYMOUS) {
     throw new AccessConfigError('invalid-name', `${place}: a name has 1 to 64 characters of A-Z a-z 0-9 . _ - and is not "anonymous"`, line);
   }
-  if (!Array.isArray(scopes) || scopes.length === 0 || !scopes.every((scope: unknown) => SCOPES.some((known) => known === scope))) {
-    throw new AccessConfigError('invalid-scope', `${place}: scopes are one or more of ${SCOPES.join(', ')}`, line);
+  if (!Array.isArray(scopes) || scopes.length === 0 || !scopes.every((scope: unknown) => TOKEN_SCOPES.some((known) => known === scope))) {
+    throw new AccessConfigError('invalid-scope', `${place}: scopes are one or more of ${TOKEN_SCOPES.join(', ')}`, line);
   }
   if (typeof token !== 'string') throw new AccessConfigError('invalid-token', `${place}: a token is a string`, line);
-  return { name, token: hashToken(token, place, line), scopes: SCOPES.filter((scope) => entry.scopes.includes(scope)) };
+  const invalid = (rule: string): AccessConfigError => new AccessConfigError('invalid-limit', `${place}: ${rule}`, line);
+  if (!Object.values(only ?? {}).every(isValueList)) throw invalid(`name 1 to ${MAX_RESTRICTED_VALUES} agents or sessions, each in full and without "*"`);
+  if (expiresAt !== undefined && Number.isNaN(new Date(expiresAt).getTime())) throw invalid('expires must be a time such as 2030-01-31T08:00:00Z');
+  if (rate !== undefined && !(Number.isSafeInteger(rate) && rate > 0)) throw invalid('rate must be a whole number of at least 1');
+  return { ...entry, token: hashToken(token, place, line), scopes: TOKEN_SCOPES.filter((scope) => entry.scopes.includes(scope)) };
+}
+
+/** The values become part of filters, which allow no `*` there. */
+function isValueList(values: unknown): boolean {
+  if (!Array.isArray(values) || values.length === 0 || values.length > MAX_RESTRICTED_VALUES) return false;
+  return values.every((value) => typeof value === 'string' && value !== '' && !value.includes('*'));
+}
+
+interface StoredToken {
+  readonly digest: Buffer;
+  readonly principal: Principal;
+  readonly expiresAt: number;
+}
+
+function storedToken(hash: string, principal: Principal, expiresAt = Infinity): StoredToken {
+  return { digest: Buffer.from(hash.slice('sha256:'.length), 'hex'), principal: Object.freeze(principal), expiresAt };
 }
 
 /** Throws if two entries have the same name or token. */
-function checkUnique(entries: readonly TokenEntry[], place: (index: number) => string, lines?: readonly number[]): void {
+export function checkUnique(entries: readonly TokenEntry[], place: (index: number) => string, lines?: readonly number[]): void {
   if (entries.length > MAX_TOKENS) throw new AccessConfigError('too-many-tokens', `more than ${MAX_TOKENS} tokens`);
   const names = new Set<string>();
   const tokens = new Set<string>();
@@ -130,40 +126,47 @@ function checkUnique(entries: readonly TokenEntry[], place: (index: number) => s
 
 /** Tokens of an endpoint. It stores only their hashes. */
 export class TokenTable {
-  readonly #digests: Buffer[];
-  readonly #principals: readonly Principal[];
-  readonly #scopes: ReadonlyMap<string, readonly Scope[]>;
+  /** Hashes of the configured tokens. */
+  readonly hashes: readonly string[];
+  readonly #byId = new Map<string, StoredToken>();
+  readonly #all: StoredToken[];
 
-  constructor(entries: readonly TokenEntry[], ownerKey?: string) {
+  constructor(entries: readonly TokenEntry[], ownerHash?: string) {
     const checked = entries.map((entry, index) => checkEntry(entry, `tokens[${index}]`));
     checkUnique(checked, (index) => `tokens[${index}]`);
-    this.#scopes = new Map(checked.map(({ name, scopes }) => [name, scopes]));
+    this.hashes = checked.map(({ token }) => token);
+    for (const { name, token, scopes, only, rate, expiresAt } of checked) {
+      const tokenId = `${name}#${sha256(token).toString('hex', 0, 8)}`;
+      this.#byId.set(tokenId, storedToken(token, { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate }, expiresAt));
+    }
+    this.#all = [...this.#byId.values()];
     // A token may have the name `owner`, too.
-    const all = ownerKey === undefined ? checked : [...checked, { name: 'owner', token: hashToken(ownerKey, 'ownerKey'), scopes: [...SCOPES, 'owner'] as const }];
-    this.#digests = all.map(({ token }) => Buffer.from(token.slice('sha256:'.length), 'hex'));
-    this.#principals = all.map(({ name, scopes }) => Object.freeze({ name, scopes: new Set<Scope>(scopes), authenticated: true }));
+    if (ownerHash !== undefined) this.#all.push(storedToken(ownerHash, { name: 'owner', scopes: new Set([...SCOPES, 'owner']), authenticated: true }));
   }
 
   get size(): number {
-    return this.#digests.length;
+    return this.#all.length;
   }
 
-  scopesOf(name: string): readonly Scope[] | undefined {
-    return this.#scopes.get(name);
+  byId(tokenId: string): Principal | undefined {
+    const stored = this.#byId.get(tokenId);
+    return stored !== undefined && Date.now() < stored.expiresAt ? stored.principal : undefined;
   }
 
   /**
    * Returns the principal of a token. It always compares all hashes, each in constant time. So the time shows neither how much of a token was
-   * right, nor which token it was.
+   * right, nor which token it was. Throws AccessError if the token has expired.
    */
   find(token: string): Principal | undefined {
     const presented = sha256(token);
     let found = 0;
     let number = 0;
-    for (const digest of this.#digests) {
+    for (const { digest } of this.#all) {
       number += 1;
       found += number * Number(timingSafeEqual(presented, digest));
     }
-    return this.#principals[found - 1];
+    const stored = this.#all[found - 1];
+    if (stored !== undefined && Date.now() >= stored.expiresAt) throw new AccessError('invalid-token', 'the token has expired. Ask the operator for a new one');
+    return stored?.principal;
   }
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { AccessConfigError, parseTokenFile, singleToken } from '../src/index.js';
+import { AccessConfigError, parseTokenFile, singleToken, tokenLine } from '../src/index.js';
 
 const hashed = (token: string) => `sha256:${createHash('sha256').update(token).digest('hex')}`;
 
@@ -21,12 +21,24 @@ describe('a token file', () => {
     ]);
   });
 
+  it('has the limits that tokenLine wrote, whatever characters a session has', () => {
+    const entry = { name: 'ci', token: 'emit-token-0123456789', scopes: ['emit'], only: { agent: ['codex'], session: ['a,b =%\nroot all x', 'ü'] }, expiresAt: 86_400_000, rate: 5 } as const;
+    expect(parseTokenFile(tokenLine(entry))).toEqual([{ ...entry, token: hashed(entry.token) }]);
+    expect(tokenLine(entry)).not.toContain(entry.token);
+  });
+
   it('may be empty', () => {
     expect(parseTokenFile('')).toEqual([]);
     expect(parseTokenFile('\n# nobody\n')).toEqual([]);
   });
 
   it.each([
+    ['hooks emit secret-token-0123456789 agent=a agent=b', 'invalid-line', 1],
+    ['hooks emit secret-token-0123456789 agents=a', 'invalid-line', 1],
+    ['hooks emit secret-token-0123456789 agent=', 'invalid-limit', 1],
+    ['hooks emit secret-token-0123456789 session=a*', 'invalid-limit', 1],
+    ['hooks emit secret-token-0123456789 expires=1', 'invalid-limit', 1],
+    ['hooks emit secret-token-0123456789 rate=0', 'invalid-limit', 1],
     ['hooks emit', 'invalid-line', 1],
     ['ok emit good-token-0123456789\nhooks', 'invalid-line', 2],
     ['hooks emit secret-token-0123456789 # mine', 'invalid-line', 1],

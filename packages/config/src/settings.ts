@@ -6,7 +6,7 @@ import type { Settings, Values } from './setting.js';
 const endpoint = {
   host: { type: 'string', env: 'AEP_HOST', default: '127.0.0.1', help: 'Address to listen on. An address that other machines can reach needs a token and TLS.' },
   port: { type: 'integer', env: 'AEP_PORT', default: 8787, min: 0, max: 65_535, help: 'Port to listen on. 0 takes a free port.' },
-  'token-file': { type: 'string', env: 'AEP_TOKEN_FILE', default: undefined, help: 'File with access tokens, one per line. The README of `@aepkit/access` shows the format.' },
+  'token-file': { type: 'string', env: 'AEP_TOKEN_FILE', default: undefined, help: 'File with access tokens, as `aep token` writes it. Without this setting, a collector uses `tokens` in its data folder.' },
   token: { type: 'string', env: 'AEP_TOKEN', default: undefined, secret: true, flag: false, help: 'One access token that may emit, observe and control. It has no flag, because other users can see command lines.' },
   'local-read': {
     type: 'choice',
@@ -29,6 +29,16 @@ const endpoint = {
   'max-body-bytes': { type: 'integer', env: 'AEP_MAX_BODY_BYTES', default: 16_777_216, min: 1024, max: 268_435_456, unit: 'bytes', help: 'Maximum size of one request, after decompression.' },
   'max-batch': { type: 'integer', env: 'AEP_MAX_BATCH', default: 10_000, min: 1, max: 1_000_000, unit: 'Events', help: 'Maximum length of one request.' },
   'max-connections': { type: 'integer', env: 'AEP_MAX_CONNECTIONS', default: 1000, min: 1, max: 1_000_000, help: 'Maximum number of clients that read at the same time.' },
+  'rate-limit': { type: 'integer', env: 'AEP_RATE_LIMIT', default: 0, min: 0, max: 1_000_000_000, help: 'Events or requests per second for each token that has no rate of its own. 0 is no limit.' },
+  'max-memory-mb': {
+    type: 'integer',
+    env: 'AEP_MAX_MEMORY_MB',
+    default: 0,
+    min: 0,
+    max: 1_000_000_000,
+    unit: 'MB',
+    help: 'Rejects new Events while the program uses more memory. 0 is 90 % of the limit of its container or machine.',
+  },
   'queue-bytes': {
     type: 'integer',
     env: 'AEP_QUEUE_BYTES',
@@ -72,6 +82,7 @@ const collector = {
     unit: 'MB',
     help: 'Deletes the oldest sessions when the history is larger. 0 keeps all sessions. Pinned sessions stay.',
   },
+  'min-free-mb': { type: 'integer', env: 'AEP_MIN_FREE_MB', default: 200, min: 0, max: 1_000_000_000, unit: 'MB', help: 'Rejects new Events while the disk of the data folder has less free space.' },
   synchronous: { type: 'choice', env: 'AEP_SYNCHRONOUS', values: ['normal', 'full'], default: 'normal', help: 'Crash that stored Events survive: of the program (`normal`), or of the machine (`full`).' },
   spool: {
     type: 'string',

@@ -1,4 +1,4 @@
-import type { Principal } from '@aepkit/access';
+import { mayAccess, type Principal } from '@aepkit/access/principal';
 import { type AepEvent, comparePositions, dedupeKey, epochOf, isCommand, type Position, type WireEvent } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/envelope/internal';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
@@ -134,6 +134,7 @@ export function createRouter(options: RouterOptions = {}): Router {
     const owners = live === undefined ? handedTo(handedKey(command.event)) : [...live];
     if (!allowed(command, from, session, owners)) return refusal('unauthorized', 'the policy of this endpoint does not allow it');
     const [target] = owners;
+    if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) return refusal('unauthorized', 'the token is restricted to other agents or sessions');
     if (target === undefined) return refusal('no-route', 'no connected emitter owns the session');
     if (owners.length > 1) {
       probe(owners);

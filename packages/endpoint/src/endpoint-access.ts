@@ -1,69 +1,88 @@
-import { Access, parseTokenFile, singleToken, type TokenEntry } from '@aepkit/access';
+import { isDeepStrictEqual } from 'node:util';
+
+import { Access, type AdmitOptions, parseTokenFile, type Principal, type RequestInfo, singleToken, type TokenEntry } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
-import { readPrivateFile } from '@aepkit/spool/files';
+import { errorCode, readPrivateFile } from '@aepkit/spool/files';
 
 import { EndpointError, reason } from './errors.js';
-import { createOwnerToken } from './owner-token.js';
+import { RateLimits } from './limits.js';
 
-/** Who may use an endpoint. */
-export interface EndpointAccess {
-  readonly access: Access;
-  /** Key with all rights, that of the owner included. */
-  readonly ownerToken: string | undefined;
-  /** Whether there are tokens. Without authentication, no command is routed (AEP-0004 §4.1). */
-  readonly authenticates: boolean;
-}
-
-/** Options of {@link endpointAccess}. */
+/** Options of {@link EndpointAccess}. */
 export interface EndpointAccessOptions {
+  /** Settings in force. */
   readonly values: EndpointValues;
-  /** Whether the server itself uses TLS. */
-  readonly tls: boolean;
-  /** Whether to create a key for the owner. */
-  readonly owner: boolean;
+  readonly tokens: readonly TokenEntry[];
+  /** Key with all rights, that of the owner included. */
+  readonly ownerKey?: string | undefined;
 }
 
-/**
- * Creates the access rules of an endpoint from its settings.
- *
- * @throws EndpointError `token-file-unusable`; AccessConfigError.
- */
-export async function endpointAccess({ values, tls, owner }: EndpointAccessOptions): Promise<EndpointAccess> {
-  const tokens = await loadTokens(values);
-  const ownerToken = owner ? createOwnerToken() : undefined;
-  const access = new Access({
-    host: values.host,
-    // Error messages name the port, and 0 is none.
-    ...(values.port === 0 ? {} : { port: values.port }),
-    tokens,
-    ownerKey: ownerToken,
-    ...(values['local-read'] === 'off' ? { anonymous: tokens.length > 0 ? [] : ['emit'] } : {}),
-    anonymousCeiling: values['local-read'] === 'full' ? 'full' : 'metadata',
-    tls,
-    tlsTerminatedByProxy: values['tls-proxy'],
-    publicUrls: values['public-url'],
-    allowedOrigins: values['allowed-origin'],
-    queryTokens: values['query-tokens'],
-    publicDiscovery: !values['private-discovery'],
-  });
-  return { access, ownerToken, authenticates: tokens.length > 0 || ownerToken !== undefined };
+interface Admitted {
+  readonly request: RequestInfo;
+  readonly options: AdmitOptions | undefined;
+  readonly principal: Principal;
 }
 
-/**
- * Returns the configured access tokens.
- *
- * @throws EndpointError `token-file-unusable`; AccessConfigError for a token that is too short or given twice.
- */
-export async function loadTokens({ token, 'token-file': file }: Pick<EndpointValues, 'token' | 'token-file'>): Promise<readonly TokenEntry[]> {
-  const entries = file === undefined ? [] : parseTokenFile(await readTokenFile(file));
-  return token === undefined ? entries : [...entries, singleToken(token)];
+/** The access rules of an endpoint. All routes and bindings ask them, so rate limits and revocation need no code there. */
+export class EndpointAccess extends Access {
+  readonly rates: RateLimits;
+  readonly #admitted = new WeakMap<object, Admitted>();
+
+  /** @throws AccessConfigError */
+  constructor({ values, tokens, ownerKey }: EndpointAccessOptions) {
+    super({
+      host: values.host,
+      // Error messages name the port, and 0 is none.
+      ...(values.port === 0 ? {} : { port: values.port }),
+      tokens,
+      ownerKey,
+      ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
+      anonymousCeiling: values['local-read'] === 'full' ? 'full' : 'metadata',
+      tls: values['tls-cert'] !== undefined,
+      tlsTerminatedByProxy: values['tls-proxy'],
+      publicUrls: values['public-url'],
+      allowedOrigins: values['allowed-origin'],
+      queryTokens: values['query-tokens'],
+      publicDiscovery: !values['private-discovery'],
+    });
+    this.rates = new RateLimits((tokenId) => this.principalOf(tokenId)?.rate ?? values['rate-limit']);
+  }
+
+  /** Also throws RouteError `rate-limited`. */
+  override authenticate(request: RequestInfo, options?: AdmitOptions): Principal {
+    const principal = super.authenticate(request, options);
+    this.rates.countRequest(principal);
+    if (request.incoming !== undefined) this.#admitted.set(request.incoming, { request, options, principal });
+    return principal;
+  }
+
+  /** Returns whether the caller of an open request no longer has the rights with which it was admitted. */
+  isRevoked(incoming: object): boolean {
+    const admitted = this.#admitted.get(incoming);
+    if (admitted === undefined) return false;
+    const { request, options, principal } = admitted;
+    // Saves the comparison with all tokens.
+    if (principal === this.principalOf(principal.tokenId ?? '')) return false;
+    try {
+      const now = super.authenticate(request, options);
+      this.#admitted.set(incoming, { ...admitted, principal: now });
+      return !isDeepStrictEqual([now.tokenId, now.scopes, now.only], [principal.tokenId, principal.scopes, principal.only]);
+    } catch {
+      return true;
+    }
+  }
+}
+
+/** Returns the tokens in the text of a token file, and that of the setting `token`. @throws AccessConfigError */
+export function parseTokens(text: string, token: string | undefined): readonly TokenEntry[] {
+  return [...parseTokenFile(text), ...(token === undefined ? [] : [singleToken(token)])];
 }
 
 /** Reads a file of tokens. @throws EndpointError `token-file-unusable`. */
-export async function readTokenFile(file: string): Promise<string> {
+export async function readTokenFile(file: string | undefined, mayBeMissing = false): Promise<string> {
   try {
-    return await readPrivateFile(file);
+    return file === undefined ? '' : await readPrivateFile(file);
   } catch (error) {
+    if (mayBeMissing && ['ENOENT', 'ENOTDIR'].includes(errorCode(error) ?? '')) return '';
     throw new EndpointError('token-file-unusable', `cannot use the token file: ${reason(error)}`, { cause: error });
   }
 }

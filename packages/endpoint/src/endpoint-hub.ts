@@ -1,70 +1,113 @@
-import type { Access } from '@aepkit/access';
 import { webSocketBinding, type WebSocketBinding } from '@aepkit/binding-ws/server';
 import type { EndpointValues } from '@aepkit/config';
 import { createRouter } from '@aepkit/control';
-import type { JsonObject } from '@aepkit/envelope';
-import { type EventLog, Hub } from '@aepkit/hub';
+import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 
+import type { EndpointAccess } from './endpoint-access.js';
 import type { EndpointLog } from './endpoint-log.js';
+import type { Watermarks } from './limits.js';
 import { type Chain, stateChain } from './upstream/chain.js';
 
 /** Path of the WebSocket. */
 export const SOCKET_PATH = '/socket';
+/** How long a failed commit makes the endpoint not ready, in milliseconds. A load balancer sends nothing that could show the recovery. */
+const FAILED_MS = 10_000;
 
-/** Options of {@link endpointHub}. */
+/** Options of {@link EndpointHub}. */
 export interface EndpointHubOptions {
   /** This endpoint and those that it reads from, at any moment. */
   readonly chain: Chain;
   readonly role: 'collector' | 'relay';
   readonly events: EventLog;
-  readonly access: Access;
-  /** Whether there are tokens; see `EndpointAccess`. */
+  readonly access: EndpointAccess;
+  /** Whether there can be tokens. Without authentication, no command is routed (AEP-0004 §4.1). */
   readonly authenticates: boolean;
-  readonly values: Pick<EndpointValues, 'max-connections' | 'queue-bytes' | 'shutdown-ms' | 'max-event-bytes'>;
+  readonly watermarks: Watermarks;
+  readonly values: EndpointValues;
   readonly log: EndpointLog;
+  /** Called with the HTTP status of a rejected WebSocket. */
+  readonly onRejected: (status: number) => void;
 }
 
-/** The hub of an endpoint and its WebSocket. */
-export interface EndpointHub {
-  readonly hub: Hub;
+/** The hub of an endpoint, with its rate limits and watermarks. Commands are routed over its WebSocket. */
+export class EndpointHub extends Hub {
   readonly socket: WebSocketBinding;
-}
+  state: 'starting' | 'running' | 'stopping' = 'starting';
+  /** Events in batches that were rejected or could not be stored. */
+  rejectedEvents = 0;
+  /** Called with the time from accepting a batch to its commit. */
+  onStored: ((seconds: number) => void) | undefined;
+  readonly #access: EndpointAccess;
+  readonly #watermarks: Watermarks;
+  readonly #log: EndpointLog;
+  #failedAt = -Infinity;
 
-/** Creates the hub of an endpoint. Commands are routed over its WebSocket. */
-export function endpointHub({ chain, role, events, access, authenticates, values, log }: EndpointHubOptions): EndpointHub {
-  const commands = createRouter({
-    probe: ({ id: connection }) => {
-      socket.probe(connection);
-    },
-    onRefusal: ({ code, detail, command: { event }, from }) => {
-      log.debug({ code, detail, type: event.type, connection: from.id, principal: from.principal.name }, 'a command was rejected');
-    },
-  });
-  const hub = new Hub({
-    log: events,
-    id: chain.id,
-    role,
-    commands,
-    // Stated only if commands can be routed (AEP-0004 §7).
-    ...(authenticates ? { control: { accepts: [] } } : {}),
-    experimental: (): JsonObject => stateChain(chain),
-    maxConnections: values['max-connections'],
-    maxQueueBytes: values['queue-bytes'],
-    closeTimeoutMs: values['shutdown-ms'],
-    onIncident: ({ type, connection, error }) => {
-      log.error({ incident: type, connection, err: error }, 'a consumer could not be served');
-    },
-  });
-  const socket = webSocketBinding({
-    hub,
-    access,
-    maxEventBytes: values['max-event-bytes'],
-    onRefusal: (refusal) => {
-      log.debug({ refusal }, 'a WebSocket was rejected');
-    },
-    onIncident: ({ connection, error }) => {
-      log.error({ connection, err: error }, 'a WebSocket failed');
-    },
-  });
-  return { hub, socket };
+  constructor({ chain, role, events, access, authenticates, watermarks, values, log, onRejected }: EndpointHubOptions) {
+    super({
+      log: events,
+      id: chain.id,
+      role,
+      commands: createRouter({
+        probe: ({ id }) => this.socket.probe(id),
+        onRefusal: ({ code, detail, command: { event }, from }) => {
+          log.debug({ code, detail, type: event.type, connection: from.id, principal: from.principal.name }, 'a command was rejected');
+        },
+      }),
+      // Stated only if commands can be routed (AEP-0004 §7).
+      ...(authenticates ? { control: { accepts: [] } } : {}),
+      experimental: (): JsonObject => stateChain(chain),
+      maxConnections: values['max-connections'],
+      maxQueueBytes: values['queue-bytes'],
+      closeTimeoutMs: values['shutdown-ms'],
+      onIncident: ({ type, connection, error }) => {
+        log.error({ incident: type, connection, err: error }, 'a consumer could not be served');
+      },
+    });
+    this.#access = access;
+    this.#watermarks = watermarks;
+    this.#log = log;
+    this.socket = webSocketBinding({
+      hub: this,
+      access,
+      maxEventBytes: values['max-event-bytes'],
+      onRefusal: (refusal) => {
+        onRejected(refusal.status);
+        log.debug({ refusal }, 'a WebSocket was rejected');
+      },
+      onIncident: ({ connection, error }) => {
+        log.error({ connection, err: error }, 'a WebSocket failed');
+      },
+    });
+  }
+
+  /** Why the endpoint is not ready for Events. Undefined if it is. */
+  get problem(): string | undefined {
+    if (this.state !== 'running') return `the endpoint is ${this.state}`;
+    const hasFailed = performance.now() - this.#failedAt < FAILED_MS;
+    return this.#watermarks.problem ?? (hasFailed ? 'Events could not be stored. Check the disk and the log' : undefined);
+  }
+
+  override ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
+    try {
+      const { problem } = this.#watermarks;
+      // Links retry after `overloaded`, so they would never end.
+      if (problem !== undefined) throw new HubError(this.state === 'stopping' ? 'closing' : 'overloaded', problem);
+      this.#access.rates.countEvents(events.length, from);
+      const started = performance.now();
+      const receipt = super.ingest(events, from);
+      receipt.then(
+        () => this.onStored?.((performance.now() - started) / 1000),
+        (error: unknown) => {
+          if (this.problem === undefined) this.#log.error({ err: error }, 'cannot store Events');
+          this.rejectedEvents += events.length;
+          this.#failedAt = performance.now();
+        },
+      );
+      return receipt;
+    } catch (error) {
+      this.rejectedEvents += events.length;
+      throw error;
+    }
+  }
 }

@@ -1,5 +1,4 @@
 export { RouteError } from '@aepkit/envelope/internal';
-export { loadTokens } from './endpoint-access.js';
 export { type EndpointLog, SILENT_LOG } from './endpoint-log.js';
 export { EndpointError, type EndpointErrorCode } from './errors.js';
 export { type ErrorReader, errorResponse, json, type Route, type RouteHandler, VERSION } from './routes.js';

@@ -24,6 +24,8 @@ export interface ListenOptions {
   readonly sockets?: UpgradeHandlers;
   /** Called with unexpected errors. The server continues. */
   readonly onError?: (error: unknown) => void;
+  /** Called with the status of each error response of the app. */
+  readonly onRejected?: (status: number) => void;
   /** Called when a browser asks for the script of a service worker, which is then removed. If it rejects, so is the request. */
   readonly onForeignWorker?: (request: IncomingMessage) => Promise<void>;
 }
@@ -32,6 +34,10 @@ export interface ListenOptions {
 export interface Listening {
   readonly port: number;
   readonly url: string;
+  /** Returns the requests whose response or WebSocket has not ended. */
+  requests(): readonly IncomingMessage[];
+  /** Uses another certificate for new connections. */
+  setTls(pair: TlsPair): void;
   /** Accepts no more connections. Settles when the last one has ended, WebSockets included. */
   drain(): Promise<void>;
   /** Ends all connections. */
@@ -39,7 +45,7 @@ export interface Listening {
 }
 
 /** Starts a server. @throws {@link EndpointError} `address-unusable` */
-export async function listen({ app, host, port, tls, sockets = {}, onError = () => undefined, onForeignWorker = () => Promise.resolve() }: ListenOptions): Promise<Listening> {
+export async function listen({ app, host, port, tls, sockets = {}, onError = () => undefined, onRejected, onForeignWorker = () => Promise.resolve() }: ListenOptions): Promise<Listening> {
   const respond = getRequestListener(app.fetch, {
     overrideGlobalObjects: false,
     errorHandler: (error) => {
@@ -55,12 +61,14 @@ export async function listen({ app, host, port, tls, sockets = {}, onError = () 
     // Since Node 24.9.
     shouldUpgradeCallback: (request: IncomingMessage) => upgradeHandler(request, sockets) !== undefined,
   };
-  const server = tls === undefined ? createServer(options) : createTlsServer({ ...options, ...tls });
+  const secure = tls && createTlsServer({ ...options, ...tls });
+  const server = secure ?? createServer(options);
+  const pending = trackResponses(server, onRejected);
   server.on('request', (request, response) => {
     if (request.headers['service-worker'] !== 'script') void respond(request, response);
     else onForeignWorker(request).then(() => removeWorker(response), () => response.writeHead(403).end());
   });
-  rejectBrokenRequests(server);
+  rejectBrokenRequests(server, pending);
   const upgraded = handleUpgrades(server, sockets);
   await new Promise<void>((resolve, reject) => {
     const failed = (error: NodeJS.ErrnoException): void => {
@@ -80,6 +88,8 @@ export async function listen({ app, host, port, tls, sockets = {}, onError = () 
   return {
     port: address.port,
     url: `${tls === undefined ? 'http' : 'https'}://${hostname}:${address.port}`,
+    requests: () => [...upgraded, ...[...pending.values()].flatMap((responses) => [...responses].map(({ req }) => req))],
+    setTls: (pair) => secure?.setSecureContext(pair),
     drain: () =>
       new Promise((resolve) => {
         // A response that ends now leaves its connection idle, and Node would keep it for seconds.
@@ -93,7 +103,7 @@ export async function listen({ app, host, port, tls, sockets = {}, onError = () 
       }),
     destroy: () => {
       server.closeAllConnections();
-      for (const socket of upgraded) socket.destroy();
+      for (const { socket } of upgraded) socket.destroy();
     },
   };
 }
@@ -113,9 +123,9 @@ function upgradeHandler({ url = '', headers }: IncomingMessage, handlers: Upgrad
   return protocols.includes('websocket') && Object.hasOwn(handlers, path) ? handlers[path] : undefined;
 }
 
-/** Passes upgrades to their handler. Returns the open sockets, because the server no longer knows them. */
-function handleUpgrades(server: Server, handlers: UpgradeHandlers): ReadonlySet<Duplex> {
-  const open = new Set<Duplex>();
+/** Passes upgrades to their handler. Returns those that are open, because the server no longer knows them. */
+function handleUpgrades(server: Server, handlers: UpgradeHandlers): ReadonlySet<IncomingMessage> {
+  const open = new Set<IncomingMessage>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     const handler = upgradeHandler(request, handlers);
     // Node has removed its own listener.
@@ -125,8 +135,8 @@ function handleUpgrades(server: Server, handlers: UpgradeHandlers): ReadonlySet<
       rejectUpgrade(socket, new RouteError(400, 'invalid-request', 'there is nothing to upgrade to here; send the request without Upgrade'));
       return;
     }
-    open.add(socket);
-    socket.once('close', () => open.delete(socket));
+    open.add(request);
+    socket.once('close', () => open.delete(request));
     handler.handleUpgrade(request, socket, head);
   });
   return open;
@@ -139,14 +149,25 @@ const REJECTIONS: Readonly<Record<string, readonly [number, string, string]>> = 
   ERR_HTTP_REQUEST_TIMEOUT: [408, 'timeout', 'the request took too long'],
 };
 
-/** Rejects requests that Node does not pass to the app, in the same form as the app does. */
-function rejectBrokenRequests(server: Server): void {
-  const pending = new WeakMap<Duplex, Set<ServerResponse>>();
+type PendingResponses = ReadonlyMap<Duplex, ReadonlySet<ServerResponse>>;
+
+/** Returns the responses of each connection that have not ended. A client can send requests without waiting, so there can be several. */
+function trackResponses(server: Server, onRejected: ListenOptions['onRejected']): PendingResponses {
+  const pending = new Map<Duplex, Set<ServerResponse>>();
   server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+    if (!pending.has(socket)) socket.once('close', () => pending.delete(socket));
     const responses = pending.get(socket) ?? new Set();
     pending.set(socket, responses.add(response));
-    response.once('close', () => responses.delete(response));
+    response.once('close', () => {
+      responses.delete(response);
+      if (response.statusCode >= 400) onRejected?.(response.statusCode);
+    });
   });
+  return pending;
+}
+
+/** Rejects requests that Node does not pass to the app, in the same form as the app does. */
+function rejectBrokenRequests(server: Server, pending: PendingResponses): void {
   server.on('clientError', (error: NodeJS.ErrnoException, socket: Duplex) => {
     // If a response has begun, the bytes of another one would become part of it.
     const hasBegun = [...(pending.get(socket) ?? [])].some(({ headersSent }) => headersSent);

@@ -17,6 +17,8 @@ export interface EndpointRoutesOptions {
   readonly socket: string;
   /** Called by `GET /healthz`; rejects if the endpoint cannot work. */
   readonly check?: (() => Promise<unknown>) | undefined;
+  /** Called by `GET /readyz`. Returns why the endpoint accepts no Events now. */
+  readonly problem?: () => string | undefined;
   /** Turns errors of the plug-ins into responses. */
   readonly readError?: ErrorReader | undefined;
   /** Called with errors that no route expected. */
@@ -26,6 +28,8 @@ export interface EndpointRoutesOptions {
 /**
  * Adds a route. `scope` is the right that callers need, or `open` for anyone whose Host and Origin are accepted. Errors that `handle` throws
  * become responses; other methods get 405. Call it again to serve other methods of the same path with another scope.
+ *
+ * A token that is restricted to some agents or sessions can only use routes with the scope `emit`, where the hub checks each Event.
  *
  * @example
  * route('/sessions', ['GET'], 'observe', async () => json({ sessions: await history.sessions() }, 200));
@@ -37,7 +41,7 @@ export type RouteHandler = (c: Context, principal: Principal) => Response | Prom
 
 /** The app of an endpoint, and a way to add routes to it. */
 export interface EndpointRoutes {
-  /** Has `GET /healthz`, a response for unknown paths, and one for errors. */
+  /** Has the health checks, a response for unknown paths, and one for errors. */
   readonly app: Hono;
   readonly route: Route;
 }
@@ -48,7 +52,7 @@ interface Handler {
 }
 
 /** Creates the app of an endpoint with the routes that every endpoint has. */
-export function endpointRoutes({ access, socket, check, readError, onError }: EndpointRoutesOptions): EndpointRoutes {
+export function endpointRoutes({ access, socket, check, problem, readError, onError }: EndpointRoutesOptions): EndpointRoutes {
   const started = performance.now();
   const app = new Hono();
   const failed = (c: Context, error: unknown): Response => {
@@ -57,9 +61,13 @@ export function endpointRoutes({ access, socket, check, readError, onError }: En
     return response;
   };
   const admit = (c: Context, scope: Scope | 'open'): Principal => {
-    if (scope !== 'open') return access.admit(infoOf(c), scope);
-    access.checkOrigin(infoOf(c));
-    return NOBODY;
+    if (scope === 'open') {
+      access.checkOrigin(infoOf(c));
+      return NOBODY;
+    }
+    const principal = access.admit(infoOf(c), scope);
+    if (principal.only === undefined || scope === 'emit') return principal;
+    throw new AccessError('insufficient-scope', 'this token is restricted to some agents or sessions. Read them with aep tail, /stream or /socket');
   };
   const paths = new Map<string, Map<string, Handler>>();
   const route: Route = (path, methods, scope, handle) => {
@@ -85,6 +93,12 @@ export function endpointRoutes({ access, socket, check, readError, onError }: En
   route('/healthz', ['GET', 'HEAD'], 'open', async () => {
     await check?.();
     return json({ status: 'ok', version: VERSION, uptime_ms: Math.round(performance.now() - started) }, 200);
+  });
+  route('/livez', ['GET', 'HEAD'], 'open', () => json({ status: 'ok' }, 200));
+  route('/readyz', ['GET', 'HEAD'], 'open', async () => {
+    const detail = problem?.() ?? (await check?.().then(() => undefined, () => 'Events cannot be read. Check the disk and the log'));
+    if (detail !== undefined) throw new RouteError(503, 'not-ready', detail, { 'retry-after': '1' });
+    return json({ status: 'ok' }, 200);
   });
   route(socket, ['GET'], 'open', () => {
     // Without an Upgrade header (O-11). HTTP/2 forbids it, and a client behind a proxy would lose the response.

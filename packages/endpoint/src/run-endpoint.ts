@@ -1,14 +1,20 @@
-import { describeSettings, loadSettings, type Settings, type SettingSources, type Values } from '@aepkit/config';
+import { isatty } from 'node:tty';
+import { isDeepStrictEqual } from 'node:util';
+
+import { describeSettings, loadSettings, type Resolved, type Settings, type SettingSources, type Values } from '@aepkit/config';
 import { pino } from 'pino';
 
 import type { EndpointLog } from './endpoint-log.js';
-import type { Endpoint } from './start-endpoint.js';
+import { reason } from './errors.js';
+import { type Endpoint, RELOADED_KEYS } from './start-endpoint.js';
 
 /** A program that serves until it is stopped. */
 export interface EndpointProgram<T extends Settings, E> {
   /** Name for people, such as `collector`. */
   readonly name: string;
   readonly settings: T;
+  /** Settings whose changes the program applies without a signal. Default: none. */
+  readonly liveKeys?: readonly string[];
   readonly start: (values: Values<T>, log: EndpointLog) => Promise<E>;
   /** Returns what people need to know at the start, in addition to the URL. */
   readonly describe?: (endpoint: E) => string | Promise<string>;
@@ -18,19 +24,35 @@ export interface EndpointProgram<T extends Settings, E> {
 
 /**
  * Runs an endpoint until SIGINT or SIGTERM, and resolves with the exit code. A second signal ends the process immediately. Messages and
- * the log (JSON lines) go to standard error.
+ * the log (JSON lines) go to standard error. SIGHUP reloads the settings, and streams stay open.
  *
  * Rejects if the settings are invalid or `start` rejects.
  */
-export async function runEndpoint<T extends Settings, E extends Endpoint>({ name, settings, start, describe, greet }: EndpointProgram<T, E>, sources: SettingSources): Promise<number> {
+export async function runEndpoint<T extends Settings, E extends Endpoint>({ name, settings, liveKeys = [], start, describe, greet }: EndpointProgram<T, E>, sources: SettingSources): Promise<number> {
   const resolved = loadSettings(settings, sources);
   const isGreeted = process.stderr.isTTY && greet !== undefined;
-  const { 'log-level': level = 'info' } = resolved.values as { readonly 'log-level'?: string };
-  const log = pino({ level: isGreeted && resolved.origins['log-level'] === 'default' ? 'warn' : level, base: null }, pino.destination({ dest: 2, sync: true }));
+  const levelOf = ({ values, origins }: Resolved<T>): string => {
+    const { 'log-level': level = 'info' } = values as { readonly 'log-level'?: string };
+    return isGreeted && origins['log-level'] === 'default' ? 'warn' : level;
+  };
+  const log = pino({ level: levelOf(resolved), base: null }, pino.destination({ dest: 2, sync: true }));
   const say = (text: string): void => void process.stderr.write(`${name} ${text}\n`);
   for (const warning of resolved.warnings) say(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, resolved).split('\n') }, 'settings');
-  const endpoint = await start(resolved.values, log);
+  const starting = start(resolved.values, log);
+  onReloadSignal(async () => {
+    try {
+      const next = loadSettings(settings, sources);
+      log.level = levelOf(next);
+      await (await starting).reload(next.values);
+      const applied = ['log-level', ...RELOADED_KEYS, ...liveKeys];
+      const waiting = Object.keys(settings).filter((key) => !applied.includes(key) && !isDeepStrictEqual(next.values[key], resolved.values[key]));
+      say(`reloaded its settings${waiting.length === 0 ? '' : `. Restart it to apply: ${waiting.join(', ')}`}`);
+    } catch (error) {
+      say(`keeps its old settings: ${reason(error)}`);
+    }
+  });
+  const endpoint = await starting;
   if (isGreeted) process.stderr.write(await greet(endpoint));
   else say(await summaryOf(endpoint, describe));
   await signal(() => {
@@ -49,6 +71,17 @@ async function summaryOf<E extends Endpoint>(endpoint: E, describe: EndpointProg
   const upstreams = [...endpoint.upstreams().keys()];
   const details = [upstreams.length === 0 ? undefined : `reading from ${upstreams.join(', ')}`, await describe?.(endpoint)];
   return [`ready at ${endpoint.url}`, ...details.filter((each) => each !== undefined)].join(', ');
+}
+
+/** Calls `reload` for each SIGHUP. A terminal that closes sends the same signal, and that still ends the program. */
+function onReloadSignal(reload: () => Promise<void>): void {
+  // There the signal has only the second meaning.
+  if (process.platform === 'win32') return;
+  const terminals = [0, 1, 2].filter(isatty);
+  process.on('SIGHUP', () => {
+    if (terminals.every(isatty)) void reload();
+    else process.removeAllListeners('SIGHUP').kill(process.pid, 'SIGHUP');
+  });
 }
 
 /** Settles at the first signal. */

@@ -8,14 +8,17 @@ import { endpointSettings, type EndpointValues, resolveSettings } from '@aepkit/
 import type { EventLog, Hub, HubStats } from '@aepkit/hub';
 import type { Hono } from 'hono';
 
-import { endpointAccess } from './endpoint-access.js';
-import { type EndpointHub, endpointHub, SOCKET_PATH } from './endpoint-hub.js';
+import { EndpointAccess, parseTokens, readTokenFile } from './endpoint-access.js';
+import { EndpointHub, SOCKET_PATH } from './endpoint-hub.js';
 import { type EndpointLog, SILENT_LOG } from './endpoint-log.js';
 import { EndpointError, reason } from './errors.js';
+import { Watermarks, type WatermarkValues } from './limits.js';
 import { listen, type Listening } from './listen.js';
-import { localUrl, removeOwnerToken, writeOwnerToken } from './owner-token.js';
-import { endpointRoutes, type ErrorReader, type Route } from './routes.js';
+import type { MetricSources } from './metrics.js';
+import { createOwnerToken, localUrl, removeOwnerToken, writeOwnerToken } from './owner-token.js';
+import { endpointRoutes, type ErrorReader, json, type Route, type RouteHandler } from './routes.js';
 import { loadTls } from './tls.js';
+import { Upkeep } from './upkeep.js';
 import { OwnChain } from './upstream/chain.js';
 import { Link, type LinkState } from './upstream/link.js';
 import { loadUpstreams } from './upstream/load-upstreams.js';
@@ -23,11 +26,16 @@ import { loadUpstreams } from './upstream/load-upstreams.js';
 /** Minimum number of sessions whose position a link remembers. */
 const MIN_SESSIONS = 10_000;
 
+/** Settings that {@link Endpoint.reload} applies. */
+export const RELOADED_KEYS = ['token', 'rate-limit', 'max-memory-mb', 'min-free-mb'] as const;
+
 /** Options for {@link startEndpoint}. */
 export interface EndpointOptions {
   readonly role: 'collector' | 'relay';
   /** Settings that differ from their defaults. */
-  readonly values?: Partial<EndpointValues>;
+  readonly values?: Partial<EndpointValues & WatermarkValues>;
+  /** File of tokens if the setting `token-file` names none. It may not exist. Default: none. */
+  readonly tokenFile?: string;
   /** Default: nothing is logged. */
   readonly log?: EndpointLog | undefined;
   /**
@@ -52,8 +60,10 @@ export interface EndpointStore {
   readonly positions?: () => Promise<readonly SavedPosition[]>;
   /** In the order in which they start. They close in reverse. Default: none. */
   readonly plugins?: readonly Plugin[];
-  /** Rejects if Events cannot be read. `GET /healthz` calls it. */
+  /** Rejects if Events cannot be read. The health checks call it. */
   readonly check?: () => Promise<unknown>;
+  /** Returns the size of the store on disk, for `GET /metrics`. */
+  readonly bytes?: () => Promise<number>;
   /** Called after the last commit. */
   readonly close?: () => Promise<void>;
 }
@@ -94,6 +104,8 @@ export interface Endpoint {
   stats(): HubStats;
   /** State of the link to each upstream, by URL. */
   upstreams(): ReadonlyMap<string, LinkState>;
+  /** Applies new values of `token`, `rate-limit`, `max-memory-mb` and `min-free-mb`, and reads tokens and TLS files now. Logs errors and never rejects. */
+  reload(values?: EndpointOptions['values']): Promise<void>;
   /** Closes the plug-ins, ends the streams of consumers, commits what was accepted, closes the store. Settles within `shutdown-ms` and a moment. */
   close(): Promise<void>;
 }
@@ -103,69 +115,108 @@ export interface Endpoint {
  *
  * @throws EndpointError, AccessConfigError, and what `open` and the plug-ins throw. Nothing runs then.
  */
-export async function startEndpoint({ role, values: given, log = SILENT_LOG, ownerTokenFile, open, readError }: EndpointOptions): Promise<Endpoint> {
-  const values = { ...resolveSettings(endpointSettings).values, ...given };
+export async function startEndpoint(options: EndpointOptions): Promise<Endpoint> {
+  const { role, log = SILENT_LOG, ownerTokenFile } = options;
+  // All parts share this object, so they see what `reload` changes.
+  const values = { ...resolveSettings(endpointSettings).values, ...options.values };
   const tls = await loadTls(values['tls-cert'], values['tls-key']);
   const upstreams = await loadUpstreams(values);
-  const { access, ownerToken, authenticates } = await endpointAccess({ values, tls: tls !== undefined, owner: ownerTokenFile !== undefined });
-  const { id, events, sessions = 0, positions, plugins = [], check, close: closeStore } = await open();
+  const tokenFile = values['token-file'] ?? options.tokenFile;
+  const tokenText = await readTokenFile(tokenFile, values['token-file'] === undefined);
+  const ownerKey = ownerTokenFile === undefined ? undefined : createOwnerToken();
+  const access = new EndpointAccess({ values, tokens: parseTokens(tokenText, values.token), ownerKey });
+  const store = await options.open();
+  const { id, events, check } = store;
   const started: Lifecycle[] = [];
   let serving: EndpointHub | undefined;
   let listening: Listening | undefined;
+  let upkeep: Upkeep | undefined;
   let links: readonly Link[] = [];
+  const linkStates = (): ReadonlyMap<string, LinkState> => new Map(links.map((link) => [link.url, link.state]));
+  const rejections: Record<number, number> = {};
+  const onRejected = (status: number): void => {
+    rejections[status] = (rejections[status] ?? 0) + 1;
+  };
+  const onError = (error: unknown): void => log.error({ err: error }, 'a request failed');
+  const onForeignWorker = async (request: IncomingMessage): Promise<void> => {
+    access.checkOrigin(requestInfo(request));
+    for (const plugin of started) await plugin.foreignWorker?.();
+  };
+  const reload: Endpoint['reload'] = async (changed = {}) => {
+    for (const key of RELOADED_KEYS) if (key in changed) Object.assign(values, { [key]: changed[key] });
+    await upkeep?.run();
+  };
   const end = async (): Promise<void> => {
+    if (serving !== undefined) serving.state = 'stopping';
+    upkeep?.close();
     await Promise.all(links.map((link) => link.close()));
     for (const plugin of started.toReversed()) await plugin.close?.();
     const drained = listening?.drain();
     // Consumers get their notice first, then accepted Events are committed, then the store closes.
-    await serving?.hub.close('shutdown');
+    await serving?.close('shutdown');
     const closed = serving?.socket.close();
-    await closeStore?.();
+    await store.close?.();
     const timer = setTimeout(() => listening?.destroy(), values['shutdown-ms']);
     await Promise.all([drained, closed]);
     clearTimeout(timer);
   };
   try {
     const chain = new OwnChain(id);
-    const { hub, socket } = (serving = endpointHub({ chain, role, events, access, authenticates, values, log }));
-    const onError = (error: unknown): void => {
-      log.error({ err: error }, 'a request failed');
-    };
-    const onRefusal = (refusal: object): void => {
-      log.debug({ refusal }, 'a request was rejected');
-    };
-    const { app, route } = endpointRoutes({ access, socket: SOCKET_PATH, check, readError, onError });
-    const http: HttpBindingOptions = {
-      hub,
-      access,
-      endpoints: { events: '/events', stream: '/stream', socket: SOCKET_PATH },
-      maxEventBytes: values['max-event-bytes'],
-      maxBodyBytes: values['max-body-bytes'],
-      maxLines: values['max-batch'],
-      onRefusal,
-    };
-    app.route('/', httpBinding(http));
-    app.route('/', sseBinding({ hub, access, heartbeatMs: values['heartbeat-ms'], onRefusal }));
-    const running = [ownerTokenKeeper(ownerTokenFile, ownerToken), ...plugins.map((plugin) => plugin({ id, hub, access, log, route, app, http }))];
-    const onForeignWorker = async (request: IncomingMessage): Promise<void> => {
-      access.checkOrigin(requestInfo(request));
-      for (const plugin of started) await plugin.foreignWorker?.();
-    };
-    listening = await listen({ onForeignWorker, app, host: values.host, port: values.port, tls, sockets: { [SOCKET_PATH]: socket }, onError });
-    for (const plugin of running) {
+    const watermarks = new Watermarks(values, log);
+    await watermarks.measure();
+    const authenticates = (values.token ?? tokenFile ?? ownerKey) !== undefined;
+    const hub = (serving = new EndpointHub({ chain, role, events, access, authenticates, watermarks, values, log, onRejected }));
+    const { app, route } = endpointRoutes({ access, socket: SOCKET_PATH, check, problem: () => hub.problem, readError: options.readError, onError });
+    const http = addBindings({ app, hub, access, log }, values);
+    route('/metrics', ['GET'], 'metrics', lazyMetrics({ hub, watermarks, rejections, upstreams: linkStates, storeBytes: store.bytes }));
+    route('/reload', ['POST'], 'owner', async () => {
+      await reload();
+      return json({ problems: upkeep?.problems() ?? [] }, 200);
+    });
+    const plugins = (store.plugins ?? []).map((plugin) => plugin({ id, hub, access, log, route, app, http }));
+    listening = await listen({ app, host: values.host, port: values.port, tls, sockets: { [SOCKET_PATH]: hub.socket }, onError, onRejected, onForeignWorker });
+    upkeep = new Upkeep({ values, tokenFile, tokenText, tls, access, watermarks, listening, log });
+    const { url, port } = listening;
+    for (const plugin of [ownerTokenKeeper(ownerTokenFile, ownerKey), ...plugins]) {
       if (plugin === undefined) continue;
       started.push(plugin);
-      await plugin.start?.(listening.url);
+      await plugin.start?.(url);
     }
-    const stored = upstreams.length === 0 ? [] : ((await positions?.()) ?? []);
-    links = upstreams.map((upstream) => new Link({ upstream, chain, hub, log, positions: stored, maxSessions: Math.max(MIN_SESSIONS, sessions) }));
-    const { url, port } = listening;
+    const positions = upstreams.length === 0 ? [] : ((await store.positions?.()) ?? []);
+    links = upstreams.map((upstream) => new Link({ upstream, chain, hub, log, positions, maxSessions: Math.max(MIN_SESSIONS, store.sessions ?? 0) }));
+    hub.state = 'running';
     let closing: Promise<void> | undefined;
-    return { url, port, id, stats: () => hub.stats(), upstreams: () => new Map(links.map((link) => [link.url, link.state])), close: () => (closing ??= end()) };
+    return { url, port, id, stats: () => hub.stats(), upstreams: linkStates, reload, close: () => (closing ??= end()) };
   } catch (error) {
     await end();
     throw error;
   }
+}
+
+/** Adds `/events` and `/stream`. Returns the options of the first. */
+function addBindings({ app, hub, access, log }: Pick<EndpointContext, 'app' | 'hub' | 'access' | 'log'>, values: EndpointValues): HttpBindingOptions {
+  const onRefusal = (refusal: object): void => log.debug({ refusal }, 'a request was rejected');
+  const http: HttpBindingOptions = {
+    hub,
+    access,
+    endpoints: { events: '/events', stream: '/stream', socket: SOCKET_PATH },
+    maxEventBytes: values['max-event-bytes'],
+    maxBodyBytes: values['max-body-bytes'],
+    maxLines: values['max-batch'],
+    onRefusal,
+  };
+  app.route('/', httpBinding(http));
+  app.route('/', sseBinding({ hub, access, heartbeatMs: values['heartbeat-ms'], onRefusal }));
+  return http;
+}
+
+function lazyMetrics(sources: MetricSources): RouteHandler {
+  let respond: (() => Promise<Response>) | undefined;
+  return async () => {
+    const { createMetrics } = await import('./metrics.js');
+    respond ??= createMetrics(sources);
+    return await respond();
+  };
 }
 
 /** Keeps the owner's token in a file while the endpoint runs, where the owner's other programs find it. */

@@ -10,11 +10,12 @@ export interface TlsPair {
   readonly key: string;
 }
 
-/** Reads certificate and key, and checks that they are a pair. @throws {@link EndpointError} `tls-unusable`. */
-export async function loadTls(cert: string | undefined, key: string | undefined): Promise<TlsPair | undefined> {
+/** Reads certificate and key, and checks that they are a pair. Returns `known` if they have not changed. @throws {@link EndpointError} `tls-unusable`. */
+export async function loadTls(cert: string | undefined, key: string | undefined, known?: TlsPair): Promise<TlsPair | undefined> {
   if (cert === undefined && key === undefined) return undefined;
   if (cert === undefined || key === undefined) throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
   const pair = { cert: await readPem('tls-cert', cert), key: await readPem('tls-key', key) };
+  if (pair.cert === known?.cert && pair.key === known.key) return known;
   const leaf = usable('tls-cert', cert, () => new X509Certificate(pair.cert));
   const secret = usable('tls-key', key, () => createPrivateKey(pair.key));
   if (!leaf.checkPrivateKey(secret)) throw new EndpointError('tls-unusable', `the key in ${key} does not belong to the certificate in ${cert}`);

@@ -1,63 +1,89 @@
-import { chmod, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { chmod, rm, writeFile } from 'node:fs/promises';
 
-import { endpointSettings, type EndpointValues, resolveSettings } from '@aepkit/config';
-import { tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { replaceFile } from '@aepkit/spool/files';
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { endpointAccess, loadTokens, readTokenFile } from '../src/endpoint-access.js';
+import { readTokenFile } from '../src/endpoint-access.js';
+import { line, secret, serve } from './support.js';
 
-const values = (given: Partial<EndpointValues> = {}): EndpointValues => ({ ...resolveSettings(endpointSettings).values, ...given });
-const from = (token?: string) => ({
-  header: (name: string) => ({ host: 'localhost', authorization: token === undefined ? undefined : `Bearer ${token}` })[name],
-  encrypted: false,
+it('only the owner has the right of the owner, with another key at each start', async () => {
+  await using first = await serve();
+  await using second = await serve([line('ci', 'all')]);
+  const reload = async (url: string, token: string) => (await fetch(`${url}/reload`, { method: 'POST', headers: { authorization: `Bearer ${token}` } })).status;
+  expect([await reload(first.url, first.ownerKey), await reload(first.url, second.ownerKey), await reload(second.url, secret('ci'))]).toEqual([200, 401, 403]);
 });
 
-describe('the access of an endpoint', () => {
-  it('endpointAccess lets the owner do everything, and other local programs emit and observe', async () => {
-    const { access, ownerToken, authenticates } = await endpointAccess({ values: values(), tls: false, owner: true });
-    expect(authenticates).toBe(true);
-    for (const scope of ['owner', 'control'] as const) expect(access.admit(from(ownerToken), scope)).toMatchObject({ name: 'owner', authenticated: true });
-    expect(access.admit(from(), 'emit')).toMatchObject({ name: 'anonymous', authenticated: false });
-    expect(() => access.admit(from(), 'control')).toThrow();
-    expect(() => access.admit(from('another-token-0123456789'), 'observe')).toThrow(expect.objectContaining({ status: 401 }) as Error);
-  });
-
-  it('endpointAccess creates another owner token each time', async () => {
-    const tokens = await Promise.all([1, 2].map(async () => (await endpointAccess({ values: values(), tls: false, owner: true })).ownerToken));
-    expect(new Set(tokens).size).toBe(2);
-  });
-
-  it('endpointAccess gives configured tokens no owner rights', async () => {
-    const { access, ownerToken } = await endpointAccess({ values: values({ token: 'configured-token-0123456789' }), tls: false, owner: true });
-    expect(access.requiresToken).toBe(true);
-    expect(access.admit(from('configured-token-0123456789'), 'control')).toMatchObject({ name: 'default' });
-    expect(() => access.admit(from('configured-token-0123456789'), 'owner')).toThrow(expect.objectContaining({ code: 'insufficient-scope' }) as Error);
-    expect(access.admit(from(ownerToken), 'owner')).toMatchObject({ name: 'owner' });
-  });
-
-  it('endpointAccess creates no owner token if it is turned off', async () => {
-    const nobody = await endpointAccess({ values: values(), tls: false, owner: false });
-    expect([nobody.ownerToken, nobody.authenticates, nobody.access.requiresToken]).toEqual([undefined, false, false]);
-  });
-
-  it('an owner token alone does not open an endpoint to other machines [B-172]', async () => {
-    await expect(endpointAccess({ values: values({ host: '0.0.0.0' }), tls: true, owner: true })).rejects.toMatchObject({ code: 'token-required' });
-    await expect(endpointAccess({ values: values({ 'public-url': ['https://aep.example'] }), tls: false, owner: true })).rejects.toMatchObject({ code: 'token-required' });
-  });
+it('an owner token alone does not open an endpoint to other machines [B-172]', async () => {
+  await expect(serve([], { host: '0.0.0.0', 'tls-proxy': true })).rejects.toMatchObject({ code: 'token-required' });
+  await expect(serve([], { 'public-url': ['https://aep.example'] })).rejects.toMatchObject({ code: 'token-required' });
 });
 
-describe('a file of tokens', () => {
-  it('loadTokens returns the tokens of the file and of the environment', async () => {
-    await using dir = await tempDir();
-    await writeFile(dir.file('tokens'), 'ci emit ci-token-0123456789abc\n', { mode: 0o600 });
-    const entries = await loadTokens({ 'token-file': dir.file('tokens'), token: 'env-token-0123456789' });
-    expect(entries.map(({ name, scopes }) => [name, scopes.length])).toEqual([['ci', 1], ['default', 3]]);
-  });
+it('a token file that others can read, a folder, and a missing file are rejected', async () => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('tokens'), '');
+  await chmod(dir.file('tokens'), 0o640);
+  for (const file of [dir.file('tokens'), dir.file('none'), dir.path]) await expect(readTokenFile(file)).rejects.toMatchObject({ code: 'token-file-unusable', message: expect.stringContaining(file) as string });
+});
 
-  it('loadTokens rejects a file that others can read, a folder, and a missing file', async () => {
-    await using dir = await tempDir();
-    await writeFile(dir.file('tokens'), '');
-    await chmod(dir.file('tokens'), 0o640);
-    for (const file of [dir.file('tokens'), dir.file('none'), dir.path]) await expect(readTokenFile(file)).rejects.toMatchObject({ code: 'token-file-unusable', message: expect.stringContaining(file) as string });
-  });
+it('the first token takes effect without a signal, and removing the last one lets nobody in', async () => {
+  await using server = await serve();
+  const anonymous = await server.get('/stream');
+  await replaceFile(server.tokenFile, line('ci', 'emit'));
+  await expect(anonymous.text()).rejects.toThrow();
+  expect([(await server.post('ci')).status, (await server.post()).status]).toEqual([202, 401]);
+  await rm(server.tokenFile);
+  await server.reload();
+  expect([(await server.post('ci')).status, (await server.post()).status]).toEqual([401, 401]);
+});
+
+it('streams and WebSockets end if their token is revoked or restricted, and others continue', async () => {
+  await using server = await serve([line('gone', 'all'), line('narrow', 'all'), line('stays', 'all')]);
+  const streams = [await server.get('/stream', 'gone'), await server.get('/stream', 'narrow')];
+  const closed = once((await server.connect('gone')).socket, 'close');
+  const stays = await server.connect('stays');
+  await server.setTokens([line('narrow', 'all', 'agent=codex'), line('stays', 'all', 'rate=500')]);
+  for (const stream of streams) await expect(stream.text()).rejects.toThrow();
+  await closed;
+  expect(await stays.ask({ type: 'ping' })).toMatchObject({ type: 'pong' });
+});
+
+it('a token that expires loses its stream, and the error says why', async () => {
+  await using server = await serve([line('guest', 'all', 'expires=2200-01-01T00:00:00Z')]);
+  const stream = await server.get('/stream', 'guest');
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date('2200-01-01T00:00:00Z') });
+  onTestFinished(() => void vi.useRealTimers());
+  await server.reload();
+  await expect(stream.text()).rejects.toThrow();
+  expect(await (await server.post('guest')).text()).toContain('has expired');
+});
+
+it('a broken token file changes nothing, and is logged once without its content', async () => {
+  await using server = await serve([line('ci', 'emit')], { token: secret('variable') });
+  await server.setTokens([line('new', 'emit', 'agnet=codex')]);
+  await server.reload();
+  expect(await Promise.all(['ci', 'variable', 'new'].map(async (name) => (await server.post(name)).status))).toEqual([202, 202, 401]);
+  expect(server.messages).toEqual([[expect.stringMatching(/old ones stay in force: line 1/), {}]]);
+  expect(JSON.stringify(server.messages)).not.toContain(secret('new'));
+});
+
+it.each([
+  ['agent', 'a1', 'a2'],
+  ['session', 's1', 's2'],
+])('a token for one %s sends, reads, lists and controls nothing else', async (key, allowed, other) => {
+  await using server = await serve([line('all', 'all'), line('one', 'all', `${key}=${allowed}`)]);
+  const [own, foreign] = [buildWire(), buildWire({ agent: 'a2', session: 's2' })];
+  const reader = await server.connect('one');
+  await reader.ask({ type: 'subscribe', id: 'live', filter: {} });
+  for (const { event } of [foreign, own]) (await server.connect('all', event.agent)).send(event);
+  expect(await reader.next()).toEqual(own.event);
+
+  expect(await reader.ask({ type: 'roster', id: 'r' })).toMatchObject({ entries: [{ session: 's1' }] });
+  const cancel = (session: string) => reader.ask(buildWire({ type: 'control.cancel', session, seq: undefined, data: {} }).event);
+  expect([await cancel('s2'), await cancel('s1')]).toMatchObject([{ code: 'unauthorized' }, { code: 'unsupported' }]);
+  expect([(await server.post('one', [own])).status, (await server.post('one', [own, foreign])).status]).toEqual([202, 403]);
+  const replay = (filter: object) => server.get(`/stream?from=all&live=0&filter=${JSON.stringify(filter)}`, 'one');
+  for (const filter of [{}, { [key]: [allowed, other] }]) expect((await (await replay(filter)).text()).match(/(?<=^data: ).*/gm)).toEqual([own.json]);
+  expect([(await replay({ [key]: other })).status, (await server.get('/metrics', 'one')).status]).toEqual([403, 403]);
 });

@@ -310,6 +310,7 @@ export class ConsumerQueue implements Consumer {
 
   #sendGap(marker: Exhausted, subscription: LiveSubscription): void {
     if (this.#closed || subscription.closed) return;
+    this.#host.counters.gaps++;
     try {
       this.#sink.exhausted(marker, subscription.id);
     } catch (error) {

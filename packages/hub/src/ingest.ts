@@ -1,3 +1,4 @@
+import { mayAccess } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { Admission, Commands, EventLog, Ingress, PeerConnection } from './contracts.js';
 import { HubError } from './errors.js';
@@ -81,6 +82,7 @@ export class Ingest {
       if (!isWire(wire)) throw new HubError('invalid-event', 'not an Event with its text', { index });
       if (isCommand(wire.event.type) && from.via !== 'link') this.#checkCommand(events, index, from);
       else if (!mayEmit) throw new HubError('unauthorized', 'the scope emit is needed', { index });
+      else if (from.principal.only !== undefined && !mayAccess(from.principal, wire.event)) throw new HubError('unauthorized', 'the token is restricted to other agents or sessions', { index });
       bytes += wire.json.length;
       index++;
     }

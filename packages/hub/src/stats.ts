@@ -15,6 +15,8 @@ export interface HubStats {
   /** `debug` and `info` Events dropped because a consumer was slow. */
   readonly dropped: number;
   readonly replays: number;
+  /** Gap markers that were sent: a consumer has missed Events that cannot be replayed. */
+  readonly gaps: number;
   readonly closed: Readonly<Record<CloseReason | 'peer', number>>;
   readonly incidents: number;
   readonly connections: number;
@@ -34,6 +36,7 @@ export interface Counters {
   delivered: number;
   dropped: number;
   replays: number;
+  gaps: number;
   incidents: number;
   readonly closed: Record<CloseReason | 'peer', number>;
 }
@@ -49,6 +52,7 @@ export function newCounters(): Counters {
     delivered: 0,
     dropped: 0,
     replays: 0,
+    gaps: 0,
     incidents: 0,
     closed: {
       shutdown: 0,

@@ -1,3 +1,4 @@
+import type { Principal, Restriction } from '@aepkit/access';
 import { compileFilter, type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
 import { type Capture, captureRank, CAPTURES, comparePositions, parseJson, type Position } from '@aepkit/envelope';
 import type { FilterRequest, SubscribeRequest } from './connection.js';
@@ -22,15 +23,13 @@ const MATCH_ALL: Filter = compileFilter({});
 const FROM_DEPTH = 8;
 
 /**
- * Checks a subscription request. It is accepted or rejected as a whole (AEP-0003 §6.5). Throws {@link HubError} with `invalid-filter` or
- * `limit-exceeded`.
- *
- * @param limit highest capture level that the consumer may receive
+ * Checks a subscription request. It is accepted or rejected as a whole (AEP-0003 §6.5). Throws {@link HubError} with `invalid-filter`,
+ * `limit-exceeded` or `unauthorized`.
  */
-export function checkRequest(request: SubscribeRequest, options: ResolvedOptions, limit: Ceiling): CheckedRequest {
+export function checkRequest(request: SubscribeRequest, options: ResolvedOptions, principal: Principal): CheckedRequest {
   const id = checkId(request.id);
-  const filter = request.filter === undefined ? MATCH_ALL : checkFilter(request.filter);
-  const ceiling = lowestCeiling(checkCapture(request.capture), limit);
+  const filter = restrict(request.filter === undefined ? MATCH_ALL : checkFilter(request.filter), principal.only);
+  const ceiling = lowestCeiling(checkCapture(request.capture), principal.ceiling);
   const from = pinned(checkFrom(request.from, options), filter);
   return { id, filter, ceiling, from, live: request.live !== false };
 }
@@ -48,6 +47,18 @@ function checkFilter(request: FilterRequest): Filter {
     if (!(error instanceof FilterError)) throw error;
     throw new HubError(error.wireCode, `filter: ${error.message}`, { cause: error });
   }
+}
+
+/** Narrows a filter to the agents and sessions of a token. So live Events, replays and gap markers all obey the restriction. */
+function restrict(filter: Filter, only: Restriction | undefined): Filter {
+  if (only === undefined) return filter;
+  const value: Record<string, unknown> = { ...filter.source };
+  for (const key of ['agent', 'session'] as const) {
+    const allowed = only[key]?.filter((each) => value[key] === undefined || [value[key]].flat().includes(each));
+    if (allowed?.length === 0) throw new HubError('unauthorized', `the token is restricted to other ${key}s`);
+    if (allowed !== undefined) value[key] = allowed;
+  }
+  return checkFilter({ value });
 }
 
 function checkCapture(capture: unknown): Ceiling {

@@ -219,6 +219,7 @@ describe('stats', () => {
       delivered: 6,
       dropped: 0,
       replays: 0,
+      gaps: 0,
       closed: { 'internal-error': 0, peer: 0, 'replay-done': 0, 'replay-evicted': 0, 'replay-stalled': 0, shutdown: 0, 'slow-consumer': 0, unavailable: 0 },
       incidents: 0,
       connections: 1,

@@ -6,6 +6,7 @@ export { describeHookEvents, describeRecordEvents } from './hook-events.js';
 export { launch, launchNode } from './process.js';
 export { rawClient } from './raw-client.js';
 export { clientFrame, httpRequest, recordAnswers, upgradeRequest } from './record-answers.js';
+export { selfSigned } from './self-signed.js';
 export { tempDir } from './temp-dir.js';
 export { watchLog } from './watch-log.js';
 

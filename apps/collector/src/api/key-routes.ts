@@ -43,7 +43,9 @@ export function keyRoutes(keys: BrowserKeys, publicUrls: readonly string[]): Api
     api('POST /api/keys/codes', { summary: coding, scope: 'observe', answer: object({ path: string, expiresAt: number }) }, (_parameters, caller) => {
       // A page could otherwise make keys that outlast its own.
       if (!caller.authenticated || caller.name.startsWith(BROWSER)) throw new RouteError(403, 'key-needed', 'only the owner, or who has a token, can let browsers in');
-      const { code, expiresAt } = keys.createCode(caller.scopes.has('owner') ? null : caller.name);
+      const token = caller.scopes.has('owner') ? null : caller.tokenId;
+      if (token === undefined) throw new RouteError(403, 'key-needed', 'at this address a browser needs a token. Create one with: aep token create');
+      const { code, expiresAt } = keys.createCode(token);
       // No cache knows this address, so the browser asks us for the page. Another program may have left its own page in the cache.
       return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt };
     });
@@ -99,6 +101,6 @@ async function readStrings<Name extends string>(c: Context, ...names: readonly N
 
 /** Returns what a browser may do: what the owner may, or the token that let it in. Undefined if that token was removed. */
 function callerOf({ id, token }: BrowserKey, access: Access): Principal | undefined {
-  const scopes: readonly Scope[] | undefined = token === null ? [...SCOPES, 'owner'] : access.scopesOf(token);
-  return scopes && { name: `${BROWSER}${id}`, scopes: new Set(scopes), authenticated: true };
+  const rights = token === null ? { scopes: new Set<Scope>([...SCOPES, 'owner']), authenticated: true } : access.principalOf(token);
+  return rights && { ...rights, name: `${BROWSER}${id}` };
 }

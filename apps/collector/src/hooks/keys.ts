@@ -17,8 +17,8 @@ export interface HookKeys {
 
 /** Secrets and addresses of a collector. */
 export interface HookKeysOptions {
-  /** Access tokens, for hook commands that cannot read the key. */
-  readonly tokens: readonly string[];
+  /** Returns the hashes of the access tokens, for hook commands that cannot read the key. */
+  readonly tokens: () => readonly string[];
   readonly publicUrls: readonly string[];
 }
 
@@ -31,7 +31,7 @@ export function createHookKeys({ tokens, publicUrls }: HookKeysOptions): HookKey
     answer(ask, host) {
       const nonce = /^([0-9A-Z]{26}) /.exec(ask)?.[1];
       if (nonce === undefined || !URL.canParse(`http://${host}`) || !ports.has(new URL(`http://${host}`).port)) return undefined;
-      return [key, ...tokens].map((secret) => hookProof({ secret, host, nonce })).find((proof) => isSameProof(proof.ask, ask))?.answer;
+      return [key, ...tokens()].map((secret) => hookProof({ secret, host, nonce })).find((proof) => isSameProof(proof.ask, ask))?.answer;
     },
     async write(address) {
       // Hook commands connect to exactly this address: another user may listen on the same port of another address, such as [::1].

@@ -1,5 +1,6 @@
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 
+/** Certificate and private key. */
 export interface SelfSigned {
   /** PEM. */
   readonly cert: string;
@@ -7,7 +8,7 @@ export interface SelfSigned {
   readonly key: string;
 }
 
-/** A key of its own and a certificate for it, so that none has to lie in the repository. */
+/** Creates a key and a certificate for it, so that the repository contains none. */
 export function selfSigned(name = 'localhost'): SelfSigned {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const body = Buffer.from(certificate(name, publicKey, privateKey)).toString('base64');

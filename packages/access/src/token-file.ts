@@ -1,0 +1,68 @@
+import { unescape } from 'node:querystring';
+
+import { isRfc3339 } from '@aepkit/envelope';
+
+import { AccessConfigError } from './errors.js';
+import { type Scope, SCOPES } from './principal.js';
+import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
+
+/**
+ * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs. `scopes` is a comma-separated list
+ * of `emit`, `observe`, `control` and `metrics`, or `all`. `token` is the token, or `sha256:` and 64 hex digits. Limits can follow:
+ * `agent=a,b`, `session=a,b` (percent-encoded), `expires=TIME` and `rate=N`. Empty lines and lines that start with `#` are skipped.
+ *
+ * Your program reads the file, and checks that only its owner can read it. The returned entries contain hashes instead of tokens.
+ *
+ * @throws AccessConfigError with the line: `invalid-line`, `invalid-name`, `invalid-scope`, `invalid-token`, `invalid-limit`,
+ * `duplicate-name`, `duplicate-token`, `too-many-tokens`.
+ * @example
+ * parseTokenFile('laptop-hooks emit c3VwZXItc2VjcmV0LTE agent=codex\n');
+ */
+export function parseTokenFile(text: string): TokenEntry[] {
+  const entries: TokenEntry[] = [];
+  const lines: number[] = [];
+  for (const [index, raw] of text.split('\n').entries()) {
+    const content = raw.trim();
+    if (content === '' || content.startsWith('#')) continue;
+    entries.push(parseLine(content, index + 1));
+    lines.push(index + 1);
+  }
+  checkUnique(entries, (index) => `line ${String(lines[index])}`, lines);
+  return entries;
+}
+
+function parseLine(content: string, line: number): TokenEntry {
+  const place = `line ${line}`;
+  const invalid = (): AccessConfigError => new AccessConfigError('invalid-line', `${place}: expected "name scopes token", then at most one each of agent=, session=, expires= and rate=`, line);
+  const [name, scopes, token, ...words] = content.split(/[ \t]+/);
+  if (name === undefined || scopes === undefined || token === undefined) throw invalid();
+  let entry: TokenEntry = { name, token, scopes: scopes === 'all' ? SCOPES : (scopes.split(',') as Scope[]) };
+  const seen = new Set<string>();
+  for (const word of words) {
+    // If a misspelt limit were ignored, the token would have more rights than intended.
+    const [, key, value = ''] = /^(agent|session|expires|rate)=(.*)$/.exec(word) ?? [];
+    if (key === undefined || seen.has(key)) throw invalid();
+    seen.add(key);
+    if (key === 'expires') entry = { ...entry, expiresAt: isRfc3339(value) ? Date.parse(value) : NaN };
+    else if (key === 'rate') entry = { ...entry, rate: Number(value) };
+    else entry = { ...entry, only: { ...entry.only, [key]: value.split(',').map((each) => unescape(each)) } };
+  }
+  return checkEntry(entry, place, line);
+}
+
+/**
+ * Returns the line of a token file for an entry. It contains only the hash of the token.
+ *
+ * @throws AccessConfigError `invalid-name`, `invalid-scope`, `invalid-token`, `invalid-limit`
+ */
+export function tokenLine(entry: TokenEntry): string {
+  const { name, scopes, token, only, expiresAt, rate } = checkEntry(entry, 'invalid token');
+  const limits = {
+    agent: only?.agent?.map(encodeURIComponent).join(','),
+    session: only?.session?.map(encodeURIComponent).join(','),
+    expires: expiresAt === undefined ? undefined : new Date(expiresAt).toISOString(),
+    rate,
+  };
+  const words = Object.entries(limits).flatMap(([key, value]) => (value === undefined ? [] : `${key}=${value}`));
+  return [name, scopes.join(','), token, ...words].join(' ');
+}

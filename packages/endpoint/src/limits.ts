@@ -1,0 +1,109 @@
+import { statfs } from 'node:fs/promises';
+import { totalmem } from 'node:os';
+
+import { MAX_TOKENS, type Principal } from '@aepkit/access';
+import { BoundedMap, RouteError } from '@aepkit/envelope/internal';
+import { HubError, type Ingress } from '@aepkit/hub';
+
+import type { EndpointLog } from './endpoint-log.js';
+
+/** After a pause, a token can use the allowance of this many seconds in one go. */
+const BURST_SECONDS = 10;
+const MB = 1024 ** 2;
+/** Share of the available memory that an endpoint uses by default. */
+const MEMORY_SHARE = 0.9;
+
+/**
+ * Limits how fast each configured token can send. A request counts as one, or as the number of its Events. A large batch is accepted whole, and
+ * the sender then waits longer. Otherwise no retry of that batch could succeed.
+ */
+export class RateLimits {
+  readonly #buckets = new BoundedMap<{ readonly left: number; readonly at: number }>(MAX_TOKENS);
+  readonly #rateOf: (tokenId: string) => number;
+  readonly #now: () => number;
+
+  /** @param rateOf returns the allowance per second, or 0 for no limit */
+  constructor(rateOf: (tokenId: string) => number, now = (): number => performance.now()) {
+    this.#rateOf = rateOf;
+    this.#now = now;
+  }
+
+  /** @throws RouteError `rate-limited` */
+  countRequest(principal: Principal): void {
+    const seconds = this.#take(principal, { cost: 1, needed: 1 });
+    if (seconds > 0) throw rateLimited(seconds);
+  }
+
+  /** @throws RouteError `rate-limited`. For a WebSocket it throws HubError `overloaded`, which pauses the sender. */
+  countEvents(count: number, { principal, via }: Ingress): void {
+    const isRequest = via !== 'connection';
+    const seconds = this.#take(principal, { cost: isRequest ? Math.max(0, count - 1) : count, needed: 0 });
+    if (seconds > 0) throw isRequest ? rateLimited(seconds) : new HubError('overloaded', 'this token has exceeded its rate limit');
+  }
+
+  /** Subtracts the cost and returns 0, or returns the seconds until the next request is allowed. */
+  #take({ tokenId }: Principal, { cost, needed }: { readonly cost: number; readonly needed: number }): number {
+    if (tokenId === undefined) return 0;
+    const rate = this.#rateOf(tokenId);
+    if (rate === 0) return 0;
+    const at = this.#now();
+    const before = this.#buckets.get(tokenId) ?? { left: Infinity, at };
+    const left = Math.min(rate * BURST_SECONDS, before.left + (rate * (at - before.at)) / 1000);
+    if (left < needed) return Math.ceil((1 - left) / rate);
+    this.#buckets.set(tokenId, { left: left - cost, at });
+    return 0;
+  }
+}
+
+function rateLimited(seconds: number): RouteError {
+  return new RouteError(429, 'rate-limited', `this token has exceeded its rate limit. Try again in ${seconds} s`, { 'retry-after': String(seconds) });
+}
+
+/** Settings of {@link Watermarks}. */
+export interface WatermarkValues {
+  readonly 'max-memory-mb': number;
+  /** Folder of the store, if it is on disk. */
+  readonly data?: string;
+  readonly 'min-free-mb'?: number;
+}
+
+/** Watches disk and memory. Senders keep the Events that an endpoint rejects, so it rejects them before a write fails or the system kills it. */
+export class Watermarks {
+  /** Why no Events are accepted now. It contains no numbers, because `/readyz` shows it without a token. */
+  problem: string | undefined;
+  /** Free space on the disk of the store. */
+  freeBytes: number | undefined;
+  readonly #values: WatermarkValues;
+  readonly #log: EndpointLog;
+  readonly #defaultMemoryBytes = MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
+
+  constructor(values: WatermarkValues, log: EndpointLog) {
+    this.#values = values;
+    this.#log = log;
+  }
+
+  /** Updates {@link Watermarks.problem}, and logs a change. Never rejects. */
+  async measure(): Promise<void> {
+    const { data, 'min-free-mb': minFreeMb = 0, 'max-memory-mb': maxMemoryMb } = this.#values;
+    const disk = data === undefined ? undefined : await statfs(data).catch(() => undefined);
+    // Some network file systems report no size.
+    this.freeBytes = disk === undefined || disk.blocks === 0 ? undefined : disk.bavail * disk.bsize;
+    const memoryBytes = residentBytes();
+    let problem: string | undefined;
+    if (memoryBytes > (maxMemoryMb * MB || this.#defaultMemoryBytes)) problem = 'memory is almost used up. Raise max-memory-mb, or lower max-connections and queue-bytes';
+    if ((this.freeBytes ?? Infinity) < minFreeMb * MB) problem = 'the disk is almost full. Free some space, or lower min-free-mb';
+    if (problem === this.problem) return;
+    this.problem = problem;
+    if (problem === undefined) this.#log.warn({}, 'accepting Events again');
+    else this.#log.error({ freeBytes: this.freeBytes, memoryBytes }, `rejecting new Events: ${problem}`);
+  }
+}
+
+function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    // On Linux it opens a file, which fails if no descriptor is left.
+    return 0;
+  }
+}

@@ -1,0 +1,70 @@
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+
+import type { EndpointHub } from './endpoint-hub.js';
+import type { Watermarks } from './limits.js';
+import type { LinkState } from './upstream/link.js';
+
+/** Parts of an endpoint that have numbers. */
+export interface MetricSources {
+  readonly hub: EndpointHub;
+  readonly watermarks: Watermarks;
+  /** Number of error responses, by HTTP status. */
+  readonly rejections: Readonly<Record<number, number>>;
+  readonly upstreams: () => ReadonlyMap<string, LinkState>;
+  readonly storeBytes: (() => Promise<number>) | undefined;
+}
+
+/** Name and help, then a value, or values by label and the name of the label. A name that ends in `_total` is a counter. */
+type Row = readonly [name: string, help: string, value: number | Readonly<Record<string, number>> | undefined, label?: string];
+
+const STORE_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
+
+/** No label has a value that a caller can choose, so the number of series is bounded. */
+async function readRows({ hub, watermarks, rejections, upstreams, storeBytes }: MetricSources): Promise<readonly Row[]> {
+  const stats = hub.stats();
+  const outcomes = { stored: stats.admitted, duplicate: stats.duplicates, late: stats.late, unbuffered: stats.unbuffered, rejected: hub.rejectedEvents };
+  const links = { connecting: 0, open: 0, rejected: 0 };
+  for (const state of upstreams().values()) links[state] += 1;
+  const { rss, heapUsed } = process.memoryUsage();
+  const { user, system } = process.cpuUsage();
+  return [
+    ['aep_ready', '1 if new Events are accepted, otherwise 0.', Number(hub.problem === undefined)],
+    ['aep_ingested_events_total', 'Valid Events that arrived. Each attempt counts.', outcomes, 'outcome'],
+    ['aep_rejected_requests_total', 'Error responses.', { 400: 0, 401: 0, 403: 0, 413: 0, 429: 0, 500: 0, 503: 0, ...rejections }, 'status'],
+    ['aep_delivered_events_total', 'Events sent to consumers, replays included.', stats.delivered],
+    ['aep_dropped_events_total', 'Events that a connected consumer did not get.', { 'slow-consumer': stats.dropped }, 'reason'],
+    ['aep_closed_connections_total', 'Streams and WebSockets that ended.', stats.closed, 'reason'],
+    ['aep_connections', 'Open streams and WebSockets.', stats.connections],
+    ['aep_subscriptions', 'Subscriptions of consumers.', stats.subscriptions],
+    ['aep_queue_bytes', 'Size of the Events that wait.', { consumers: stats.queuedBytes, store: stats.uncommittedBytes }, 'queue'],
+    ['aep_replays_total', 'Subscriptions that asked for stored Events.', stats.replays],
+    ['aep_replay_misses_total', 'Times that a consumer missed Events that cannot be replayed.', stats.gaps],
+    ['aep_upstreams', 'Links to upstreams.', links, 'state'],
+    // The other numbers matter most when the store fails.
+    ['aep_store_bytes', 'Size of the history on disk.', await storeBytes?.().catch(() => undefined)],
+    ['aep_disk_free_bytes', 'Free space on the disk of the history.', watermarks.freeBytes],
+    ['process_resident_memory_bytes', 'Memory of the process.', rss],
+    ['process_cpu_seconds_total', 'Processor time of the process.', (user + system) / 1e6],
+    ['process_start_time_seconds', 'Start of the process, since 1970.', Math.round(performance.timeOrigin / 1000)],
+    ['nodejs_heap_size_used_bytes', 'JavaScript objects of the main thread.', heapUsed],
+    ['nodejs_active_resources', 'Sockets, timers and other handles that keep the process running.', process.getActiveResourcesInfo().length],
+  ];
+}
+
+/** Returns a function that answers `GET /metrics`. An endpoint loads this file at the first such request, because most never get one. */
+export function createMetrics(sources: MetricSources): () => Promise<Response> {
+  const latency = new Histogram({ name: 'aep_store_duration_seconds', help: 'Time from accepting a batch to its commit.', buckets: STORE_SECONDS, registers: [] });
+  sources.hub.onStored = (seconds) => latency.observe(seconds);
+  return async () => {
+    const registry = new Registry();
+    registry.registerMetric(latency);
+    for (const [name, help, value, label = ''] of await readRows(sources)) {
+      if (value === undefined) continue;
+      const options = { name, help, labelNames: label === '' ? [] : [label], registers: [registry] };
+      const metric = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
+      if (typeof value === 'number') metric.labels().inc(value);
+      else for (const [key, count] of Object.entries(value)) metric.labels(key).inc(count);
+    }
+    return new Response(await registry.metrics(), { headers: { 'content-type': registry.contentType, 'cache-control': 'no-store' } });
+  };
+}
