@@ -1,5 +1,6 @@
-import { chmod, readFile, rename, rm, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { chmod, readFile, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
 
 import { makeFolder, replaceFile } from '@aepkit/spool/files';
 
@@ -21,12 +22,31 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     makeFolder(folder);
     // Who can write here can read hook calls.
     await chmod(folder, 0o700);
+    if (process.platform !== 'win32') await rejectShared(folder);
     await replaceFile(join(folder, PROGRAM_NAME), await readFile(program), { sync: true });
     if (process.platform !== 'win32') await replaceLink(join(folder, 'node'), nodePath());
     // Last: the launcher may need the new hook command.
     await replaceFile(join(folder, 'launch'), await readFile(new URL('../src/launch.sh', import.meta.url)), { sync: true });
   } catch (error) {
     throw new HookError('unwritable', `cannot write ${folder}, which hooks need: ${(error as Error).message}`);
+  }
+}
+
+/**
+ * Rejects if another user could put a folder of their own at this path: agents would run their launcher. The home folder and those around it do
+ * not count, since they also protect the settings of the agents.
+ */
+async function rejectShared(folder: string): Promise<void> {
+  const owners = [0, process.getuid?.(), (await stat(homedir()).catch(() => undefined))?.uid];
+  const homes = [homedir(), await realpath(homedir()).catch(() => homedir())];
+  const containsHome = (path: string): boolean => path === dirname(path) || homes.some((home) => `${home}/`.startsWith(`${path}/`));
+  for (const start of [folder, await realpath(folder)]) {
+    for (let path = start; !containsHome(path); path = dirname(path)) {
+      const { uid, mode } = await stat(path);
+      // With the sticky bit, as in /tmp, users can only rename their own files.
+      const isOpen = (mode & 0o1002) === 0o002;
+      if (isOpen || !owners.includes(uid)) throw new Error(`other users can change ${path}. Choose a data folder that only you can change`);
+    }
   }
 }
 
