@@ -1,6 +1,6 @@
 import { AGENTS } from '@aepkit/agents';
 import { captureOptions, type CaptureSettings, CaptureSettingError } from '@aepkit/collector/capture-options';
-import { type AdapterDefinition, AdapterError, type AdapterOptions, type HookAdapter, type HookRecord, isExpendable, parsePayload } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, AdapterError, type AdapterOptions, type HookAdapter, type HookRecord, isExpendable } from '@aepkit/emitter/hooks';
 import type { JsonObject } from '@aepkit/envelope';
 import { type DrainOutcome, openSpool, type Spool, type SpoolLine } from '@aepkit/spool';
 import { hasLines } from '@aepkit/spool/peek';
@@ -9,6 +9,8 @@ import type { HookCall } from './hook.js';
 import { isFinal, isTaken, postHook } from './hook-post.js';
 import type { HookTarget } from './hook-target.js';
 import { collectorLog, startCollector } from './start-collector.js';
+
+export { parsePayload } from '@aepkit/emitter/hooks';
 
 /** Records in one request. */
 const BATCH_LINES = 200;
@@ -28,7 +30,7 @@ export async function passRecord(call: HookCall, reachable: boolean): Promise<vo
   const deadline = Date.now() + target.timeoutMs;
   let record: HookRecord;
   try {
-    record = adapter.read(parsePayload(call.body), { key });
+    record = adapter.read(await call.payload(), { key });
   } catch (error) {
     // The log of the collector then says that a call is lost. Errors of adapters quote nothing.
     if (error instanceof AdapterError) await keep(call, { text: JSON.stringify({ agent, lost: error.message }), expendable: true });
@@ -55,7 +57,7 @@ async function keep({ target, report }: HookCall, line: SpoolLine): Promise<Spoo
 /** Sends the record of a call. Returns false if it has to be sent again later. */
 async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapter): Promise<boolean> {
   const { target, key, report } = call;
-  const payload = parsePayload(call.body);
+  const payload = await call.payload();
   // On plain HTTP, any machine between this one and the collector could answer.
   const waits = call.holdMs > 0 && (target.own || target.url.protocol === 'https:') && adapter.question(payload) !== undefined;
   try {
@@ -85,7 +87,7 @@ export async function printReply(call: HookCall, said: string): Promise<void> {
     return;
   }
   const definition = await definitionOf(call.agent);
-  const text = definition.reply(parsePayload(call.body), { behavior, ...(typeof message === 'string' ? { message } : {}), ...(typeof values === 'object' && values !== null ? { values: values as JsonObject } : {}) });
+  const text = definition.reply(await call.payload(), { behavior, ...(typeof message === 'string' ? { message } : {}), ...(typeof values === 'object' && values !== null ? { values: values as JsonObject } : {}) });
   await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
 }
 

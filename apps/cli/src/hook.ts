@@ -20,6 +20,8 @@ export interface HookCall {
   readonly agent: string;
   readonly target: HookTarget;
   readonly body: Buffer;
+  /** Returns the parsed body, the same value each time. Rejects with `AdapterError` if it is not JSON. */
+  readonly payload: () => Promise<unknown>;
   /** ULID of the call. */
   readonly key: string;
   /** How long a question of the agent waits for an answer in aepkit, in milliseconds. 0: not at all. */
@@ -29,7 +31,7 @@ export interface HookCall {
 }
 
 /**
- * Runs `aep hook AGENT [--hold SECONDS]`: sends a hook call from standard input to the collector, or puts it into the spool.
+ * Runs `aep hook AGENT [--hold SECONDS [--hold-helpers SECONDS]]`: sends a hook call from standard input to the collector, or puts it into the spool.
  *
  * It always ends soon, with exit code 0. For an agent, exit code 2 means "block this call", and output is an answer. So it prints nothing but
  * the answer to a question of the agent. With `--hold` it waits for that answer, if the collector allows it.
@@ -44,16 +46,16 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
     // First, whatever else is wrong: an agent that cannot write its call reports a broken hook.
     const body = await readInput(process.stdin);
     if (!AGENTS.has(agent)) throw new Error(`the agent must be one of ${[...AGENTS.keys()].join(', ')}`);
-    const seconds = /^--hold[ =](\d{1,4})$/.exec(options.join(' '))?.[1];
-    if (options.length > 0 && seconds === undefined) await report('the only option is --hold SECONDS, at most 9999');
-    const holdMs = seconds !== undefined && (await isAttended(agent)) ? Number(seconds) * 1000 : 0;
+    let parsed: Promise<unknown> | undefined;
+    const payload = (): Promise<unknown> => (parsed ??= import('./hook-record.js').then(({ parsePayload }) => parsePayload(body)));
+    const holdMs = options.length === 0 ? 0 : await holdTimeMs({ agent, payload, report }, options);
     const target = await hookTarget(agent, process.env);
     // A disk that hangs must not hang the agent, and `process.exit` waits for the threads that wait for it.
     const giveUp = setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2 * target.timeoutMs + MAX_DISK_MS + (holdMs === 0 ? 0 : holdMs + HOLD_SLACK_MS));
     try {
       // The launcher has sent this call already, and the collector may have taken it. By the key it stores the call once.
       const sent = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
-      const call = { agent, target, body, key: sent ?? createCallKey(), holdMs, report };
+      const call = { agent, target, body, payload, key: sent ?? createCallKey(), holdMs, report };
       await (sent === undefined ? pass(call) : (await import('./hook-record.js')).passRecord(call, false));
     } finally {
       clearTimeout(giveUp);
@@ -63,10 +65,19 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
   }
 }
 
-/** Without a person at its terminal, the agent continues without an answer, and must not wait for one. */
-async function isAttended(agent: string): Promise<boolean> {
-  const { isAttended: isPersonThere } = (await AGENTS.get(agent)?.())?.hookSettings ?? {};
-  return isPersonThere?.(process.env) ?? true;
+/** Returns how long a call may wait for an answer. A call with a problem does not wait, but is still passed on. */
+async function holdTimeMs({ agent, payload, report }: Pick<HookCall, 'agent' | 'payload' | 'report'>, options: readonly string[]): Promise<number> {
+  try {
+    const [, seconds, helperSeconds = 0] = /^--hold[ =](\d{1,4})(?: --hold-helpers (\d{1,4}))?$/.exec(options.join(' ')) ?? [];
+    if (seconds === undefined) throw new Error('the options are --hold SECONDS and then --hold-helpers SECONDS, each at most 9999');
+    const { adapter, hookSettings } = (await AGENTS.get(agent)?.()) ?? {};
+    // Without a person at its terminal, the agent continues without an answer, and must not wait for one.
+    if (hookSettings?.isAttended?.(process.env) === false) return 0;
+    return 1000 * Number(adapter?.question(await payload()) === 'either' ? helperSeconds : seconds);
+  } catch (error) {
+    await report(error);
+    return 0;
+  }
 }
 
 async function pass(call: HookCall): Promise<void> {

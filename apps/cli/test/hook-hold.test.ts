@@ -158,6 +158,15 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect([code, JSON.parse(stdout)]).toEqual([0, reply('deny', 'not on a Friday')]);
   });
 
+  it('of a helper gets its answer within the time that the user has chosen for helpers', async () => {
+    const { desk, hook } = shared;
+    const held = hook('claude-code', { ...asks('helper'), agent_id: 'a1' }, ['--hold', '3600', '--hold-helpers', '60']);
+    const request = await requestOf(desk, 'helper');
+    expect(Date.parse(request.data?.expires_at as string) - Date.parse(request.time)).toBeLessThanOrEqual(60_000);
+    expect(await desk.answer(request, { option: 'allow' })).toMatchObject({ type: 'accepted' });
+    expect(JSON.parse((await held.exit).stdout)).toEqual(reply('allow'));
+  });
+
   it('expires without output of the hook, so that the agent asks in its terminal', async () => {
     const { desk, hook } = shared;
     const { code, stdout, stderr } = await hook('codex', asks('late')).exit;
@@ -205,6 +214,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
   it.each([
     ['the hook does not ask for it', 'claude-code', asks('plain'), [], {}, ['oob']],
     ['nobody sits at the terminal', 'claude-code', asks('print'), ['--hold', '60'], { CLAUDE_CODE_ENTRYPOINT: 'sdk-cli' }, ['oob']],
+    ['a helper asks, and the user has not chosen that', 'claude-code', { ...asks('unchosen'), agent_id: 'a1' }, ['--hold', '3600'], {}, ['oob']],
     ['the call asks nothing', 'claude-code', requests('tool'), ['--hold', '60'], {}, undefined],
   ])('does not wait if %s: the hook ends immediately', async (_, agent, payload, args, env: Readonly<Record<string, string>>, respondVia) => {
     const { desk, hook } = shared;

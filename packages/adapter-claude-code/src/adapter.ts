@@ -62,7 +62,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   helper,
   questions: {
     // A helper can work in the background. Then the terminal asks after the hook, or in older versions never.
-    PermissionRequest: { terminal: 'meanwhile', accepts: (call) => helper(call) === undefined, reply: replyToPermission },
+    PermissionRequest: { terminal: 'meanwhile', helperTerminal: 'either', reply: replyToPermission },
     Elicitation: {
       terminal: 'afterwards',
       accepts: (call) => !isPage(call),

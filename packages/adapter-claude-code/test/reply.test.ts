@@ -27,8 +27,8 @@ describe('a question of Claude Code', () => {
     expect(adapter.question({ ...elicitation, mode: 'url' })).toBeUndefined();
   });
 
-  it('is left to the terminal if a helper asks, since that may only show it after the hook', () => {
-    expect(adapter.question({ ...(asking[0] as object), agent_id: 'a1' })).toBeUndefined();
+  it('may reach the terminal only after the hook if a helper asks', () => {
+    expect(adapter.question({ ...(asking[0] as object), agent_id: 'a1' })).toBe('either');
   });
 
   it('says that it is answered through control only while its hook waits [T-125]', () => {

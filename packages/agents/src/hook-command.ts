@@ -22,11 +22,13 @@ export interface HookCommandOptions {
   readonly shared: boolean;
   /** Longest wait for the answer to a permission prompt, in seconds. Default: no wait. */
   readonly holdS?: number | undefined;
+  /** The same for prompts of helpers that the terminal may show only afterwards. Needs `holdS`. Default: no wait. */
+  readonly helperHoldS?: number | undefined;
 }
 
 /** Returns the command line that an agent runs for each hook call. */
-export function hookCommand({ agent, folder, shared, holdS }: HookCommandOptions, system: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
-  const call = `${agent}${holdS === undefined ? '' : ` --hold ${holdS}`}`;
+export function hookCommand({ agent, folder, shared, holdS, helperHoldS }: HookCommandOptions, system: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
+  const call = `${agent}${holdS === undefined ? '' : ` --hold ${holdS}`}${helperHoldS === undefined ? '' : ` --hold-helpers ${helperHoldS}`}`;
   if (system.platform === 'win32') {
     if (shared) return `aep hook ${call}`;
     // PowerShell does not run a line that starts with a quoted path.
@@ -52,7 +54,7 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
   const end = [FALLBACK, ' || exit 0'].find((text) => command.endsWith(text)) ?? '';
   const words = wordsOf(command.slice(0, command.length - end.length).replace('"$HOME/', `"${homedir()}/`));
   const [program, options] = [words.slice(0, words.indexOf(agent)), words.slice(words.indexOf(agent) + 1).join(' ')];
-  const hold = /^(?:--hold[ =](\d{1,6}))?$/.exec(options);
+  const hold = /^(?:--hold[ =](\d{1,6})(?: --hold-helpers \d+)?)?$/.exec(options);
   if (hold === null) return undefined;
   const holdS = hold[1] === undefined ? undefined : Number(hold[1]);
   const folder = /^sh\n(.*\/hook)\/launch$/.exec(program.join('\n'))?.[1];

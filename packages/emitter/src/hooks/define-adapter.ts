@@ -47,6 +47,8 @@ export interface AdapterSpec {
 /** A hook whose output answers a question of the agent. */
 export interface QuestionHook {
   readonly terminal: TerminalPrompt;
+  /** When the terminal asks the questions of helpers. Default: `terminal`. */
+  readonly helperTerminal?: TerminalPrompt;
   /** Returns whether the output counts for this call. Default: always. */
   readonly accepts?: (call: HookCall) => boolean;
   /** Returns what the hook prints, or undefined if the decision does not answer the question. */
@@ -87,7 +89,11 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
     return question?.accepts?.(call) === false ? undefined : question;
   };
   const asking = {
-    question: (payload: unknown) => questionOf(hookCall(payload, names))?.terminal,
+    question(payload: unknown): TerminalPrompt | undefined {
+      const call = hookCall(payload, names);
+      const { terminal, helperTerminal = terminal } = questionOf(call) ?? {};
+      return spec.helper?.(call) === undefined ? terminal : helperTerminal;
+    },
     reply(payload: unknown, decision: Decision): string {
       const call = hookCall(payload, names);
       return questionOf(call)?.reply(call, decision) ?? refuseReply();
@@ -144,7 +150,7 @@ function createAdapter(spec: AdapterSpec, names: PayloadNames, asking: Pick<Hook
       const events = mapped === undefined || 'endedCalls' in mapped ? [] : [mapped].flat();
       const terminal = held ? asking.question(payload) : undefined;
       // A question that the terminal shows as well does not expire.
-      const expiry = terminal === 'afterwards' && expiresAt !== undefined ? new Date(expiresAt).toISOString() : undefined;
+      const expiry = terminal !== undefined && terminal !== 'meanwhile' && expiresAt !== undefined ? new Date(expiresAt).toISOString() : undefined;
       const request = { respond_via: [terminal === undefined ? 'oob' : 'control'], ...present('expires_at', expiry) };
       const ceilings = ceiling === undefined ? lowering.ceilings : lowerCeilings(lowering.ceilings, { ceiling, ceilings: {} });
       const [run, time] = [spec.run?.(call), given ?? spec.time?.(call) ?? Number.NaN];

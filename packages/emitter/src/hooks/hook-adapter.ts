@@ -6,8 +6,8 @@ import type { OpenRequest } from '../session-state.js';
 import type { HookEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 
-/** When an agent asks in its own terminal: while its hook waits for an answer, or after that. */
-export type TerminalPrompt = 'meanwhile' | 'afterwards';
+/** When an agent asks in its own terminal: while its hook waits for an answer, or after that. With `either`, the call does not say which. */
+export type TerminalPrompt = 'meanwhile' | 'afterwards' | 'either';
 
 /** The answer to a question of an agent. */
 export interface Decision {
