@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 
-import { writeHookFolder } from '@aepkit/agents/hooks';
+import { nodePath, writeHookFolder } from '@aepkit/agents/hooks';
 import { collectorSettings, type CollectorValues, configPath, loadSettings, resolveSettings, type SettingSources } from '@aepkit/config';
 import { type Endpoint, EndpointError, type EndpointLog, runEndpoint, SILENT_LOG, startEndpoint } from '@aepkit/endpoint';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
@@ -97,7 +97,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
 /** Returns the command with which hooks start the collector. Flags and variables of this run are not part of it. */
 function startCommand({ sources, main }: CollectorProgram): readonly [string, ...string[]] {
   const file = configPath(sources);
-  return [process.execPath, main, 'collector', ...(file === undefined || file === sources.userConfig ? [] : ['--config', resolve(file)])];
+  return [nodePath(), main, 'collector', ...(file === undefined || file === sources.userConfig ? [] : ['--config', resolve(file)])];
 }
 
 /** Runs a collector as a program; see `runEndpoint`. If one runs already, it says so and ends. */

@@ -3,7 +3,9 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
+import { countLostCalls } from '@aepkit/agents/hooks';
 import type { CollectorValues } from '@aepkit/config';
+import { hookFolder } from '@aepkit/config/folders';
 import { AdapterError, type HookAdapter } from '@aepkit/emitter/hooks';
 import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
 import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
@@ -67,7 +69,10 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         await informCommands(changed);
       });
       const intake = createIntake({ adapters, history, hub });
-      const spools = createSpools({ intake, log });
+      const onLost = (count: number, reason: string): void => {
+        countLostCalls(hookFolder(values.data), count, reason);
+      };
+      const spools = createSpools({ intake, log, onLost });
       const createAdapter = (agent: string): HookAdapter | undefined => definitions.find((definition) => definition.agent === agent)?.create({ ...options, namedRuns: true });
       const transcripts = { createAdapter, intake, history, ahead: () => spools.ahead() };
       const imports = createImports(values.data, transcripts, log);
@@ -113,7 +118,10 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         const taken = await readBody(c, takeBody).catch((error: unknown) => {
           // If the body broke off, the hook command keeps the call in its spool.
           const isBroken = error instanceof RouteError && error.status === 400 && error.members.code !== 'body-aborted';
-          if (error instanceof AdapterError || isBroken) log.warn({ agent: adapter.agent, reason: error.message }, 'a hook call is lost: it cannot be read');
+          if (error instanceof AdapterError || isBroken) {
+            onLost(1, `a call of ${adapter.agent} was unreadable`);
+            log.warn({ agent: adapter.agent, reason: error.message }, 'a hook call is lost: it cannot be read');
+          }
           throw error;
         });
         if (taken instanceof Response) return taken;

@@ -17,9 +17,12 @@ import { readSettings, removeFolders, replaceSettings } from './settings-file.js
 
 export { HookError } from './errors.js';
 export { writeHookFolder } from './hook-folder.js';
+export { countLostCalls, lostCalls } from './lost-calls.js';
+export { nodePath } from './node-path.js';
 export { readSettings, replaceSettings } from './settings-file.js';
 export { textDiff } from './text-diff.js';
 export type { HookErrorCode } from './errors.js';
+export type { LostCalls } from './lost-calls.js';
 export type { SettingsChange } from './settings-file.js';
 
 /** Which settings of an agent to use. */
@@ -192,7 +195,9 @@ async function wantedHooks(name: string, agent: Agent, options: InstallOptions):
   return (events ?? defaultHooks(agent, version)).map((event) => {
     const hold = questions[event] === 'meanwhile' ? MAX_HOLD_S : questions[event] === 'afterwards' ? holdS : undefined;
     const timeoutS = hold === undefined ? Math.min(TIMEOUT_S, maxTimeoutsS?.[event] ?? TIMEOUT_S) : hold + HOLD_MARGIN_S;
-    return { event, command: hookCommand({ agent: name, folder: folderOf(options), shared: project !== undefined, holdS: hold }), timeout: (timeoutS * 1000) / timeoutUnitMs };
+    const helperHoldS = questions[event] === 'meanwhile' ? holdS : undefined;
+    const command = hookCommand({ agent: name, folder: folderOf(options), shared: project !== undefined, holdS: hold, helperHoldS });
+    return { event, command, timeout: (timeoutS * 1000) / timeoutUnitMs };
   });
 }
 

@@ -1,6 +1,6 @@
 # Passes a hook call of a coding agent to the collector of aepkit.
 # `aep hooks install` and each start of the collector write this file anew.
-# Usage: sh launch AGENT [--hold SECONDS] < call
+# Usage: sh launch AGENT [--hold SECONDS [--hold-helpers SECONDS]] < call
 
 folder=${0%/*}
 node=$folder/node
@@ -21,12 +21,12 @@ exec "$perl" -e '
   $SIG{PIPE} = "IGNORE";
   $SIG{ALRM} = sub { die };
 
-  # A call ends with the input. Some agents leave that open: then it ends with a whole object and a moment of silence.
+  # A call ends with the input. Some agents leave that open: then it ends with a whole object and a moment of silence, or after a silent second.
   eval {
     alarm 4;
-    for (;;) {
+    for (my $silent = 0; ++$silent <= 20;) {
       vec(my $ready = "", 0, 1) = 1;
-      if (select $ready, undef, undef, .05) { sysread STDIN, $call, 65536, length $call or last; next }
+      if (select $ready, undef, undef, .05) { sysread STDIN, $call, 65536, length $call or last; $silent = 0; next }
       (my $braces = $call) =~ s/\\.//gs;
       $braces =~ s/"[^"]*"?//g;
       last if $braces =~ tr/{// && $braces =~ tr/{// == $braces =~ tr/}//;
@@ -49,7 +49,7 @@ exec "$perl" -e '
       "Content-Length: " . length $call, "Idempotency-Key: $key", $capture eq "default" ? () : "AEP-Capture: $capture", "", $call;
     for (my $sent = 0; $sent < length $request;) { $sent += syswrite($socket, $request, 65536, $sent) || last }
     sysread $socket, my $answer, 99;
-    exit if $answer =~ m{^HTTP/1.1 2};
+    exit if $answer =~ m{^HTTP/1.1 (2|400)}; # 400: the call cannot be read, and the collector has counted it as lost
     alarm 0;
   };
 

@@ -84,7 +84,7 @@ describe('installHooks and uninstallHooks', () => {
     await installHooks('claude-code', { program, holdS: 55 });
     const { hooks } = await hookStatus('claude-code');
     // The terminal asks for permission meanwhile, but shows a form only afterwards.
-    expect(hooks.find(({ event }) => event === 'PermissionRequest')).toMatchObject({ command: expect.stringContaining('--hold 3600') as string, timeout: 3610 });
+    expect(hooks.find(({ event }) => event === 'PermissionRequest')).toMatchObject({ command: expect.stringContaining('--hold 3600 --hold-helpers 55') as string, timeout: 3610 });
     expect(hooks.find(({ event }) => event === 'Elicitation')).toMatchObject({ command: expect.stringContaining('--hold 55') as string, timeout: 65 });
     expect(hooks.find(({ event }) => event === 'Stop')).toMatchObject({ timeout: 5, group: 1 });
     await installHooks('claude-code', { program });
@@ -195,6 +195,16 @@ describe('installHooks', () => {
     await using _dir = await home();
     await installHooks('claude-code', { program });
     expect(await hookStatus('claude-code')).toMatchObject({ missing: [], problems: [], notes: [expect.stringContaining('before 2.1.101')] });
+  });
+
+  it('rejects a data folder in which other users could replace the launcher', async () => {
+    await using dir = await home();
+    await using other = await tempDir();
+    await chmod(other.path, 0o777);
+    await expect(installHooks('codex', { program, data: other.file('data') })).rejects.toThrow(`other users can change ${other.path}`);
+    expect(await read(dir.file('.codex/hooks.json'))).toBeUndefined();
+    await chmod(other.path, 0o1777);
+    await installHooks('codex', { program, data: other.file('data') });
   });
 
   it('writes no path of this machine into the settings of a project', async () => {

@@ -20,10 +20,14 @@ const TRY_MS = 20;
 /** Only this user can write into the spools. */
 const SPOOL: Ingress = { principal: { name: 'spool', scopes: new Set(['emit'] as const), authenticated: true }, via: 'adapter' };
 
+type OnLost = (count: number, reason: string) => void;
+
 /** Parts of {@link HookSpools}. */
 export interface HookSpoolsParts {
   readonly intake: Pick<HookIntake, 'takeAll'>;
   readonly log: EndpointLog;
+  /** Counts calls that cannot be stored. */
+  readonly onLost?: OnLost;
   /** Default 1,000. */
   readonly pollMs?: number;
 }
@@ -39,13 +43,13 @@ export interface HookSpools {
 }
 
 /** Creates {@link HookSpools}. */
-export function createSpools({ intake, log, pollMs = POLL_MS }: HookSpoolsParts): HookSpools {
+export function createSpools({ intake, log, onLost, pollMs = POLL_MS }: HookSpoolsParts): HookSpools {
   let drains: readonly Drain[] = [];
   let timer: NodeJS.Timeout | undefined;
   let last: Promise<void> = Promise.resolve();
   return {
     start(folders) {
-      drains = folders.map((path) => new Drain(path, intake, log));
+      drains = folders.map((path) => new Drain(path, intake, log, onLost));
       const drainAll = (): void => {
         for (const drain of drains) void drain.run();
       };
@@ -73,15 +77,17 @@ class Drain {
   readonly #path: string;
   readonly #intake: Pick<HookIntake, 'takeAll'>;
   readonly #log: EndpointLog;
+  readonly #onLost: OnLost | undefined;
   #spool: Promise<Spool> | undefined;
   #running: Promise<'done' | 'busy' | 'failed'> | undefined;
   #closed = false;
   #failing = false;
 
-  constructor(path: string, intake: Pick<HookIntake, 'takeAll'>, log: EndpointLog) {
+  constructor(path: string, intake: Pick<HookIntake, 'takeAll'>, log: EndpointLog, onLost: OnLost | undefined) {
     this.#path = path;
     this.#intake = intake;
     this.#log = log;
+    this.#onLost = onLost;
   }
 
   run(): Promise<'done' | 'busy' | 'failed'> {
@@ -113,7 +119,10 @@ class Drain {
       const { busy } = await spool.drain((lines) => this.#deliver(lines));
       if (busy) return 'busy';
       const dropped = await spool.takeDropped();
-      if (dropped > 0) this.#log.warn({ spool: path, dropped }, 'hook calls are lost: the spool was full');
+      if (dropped > 0) {
+        this.#onLost?.(dropped, 'too many calls waited for the collector');
+        this.#log.warn({ spool: path, dropped }, 'hook calls are lost: the spool was full');
+      }
       this.#failing = false;
       return 'done';
     } catch (error) {
@@ -128,6 +137,7 @@ class Drain {
   async #deliver(lines: readonly string[]): Promise<void> {
     const records = lines.map(parseLine);
     const { events, known, rejected } = await this.#intake.takeAll(records, SPOOL);
+    if (rejected.length > 0) this.#onLost?.(rejected.length, 'a call that waited for the collector was unreadable');
     for (const { index, error } of rejected) {
       // A hook command that cannot read a call leaves the reason.
       const { agent, lost = error.message } = (records[index] ?? {}) as { readonly agent?: unknown; readonly lost?: unknown };

@@ -1,0 +1,34 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The count starts again after this long without a loss, in milliseconds. */
+const WEEK_MS = 7 * 86_400_000;
+
+/** Hook calls that a collector could not store. */
+export interface LostCalls {
+  readonly count: number;
+  /** Time of the last loss, in milliseconds since 1970. */
+  readonly time: number;
+  /** Cause of the last loss, for people. It quotes nothing of the call. */
+  readonly reason: string;
+}
+
+/** Returns the calls that the collector of a hook folder has lost. Undefined if it has lost none for a week. */
+export function lostCalls(folder: string, now: number = Date.now()): LostCalls | undefined {
+  try {
+    const lost = JSON.parse(readFileSync(join(folder, 'lost.json'), 'utf8')) as LostCalls;
+    return now - lost.time < WEEK_MS ? lost : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Adds to {@link lostCalls}. Never throws. */
+export function countLostCalls(folder: string, count: number, reason: string): void {
+  const lost: LostCalls = { count: count + (lostCalls(folder)?.count ?? 0), time: Date.now(), reason };
+  try {
+    writeFileSync(join(folder, 'lost.json'), JSON.stringify(lost), { mode: 0o600 });
+  } catch {
+    // The log of the collector has the loss as well.
+  }
+}
