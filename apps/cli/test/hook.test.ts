@@ -61,10 +61,14 @@ describe('aep hook', () => {
 
   it('runs on Node 20, which the other commands reject', async () => {
     await using home = await tempDir();
-    const older = "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.0.0' } });";
+    const older = `
+      Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.0.0' } });
+      delete Map.groupBy, delete Object.groupBy, delete Promise.withResolvers, delete Array.fromAsync, delete JSON.rawJSON, delete RegExp.escape;
+      for (const name of ['union', 'difference', 'intersection']) delete Set.prototype[name];
+      for (const name of Object.getOwnPropertyNames(Iterator.prototype)) delete Iterator.prototype[name];`;
     const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(older)}`, AEP_URL: 'http://127.0.0.1:9', AEP_HOOK_DEBUG: '1' };
     const aep = aepIn(home.path);
-    expect((await aep.run(['hook', 'claude-code'], { input: payload, env })).stderr).toContain('your collector does not run at 127.0.0.1:9');
+    expect((await aep.run(['hook', 'claude-code'], { input: payload, env: { ...env, AEP_CAPTURE: 'redacted' } })).stderr).toContain('the call waits in');
     expect(await aep.run(['sessions'], { env })).toMatchObject({ code: 2, stderr: expect.stringContaining('needs Node.js 22.16') as string });
   });
 

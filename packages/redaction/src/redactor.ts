@@ -52,7 +52,9 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
   const configured: Readonly<Record<string, readonly Rule[]>> = { [SECRET]: [tokens, ...nameRules(names)], [HOME]: homeRules(homes) };
   const steps = RULES.filter(({ replacement }) => pii || replacement !== PII).map(({ replacement, rules }): Step => {
     const all = [...(configured[replacement] ?? []), ...rules.filter((rule) => !TOKENS.includes(rule))];
-    return { replacement, groups: Map.groupBy(all, ({ needs }) => needs) };
+    // Not Map.groupBy: hook commands also run on Node 20.
+    const keys = [...new Set(all.map(({ needs }) => needs))];
+    return { replacement, groups: new Map(keys.map((key) => [key, all.filter(({ needs }) => needs === key)])) };
   });
   const pipeline: Pipeline = { steps, harmless: names.length === 0 ? SHORT_WORD : /^.{0,3}$/ };
   return {
