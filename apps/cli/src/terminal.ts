@@ -1,7 +1,6 @@
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { styleText } from 'node:util';
-
-import stringWidth from 'string-width';
 
 /** Writes text and a line feed to standard output. Waits if the reader is slow. */
 export async function print(text: string): Promise<void> {
@@ -39,15 +38,21 @@ export function escapeText(text: string): string {
   });
 }
 
-const graphemes = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
+const require = createRequire(import.meta.url);
+
+/** Returns the number of columns that a string takes in a terminal. */
+export function stringWidth(text: string): number {
+  if (/^[ -~…]*$/.test(text)) return text.length;
+  // Loading the library takes longer than starting Node, and most commands do not need it.
+  return (require('string-width') as { default: (text: string) => number }).default(text);
+}
 
 /** Cuts a string to a number of columns, never inside a character. A cut string ends with an ellipsis. */
 export function clip(text: string, columns: number): string {
-  if (text.length <= columns && /^[ -~]*$/.test(text)) return text;
   if (stringWidth(text) <= columns) return text;
   let kept = '';
   let width = 1;
-  for (const { segment } of graphemes.segment(text)) {
+  for (const { segment } of new Intl.Segmenter().segment(text)) {
     width += stringWidth(segment);
     if (width > columns) break;
     kept += segment;

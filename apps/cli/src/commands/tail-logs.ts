@@ -4,16 +4,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { followJsonl, JsonlFollowError, type JsonlPosition } from '@aepkit/binding-jsonl/follow';
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
-import type { Capture, WireEvent } from '@aepkit/envelope';
+import type { WireEvent } from '@aepkit/envelope';
 
 import { CliError, EXIT, interruptible } from '../command.js';
 import { sayNothingShown } from '../event-line.js';
-import { filterOf } from '../flags.js';
 import { logsBelow } from '../logs/import-files.js';
-import { LogView } from '../logs/log-view.js';
+import { LogView, type LogViewOptions } from '../logs/log-view.js';
 import { defaultPositionFile, LogPositions } from '../logs/positions.js';
 import { say } from '../terminal.js';
-import type { TailOptions } from './tail.js';
 
 /** Minimum time between two checks of a folder, in milliseconds. */
 const MIN_INTERVAL_MS = 500;
@@ -24,11 +22,21 @@ const MAX_LINE_BYTES = 67_108_864;
 
 type Start = 'start' | 'end';
 
+/** Flags of `aep tail` that say where it starts and ends. */
+interface RangeFlags {
+  readonly live?: boolean;
+  readonly fromStart?: boolean;
+  readonly lines?: number;
+  readonly follow?: boolean;
+  readonly resume?: boolean;
+  readonly state?: string;
+}
+
 /** Follows a log, or all logs in a folder, through rotation and truncation. Remembers how far each was shown. */
-export async function tailLogs(path: string, options: TailOptions, capture: Capture | undefined): Promise<number> {
-  const { json = false, count = Infinity, follow = true, lines } = options;
-  const filter = filterOf(options);
-  const view = new LogView({ filter, capture, json, count });
+export async function tailLogs(path: string, options: RangeFlags, viewOptions: LogViewOptions): Promise<number> {
+  const { follow = true, lines } = options;
+  const { filter } = viewOptions;
+  const view = new LogView(viewOptions);
   if (path === '-') return await interruptible((signal) => tailStream(view, signal));
   const folder = (await stat(path).catch(() => undefined))?.isDirectory() === true;
   const keep = options.resume !== false && options.live !== true;

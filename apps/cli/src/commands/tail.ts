@@ -38,7 +38,7 @@ export async function tail(path: string | undefined, given: TailOptions): Promis
   if (path !== undefined && given.url !== undefined) throw new CliError('use --url or a log, not both', EXIT.usage);
   if (path !== undefined && !isUrl) {
     const { tailLogs } = await import('./tail-logs.js');
-    return await tailLogs(path, given, captureOf(given.capture));
+    return await tailLogs(path, given, { filter: filterOf(given), capture: captureOf(given.capture), json: given.json === true, count: given.count ?? Infinity });
   }
   if (given.lines !== undefined) throw new CliError('--lines needs a log. For a collector, use --from-start or --live', EXIT.usage);
   return await tailCollector(isUrl ? { ...given, url: path } : given);

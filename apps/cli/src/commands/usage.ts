@@ -3,12 +3,11 @@ import { resolve, sep } from 'node:path';
 
 import { formatCount } from '@aepkit/activity';
 import { Command, Option } from '@commander-js/extra-typings';
-import stringWidth from 'string-width';
 
 import { CliError, type FlagsOf } from '../command.js';
 import { fetchJson, findEndpoint } from '../endpoint.js';
 import { positive, timeOfFlag, URL_FLAG } from '../flags.js';
-import { column, escapeText, type Paint, painter, print } from '../terminal.js';
+import { column, escapeText, type Paint, painter, print, stringWidth } from '../terminal.js';
 
 /** `aep usage`. */
 export const usageCommand = new Command('usage')

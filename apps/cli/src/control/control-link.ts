@@ -8,11 +8,11 @@ import { type Endpoint, notReached } from '../endpoint.js';
 import { escapeText, exactJson } from '../terminal.js';
 
 /** Agent name of `aep` in its commands. A repeated command must have the same source as the first one. */
-export const CONTROL_AGENT = 'aep-cli';
+const CONTROL_AGENT = 'aep-cli';
 const SOURCE = sourceUri({ host: 'localhost', agent: CONTROL_AGENT });
 
 /** Default for `--retries`. */
-export const DEFAULT_RETRIES = 1;
+const DEFAULT_RETRIES = 1;
 
 /** Options of {@link openLink}. */
 export interface LinkOptions {
