@@ -17,7 +17,6 @@ export const tarballOf = (lab: string, { manifest }: Pick<Published, 'manifest'>
 /** Packs every published package and installs each one separately below `folder`. Returns the packages. */
 export async function buildLab(folder: string): Promise<readonly Published[]> {
   const packages = await publishedPackages();
-  for (const each of packages) removeOrphans(join(each.folder, 'dist'));
   await pack(packages, folder);
   mkdirSync(join(folder, 'types'), { recursive: true });
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'lab', private: true }));
@@ -44,17 +43,19 @@ function removeOrphans(dist: string): void {
 }
 
 /** The `pnpm` that runs this script, or a new one if the test runner was started directly. */
-async function pnpm(): Promise<[string, string[]]> {
+export async function pnpm(): Promise<[string, string[]]> {
   const found = await command('pnpm', ['--version'], { cwd: ROOT }).catch(() => undefined);
   if (found?.code === 0) return ['pnpm', []];
   const { packageManager } = readManifest(ROOT) as unknown as { packageManager: string };
   return ['npx', ['--yes', '--prefer-offline', packageManager]];
 }
 
-async function pack(packages: readonly Published[], folder: string): Promise<void> {
+/** Packs the packages as they are built now. {@link tarballOf} finds the results. */
+export async function pack(packages: readonly Published[], folder: string): Promise<void> {
+  for (const each of packages) removeOrphans(join(each.folder, 'dist'));
   const [program, args] = await pnpm();
   const filters = packages.map(({ name }) => `--filter=${name}`);
-  await succeed(program, [...args, '--recursive', ...filters, 'pack', '--pack-destination', join(folder, 'tarballs')], { cwd: ROOT });
+  await succeed(program, [...args, '--config.ignore-scripts=true', '--recursive', ...filters, 'pack', '--pack-destination', join(folder, 'tarballs')], { cwd: ROOT });
   for (const each of packages) if (!existsSync(tarballOf(folder, each))) throw new Error(`${each.name} was not packed to ${tarballOf(folder, each)}`);
 }
 

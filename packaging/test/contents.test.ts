@@ -3,6 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 
+import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
+import { publint } from 'publint';
 import semver from 'semver';
 import { describe, expect, inject, it } from 'vitest';
 
@@ -57,6 +59,18 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     expect(packed).not.toContain('"workspace:');
   });
 
+  it('publint finds no problem in the tarball', async () => {
+    const { messages } = await publint({ pack: { tarball: new Uint8Array(readFileSync(tarballOf(lab, each))).buffer }, strict: true });
+    expect(messages).toEqual([]);
+  });
+
+  it('every entry resolves to types and code in an ES module', async () => {
+    const types = await checkPackage(createPackageFromTarballData(new Uint8Array(readFileSync(tarballOf(lab, each)))), { entrypoints: [...each.entries] });
+    if (types.types === false) expect.fail('the tarball has no types');
+    // The packages are for ES modules only.
+    expect(types.problems.filter((problem) => !('resolutionKind' in problem && ['node10', 'node16-cjs'].includes(problem.resolutionKind)))).toEqual([]);
+  });
+
   it('package imports only declared dependencies', () => {
     const declared = new Set([each.name, ...Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies, ...manifest.peerDependencies })]);
     const undeclared = [...importsOf(folder)].filter(([name]) => !declared.has(name) && !isBuiltin(name));
@@ -66,7 +80,8 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
   it('package imports all its dependencies', () => {
     const imported = importsOf(folder);
     for (const path of filesOf(folder).filter((name) => name.startsWith('bin/'))) expect(readFileSync(join(folder, path), 'utf8').startsWith('#!/usr/bin/env node\n')).toBe(true);
-    expect(Object.keys(manifest.dependencies ?? {}).filter((name) => !imported.has(name))).toEqual([]);
+    const peers = [...dependenciesOf(folder).values()].filter(({ manifest: { name } }) => imported.has(name)).flatMap((dependency) => Object.keys(dependency.manifest.peerDependencies ?? {}));
+    expect(Object.keys(manifest.dependencies ?? {}).filter((name) => !imported.has(name) && !peers.includes(name))).toEqual([]);
   });
 
   it('dependencies do not need a newer Node than the package', () => {
