@@ -38,6 +38,9 @@ importers:
 
   apps/cli:
     dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../packages/access
       '@aepkit/activity':
         specifier: workspace:^
         version: link:../../packages/activity
@@ -98,13 +101,22 @@ importers:
       commander:
         specifier: 15.1.0
         version: 15.1.0
+      eventsource-parser:
+        specifier: 4.1.3
+        version: 4.1.3
       string-width:
         specifier: 9.0.0
         version: 9.0.0
+      ws:
+        specifier: 8.23.0
+        version: 8.23.0
     devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../packages/testkit
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
       esbuild:
         specifier: 0.28.2
         version: 0.28.2

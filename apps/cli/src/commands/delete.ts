@@ -15,6 +15,7 @@ export const deleteCommand = new Command('delete')
   .description('Delete sessions, with all that is stored about them.')
   .argument('[session...]', 'Ids of sessions, or their first characters')
   .option('--folder <path>', 'All sessions in this folder, as aep show names it')
+  .option('--agent <agent>', 'All sessions of this agent, such as codex')
   .option('--before <time>', 'All sessions whose last Event is older: 2026-01-31, or 90d')
   .option('--yes', 'Delete without a question')
   .option(...URL_FLAG)
@@ -39,15 +40,15 @@ const TIMEOUT_MS = 30 * 60_000;
 
 /** Deletes sessions with all that is stored about them. Asks first. */
 async function deleteSessions(ids: readonly string[], options: DeleteOptions): Promise<void> {
-  const { folder, before, yes = false } = options;
-  if (ids.length > 0 === (folder !== undefined || before !== undefined)) throw new CliError('name the sessions to delete, or use --folder, --before or both', EXIT.usage);
+  const { folder, agent, before, yes = false } = options;
+  if (ids.length > 0 === ((folder ?? agent ?? before) !== undefined)) throw new CliError('name the sessions to delete, or use --folder, --agent or --before', EXIT.usage);
   if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
   // With the capture level `full`, sessions have the whole path.
   const searches = folder === undefined ? [options] : [...new Set([folder, folderOf(folder)])].map((name) => ({ ...options, folder: name }));
   const endpoint = await findEndpoint(options);
   const now = Date.now();
   const found = ids.length > 0 ? await Promise.all(ids.map(async (id) => (await findSession(endpoint, id)).session)) : (await Promise.all(searches.map((search) => findAll(endpoint, search)))).flat();
-  const sessions = [...new Map(found.map((session) => [session.key, session])).values()];
+  const sessions = [...new Map(found.map((session) => [session.key, session])).values()].filter((session) => agent === undefined || session.agent === agent);
   if (sessions.length === 0) {
     say('no session matches: nothing was deleted');
     return;

@@ -1,0 +1,129 @@
+import { type Check, expectEqual, expectMembers, type Message, type Probe, type Reader, Skipped } from './probe.js';
+
+const BATCH_EVENTS = 500;
+/** Largest replay buffer that `--exhaust` overfills. */
+const MAX_BUFFER = 100_000;
+
+/** Checks of what consumers get, over SSE and, if there is one, over the WebSocket. */
+export const DELIVERY_CHECKS: readonly Check[] = [
+  { name: 'fan-out', rule: 'every consumer gets every Event in order', section: 'AEP-0003 §3.3', run: checkFanOut },
+  { name: 'byte-identity', rule: 'Events arrive unchanged', section: 'AEP-0003 §1', run: checkByteIdentity },
+  { name: 'redelivery', rule: 'a duplicate is forwarded live', section: 'AEP-0003 §5', run: checkRedelivery },
+  { name: 'filters', rule: 'filters select Events, or are rejected', section: 'AEP-0003 §6', run: checkFilters },
+  { name: 'ceilings', rule: 'content above a ceiling is removed', section: 'AEP-0003 §6.4', run: checkCeilings },
+  { name: 'resume', rule: 'a consumer continues after its position', section: 'AEP-0003 §7', run: checkResume },
+  { name: 'replay-all', rule: 'from=all replays the stored Events', section: 'AEP-0003 §5', run: checkReplayAll },
+  { name: 'exhaustion', rule: 'evicted Events are reported', section: 'AEP-0003 §5', run: checkExhaustion },
+];
+
+/** Readers, by their name in errors. */
+type Readers = Readonly<Record<string, Reader>>;
+
+function hasSocket(probe: Probe): boolean {
+  return probe.stated('endpoints', 'socket') !== undefined;
+}
+
+/** Makes the same subscription on each binding. */
+async function openReaders(probe: Probe, request: Message = {}): Promise<Readers> {
+  return { SSE: await probe.stream(request), ...(hasSocket(probe) ? { WebSocket: await probe.subscribe(request) } : {}) };
+}
+
+async function expectSeqs(probe: Probe, subject: string, readers: Readers, expected: readonly unknown[]): Promise<void> {
+  const received = await probe.collect(...Object.values(readers));
+  for (const [index, name] of Object.keys(readers).entries()) expectEqual(`seq of ${subject} (${name})`, received[index]?.map(({ seq }) => seq), expected);
+}
+
+async function checkFanOut(probe: Probe): Promise<void> {
+  const readers = await openReaders(probe);
+  const second = await probe.stream();
+  const first = probe.event();
+  await probe.emit(first);
+  await probe.emit(probe.event(), probe.event());
+  await expectSeqs(probe, 'live Events', { ...readers, 'second stream': second }, [0, 1, 2]);
+  expectMembers('fields of an SSE message', second.messages[0], { event: first.type, id: `${probe.session}:0:0` });
+}
+
+async function checkByteIdentity(probe: Probe): Promise<void> {
+  const readers = await openReaders(probe);
+  // Parsing and writing this again changes the numbers, the escape or the order.
+  const text = `{"data":{"z":12345678901234567890,"1":1.50,"text":"\\u00e9 é \u2028"},"aepkitextra":true,${JSON.stringify(probe.event()).slice(1)}`;
+  await probe.emit(text);
+  for (const [name, reader] of Object.entries(readers)) {
+    await reader.next('an Event');
+    expectEqual(`text of the Event (${name})`, reader.texts.at(-1), text);
+  }
+}
+
+async function checkRedelivery(probe: Probe): Promise<void> {
+  const readers = await openReaders(probe);
+  const event = probe.event();
+  await probe.emit(event);
+  await probe.emit(event);
+  await expectSeqs(probe, 'an Event that was sent twice', readers, [0, 0]);
+}
+
+async function checkFilters(probe: Probe): Promise<void> {
+  const { session } = probe;
+  const readers = await openReaders(probe, { filter: { session, type: ['x.aepkit.check.*', 'x.aepkit.exact.type'], severity: { gte: 'notice', lte: 'error' }, epoch: 0 } });
+  const wanted = [{ type: 'x.aepkit.check.other' }, { type: 'x.aepkit.exact.type' }, { severity: 'error' }];
+  const unwanted = [{ type: 'x.aepkit.checks.other' }, { severity: undefined }, { severity: 'critical' }, { session: `${session}-other` }];
+  await probe.emit(...[...wanted, ...unwanted].map((members) => probe.event(members)));
+  await expectSeqs(probe, 'the Events that match session, type and severity', readers, [0, 1, 2]);
+  for (const filter of [{ type: '*' }, { seq: 1 }, { severity: { gt: 'info' } }]) {
+    const { status } = await probe.request(probe.url('stream', { filter }), undefined, { accept: 'text/event-stream' });
+    if (status < 400 || status >= 500) expectEqual(`status for the filter ${JSON.stringify(filter)}`, status, 400);
+  }
+}
+
+async function checkCeilings(probe: Probe): Promise<void> {
+  for (const capture of ['metadata', 'none']) {
+    const readers = await openReaders(probe, { capture });
+    const run = `run-${capture}`;
+    await probe.emit(probe.event({ type: 'run.started', run, capture: 'full', data: { trigger: 'user', prompt: 'private words' } }));
+    for (const [name, reader] of Object.entries(readers)) {
+      const event = await reader.next('an Event');
+      const subject = `run.started at the ceiling ${capture} (${name})`;
+      expectEqual(`capture of ${subject}`, event?.capture ?? 'metadata', capture);
+      if (capture === 'none') expectEqual(`data of ${subject}`, event?.data, undefined);
+      else expectMembers(`data of ${subject}`, event?.data, { trigger: 'user', prompt: undefined });
+    }
+  }
+}
+
+/** Stores the Events with seq 0, 1 and 2. */
+async function fillBuffer(probe: Probe): Promise<void> {
+  if (Number(probe.need('capabilities', 'replay', 'buffer')) < 4) throw new Skipped('this check needs a replay buffer of at least 4 Events');
+  await probe.emit(probe.event(), probe.event(), probe.event());
+}
+
+async function checkResume(probe: Probe): Promise<void> {
+  const { session } = probe;
+  await fillBuffer(probe);
+  const readers = await openReaders(probe, { from: [{ session, epoch: 0, seq: 0 }] });
+  const byHeader = await probe.stream({}, { 'last-event-id': `${session}:0:0` });
+  await expectSeqs(probe, 'the Events after seq 0', { ...readers, 'Last-Event-ID': byHeader }, [1, 2]);
+}
+
+async function checkReplayAll(probe: Probe): Promise<void> {
+  probe.need('capabilities', 'replay', 'all');
+  await fillBuffer(probe);
+  const replay = await probe.stream({ from: 'all', live: 0 });
+  for (const seq of [0, 1, 2, undefined]) expectEqual('next seq with live=0', (await replay.next('the end of a stream with live=0'))?.seq, seq);
+  await expectSeqs(probe, 'all Events', await openReaders(probe, { from: 'all' }), [0, 1, 2]);
+}
+
+async function checkExhaustion(probe: Probe): Promise<void> {
+  const { session } = probe;
+  const buffer = Number(probe.need('capabilities', 'replay', 'buffer'));
+  if (!probe.target.exhaust) throw new Skipped('to overfill the replay buffer, add --exhaust');
+  if (buffer > MAX_BUFFER) throw new Skipped(`the replay buffer has room for ${buffer} Events. Start the endpoint with at most ${MAX_BUFFER}`);
+  for (let left = buffer + 3; left > 0; left -= BATCH_EVENTS) await probe.emit(...Array.from({ length: Math.min(left, BATCH_EVENTS) }, () => probe.event()));
+  const from = [{ session, epoch: 0, seq: 0 }];
+  const stream = await probe.stream({ from });
+  const seq = (await stream.next('the earliest Event'))?.seq;
+  expectEqual('comment before the earliest Event', stream.comments.find((text) => text.startsWith('replay-exhausted')), `replay-exhausted ${session} 0:${String(seq)}`);
+  if (!hasSocket(probe)) return;
+  const socket = await probe.subscribe({ from });
+  const [marker, earliest] = [await socket.next('replay-exhausted'), await socket.next('the earliest Event')];
+  expectMembers('frame before the earliest Event', marker, { type: 'replay-exhausted', sub: 'first', session, earliest: { epoch: 0, seq: earliest?.seq } });
+}

@@ -1,0 +1,270 @@
+import { on, once } from 'node:events';
+import { isDeepStrictEqual } from 'node:util';
+
+import { createId } from '@aepkit/envelope';
+import { responseObject } from '@aepkit/envelope/internal';
+import { createParser, type EventSourceMessage } from 'eventsource-parser';
+import { WebSocket } from 'ws';
+
+import type { Endpoint } from '../endpoint.js';
+
+// The clients of our bindings retry, remove duplicates and forgive mistakes. They would hide what the checks look for.
+
+/** `agent` of the Events that the checks send. */
+export const AGENT = 'aep-conformance';
+/** No check reads more from one stream or WebSocket. */
+const MAX_BYTES = 4_194_304;
+
+/** An Event, a frame or another JSON object. */
+export type Message = Readonly<Record<string, unknown>>;
+
+/** An endpoint, and how to check it. */
+export interface Target extends Endpoint {
+  /** Longest wait for one answer. */
+  readonly timeoutMs: number;
+  /** Whether the replay buffer may be overfilled. */
+  readonly exhaust: boolean;
+}
+
+/** One rule of the specification. `run` throws if the endpoint breaks it. */
+export interface Check {
+  readonly name: string;
+  readonly rule: string;
+  readonly section: string;
+  readonly run: (probe: Probe) => Promise<void>;
+}
+
+/** Thrown if a check does not apply to the endpoint. */
+export class Skipped extends Error {}
+
+/** Throws unless the values are equal. */
+export function expectEqual(subject: string, actual: unknown, expected: unknown): void {
+  const show = (value: unknown): string => (value === undefined ? 'nothing' : JSON.stringify(value));
+  if (!isDeepStrictEqual(actual, expected)) throw new Error(`${subject}: expected ${show(expected)}, got ${show(actual)}`);
+}
+
+/** Throws unless the message has these members. It may have others. */
+export function expectMembers(subject: string, actual: unknown, expected: Message): void {
+  expectEqual(subject, Object.fromEntries(Object.keys(expected).map((key) => [key, member(actual, key)])), expected);
+}
+
+/** Returns a nested member of a value of any shape. */
+export function member(value: unknown, ...path: readonly string[]): unknown {
+  return path.reduce((parent, key) => (parent as Message | null | undefined)?.[key], value);
+}
+
+/** Status, type and JSON body of a response. */
+export interface Answer {
+  readonly status: number;
+  readonly type: string | undefined;
+  readonly body: Message | undefined;
+}
+
+/** A stream or a WebSocket. */
+export interface Reader {
+  /** Returns the next message, or undefined at the end. `subject` names it in errors. */
+  next(subject: string): Promise<Message | undefined>;
+  /** JSON texts of the messages so far. */
+  readonly texts: readonly string[];
+}
+
+/** An SSE stream. */
+export interface Stream extends Reader {
+  readonly messages: readonly EventSourceMessage[];
+  /** Comments before the first Event. */
+  readonly comments: readonly string[];
+}
+
+/** A WebSocket. */
+export interface Socket extends Reader {
+  send(message: Message): void;
+  /** Sends a message and returns the next one that arrives. */
+  ask(message: Message): Promise<Message | undefined>;
+}
+
+/** The connections and the session of one check. Other traffic at the endpoint does not disturb it. */
+export class Probe {
+  readonly session: string = `conformance-${createId()}`;
+  readonly target: Target;
+  readonly #discovery: Message | undefined;
+  readonly #end = new AbortController();
+  #seq = 0;
+
+  constructor(target: Target, discovery?: Message) {
+    this.target = target;
+    this.#discovery = discovery;
+  }
+
+  close(): void {
+    this.#end.abort();
+  }
+
+  /** Returns a member of the discovery document. */
+  stated(...path: readonly string[]): unknown {
+    return member(this.#discovery, ...path);
+  }
+
+  /** Like {@link Probe.stated}, but skips the check if the endpoint does not offer it. */
+  need(...path: readonly string[]): unknown {
+    const value = this.stated(...path);
+    if (value === undefined || value === false) throw new Skipped(`the discovery document does not offer ${path.join('.')}`);
+    return value;
+  }
+
+  /** Returns the next Event of the session. It is a `notice`, because an endpoint may drop lower severities. */
+  event(members: Message = {}): Message {
+    const { session } = this;
+    const identity = { aep: '0.1', id: createId(), source: `aep://conformance/agent/${AGENT}/session/${session}`, agent: AGENT, session };
+    return { ...identity, type: 'x.aepkit.check.sent', time: new Date().toISOString(), severity: 'notice', ...('seq' in members ? {} : { seq: this.#seq++ }), ...members };
+  }
+
+  /** Sends a GET, or a POST if there is a body. */
+  async request(url: URL, body?: string, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
+    const response = await this.#fetch(url, body, headers);
+    const type = mediaType(response);
+    const isStream = type === 'text/event-stream';
+    return { status: response.status, type, body: isStream ? undefined : await this.#wait(`the body from ${url.pathname}`, responseObject(response)) };
+  }
+
+  post(events: readonly (Message | string)[], headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
+    const body = events.map((event) => (typeof event === 'string' ? event : JSON.stringify(event))).join('\n');
+    return this.request(this.url('events'), body, { 'aep-version': '0.1', 'content-type': events.length === 1 ? 'application/json' : 'application/x-ndjson', ...headers });
+  }
+
+  /** Posts Events that the endpoint must accept. */
+  async emit(...events: readonly (Message | string)[]): Promise<void> {
+    const { status } = await this.post(events);
+    if (status !== 207 || events.length === 1) expectEqual('status for valid Events', status, 202);
+  }
+
+  /** Emits one more Event, and returns the Events that each reader gets before it. So no check waits to see that nothing comes. */
+  async collect(...readers: readonly Reader[]): Promise<Message[][]> {
+    const last = this.event();
+    await this.emit(last);
+    const read = async (reader: Reader): Promise<Message[]> => {
+      const events: Message[] = [];
+      for (;;) {
+        const message = await reader.next(`the Event with seq ${String(last.seq)}`);
+        if (message === undefined) throw new Error('the endpoint ended a subscription before its last Event');
+        if (message.id === last.id) return events;
+        if (String(message.type).includes('.')) events.push(message);
+      }
+    };
+    return await Promise.all(readers.map(read));
+  }
+
+  /** Returns the URL of a route. Parameters that are not strings become JSON. */
+  url(route: 'events' | 'stream' | 'socket', parameters: Message = {}): URL {
+    const url = new URL(String(this.need('endpoints', route)).replace(/^ws(s?):/, 'http$1:'), new URL('events', this.target.url));
+    // The token is for the address that the user named.
+    if (url.origin !== new URL(this.target.url).origin) throw new Error(`endpoints.${route} is at another address. Check that one: ${url.origin}`);
+    for (const [key, value] of Object.entries(parameters)) url.searchParams.set(key, typeof value === 'string' ? value : JSON.stringify(value));
+    return url;
+  }
+
+  /** Opens an SSE stream, by default for the session. */
+  async stream(parameters: Message = {}, headers: Readonly<Record<string, string>> = {}): Promise<Stream> {
+    const response = await this.#fetch(this.url('stream', { filter: { session: this.session }, ...parameters }), undefined, { accept: 'text/event-stream', ...headers });
+    expectEqual('status and type of a stream', [response.status, mediaType(response)], [200, 'text/event-stream']);
+    const chunks = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+    const messages: EventSourceMessage[] = [];
+    const comments: string[] = [];
+    const parser = createParser({
+      onEvent: (message) => void messages.push(message),
+      onComment(comment) {
+        if (messages.length === 0) comments.push(comment);
+      },
+    });
+    let size = 0;
+    const reader = this.#reader(async (index) => {
+      while (index >= messages.length) {
+        const chunk = await chunks?.read();
+        if (chunk?.value === undefined) break;
+        size += chunk.value.length;
+        if (size > MAX_BYTES) throw new Error('the stream contains far more than was asked for');
+        parser.feed(chunk.value);
+      }
+      return messages[index]?.data;
+    });
+    return { ...reader, messages, comments };
+  }
+
+  /** Opens a WebSocket and sends nothing. */
+  async socket(): Promise<Socket> {
+    const socket = new WebSocket(this.url('socket'), { headers: this.#authorization(), maxPayload: MAX_BYTES });
+    // Errors reach the check through `once` and `on`. This listener is for those after its end.
+    socket.on('error', () => undefined);
+    this.#end.signal.addEventListener('abort', () => socket.terminate());
+    let size = 0;
+    socket.on('message', (data: Buffer) => {
+      size += data.length;
+      if (size > MAX_BYTES) socket.terminate();
+    });
+    const incoming = on(socket, 'message', { close: ['close'] });
+    await this.#wait('the WebSocket to open', once(socket, 'open'));
+    const send = (message: Message): void => socket.send(JSON.stringify(message));
+    const reader = this.#reader(async () => {
+      for (;;) {
+        const next = await incoming.next();
+        if (next.done === true) return undefined;
+        const text = String(next.value[0]);
+        const { type, t } = JSON.parse(text) as Message;
+        if (type === 'ping') send({ type: 'pong', t });
+        else if (type !== 'closing') return text;
+      }
+    });
+    const ask: Socket['ask'] = (message) => {
+      send(message);
+      return reader.next(`the answer to ${String(message.type)}`);
+    };
+    return { ...reader, send, ask };
+  }
+
+  /** Opens a WebSocket and exchanges `hello`. */
+  async hello(role: 'emitter' | 'consumer', capabilities: Message = {}): Promise<Socket> {
+    const socket = await this.socket();
+    expectMembers('answer to hello', await socket.ask({ type: 'hello', versions: ['0.1'], role, identity: { agent: AGENT }, capabilities }), { type: 'hello' });
+    return socket;
+  }
+
+  /** Opens a WebSocket with the subscription `first`, by default for the session. */
+  async subscribe(request: Message = {}): Promise<Socket> {
+    const socket = await this.hello('consumer');
+    const answer = await socket.ask({ type: 'subscribe', id: 'first', filter: { session: this.session }, ...request });
+    expectMembers('answer to subscribe', answer, { type: 'subscribed', id: 'first' });
+    return socket;
+  }
+
+  #reader(read: (index: number) => Promise<string | undefined>): Reader {
+    const texts: string[] = [];
+    const next: Reader['next'] = async (subject) => {
+      const text = await this.#wait(subject, read(texts.length));
+      if (text === undefined) return undefined;
+      texts.push(text);
+      return JSON.parse(text) as Message;
+    };
+    return { texts, next };
+  }
+
+  #fetch(url: URL, body: string | undefined, headers: Readonly<Record<string, string>>): Promise<Response> {
+    const method = body === undefined ? 'GET' : 'POST';
+    const response = fetch(url, { method, body: body ?? null, headers: { ...this.#authorization(), ...headers }, redirect: 'manual', signal: this.#end.signal });
+    return this.#wait(`the headers of the response to ${method} ${url.pathname}`, response);
+  }
+
+  #authorization(): Record<string, string> {
+    return this.target.token === undefined ? {} : { authorization: `Bearer ${this.target.token}` };
+  }
+
+  #wait<T>(subject: string, result: Promise<T>): Promise<T> {
+    const { timeoutMs } = this.target;
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => reject(new Error(`waited ${timeoutMs / 1000} s for ${subject}`)), timeoutMs);
+      void result.then(resolve, reject).finally(() => clearTimeout(timer));
+    });
+  }
+}
+
+function mediaType({ headers }: Response): string | undefined {
+  return headers.get('content-type')?.split(';')[0]?.trim().toLowerCase();
+}
