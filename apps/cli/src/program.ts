@@ -41,9 +41,11 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
   'For programs and special cases:': {
     emit: async () => (await import('./commands/emit.js')).emitCommand,
     validate: async () => (await import('./commands/validate.js')).validateCommand,
+    conformance: async () => (await import('./commands/conformance.js')).conformanceCommand,
     weida: async () => (await import('./commands/weida.js')).weidaCommand,
     relay: async () => (await import('./commands/serve.js')).relayCommand,
     config: async () => (await import('./commands/config.js')).configCommand,
+    token: async () => (await import('./commands/token.js')).tokenCommand,
     keys: async () => (await import('./commands/keys.js')).keysCommand,
     spool: async () => (await import('./commands/spool.js')).spoolCommand,
     hook: async () => (await import('./commands/hooks.js')).hookCommand,
@@ -104,7 +106,7 @@ function report(error: unknown): number {
 
 /** Errors of `@aepkit/access` in the names of the settings. */
 const HINTS: Readonly<Record<string, string | undefined>> = {
-  'token-required': 'other machines can reach this host, so it needs a token: set AEP_TOKEN or token-file',
+  'token-required': 'other machines can reach this host, so it needs a token: run aep token create, or set AEP_TOKEN or token-file',
   'tls-required': 'other machines can reach this host, so it needs TLS: set tls-cert and tls-key, or tls-proxy if a proxy handles TLS',
   'invalid-url': 'public-url takes absolute http or https URLs, such as https://aep.example',
   'invalid-origin': 'allowed-origin takes origins, such as https://dash.example, with scheme, host and port only',

@@ -34,7 +34,7 @@ async function readRows({ hub, watermarks, rejections, upstreams, storeBytes }: 
     ['aep_delivered_events_total', 'Events sent to consumers, replays included.', stats.delivered],
     ['aep_dropped_events_total', 'Events that a connected consumer did not get.', { 'slow-consumer': stats.dropped }, 'reason'],
     ['aep_closed_connections_total', 'Streams and WebSockets that ended.', stats.closed, 'reason'],
-    ['aep_connections', 'Open streams and WebSockets.', stats.connections],
+    ['aep_connections', 'Open streams and WebSockets.', stats.connections - hub.ownConnections],
     ['aep_subscriptions', 'Subscriptions of consumers.', stats.subscriptions],
     ['aep_queue_bytes', 'Size of the Events that wait.', { consumers: stats.queuedBytes, store: stats.uncommittedBytes }, 'queue'],
     ['aep_replays_total', 'Subscriptions that asked for stored Events.', stats.replays],

@@ -174,6 +174,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
       return json({ problems: upkeep?.problems() ?? [] }, 200);
     });
     const plugins = (store.plugins ?? []).map((plugin) => plugin({ id, hub, access, log, route, app, http }));
+    hub.ownConnections = hub.stats().connections;
     listening = await listen({ app, host: values.host, port: values.port, tls, sockets: { [SOCKET_PATH]: hub.socket }, onError, onRejected, onForeignWorker });
     upkeep = new Upkeep({ values, tokenFile, tokenText, tls, access, watermarks, listening, log });
     const { url, port } = listening;

@@ -1,0 +1,154 @@
+import { randomBytes } from 'node:crypto';
+import { realpath, rm, stat, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { parseTokenFile, type TokenEntry, tokenLine } from '@aepkit/access';
+import { ownerTokenFile, tokenFile } from '@aepkit/collector/data-folder';
+import { collectorSettings, loadSettings } from '@aepkit/config';
+import { settingsFile } from '@aepkit/config/folders';
+import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { errorCode, makeFolder, readPrivateFile, replaceFile } from '@aepkit/spool/files';
+import { Command, Option } from '@commander-js/extra-typings';
+
+import { CliError, EXIT, type FlagsOf } from '../command.js';
+import { causeOf, fetchJson } from '../endpoint.js';
+import { DATA_FLAG, positive, timeOfFlag } from '../flags.js';
+import { column, escapeText, print, say } from '../terminal.js';
+
+/** Longest wait for another `aep token`, and for the collector, in milliseconds. */
+const WAIT_MS = 10_000;
+const RETRY_MS = 50;
+
+/** `aep token`. */
+export const tokenCommand = new Command('token').description('Create, list or revoke the tokens that let other programs and machines in.');
+
+function fileCommand(name: string) {
+  return tokenCommand
+    .command(name, { isDefault: name === 'list' })
+    .option(...DATA_FLAG)
+    .option('--config <file>', 'Settings file of the collector (default: yours)')
+    .option('--token-file <file>', 'File with the tokens (default: the setting token-file, or "tokens" in the data folder)');
+}
+
+const createCommand = fileCommand('create')
+  .description('Create a token and print it. Only its hash is stored.')
+  .argument('<name>', 'Name for lists and logs, such as build-server')
+  .addOption(new Option('--scope <scope...>', 'Rights: send Events, read them, answer agents, read /metrics').choices(['emit', 'observe', 'control', 'metrics'] as const))
+  .option('--agent <agent...>', 'Only for these agents, such as claude-code')
+  .option('--session <session...>', 'Only for these sessions (full ids)')
+  .option('--expires <time>', 'When it stops working: 12h, 90d or 2030-01-31 (default: never)')
+  .option('--rate <n>', 'Events or requests per second (default: the setting rate-limit)', positive)
+  .addHelpText('after', '\nExample: aep token create build-server --scope emit --expires 90d');
+createCommand.action(createToken);
+
+fileCommand('list').description('List the tokens with their rights.').option('--json', 'Print each token as a JSON object').action(listTokens);
+
+fileCommand('revoke')
+  .description('Revoke a token. Its open streams end, too.')
+  .argument('<name>', 'Name of the token')
+  .addHelpText('after', '\nExample: aep token revoke build-server')
+  .action(revokeToken);
+
+type FileFlags = FlagsOf<ReturnType<typeof fileCommand>>;
+
+interface TokenFile {
+  readonly text: string;
+  readonly entries: readonly TokenEntry[];
+}
+
+async function createToken(name: string, { scope, agent, session, expires, rate, ...flags }: FlagsOf<typeof createCommand>): Promise<void> {
+  if (scope === undefined) throw new CliError('say what the token may do: --scope with one or more of emit, observe, control and metrics', EXIT.usage);
+  const expiresAt = expires === undefined ? undefined : timeOfFlag('expires', expires, Date.now(), 1);
+  if (expiresAt !== undefined && expiresAt <= Date.now()) throw new CliError('--expires must be in the future, such as 90d', EXIT.usage);
+  // By its prefix, redaction recognises the token.
+  const token = `aep_${randomBytes(32).toString('hex')}`;
+  const line = tokenLine({ name, token, scopes: scope, only: { ...(agent && { agent }), ...(session && { session }) }, expiresAt, rate });
+  const { file, count } = await changeTokens(flags, ({ text, entries }) => {
+    if (name === 'default') throw new CliError('the name default belongs to the token in AEP_TOKEN. Choose another name', EXIT.usage);
+    if (entries.some((entry) => entry.name === name)) throw new CliError(`a token is named ${name} already. Choose another name, or run: aep token revoke ${name}`);
+    return `${text.trimEnd()}\n${line}\n`.trimStart();
+  });
+  await print(token);
+  say(`Copy this token now: ${escapeText(file)} has only its hash. Use it as AEP_TOKEN.`);
+  if (count === 1) say('From now on every program needs a token. Your own hooks, commands and browsers still work.');
+}
+
+async function revokeToken(name: string, flags: FileFlags): Promise<void> {
+  const { count } = await changeTokens(flags, ({ text, entries }) => {
+    if (!entries.some((entry) => entry.name === name)) throw new CliError('no token has this name. To see the names, run: aep token list');
+    const others = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
+    return others.join('\n');
+  });
+  say(`Revoked ${name}.`);
+  if (count === 0) say('No token is left in the file. Programs without a token are rejected until the collector restarts.');
+}
+
+async function listTokens({ json, ...flags }: FileFlags & { readonly json?: true }): Promise<void> {
+  const { file } = findFiles(flags);
+  const { entries } = await readTokens(file);
+  if (entries.length === 0 && json !== true) say(`${escapeText(file)} has no tokens. Create one with: aep token create NAME --scope emit`);
+  const width = Math.max(...entries.map(({ name }) => name.length));
+  for (const entry of entries) {
+    if (json === true) await print(JSON.stringify({ ...entry, token: undefined }));
+    else await print(`${column(entry.name, width)}  ${entry.scopes.join(',').padEnd(20)}  ${escapeText(describeLimits(entry))}`);
+  }
+}
+
+function describeLimits({ only = {}, expiresAt, rate }: TokenEntry): string {
+  const limits = [expiresAt === undefined ? 'never expires' : `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${new Date(expiresAt).toLocaleString('sv-SE')}`];
+  if (only.agent) limits.push(`only agent ${only.agent.join(' or ')}`);
+  if (only.session) limits.push(`only session ${only.session.join(' or ')}`);
+  if (rate !== undefined) limits.push(`${rate} per second`);
+  return limits.join(', ');
+}
+
+function findFiles({ data, config, tokenFile: named }: FileFlags): { readonly file: string; readonly data: string } {
+  const { values } = loadSettings(collectorSettings, { flags: { data, 'token-file': named }, config, env: process.env, userConfig: settingsFile() });
+  return { file: values['token-file'] ?? tokenFile(values.data), data: values.data };
+}
+
+async function readTokens(file: string): Promise<TokenFile> {
+  try {
+    const text = await readPrivateFile(file);
+    return { text, entries: parseTokenFile(text) };
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') return { text: '', entries: [] };
+    throw new CliError(`cannot use ${file}: ${causeOf(error)}`, EXIT.usage);
+  }
+}
+
+/** Replaces the text of the token file. Returns its path and the new number of tokens. */
+async function changeTokens(flags: FileFlags, change: (before: TokenFile) => string): Promise<{ readonly file: string; readonly count: number }> {
+  const found = findFiles(flags);
+  const file = await realpath(found.file).catch(() => found.file);
+  makeFolder(dirname(file));
+  const { uid } = await stat(file).catch(() => stat(dirname(file)));
+  // The collector could not read the new file, and would keep its old tokens.
+  if (uid !== 0 && uid !== process.getuid?.()) throw new CliError(`${file} is for another user. Run this command as the user of the collector`, EXIT.usage);
+  const count = await withLock(`${file}.lock`, async () => {
+    const text = change(await readTokens(file));
+    const { length } = parseTokenFile(text);
+    await replaceFile(file, text, { sync: true });
+    return length;
+  });
+  // Scripts use a token in their next line. If this request fails, the collector finds the change within a second.
+  const owner = await readOwnerToken(ownerTokenFile(found.data));
+  if (owner !== undefined) await fetchJson(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() => sleep(1500));
+  return { file, count };
+}
+
+/** Without the lock, a command could write back a token that another one has just revoked. */
+async function withLock<T>(lock: string, work: () => Promise<T>): Promise<T> {
+  for (let waited = 0; ; waited += RETRY_MS) {
+    try {
+      await writeFile(lock, '', { flag: 'wx', mode: 0o600 });
+      break;
+    } catch (error) {
+      if (errorCode(error) !== 'EEXIST') throw error;
+      if (waited >= WAIT_MS) throw new CliError(`another command is changing the tokens. If none runs, delete ${lock}`);
+      await sleep(RETRY_MS);
+    }
+  }
+  return await work().finally(() => rm(lock, { force: true }));
+}
