@@ -7,6 +7,8 @@ if ((command === '--version' || command === '-V') && rest.length === 0) {
 } else {
   const { quietPipes } = await import('./terminal.js');
   quietPipes();
+  const { bypassProxyForLoopback } = await import('./proxy.js');
+  bypassProxyForLoopback();
   const { runProgram } = await import('./program.js');
   process.exitCode = await runProgram(process.argv);
 }
