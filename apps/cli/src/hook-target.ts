@@ -10,11 +10,11 @@ import { type OwnerToken, readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { isLoopback, spoolRoot, targetName } from '@aepkit/spool/place';
 
 /** Default for `AEP_HOOK_TIMEOUT_MS` with a collector on this machine. */
-export const DEFAULT_HOOK_TIMEOUT_MS = 250;
+const DEFAULT_HOOK_TIMEOUT_MS = 250;
 /** Default for `AEP_HOOK_TIMEOUT_MS` with a collector on another machine. */
-export const DEFAULT_REMOTE_HOOK_TIMEOUT_MS = 2000;
+const DEFAULT_REMOTE_HOOK_TIMEOUT_MS = 2000;
 /** Default for `AEP_SPOOL_BYTES`: the maximum size of a spool in bytes, enough for 65,536 calls. */
-export const DEFAULT_HOOK_SPOOL_BYTES = 268_435_456;
+const DEFAULT_HOOK_SPOOL_BYTES = 268_435_456;
 
 /** Environment of a process. */
 export type Environment = Readonly<Record<string, string | undefined>>;

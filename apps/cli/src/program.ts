@@ -38,6 +38,13 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
     restore: async () => (await import('./commands/backup.js')).restoreCommand,
     rescue: async () => (await import('./commands/backup.js')).rescueCommand,
   },
+  'Look after aepkit:': {
+    doctor: async () => (await import('./commands/doctor.js')).doctorCommand,
+    service: async () => (await import('./commands/service.js')).serviceCommand,
+    completion: async () => (await import('./commands/completion.js')).completionCommand,
+    uninstall: async () => (await import('./commands/uninstall.js')).uninstallCommand,
+    help: async () => (await import('./commands/help.js')).helpCommand,
+  },
   'For programs and special cases:': {
     emit: async () => (await import('./commands/emit.js')).emitCommand,
     validate: async () => (await import('./commands/validate.js')).validateCommand,
@@ -54,6 +61,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
 
 const AFTER_HELP = `
 Start with: aep setup
+If something does not work: aep doctor
 
 Exit codes: 0 done; 1 failed, or the answer is no; 2 wrong usage or settings; 3 rejected by an agent; 4 no answer in time; 130 interrupted.
 Environment: AEP_URL (URL of the collector), AEP_TOKEN (its token), NO_COLOR (no colours).`;
@@ -61,7 +69,7 @@ Environment: AEP_URL (URL of the collector), AEP_TOKEN (its token), NO_COLOR (no
 /** Runs `aep`. Returns its exit code. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
   try {
-    const program = await createProgram(argv[2] === 'help' ? argv[3] : argv[2]);
+    const program = await createProgram(neededCommands(argv.slice(2)));
     await program.parseAsync(argv);
     return Number(process.exitCode ?? EXIT.ok);
   } catch (error) {
@@ -69,18 +77,26 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Creates `aep`. If `name` is a command, it loads only that one, which is much faster. */
-async function createProgram(name = ''): Promise<CommandUnknownOpts> {
+/** Returns the command that runs, and the one that it explains or completes. */
+function neededCommands([name = '', ...rest]: readonly string[]): readonly string[] {
+  if (name === 'help') return [name, rest[0] ?? ''];
+  if (name !== 'completion' || !rest.includes('--')) return [name];
+  const completed = rest[rest.indexOf('--') + 2] ?? '';
+  return completed === 'help' ? [''] : [name, completed];
+}
+
+/** Creates `aep`. If all names are commands, it loads only those, which is much faster. */
+async function createProgram(names: readonly string[]): Promise<CommandUnknownOpts> {
   const program = new Command('aep')
     .description('See what your AI coding agents do, search it, and answer them.')
     .version(VERSION, '-V, --version', 'Print the version')
     .addHelpText('after', AFTER_HELP);
-  const isKnown = Object.values(COMMANDS).some((group) => Object.hasOwn(group, name));
+  const isKnown = names.every((name) => Object.values(COMMANDS).some((group) => Object.hasOwn(group, name)));
   for (const [heading, group] of Object.entries(COMMANDS)) {
     program.commandsGroup(heading);
-    for (const [each, load] of Object.entries(group)) if (!isKnown || each === name) program.addCommand(await load());
+    for (const [each, load] of Object.entries(group)) if (!isKnown || names.includes(each)) program.addCommand(await load());
   }
-  program.helpCommand('help [command]', 'Print help for a command.');
+  program.helpCommand(false);
   configure(program);
   return program;
 }

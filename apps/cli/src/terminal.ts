@@ -105,3 +105,14 @@ export function exactJson(value: object): string {
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? rawJSON(member.toString()) : member));
 }
+
+/** Asks a question in the terminal. Returns whether the answer is yes. */
+export async function confirm(question: string): Promise<boolean> {
+  const { createInterface } = await import('node:readline/promises');
+  const reader = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    return /^y(?:es)?$/i.test((await reader.question(question)).trim());
+  } finally {
+    reader.close();
+  }
+}

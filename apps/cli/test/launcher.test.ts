@@ -81,6 +81,13 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     expect(await stored('large')).toBe(1);
   });
 
+  it('the launcher gives up on half a call in an open pipe, and the status shows the loss', async () => {
+    const hook = launch('/bin/sh', { args: [`${me.folder}/launch`, 'claude-code'], env: cleanEnv(me.home.path) });
+    hook.child.stdin?.write('{"session_id":');
+    expect(await hook.exit).toMatchObject(SILENT);
+    expect((await me.aep.run(['hooks', 'status', 'claude-code'])).stdout).toContain('1 hook call got lost');
+  });
+
   it('the launcher passes a call in pieces from an agent that never closes the pipe, although it is replaced meanwhile', async () => {
     const hook = spawn('/bin/sh', [`${me.folder}/launch`, 'claude-code'], { env: cleanEnv(me.home.path), stdio: ['pipe', 'ignore', 'ignore'] });
     const text = call('open', `} " \\ {{${' '.repeat(2_000_000)}`);

@@ -23,7 +23,7 @@ import { importRoutes } from './import-routes.js';
 import { createLiveSettings, LIVE_KEYS } from './live-settings.js';
 import { pageAddress } from './page-address.js';
 import { readError } from './read-error.js';
-import { runningCollector } from './running-collector.js';
+import { findCollector, stopCollector } from './running-collector.js';
 import { storedPositions } from './stored-positions.js';
 
 /** A running collector. */
@@ -100,10 +100,12 @@ function startCommand({ sources, main }: CollectorProgram): readonly [string, ..
   return [nodePath(), main, 'collector', ...(file === undefined || file === sources.userConfig ? [] : ['--config', resolve(file)])];
 }
 
-/** Runs a collector as a program; see `runEndpoint`. If one runs already, it says so and ends. */
+/** Runs a collector as a program; see `runEndpoint`. If one runs already, it says so and ends. It replaces one from before an upgrade. */
 export async function runCollector(program: CollectorProgram): Promise<number> {
-  const other = await runningCollector(loadSettings(collectorSettings, program.sources).values.data);
-  if (other !== undefined) {
+  const wanted = loadSettings(collectorSettings, program.sources).values;
+  const other = await findCollector(wanted.data, program.hookCommand);
+  if (other?.isOutdated === true) await stopCollector(wanted.data);
+  else if (other !== undefined) {
     process.stderr.write(`${await greeting('aepkit runs already', other)}It runs as process ${other.pid}. To stop it: kill ${other.pid}\n`);
     return 0;
   }

@@ -21,3 +21,8 @@ export function importedFile(folder: string): string {
 export function tokenFile(folder: string): string {
   return join(folder, 'tokens');
 }
+
+/** Returns whether aepkit writes a file or folder of this name into a data folder. `aep uninstall` deletes no others there. */
+export function isDataFile(name: string): boolean {
+  return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|marks|transcripts)\.json|endpoint-id|owner-token|tokens|hook|hook-keys)$/.test(name);
+}

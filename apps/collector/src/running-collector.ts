@@ -1,35 +1,101 @@
+import { stat } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { EndpointError, VERSION } from '@aepkit/endpoint';
+import { hookFolder } from '@aepkit/config/folders';
 import { type OwnerToken, readOwnerToken } from '@aepkit/endpoint/owner-token';
 
 import { ownerTokenFile } from './data-folder.js';
 
-/** Longest wait for the answer of another collector, in milliseconds. */
-const MAX_ANSWER_MS = 1000;
-/** Longest wait for the end of an older collector, in milliseconds. It has `shutdown-ms` for its clients. */
-const MAX_END_MS = 15_000;
-const END_CHECK_MS = 50;
+/** Longest wait for the answer of a collector, in milliseconds. */
+const MAX_ANSWER_MS = 5000;
+/** Longest wait for the start or the end of a collector, in milliseconds. */
+const MAX_CHANGE_MS = 30_000;
+const CHECK_MS = 50;
 
-/**
- * Returns the collector that runs on a data folder already, for example because a hook has started it. An older version is ended first, so that the new
- * one can take its place. Throws EndpointError `data-unusable` if it does not end.
- */
-export async function runningCollector(data: string): Promise<OwnerToken | undefined> {
-  const owner = await readOwnerToken(ownerTokenFile(data));
-  const version = owner && (await versionOf(owner.url));
-  if (owner === undefined || version === undefined) return undefined;
-  if (version.localeCompare(VERSION, 'en', { numeric: true }) >= 0) return owner;
-  process.kill(owner.pid, 'SIGTERM');
-  const end = Date.now() + MAX_END_MS;
-  while (Date.now() < end) {
-    await sleep(END_CHECK_MS);
-    if ((await readOwnerToken(ownerTokenFile(data)))?.pid !== owner.pid) return undefined;
-  }
-  throw new EndpointError('data-unusable', `version ${version} of aepkit still uses ${data}. Stop it first: kill ${owner.pid}`);
+/** `aep --help` loads this file, and the endpoint is slow to load. */
+const loadEndpoint = () => import('@aepkit/endpoint');
+
+/** A collector that runs in another process. */
+export interface RunningCollector extends OwnerToken {
+  /** Undefined if it does not say so, for example because it hangs. */
+  readonly version: string | undefined;
+  /** Whether aepkit was upgraded since its start. */
+  readonly isOutdated: boolean;
 }
 
-/** Returns the version of a collector. Undefined if none answers: the process of an old file may be another program by now. */
+/**
+ * Returns the collector that runs on a data folder, or undefined if there is none.
+ *
+ * @param builtFile file that each build of aepkit writes. It shows upgrades that keep the version, such as `git pull`
+ */
+export async function findCollector(data: string, builtFile?: string): Promise<RunningCollector | undefined> {
+  const owner = await readOwnerToken(ownerTokenFile(data));
+  if (owner === undefined) return undefined;
+  // After a crash or a restart of the machine, the process of the file may be another program.
+  const socket = await socketState(join(hookFolder(data), 'socket'));
+  const version = socket === 'abandoned' ? undefined : await versionOf(owner.url);
+  if (version === undefined && socket !== 'open') return undefined;
+  const { VERSION } = await loadEndpoint();
+  const order = version?.localeCompare(VERSION, 'en', { numeric: true }) ?? 0;
+  const isRebuilt = builtFile !== undefined && (await changedAt(builtFile)) > (await changedAt(ownerTokenFile(data)));
+  return { ...owner, version, isOutdated: order === 0 ? isRebuilt : order < 0 };
+}
+
+/** Waits up to 30 seconds for a collector that starts. Returns whether it runs. */
+export async function waitForCollector(data: string): Promise<boolean> {
+  return await until(async () => (await findCollector(data)) !== undefined);
+}
+
+/** Stops the collector of a data folder. Returns whether there was one. Throws EndpointError `data-unusable` if it does not end. */
+export async function stopCollector(data: string): Promise<boolean> {
+  const { pid } = (await findCollector(data)) ?? {};
+  if (pid === undefined) return false;
+  signal(pid, 'SIGTERM');
+  // It removes its token before it closes the history, so only the end of the process frees the folder.
+  if (await until(() => !signal(pid, 0))) return true;
+  // In a container without an init process, a process that has ended stays in the list.
+  if ((await findCollector(data))?.pid !== pid) return true;
+  const { EndpointError } = await loadEndpoint();
+  throw new EndpointError('data-unusable', `a collector still uses ${data}, and does not end. Stop it first: kill -9 ${pid}`);
+}
+
+/** Returns whether the process exists. */
+function signal(pid: number, name: 'SIGTERM' | 0): boolean {
+  try {
+    return process.kill(pid, name);
+  } catch {
+    return false;
+  }
+}
+
+async function until(isDone: () => boolean | Promise<boolean>): Promise<boolean> {
+  const end = Date.now() + MAX_CHANGE_MS;
+  while (Date.now() < end) {
+    if (await isDone()) return true;
+    await sleep(CHECK_MS);
+  }
+  return false;
+}
+
+function changedAt(file: string): Promise<number> {
+  return stat(file).then(({ mtimeMs }) => mtimeMs, () => NaN);
+}
+
+/** Collectors on Windows and of early versions have no socket. */
+function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
+  return new Promise((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolve('open');
+    });
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+      resolve(code === 'ECONNREFUSED' ? 'abandoned' : 'missing');
+    });
+  });
+}
+
 async function versionOf(url: string): Promise<string | undefined> {
   try {
     const response = await fetch(new URL('/healthz', url), { signal: AbortSignal.timeout(MAX_ANSWER_MS), redirect: 'error' });

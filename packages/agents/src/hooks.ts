@@ -17,9 +17,10 @@ import { readSettings, removeFolders, replaceSettings } from './settings-file.js
 
 export { HookError } from './errors.js';
 export { writeHookFolder } from './hook-folder.js';
+export { hookedProjects } from './install-record.js';
 export { countLostCalls, lostCalls } from './lost-calls.js';
 export { nodePath } from './node-path.js';
-export { readSettings, replaceSettings } from './settings-file.js';
+export { readSettings, removeFolders, replaceSettings } from './settings-file.js';
 export { textDiff } from './text-diff.js';
 export type { HookErrorCode } from './errors.js';
 export type { LostCalls } from './lost-calls.js';
@@ -108,7 +109,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
     if (options.dryRun === true) return { file, before, after };
     const backup = before === undefined ? undefined : await saveBackup(name, file, before);
     const folder = await replaceSettings(file, { before, after, mode: options.project === undefined ? 0o600 : 0o644 });
-    await writeRecord(name, file, { before: original ?? null, after, folder: folder ?? record?.folder });
+    await writeRecord(name, file, { before: original ?? null, after, folder: folder ?? record?.folder, project: options.project });
     return { file, before, after, backup };
   });
 }

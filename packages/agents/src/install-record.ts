@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { stateFolder } from '@aepkit/config/folders';
@@ -13,6 +13,8 @@ export interface InstallRecord {
   readonly after: string;
   /** Outermost folder that was created. */
   readonly folder?: string | undefined;
+  /** Folder of the project. Missing for the settings of the user. */
+  readonly project?: string | undefined;
 }
 
 function folderOf(agent: string, settings: string): string {
@@ -21,8 +23,20 @@ function folderOf(agent: string, settings: string): string {
 
 /** Returns the record of a settings file, or undefined if there is none that makes sense. */
 export async function readRecord(agent: string, settings: string): Promise<InstallRecord | undefined> {
+  return await recordIn(folderOf(agent, settings));
+}
+
+/** Returns the folders of the projects in which this user has installed hooks of an agent. */
+export async function hookedProjects(agent: string): Promise<readonly string[]> {
+  const root = join(stateFolder(), 'hooks');
+  const names = (await readdir(root).catch((): string[] => [])).filter((name) => name.replace(/-\w+$/, '') === agent);
+  const records = await Promise.all(names.map((name) => recordIn(join(root, name))));
+  return records.flatMap((record) => record?.project ?? []);
+}
+
+async function recordIn(folder: string): Promise<InstallRecord | undefined> {
   try {
-    const record = JSON.parse(await readFile(join(folderOf(agent, settings), 'record.json'), 'utf8')) as InstallRecord;
+    const record = JSON.parse(await readFile(join(folder, 'record.json'), 'utf8')) as InstallRecord;
     return typeof record.after === 'string' ? record : undefined;
   } catch {
     return undefined;

@@ -1,12 +1,10 @@
-import { createInterface } from 'node:readline/promises';
-
 import { formatCount } from '@aepkit/activity';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf } from '../command.js';
 import { type Endpoint, fetchJson, findEndpoint } from '../endpoint.js';
 import { timeOfFlag, URL_FLAG } from '../flags.js';
-import { painter, print, say } from '../terminal.js';
+import { confirm, painter, print, say } from '../terminal.js';
 import { findSession, loadPage, type Session, sessionLines } from './sessions.js';
 import { folderOf } from './usage.js';
 
@@ -89,13 +87,4 @@ async function findAll(endpoint: Endpoint, { folder, before }: DeleteOptions): P
     next = page.next;
   }
   return found;
-}
-
-async function confirm(question: string): Promise<boolean> {
-  const reader = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return /^y(?:es)?$/i.test((await reader.question(question)).trim());
-  } finally {
-    reader.close();
-  }
 }

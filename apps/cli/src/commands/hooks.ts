@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { formatCount } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
-import { type HookChange, HookError, type HookStatus, hookStatus, installHooks, textDiff, uninstallHooks } from '@aepkit/agents/hooks';
+import { type HookChange, HookError, type HookStatus, hookStatus, installHooks, lostCalls, textDiff, uninstallHooks } from '@aepkit/agents/hooks';
 import { hookFolder } from '@aepkit/config/folders';
 import { Argument, Command } from '@commander-js/extra-typings';
 
@@ -28,7 +28,7 @@ const change = (name: string) =>
 
 change('install')
   .description('Add hooks to the settings of an agent. Nothing else in the file changes.')
-  .option('--hold <seconds>', 'Answer permission prompts of Codex, and forms in Claude Code, in aepkit first. The agent shows them this many seconds later (default: off)', positive)
+  .option('--hold <seconds>', 'Also answer in aepkit what the agent cannot ask in both places: prompts of Codex, and forms and prompts of helpers in Claude Code. Its terminal asks this many seconds later (default: off)', positive)
   .option('--events <name...>', 'Install only these hooks')
   .addHelpText('after', '\nExample: aep hooks install claude-code --dry-run')
   .action(withExitCode((name, flags) => forAgents(name, flags, install)));
@@ -51,6 +51,7 @@ export const hookCommand = new Command('hook')
   .description('Report one hook call from standard input. Agents run this command.')
   .addArgument(new Argument('<agent>', 'Agent that calls').choices([...AGENTS.keys()]))
   .option('--hold <seconds>', 'If the agent asks a question, wait this many seconds for your answer in aepkit (default: 0)')
+  .option('--hold-helpers <seconds>', 'After --hold: wait this long instead if a helper asks, and the terminal may stay silent meanwhile (default: 0)')
   .addHelpText('after', '\nIt always ends with exit code 0, and prints only your answer to a question.\nExample, in the settings of Claude Code: "command": "aep hook claude-code", "timeout": 5');
 
 /** Flags of `aep hooks install` and `aep hooks uninstall`. */
@@ -122,15 +123,17 @@ async function status(name: string | undefined, { json }: { readonly json?: bool
     if (project.file !== user.file) scopes.push({ agent, scope: 'project', ...project });
   }
   const collector = await collectorStatus();
-  if (json === true) await print(JSON.stringify({ scopes, collector }));
+  const lost = lostCalls(hookFolder(usersCollector().data));
+  if (json === true) await print(JSON.stringify({ scopes, collector, lost }));
   else await show(scopes, collector);
+  if (json !== true && lost !== undefined) await print(`  ${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`);
   const installed = scopes.filter(({ hooks }) => hooks.length > 0);
   const working = new Set(installed.filter(({ problems }) => problems.length === 0).map(({ agent }) => agent));
   return installed.length > 0 && installed.every(({ agent }) => working.has(agent)) && collector.relay !== true ? EXIT.ok : EXIT.failure;
 }
 
 /** Returns the hooks in the settings of the user, and in those of the project in this folder. */
-async function bothStatuses(agent: string): Promise<readonly [HookStatus, HookStatus]> {
+export async function bothStatuses(agent: string): Promise<readonly [HookStatus, HookStatus]> {
   return [await hookStatus(agent, { folder: process.cwd() }), await hookStatus(agent, { project: process.cwd() })];
 }
 

@@ -1,4 +1,4 @@
-import { collectorSettings, flagHelp, flagUsage, relaySettings, type Setting, type Settings, type SettingSources } from '@aepkit/config';
+import { collectorSettings, flagHelp, flagUsage, loadSettings, relaySettings, type Setting, type Settings, type SettingSources } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
 import { Command, Option } from '@commander-js/extra-typings';
 
@@ -18,7 +18,12 @@ export const collectorCommand = serverCommand({
   description: 'Run the collector. It stores what your agents do, and serves the page.',
   example: 'aep collector --port 9000 --data ./history',
   settings: collectorSettings,
-  run: async (sources) => (await import('@aepkit/collector')).runCollector({ sources: { userConfig: settingsFile(), ...sources }, hookCommand: HOOK_PROGRAM, main: MAIN_PROGRAM }),
+  async run(given) {
+    const sources = { userConfig: settingsFile(), ...given };
+    const [{ runCollector }, { upgradeService }] = await Promise.all([import('@aepkit/collector'), import('../service/service.js')]);
+    await upgradeService(loadSettings(collectorSettings, sources).values.data);
+    return await runCollector({ sources, hookCommand: HOOK_PROGRAM, main: MAIN_PROGRAM });
+  },
 });
 
 /** `aep relay`, with a flag for each setting. */

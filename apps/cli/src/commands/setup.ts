@@ -1,12 +1,10 @@
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { AGENTS } from '@aepkit/agents';
 import { type HookStatus, hookStatus, installHooks } from '@aepkit/agents/hooks';
-import { ownerTokenFile } from '@aepkit/collector/data-folder';
+import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { collectorSettings, configPath, loadSettings } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError } from '../command.js';
@@ -20,10 +18,6 @@ import { paintedDiff } from './hooks.js';
 export const setupCommand = new Command('setup')
   .description('Connect your agents, and choose what aepkit stores.')
   .action(setup);
-
-/** Longest wait for a collector that starts in the background, in milliseconds. */
-const MAX_START_MS = 15_000;
-const START_CHECK_MS = 100;
 
 /** Asks a question. Returns the answer in lower case. */
 type Ask = (question: string) => Promise<string>;
@@ -54,13 +48,13 @@ async function setup(): Promise<void> {
     await saveSettings(file, { autostart });
     await print('');
     await print(escapeText(`Your settings are in ${file}`));
-    if (!(await isRunning(values.data))) {
+    if ((await findCollector(values.data)) === undefined) {
       if (!autostart) {
-        await print('Now start aepkit: npm start in its folder, or aep collector');
+        await print('Now start aepkit: npm start in its folder, or aep collector. To start it whenever you log in: aep service install');
         return;
       }
       await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], process.env);
-      await untilRunning(values.data);
+      if (!(await waitForCollector(values.data))) throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
     }
   } finally {
     reader.close();
@@ -106,17 +100,4 @@ async function choose(ask: Ask, question: string, answers: Readonly<Record<strin
     const answer = await ask(question);
     if (Object.hasOwn(answers, answer)) return answers[answer] === true;
   }
-}
-
-async function isRunning(data: string): Promise<boolean> {
-  return (await readOwnerToken(ownerTokenFile(data))) !== undefined;
-}
-
-async function untilRunning(data: string): Promise<void> {
-  const end = Date.now() + MAX_START_MS;
-  while (Date.now() < end) {
-    if (await isRunning(data)) return;
-    await sleep(START_CHECK_MS);
-  }
-  throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
 }

@@ -1,12 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 
-import { hookFolder } from '@aepkit/config/folders';
+import { hookFolder, spoolFolder } from '@aepkit/config/folders';
 import { openSpool, SpoolError, type SpoolStats } from '@aepkit/spool';
 import { hasLines } from '@aepkit/spool/peek';
-import { spoolRoot } from '@aepkit/spool/place';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from '../command.js';
@@ -43,14 +41,11 @@ const ANY_AGENT = 'claude-code';
 
 /** Shows the number of calls that wait for each collector. */
 async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void> {
-  const root = spoolRoot({ platform: process.platform, env: process.env, home: homedir() });
-  if (root === undefined) {
+  if (spoolFolder() === undefined) {
     say('the spool is turned off: AEP_SPOOL=off');
     return;
   }
-  const own = join(hookFolder(usersCollector().data), 'spool');
-  const names = await readdir(join(root, 'hooks')).catch((): string[] => []);
-  const spools = [...(existsSync(own) ? [['collector', own] as const] : []), ...names.sort().map((name) => [name, join(root, 'hooks', name)] as const)];
+  const spools = await findSpools(usersCollector().data);
   for (const [target, path] of spools) {
     const stats = await statsOf(path).catch((error: unknown) => {
       if (!(error instanceof SpoolError)) throw error;
@@ -62,7 +57,17 @@ async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void>
   if (spools.length === 0) say('no hook calls are waiting');
 }
 
-async function statsOf(path: string): Promise<SpoolStats> {
+/** Returns the spools of this user. The target `collector` is the one of the data folder. */
+export async function findSpools(data: string): Promise<readonly (readonly [target: string, path: string])[]> {
+  const root = spoolFolder();
+  if (root === undefined) return [];
+  const own = join(hookFolder(data), 'spool');
+  const names = await readdir(join(root, 'hooks')).catch((): string[] => []);
+  return [...(existsSync(own) ? [['collector', own] as const] : []), ...names.sort().map((name) => [name, join(root, 'hooks', name)] as const)];
+}
+
+/** Returns how many calls wait in a spool. Throws SpoolError. */
+export async function statsOf(path: string): Promise<SpoolStats> {
   const spool = await openSpool({ path });
   try {
     return await spool.stats();

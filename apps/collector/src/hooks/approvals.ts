@@ -9,7 +9,7 @@ import type { Connection, Hub, PeerConnection, Sink } from '@aepkit/hub';
 import type { HookIntake } from './intake.js';
 
 /** Maximum number of permission prompts that wait at a time. Agents ask further ones in their own terminal. */
-export const MAX_PENDING_APPROVALS = 64;
+const MAX_PENDING_APPROVALS = 64;
 /** Commands whose answer is remembered, so that a retry gets the same one. */
 const MAX_ANSWERED_COMMANDS = 10_000;
 

@@ -7,7 +7,7 @@ import { LARGE_CALL_BYTES } from './large-calls.js';
 import { parseLine } from './spools.js';
 
 /** Media type of records of hook calls, one per line. */
-export const RECORDS_TYPE = 'application/x-ndjson';
+const RECORDS_TYPE = 'application/x-ndjson';
 
 /** Body of a request to the hook route. */
 export type HookBody = { readonly payload: unknown } | { readonly largePayload: Uint8Array } | { readonly records: readonly unknown[] };

@@ -1,0 +1,106 @@
+import { STATE_NAMES } from '@aepkit/activity';
+import { Argument, Command, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
+
+import { fetchJson, findEndpoint } from '../endpoint.js';
+import { escapeText, print } from '../terminal.js';
+import { helpWords } from './help.js';
+import type { Session } from './sessions.js';
+
+/** Each script asks `aep` at every Tab, so it stays right after an upgrade. Without a suggestion, the shell offers files. */
+const SCRIPTS = {
+  bash: `_aep() {
+  local line
+  COMPREPLY=()
+  while IFS=$'\\t' read -r line _; do COMPREPLY+=("$line"); done < <(aep completion bash --word="$2" -- "\${COMP_WORDS[@]:0:COMP_CWORD}" 2>/dev/null)
+}
+complete -o default -F _aep aep`,
+  zsh: `_aep() {
+  local -a found=(\${(f)"$(aep completion zsh --word="$PREFIX" -- "\${(@)words[1,CURRENT-1]}" 2>/dev/null)"})
+  found=("\${(@)found/$'\\t'/:}")
+  _describe -V aep found || _files
+}
+(( $+functions[compdef] )) || { autoload -Uz compinit && compinit }
+compdef _aep aep`,
+  fish: `function __aep_complete
+  set -l word (commandline -ct)
+  aep completion fish --word="$word" -- (commandline -opc) 2>/dev/null | string match -e ''
+  or __fish_complete_path "$word"
+end
+complete -c aep -f -k -a '(__aep_complete)'`,
+  powershell: `# Completes the command aep.
+Register-ArgumentCompleter -Native -CommandName aep -ScriptBlock {
+  param($word, $command, $cursor)
+  $before = @($command.CommandElements | Where-Object { $_.Extent.EndOffset -lt $cursor } | ForEach-Object ToString)
+
+  aep completion powershell "--word=$word" '--' @before 2>$null | ForEach-Object {
+    $value, $about = $_ -split '\\t'
+    [System.Management.Automation.CompletionResult]::new($value, $value, 'ParameterValue', "$value  $about")
+  }
+}`,
+};
+
+/** `aep completion`. */
+export const completionCommand = new Command('completion')
+  .description('Print a script that completes commands, flags and session ids when you press Tab.')
+  .addArgument(new Argument('<shell>', 'Your shell').choices(['bash', 'zsh', 'fish', 'powershell'] as const))
+  .argument('[before...]', 'For the script: the words before the cursor')
+  .option('--word <text>', 'For the script: print suggestions for this word')
+  .addHelpText(
+    'after',
+    `
+Add one line to the profile of your shell.
+
+  ~/.bashrc                   eval "$(aep completion bash)"
+  ~/.zshrc                    eval "$(aep completion zsh)"
+  ~/.config/fish/config.fish  aep completion fish | source
+  $PROFILE                    aep completion powershell | Out-String | Invoke-Expression`,
+  )
+  .action(async (shell, [, ...before], { word }, self): Promise<void> => {
+    if (word === undefined) return print(SCRIPTS[shell]);
+    for (const [value, about] of await suggest(self.parent ?? self, before, word)) {
+      // Other programs choose the ids of sessions, and bash puts a suggestion into the command line without quotes.
+      if (value.startsWith(word) && /^[\w.-]+$/.test(value)) await print(`${value}\t${escapeText(about.replace(/\.(?: .*)?$/s, ''))}`);
+    }
+  });
+
+/** Longest wait for the sessions, in milliseconds. */
+const TIMEOUT_MS = 3000;
+
+type Suggestion = readonly [value: string, about: string];
+
+async function suggest(program: CommandUnknownOpts, before: readonly string[], word: string): Promise<readonly Suggestion[]> {
+  const { command, option, position } = follow(program, before);
+  const help = command.createHelp();
+  if (word.startsWith('-')) return help.visibleOptions(command).map(({ long = '', description }) => [long, description]);
+  if (option === undefined && command.commands.length > 0) return commandsOf(command);
+  if (command.name() === 'help') return [...commandsOf(program), ...helpWords().map((name): Suggestion => [name, ''])];
+  const wanted = option ?? command.registeredArguments[position] ?? command.registeredArguments.find(({ variadic }) => variadic);
+  if (wanted?.name() === 'session') return await sessions(before.find((_, index) => before[index - 1] === '--url')).catch(() => []);
+  return (wanted?.argChoices ?? []).map((choice) => [choice, '']);
+}
+
+/** Returns the command that the words name, the flag that waits for a value, and the number of arguments so far. */
+function follow(program: CommandUnknownOpts, words: readonly string[]): { command: CommandUnknownOpts; option: Option | undefined; position: number } {
+  let command = program;
+  let option: Option | undefined;
+  let position = 0;
+  // bash makes three words of `--flag=value`.
+  for (const word of words.filter((each) => each !== '=')) {
+    const inner = command.commands.find((each) => each.name() === word);
+    if (/^-./.test(word)) option = command.options.find(({ long, short, required }) => required && (word === long || word === short));
+    else if (option !== undefined) option = option.variadic ? option : undefined;
+    else if (inner === undefined) position += 1;
+    else command = inner;
+  }
+  return { command, option, position };
+}
+
+function commandsOf({ commands }: CommandUnknownOpts): readonly Suggestion[] {
+  return commands.map((command) => [command.name(), command.description()]);
+}
+
+async function sessions(url: string | undefined): Promise<readonly Suggestion[]> {
+  const endpoint = await findEndpoint(url === undefined ? {} : { url });
+  const page = (await fetchJson(endpoint, 'api/sessions?limit=100', { timeoutMs: TIMEOUT_MS })) as { readonly sessions: readonly Session[] };
+  return page.sessions.filter(({ session }) => !session.startsWith('-')).map(({ session, name, agent, state }) => [session, `${name}, ${agent}, ${STATE_NAMES[state]}`]);
+}

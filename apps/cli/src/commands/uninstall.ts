@@ -1,0 +1,116 @@
+import { existsSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+
+import { AGENTS } from '@aepkit/agents';
+import { hookedProjects, removeFolders, uninstallHooks } from '@aepkit/agents/hooks';
+import { isDataFile } from '@aepkit/collector/data-folder';
+import { stopCollector } from '@aepkit/collector/running';
+import { dataFolder, hookFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
+import { Command } from '@commander-js/extra-typings';
+
+import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
+import { usersCollector } from '../endpoint.js';
+import { MAIN_PROGRAM } from '../hook-program.js';
+import { serviceStatus, uninstallService } from '../service/service.js';
+import { confirm, escapeText, say } from '../terminal.js';
+
+/** `aep uninstall`. */
+export const uninstallCommand = new Command('uninstall')
+  .description('Remove the hooks of all agents and the service, and stop aepkit. It asks before it deletes your history.')
+  .option('--yes', 'Do not ask. History and settings stay, unless you add --delete-data')
+  .option('--delete-data', 'Delete history and settings as well')
+  .addHelpText('after', '\nExample: aep uninstall --yes --delete-data');
+uninstallCommand.action(withExitCode(uninstall));
+
+async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>): Promise<number> {
+  const data = resolve(usersCollector().data);
+  if (yes !== true) {
+    if (!process.stdin.isTTY) throw new CliError('cannot ask without a terminal. Use --yes to uninstall without a question', EXIT.usage);
+    if (!(await confirm('Disconnect all agents and stop aepkit? [y/N] '))) throw new CliError('nothing was changed');
+  }
+  const failures = await removeHooks();
+  // Agents that run keep their hooks. Without these files, those do nothing, and cannot start the collector again.
+  for (const folder of new Set([hookFolder(data), hookFolder()])) {
+    for (const name of await readdir(folder).catch(() => [])) if (/^(?:launch|node|.*\.mjs)$/.test(name)) await rm(join(folder, name), { force: true });
+  }
+  if (await uninstallService(data)) say('Removed the service.');
+  if (await stopCollector(data)) say('Stopped the collector.');
+
+  const places = await dataPlaces(data);
+  const isDeleting = places.length > 0 && (deleteData === true || (yes !== true && (await confirmDeletion(places))));
+  if (isDeleting) {
+    await stopCollector(dataFolder());
+    for (const place of places) await deletePlace(place, data);
+    say('Deleted history and settings.');
+  }
+
+  const chosen = [process.env.AEP_CONFIG, process.env.AEP_STATE, process.env.AEP_SPOOL].filter((path) => path !== undefined && isAbsolute(path) && existsSync(path));
+  const reason = isDeleting ? 'has files that may not belong to aepkit' : 'history or settings. To delete them, run: aep uninstall --delete-data';
+  say('\nLeft on this machine:');
+  sayList([
+    ...failures,
+    ...places.filter((place) => existsSync(place)).map((place) => `${place}: ${reason}`),
+    ...chosen.map((path = '') => `${path}: named by a variable of your shell. Delete it if you no longer need it`),
+    programLeft(),
+    'lines about aep in the profile of your shell, if you have added any',
+  ]);
+  return failures.length === 0 ? EXIT.ok : EXIT.failure;
+}
+
+/** Removes the hooks of the user, and those that were installed in projects on this machine. Returns what went wrong, for people. */
+async function removeHooks(): Promise<readonly string[]> {
+  const failures: string[] = [];
+  for (const agent of AGENTS.keys()) {
+    for (const project of [undefined, ...(await hookedProjects(agent))]) {
+      try {
+        const { file, before, after } = await uninstallHooks(agent, { project });
+        if (before !== after) say(escapeText(`Removed the hooks from ${file}.`));
+      } catch (error) {
+        failures.push(`any hooks of ${agent}: ${(error as Error).message}. Correct that, and run this command again`);
+      }
+    }
+  }
+  return failures;
+}
+
+/** Returns the folders and files in which aepkit keeps something. */
+async function dataPlaces(data: string): Promise<readonly string[]> {
+  const { log } = await serviceStatus();
+  return [...new Set([data, ...defaultFolders(), log])].filter((path) => isAbsolute(path) && existsSync(path));
+}
+
+function defaultFolders(): readonly string[] {
+  return [dataFolder(), dirname(hookFolder()), dirname(settingsFile()), stateFolder({ home: homedir(), env: { ...process.env, AEP_STATE: '' } })];
+}
+
+async function confirmDeletion(places: readonly string[]): Promise<boolean> {
+  say('\nYour history and settings are in:');
+  sayList(places);
+  return await confirm('Delete them for good? [y/N] ');
+}
+
+async function deletePlace(place: string, data: string): Promise<void> {
+  // A folder that a person has chosen can be any, even the home folder.
+  const isShared = (place === data && !defaultFolders().includes(place)) || isInside(place, MAIN_PROGRAM);
+  const paths = isShared ? (await readdir(place)).filter(isDataFile).map((name) => join(place, name)) : [place];
+  for (const path of paths) await rm(path, { recursive: true, force: true });
+  // aepkit may have created folders such as ~/.local/state.
+  const [top = ''] = relative(homedir(), place).split(sep);
+  if (isShared) await removeFolders(join(place, basename(place)), place);
+  else if (isInside(homedir(), place) && top.startsWith('.')) await removeFolders(place, join(homedir(), top));
+}
+
+function isInside(folder: string, path: string): boolean {
+  return path.startsWith(join(folder, sep));
+}
+
+function programLeft(): string {
+  if (MAIN_PROGRAM.includes(`${sep}node_modules${sep}`)) return 'the aep command. To remove it, run: npm uninstall -g @aepkit/cli';
+  return `${resolve(MAIN_PROGRAM, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`;
+}
+
+function sayList(items: readonly string[]): void {
+  for (const item of items) say(`  ${escapeText(item)}`);
+}

@@ -1,0 +1,177 @@
+import { dirname, join } from 'node:path';
+
+import { settingsFile, stateFolder, type UserEnvironment } from '@aepkit/config/folders';
+
+/** A program and its arguments. */
+export type CommandLine = readonly [string, ...string[]];
+
+/** The collector that a service runs. */
+export interface ServiceProgram {
+  readonly node: string;
+  /** File that runs `aep`. */
+  readonly main: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** The part of an operating system that starts programs at login. */
+export interface ServiceManager {
+  /** Name for people. */
+  readonly title: string;
+  /** File that describes the service. */
+  readonly file: string;
+  readonly encoding: 'utf8' | 'utf16le';
+  /** File of the log, or the command that shows it. */
+  readonly log: string;
+  /** Returns the text of the file. */
+  describe(program: ServiceProgram): string;
+  /** Returns a path as it is written in the file. */
+  quote(path: string): string;
+  /** Succeeds if this user has the manager. */
+  readonly probe: CommandLine;
+  /** Starts the service, now and at each login. */
+  readonly enable: readonly CommandLine[];
+  /** Stops the service, and takes {@link enable} back. */
+  readonly disable: readonly CommandLine[];
+  /** Prints the state of the service. */
+  readonly query: CommandLine;
+  /** Matches the state of a service that runs. */
+  readonly running: RegExp;
+}
+
+/** Wait between a crash and the next start, in seconds. */
+const RESTART_S = 5;
+const DESCRIPTION = 'aepkit: stores what your AI coding agents do';
+
+/** Returns the manager of a platform. */
+export function serviceManager(user: UserEnvironment): ServiceManager {
+  if (user.platform === 'darwin') return launchd(user);
+  return user.platform === 'win32' ? taskScheduler(user) : systemd(user);
+}
+
+function systemd(user: UserEnvironment): ServiceManager {
+  const systemctl = (...args: string[]): CommandLine => ['systemctl', '--user', ...args];
+  const literal = (text: string): string => text.replaceAll('%', '%%');
+  const string = (text: string): string => JSON.stringify(literal(text));
+  const quote = (path: string): string => string(path).replaceAll('$', '$$$$');
+  return {
+    title: 'systemd',
+    file: join(dirname(dirname(settingsFile(user))), 'systemd', 'user', 'aepkit.service'),
+    encoding: 'utf8',
+    log: 'journalctl --user-unit aepkit',
+    quote,
+    // By way of env, since systemd rejects some characters in the path of a program. Exit code 2 means wrong settings.
+    describe: ({ node, main, env }) => `[Unit]
+Description=${DESCRIPTION}
+ConditionPathExists=${literal(main)}
+
+[Service]
+ExecStart=/usr/bin/env ${quote(node)} ${quote(main)} collector
+${Object.entries(env).map(([name, value]) => `Environment=${string(`${name}=${value}`)}`).join('\n')}
+SyslogIdentifier=aepkit
+Restart=on-failure
+RestartSec=${RESTART_S}
+RestartPreventExitStatus=2
+
+[Install]
+WantedBy=default.target
+`,
+    probe: systemctl('show', '--property=Version'),
+    enable: [systemctl('daemon-reload'), systemctl('enable', '--now', 'aepkit')],
+    disable: [systemctl('disable', '--now', 'aepkit'), systemctl('reset-failed', 'aepkit')],
+    query: systemctl('is-active', 'aepkit'),
+    running: /^active/,
+  };
+}
+
+function launchd({ home }: UserEnvironment): ServiceManager {
+  const label = 'aepkit.collector';
+  const domain = `gui/${process.getuid?.() ?? 0}`;
+  const file = join(home, 'Library', 'LaunchAgents', `${label}.plist`);
+  const log = join(home, 'Library', 'Logs', 'aepkit.log');
+  const quote = (text: string): string => `<string>${xml(text)}</string>`;
+  return {
+    title: 'launchd',
+    file,
+    encoding: 'utf8',
+    log,
+    quote,
+    // Agents wait for the collector, so the system must not slow it down as it does with background work.
+    describe: ({ node, main, env }) => `<?xml version="1.0" encoding="UTF-8"?>
+<plist version="1.0">
+<dict>
+  <key>Label</key>${quote(label)}
+  <key>ProgramArguments</key><array>${[node, main, 'collector'].map(quote).join('')}</array>
+  <key>EnvironmentVariables</key><dict>${Object.entries(env).map(([name, value]) => `<key>${name}</key>${quote(value)}`).join('')}</dict>
+  <key>WorkingDirectory</key>${quote(home)}
+  <key>RunAtLoad</key><true/>
+  <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
+  <key>ThrottleInterval</key><integer>${RESTART_S}</integer>
+  <key>ProcessType</key><string>Interactive</string>
+  <key>StandardErrorPath</key>${quote(log)}
+</dict>
+</plist>
+`,
+    probe: ['launchctl', 'print-disabled', domain],
+    enable: [['launchctl', 'enable', `${domain}/${label}`], ['launchctl', 'bootstrap', domain, file]],
+    disable: [['launchctl', 'bootout', `${domain}/${label}`]],
+    query: ['launchctl', 'print', `${domain}/${label}`],
+    running: /state = running/,
+  };
+}
+
+function taskScheduler(user: UserEnvironment): ServiceManager {
+  const { USERDOMAIN = '.', USERNAME = '' } = user.env;
+  const account = `<UserId>${xml(`${USERDOMAIN}\\${USERNAME}`)}</UserId>`;
+  // All users share one list of tasks.
+  const name = `aepkit ${USERNAME}`;
+  const file = join(stateFolder(user), 'task.xml');
+  const log = join(stateFolder(user), 'service.log');
+  const string = (text: string): string => `'${text.replace(/['‘’]/g, '$&$&')}'`;
+  // The scheduler does not start a task again because of its exit code, so a loop does.
+  const script = ({ node, main, env }: ServiceProgram): string =>
+    [
+      ...Object.entries(env).filter(([variable]) => variable !== 'PATH').map(([variable, value]) => `$env:${variable} = ${string(value)}`),
+      `while (Test-Path -LiteralPath ${string(main)}) { & ${string(node)} ${string(main)} collector 2>&1 | ForEach-Object ToString | Out-File -Append -LiteralPath ${string(log)}`,
+      'if ($LASTEXITCODE -in 0, 2) { break }',
+      `Start-Sleep ${RESTART_S} }`,
+    ].join('; ');
+  return {
+    title: 'Task Scheduler',
+    file,
+    encoding: 'utf16le',
+    log,
+    quote: (path) => xml(string(path)),
+    describe: (program) => `\ufeff<?xml version="1.0" encoding="UTF-16"?>
+<Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">
+  <RegistrationInfo><Description>${DESCRIPTION}</Description></RegistrationInfo>
+  <Triggers><LogonTrigger>${account}</LogonTrigger></Triggers>
+  <Principals><Principal id="user">${account}<LogonType>InteractiveToken</LogonType></Principal></Principals>
+
+  <Settings>
+    <DisallowStartIfOnBatteries>false</DisallowStartIfOnBatteries>
+    <StopIfGoingOnBatteries>false</StopIfGoingOnBatteries>
+    <ExecutionTimeLimit>PT0S</ExecutionTimeLimit>
+    <Priority>5</Priority>
+  </Settings>
+
+  <Actions Context="user">
+    <Exec>
+      <Command>powershell.exe</Command>
+      <Arguments>-NoProfile -WindowStyle Hidden -Command "${xml(script(program))}"</Arguments>
+      <WorkingDirectory>${xml(user.home)}</WorkingDirectory>
+    </Exec>
+  </Actions>
+</Task>
+`,
+    probe: ['schtasks', '/?'],
+    enable: [['schtasks', '/Create', '/F', '/TN', name, '/XML', file], ['schtasks', '/Run', '/TN', name]],
+    disable: [['schtasks', '/End', '/TN', name], ['schtasks', '/Delete', '/F', '/TN', name]],
+    // schtasks would translate the state.
+    query: ['powershell', '-NoProfile', '-Command', `(Get-ScheduledTask -TaskName ${string(name)}).State`],
+    running: /^Running/,
+  };
+}
+
+function xml(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+}

@@ -1,0 +1,113 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+
+import { AGENTS } from '@aepkit/agents';
+import { nodePath, removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
+import { findCollector, stopCollector, waitForCollector } from '@aepkit/collector/running';
+import { hookFolder } from '@aepkit/config/folders';
+import { makeFolder, replaceFile } from '@aepkit/spool/files';
+
+import { CliError } from '../command.js';
+import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
+import { type CommandLine, serviceManager } from './managers.js';
+
+/** State of the service that runs the collector at login. */
+export interface ServiceStatus {
+  readonly installed: boolean;
+  readonly running: boolean;
+  /** Whether it runs this copy of aepkit. */
+  readonly current: boolean;
+  readonly file: string;
+  /** File of the log, or the command that shows it. */
+  readonly log: string;
+}
+
+/** Longest wait for a command of the service manager, in milliseconds. */
+const MAX_COMMAND_MS = 60_000;
+/** Variables that say where things are. Commands and service have to agree on them. Others can be secret. */
+const PLACES = ['XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME', 'AEP_CONFIG', 'AEP_DATA', 'AEP_STATE', 'NODE_EXTRA_CA_CERTS'];
+
+const manager = serviceManager({ platform: process.platform, env: process.env, home: homedir() });
+
+/** Returns the state of the service. */
+export async function serviceStatus(): Promise<ServiceStatus> {
+  const { file, log } = manager;
+  const text = await readFile(file, manager.encoding).catch(() => undefined);
+  if (text === undefined) return { installed: false, running: false, current: false, file, log };
+  return { installed: true, running: await isRunning(), current: text.includes(manager.quote(MAIN_PROGRAM)), file, log };
+}
+
+/** Returns the variables of this process that the service gets. */
+export async function serviceEnvironment(): Promise<Readonly<Record<string, string>>> {
+  const { PATH = '', AEP_PORT = '' } = process.env;
+  const folders = PATH.split(delimiter).filter((folder) => isAbsolute(folder) && !folder.includes('node_modules'));
+  const env: Record<string, string> = { AEPKIT_SERVICE: '1', PATH: [...new Set(folders)].join(delimiter), ...(AEP_PORT === '' ? {} : { AEP_PORT }) };
+  const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+  for (const name of [...PLACES, ...agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? [])]) {
+    const path = process.env[name] ?? '';
+    if (path !== '') env[name] = resolve(path);
+  }
+  return env;
+}
+
+/** Installs the service or renews it, and waits for its collector. It replaces a collector that runs on the data folder. Throws CliError. */
+export async function installService(data: string): Promise<void> {
+  if (/[\\/](?:_npx|dlx)[\\/]/.test(MAIN_PROGRAM)) throw new CliError('cannot install the service: aep runs from a temporary cache. Install it first: npm install -g @aepkit/cli');
+  await run(manager.probe).catch((error: unknown) => {
+    throw new CliError(`cannot use ${manager.title} here (${(error as Error).message}). Let your agents start aepkit instead: aep setup`);
+  });
+  // This link follows upgrades of Node.
+  const node = process.platform === 'win32' ? nodePath() : join(hookFolder(data), 'node');
+  makeFolder(dirname(manager.file));
+  await replaceFile(manager.file, Buffer.from(manager.describe({ node, main: MAIN_PROGRAM, env: await serviceEnvironment() }), manager.encoding));
+  await restart(data);
+}
+
+/** After an upgrade, lets the service run the new code. Otherwise the collector in a terminal would replace it, and end with that terminal. */
+export async function upgradeService(data: string): Promise<void> {
+  if (process.env.AEPKIT_SERVICE === '1') return;
+  const { running, current } = await serviceStatus();
+  if (running && current && (await findCollector(data, HOOK_PROGRAM))?.isOutdated === true) await restart(data);
+}
+
+/** Stops the service and removes it. Returns whether there was one. Throws CliError. */
+export async function uninstallService(data: string): Promise<boolean> {
+  if (!existsSync(manager.file)) return false;
+  const wasRunning = await isRunning();
+  await disable();
+  // Task Scheduler ends only the loop around the collector.
+  if (wasRunning) await stopCollector(data);
+  await rm(manager.file);
+  await removeFolders(manager.file, dirname(dirname(manager.file)));
+  return true;
+}
+
+async function restart(data: string): Promise<void> {
+  await writeHookFolder(hookFolder(data), HOOK_PROGRAM);
+  await disable();
+  await stopCollector(data);
+  for (const command of manager.enable) await run(command);
+  if (!(await waitForCollector(data))) throw new CliError(`the service is installed, but its collector did not start. Its log says why: ${manager.log}`);
+}
+
+/** The commands fail if the service is not enabled, or does not run. */
+async function disable(): Promise<void> {
+  for (const command of manager.disable) await run(command).catch(() => undefined);
+}
+
+async function isRunning(): Promise<boolean> {
+  return manager.running.test(await run(manager.query).catch(() => ''));
+}
+
+async function run([program, ...args]: CommandLine): Promise<string> {
+  try {
+    return (await promisify(execFile)(program, args, { timeout: MAX_COMMAND_MS, windowsHide: true })).stdout;
+  } catch (error) {
+    const { code, stderr } = error as { readonly code: unknown; readonly stderr?: string };
+    throw new CliError(code === 'ENOENT' ? `${program} is not installed` : `${program} failed: ${stderr?.trim().split('\n')[0] ?? ''}`);
+  }
+}

@@ -1,0 +1,92 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+
+import { launch, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+
+import type { Finding } from '../src/doctor/finding.js';
+import { type Aep, aepIn, bin, cleanEnv, lines, silentServer, startCollector } from './support.js';
+import { startSession, writeFiles } from './user.js';
+
+/** Returns the exit code, and a line for each warning and problem. */
+async function doctor(home: TempDir, env: Readonly<Record<string, string>> = {}): Promise<{ code: number | null; found: string }> {
+  const { code, stdout } = await aepIn(home.path).start(['doctor', '--json'], { PATH: `${home.file('bin')}:/usr/bin:/bin`, ...env }, home.path).exit;
+  const findings = (JSON.parse(stdout) as { findings: Finding[] }).findings.filter(({ level }) => level !== 'ok');
+  return { code, found: findings.map(({ level, text, remedy = '' }) => `${level}: ${text} → ${remedy}`).join('\n') };
+}
+
+it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, async () => {
+  await using home = await tempDir();
+  await using stranger = await silentServer();
+  await writeFiles(home, {
+    '.config/aepkit/config.toml': `port = ${new URL(stranger.url).port}\nmin-free-mb = 1000000000\n`,
+    '.claude/settings.json': '{ "disableAllHooks": true }',
+    '.claude/remote-settings.json': '{ "allowManagedHooksOnly": true }',
+    '.gemini/settings.json': '{}',
+    '.local/share/aepkit/history.sqlite.v1.bak': 'old',
+    'bin/claude': '#!/bin/sh\necho 2.1.70',
+  });
+  await aepIn(home.path).run(['hooks', 'install', 'claude-code', '--events', 'StopFailure']);
+  await startSession(home, 's');
+  const { code, found } = await doctor(home, { HTTPS_PROXY: 'http://me:hunter2@127.0.0.1:9', NODE_USE_ENV_PROXY: '' });
+  expect(code).toBe(1);
+  expect(found).toMatch(/problem: .*another program uses its port.* → Set another port/);
+  expect(found).toMatch(/problem: Claude Code ignores this whole file, because version 2.1.70 .* → Run: aep hooks install claude-code/);
+  expect(found).toMatch(/problem: .*"disableAllHooks".* → Remove this setting/);
+  expect(found).toMatch(/problem: .*your organization.* → Ask your administrator/);
+  expect(found).toMatch(/problem: .*MB are free.* → Free some space/);
+  expect(found).toMatch(/warning: Gemini CLI is not connected → Run: aep hooks install gemini-cli/);
+  for (const text of ['lacks some hooks', 'nothing starts aepkit', '1 waiting call', 'HTTPS_PROXY is set', 'history.sqlite.v1.bak']) expect(found).toContain(text);
+  expect(found).not.toContain('hunter2');
+  expect(await doctor(home, { AEP_PORT: 'x' })).toEqual({ code: 1, found: expect.stringMatching(/^problem: .*AEP_PORT.* → Correct this first/) as string });
+});
+
+describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
+  let home: TempDir;
+  let aep: Aep;
+  let collector: Launched;
+  beforeAll(async () => {
+    home = await tempDir();
+    aep = aepIn(home.path);
+    await aep.run(['hooks', 'install', 'claude-code']);
+    const started = await startCollector(aep);
+    collector = started.process;
+    await writeFiles(home, { '.config/aepkit/config.toml': `port = ${started.port}\n` });
+    for (const session of ['3f2a-first', '3f$(reboot)']) await startSession(home, session);
+  }, 60_000);
+  afterAll(async () => {
+    await collector.stop();
+    await home.remove();
+  });
+
+  it('doctor finds no problem, and warns of a clock that differs', async () => {
+    const late = 'const { now } = Date; Date.now = () => now() + 7_200_000;';
+    const result = await doctor(home, { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(late)}` });
+    expect(result).toEqual({ code: 0, found: expect.stringContaining('this machine and the collector differ by 2 h') as string });
+  });
+
+  it('a proxy gets requests to other machines, and none to this one', async () => {
+    const requests: string[] = [];
+    await using proxy = createServer((socket) => {
+      socket.on('error', () => undefined).once('data', (chunk) => {
+        requests.push(chunk.toString());
+        socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n');
+      });
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const env = { NODE_USE_ENV_PROXY: '1', http_proxy: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`, no_proxy: 'intranet.invalid' };
+    for (const args of [['sessions'], ['tail', '--no-follow'], ['roster']]) expect(await aep.run(args, { env })).toMatchObject({ code: 0 });
+    for (const url of ['http://[::1]:2', 'http://127.0.0.2:2', 'http://collector.invalid']) await aep.run(['sessions', '--url', url], { env });
+    expect(requests).toEqual([expect.stringContaining('collector.invalid')]);
+  });
+
+  it('bash completes commands, flags, choices and the ids of sessions, but no id that would run a command', async () => {
+    const script = `
+      aep() { "${process.execPath}" "${bin}" "$@"; }
+      eval "$(aep completion bash)"
+      tab() { COMP_WORDS=(aep "$@"); COMP_CWORD=$#; _aep aep "\${!#}"; echo "[\${COMPREPLY[*]}]"; }
+      tab doc; tab hooks install --dry; tab hooks install --hold 5 clau; tab show 3; tab search x --session ''; tab backup ''`;
+    const { stdout } = await launch('bash', { args: ['-c', script], input: '', env: cleanEnv(home.path) }).exit;
+    expect(lines(stdout)).toEqual(['[doctor]', '[--dry-run]', '[claude-code]', '[3f2a-first]', '[3f2a-first]', '[]']);
+  });
+});

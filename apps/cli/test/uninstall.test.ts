@@ -1,0 +1,28 @@
+import { existsSync } from 'node:fs';
+import { readdir, utimes } from 'node:fs/promises';
+
+import { tempDir } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { aepIn, startCollector } from './support.js';
+import { writeFiles } from './user.js';
+
+it('a collector replaces one from before an upgrade, and uninstall stops it and deletes only its files, on request', { timeout: 180_000 }, async () => {
+  await using home = await tempDir();
+  await writeFiles(home, { 'documents/thesis.txt': 'mine', '.codex/hooks.json': '{ broken' });
+  const aep = aepIn(home.path);
+  const env = { AEP_DATA: home.file('documents') };
+  const old = await startCollector(aep, [], env);
+  await utimes(home.file('documents/owner-token'), 0, 0);
+  const collector = await startCollector(aep, [], env);
+  expect(await old.process.exit).toMatchObject({ code: 0 });
+
+  expect(await aep.run(['uninstall', '--delete-data'], { env })).toMatchObject({ code: 2, stderr: expect.stringContaining('Use --yes') as string });
+  const kept = await aep.run(['uninstall', '--yes'], { env });
+  expect(kept).toMatchObject({ code: 1, stderr: expect.stringMatching(/Left on this machine:.*hooks\.json is not valid JSON.*documents: history/s) as string });
+  expect(await collector.process.exit).toMatchObject({ code: 0 });
+  expect(['history.sqlite', 'hook/launch'].map((name) => existsSync(home.file(`documents/${name}`)))).toEqual([true, false]);
+
+  await aep.run(['uninstall', '--yes', '--delete-data'], { env });
+  expect(await readdir(home.file('documents'))).toEqual(['thesis.txt']);
+});
