@@ -16,8 +16,6 @@ import { TrendQueries } from './trend-queries.js';
 
 /** A history that another process may be writing. */
 export interface ReadOnlyHistory extends HistoryReader {
-  /** Returns whether activities, their rows and the search have all Events. If not, the next writer adds the rest. */
-  isCaughtUp(): boolean;
   close(): void;
 }
 
@@ -37,10 +35,8 @@ export function readHistory(path: string): ReadOnlyHistory {
   try {
     if (!hasContent(path)) throw new HistoryError('not-a-history', `${path} is empty`);
     const reader = new Reader(path, openStored);
-    const caughtUp = reader.prepare(`SELECT 1 FROM state WHERE min(activities, texts) >= ${LAST_OFFSET}`);
     return {
       ...queriesOf(reader),
-      isCaughtUp: () => reader.once(() => caughtUp.get() !== undefined),
       close: () => {
         reader.close();
       },

@@ -78,8 +78,8 @@ it('a consumer learns that Events of a deleted session are missing', async () =>
   await history.delete([1]);
   expect(await history.changes(last)).toMatchObject({ sessions: [], deleted: [1] });
   expect(await history.deletedPosition('s1')).toEqual({ epoch: 0, seq: 2 });
-  expect(await replay(history, from(position(0)))).toEqual([{ type: 'session-end', session: 's1', owed: true }]);
-  expect(await replay(history, from(position(2)))).toEqual([{ type: 'session-end', session: 's1' }]);
+  expect(await replay(history, from(position(0)))).toEqual([{ type: 'session-end', session: 's1', gap: true }]);
+  expect(await replay(history, from(position(2)))).toEqual([{ type: 'session-end', session: 's1', gap: true, after: { epoch: 0, seq: 2 } }]);
   await history.append([at(3, { type: 'session.started', time: '2100-01-01T00:00:00Z' })]);
   expect(await replay(history, from(position(0)))).toMatchObject([{ type: 'exhausted', seq: 3 }, { type: 'event' }, { type: 'session-end' }]);
 });

@@ -43,7 +43,7 @@ async function shown(log: EventLog, start: ReplayFrom, upTo?: number): Promise<s
   const bySession = new Map<string, string[]>();
   for (const each of await replay(log, start, upTo)) {
     const session = each.type === 'event' ? (each.event.event.session ?? '') : each.session;
-    const text = each.type === 'event' ? each.event.event.id : each.type === 'exhausted' ? `! ${each.epoch}:${each.seq}` : '/';
+    const text = each.type === 'event' ? each.event.event.id : each.type === 'exhausted' ? `! ${each.epoch}:${each.seq}` : JSON.stringify([each.gap, each.after]);
     bySession.set(session, [...(bySession.get(session) ?? []), inShort(text, session)]);
   }
   return [...bySession].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([, steps]) => steps);
