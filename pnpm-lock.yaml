@@ -141,6 +141,9 @@ importers:
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../packages/binding-http
+      '@aepkit/binding-ws':
+        specifier: workspace:^
+        version: link:../../packages/binding-ws
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../packages/config
@@ -196,9 +199,6 @@ importers:
       '@aepkit/binding-sse':
         specifier: workspace:*
         version: link:../../packages/binding-sse
-      '@aepkit/binding-ws':
-        specifier: workspace:*
-        version: link:../../packages/binding-ws
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../packages/testkit

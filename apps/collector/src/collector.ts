@@ -25,6 +25,8 @@ import { pageAddress } from './page-address.js';
 import { readError } from './read-error.js';
 import { findCollector, stopCollector } from './running-collector.js';
 import { storedPositions } from './stored-positions.js';
+import { loadUplink } from './uplink/centre.js';
+import { uplink } from './uplink/uplink.js';
 
 /** A running collector. */
 export interface Collector extends Endpoint {
@@ -64,6 +66,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
   const { data } = values;
   const settings = createLiveSettings(values, program?.sources, log);
   const hooks = await loadHooks(settings, program && startCommand(program));
+  const centre = await loadUplink(values);
   const endpoint = await startEndpoint({
     role: 'collector',
     values,
@@ -81,8 +84,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
         positions: () => storedPositions(history),
         plugins: [
           consolePage,
-          importRoutes,
-          ...createApi([...apiRoutes(history), retention({ history, limits: values, log }), exportRoute(history), keyRoutes(keys, values['public-url']), setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)]),
+          ...createApi([importRoutes(history), uplink(history, centre, values['shutdown-ms']), ...apiRoutes(history), retention(history, values, centre), exportRoute(history), keyRoutes(keys, values['public-url']), setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)]),
           () => settings,
         ],
         check: () => history.stats(),

@@ -148,6 +148,8 @@ it('each route answers as the description says', async () => {
   await change('PUT /api/sessions/{key}/marks', { name: 'Shop', pinned: true, seenAt: Date.now() }, key);
   await change('POST /api/delete', { sessions: [open.session] });
   await change('POST /api/prune');
+  await get('uplink');
+  await get('uplinks/{id}', '', { id: 'other' });
 
   expect((await get('transcripts', 'from=claude-code&from=codex')).agents).toMatchObject([{ files: 5 }, { files: 0 }]);
   await change('POST /api/import', { from: ['claude-code'] });

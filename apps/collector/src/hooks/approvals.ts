@@ -240,7 +240,7 @@ interface Answer {
 const ADAPTER = { principal: { name: 'adapter', scopes: new Set(['emit', 'observe'] as const), authenticated: true }, via: 'adapter' } as const;
 
 /** Returns whether an Event is a request that this collector answers. At the level `none` there is no data to tell by. */
-function isAnswerable({ event: { type, data } }: WireEvent): boolean {
+export function isAnswerable({ event: { type, data } }: WireEvent): boolean {
   return type === 'attention.requested' && (data === undefined || (Array.isArray(data.respond_via) && data.respond_via.includes('control')));
 }
 

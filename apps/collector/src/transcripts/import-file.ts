@@ -1,5 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
-
 import { readTranscript, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { AdapterError, callKey, type HookAdapter, type TranscriptStep } from '@aepkit/emitter/hooks';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
@@ -7,14 +5,13 @@ import type { History } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';
 
 import type { HookIntake } from '../hooks/intake.js';
+import { Slices } from '../slices.js';
 import type { ImportCount } from './import-count.js';
 import { StoredSession } from './stored-session.js';
 
 /** Events of one commit, and their characters. Hook calls wait for it. */
 const MAX_BATCH = 200;
 const MAX_BATCH_CHARS = 500_000;
-/** Time after which other work has its turn, in milliseconds. */
-const SLICE_MS = 2;
 /** Time without a new line after which the agent no longer writes a file, in milliseconds. */
 export const QUIET_MS = 300_000;
 
@@ -88,17 +85,6 @@ export function eventsOf(adapter: HookAdapter, steps: readonly TranscriptStep[])
   } catch (error) {
     if (error instanceof AdapterError) return undefined;
     throw error;
-  }
-}
-
-/** Lets hook calls and the page have their turn while a transcript is read. */
-export class Slices {
-  #start = performance.now();
-
-  async next(): Promise<void> {
-    if (performance.now() - this.#start < SLICE_MS) return;
-    await setImmediate();
-    this.#start = performance.now();
   }
 }
 

@@ -6,7 +6,8 @@ import type { EndpointLog } from '@aepkit/endpoint';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { BoundedMap, timeMs } from '@aepkit/envelope/internal';
 
-import { eventsOf, FROM_TRANSCRIPTS, Slices, type TranscriptParts } from './import-file.js';
+import { Slices } from '../slices.js';
+import { eventsOf, FROM_TRANSCRIPTS, type TranscriptParts } from './import-file.js';
 
 /** Longest wait for the last lines of a turn, in milliseconds. Agents write some of them after their hooks. */
 const MAX_WAIT_MS = 2000;

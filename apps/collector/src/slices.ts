@@ -1,0 +1,15 @@
+import { setImmediate } from 'node:timers/promises';
+
+/** Time after which other work has its turn, in milliseconds. */
+const SLICE_MS = 2;
+
+/** Lets hook calls and the page have their turn during long work. */
+export class Slices {
+  #start = performance.now();
+
+  async next(): Promise<void> {
+    if (performance.now() - this.#start < SLICE_MS) return;
+    await setImmediate();
+    this.#start = performance.now();
+  }
+}

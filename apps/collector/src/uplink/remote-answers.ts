@@ -1,0 +1,72 @@
+import type { Principal } from '@aepkit/access';
+import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
+import type { EndpointContext } from '@aepkit/endpoint';
+import type { WireEvent } from '@aepkit/envelope';
+import { BoundedMap, defined } from '@aepkit/envelope/internal';
+import type { PeerConnection } from '@aepkit/hub';
+
+import { isAnswerable } from '../hooks/approvals.js';
+import type { UplinkSettings } from './centre.js';
+
+const RESPOND = 'control.attention.respond';
+const MAX_OPEN = 100;
+const CENTRE: Principal = { name: 'uplink', scopes: new Set(['control']), authenticated: true };
+const PEER: PeerConnection = { id: 'uplink', principal: CENTRE, role: 'consumer', send: () => false };
+
+/**
+ * Lets people at the centre answer the questions of agents on this machine. Only an Event on a WebSocket claims a session (AEP-0003 §4.1), so each
+ * open question is sent there once more. Acks reach the centre as all other Events do.
+ */
+export class RemoteAnswers {
+  /** Questions that the centre has, by id. */
+  readonly #open = new BoundedMap<WireEvent>(MAX_OPEN);
+  readonly #endpoint: Pick<EndpointContext, 'hub' | 'log'>;
+  readonly #socket: SocketClient;
+
+  constructor({ url, token }: UplinkSettings, endpoint: Pick<EndpointContext, 'id' | 'hub' | 'log'>) {
+    this.#endpoint = endpoint;
+    this.#socket = connectSocket({
+      url: `${url}socket`,
+      ...defined({ token }),
+      role: 'emitter',
+      identity: { agent: 'aepkit', instance: endpoint.id },
+      capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
+      retryRefused: true,
+      onCommand: (command) => void this.#receive(command),
+      onStatus: (status) => {
+        if (status.type === 'open') this.#claim([...this.#open.values()]);
+        if (status.type === 'refused') endpoint.log.warn({ uplink: url }, 'the centre rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on');
+      },
+    });
+  }
+
+  /** Call it with the Events that the centre has stored. */
+  sent(events: readonly WireEvent[]): void {
+    for (const wire of events) {
+      const { id, type, subject = '' } = wire.event;
+      if (isAnswerable(wire)) this.#open.set(id, wire);
+      else if (type === 'attention.resolved' || type === 'attention.timeout') this.#open.delete(subject);
+    }
+    this.#claim(events.filter(({ event }) => this.#open.has(event.id)));
+  }
+
+  close(): Promise<void> {
+    return this.#socket.close();
+  }
+
+  #claim(questions: readonly WireEvent[]): void {
+    // If this fails, the next connection claims them.
+    if (questions.length > 0) this.#socket.send(questions).catch(() => undefined);
+  }
+
+  async #receive(command: WireEvent): Promise<void> {
+    // The setting allows answers only, whatever the centre sends.
+    if (command.event.type !== RESPOND) return;
+    try {
+      await this.#endpoint.hub.ingest([command], { principal: CENTRE, via: 'connection', connection: PEER });
+    } catch (error) {
+      this.#endpoint.log.warn({ err: error }, 'an answer from the centre did not reach its agent');
+    }
+  }
+}

@@ -1,0 +1,194 @@
+import type { EndpointLog } from '@aepkit/endpoint';
+import { isCommand, type WireEvent } from '@aepkit/envelope';
+import { backoffMs, delay, systemTimers, type Timers, Wakeup, within } from '@aepkit/envelope/internal';
+import type { History } from '@aepkit/history';
+import { gate } from '@aepkit/taxonomy';
+
+import { Slices } from '../slices.js';
+import { Centre, CentreError, type UplinkSettings } from './centre.js';
+
+/** Limits of one request. The centre holds one from each uplink in memory. */
+const BATCH_EVENTS = 500;
+const BATCH_CHARS = 131_072;
+/** Time in which new Events join the same request, in milliseconds. */
+const GATHER_MS = 100;
+const BACKOFF = { minMs: 500, maxMs: 60_000, random: Math.random };
+/** Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that the centre still has everything. */
+const MAX_WAIT_MS = 3_600_000;
+
+/** State of an uplink, for people. */
+export interface UplinkState {
+  readonly url: string;
+  readonly capture: string;
+  /** Events that are not sent yet. */
+  readonly waiting: number;
+  /** Why the last attempt failed. Null if it did not. */
+  readonly error: string | null;
+}
+
+/** Parts of an {@link UplinkSender}. */
+export interface SenderParts {
+  readonly settings: UplinkSettings;
+  /** Identity of this collector. */
+  readonly id: string;
+  readonly history: Pick<History, 'events' | 'offset' | 'onCommit' | 'note' | 'setNote'>;
+  readonly log: EndpointLog;
+  /** Called with Events that the centre has stored. */
+  readonly onSent?: (events: readonly WireEvent[]) => void;
+  /** Default: the global timers. */
+  readonly timers?: Timers;
+}
+
+interface Outgoing {
+  readonly offset: number;
+  readonly wire: WireEvent;
+}
+
+/** Returns the offset up to which the centre has acknowledged the history. Each centre has its own. */
+export async function sentOffset(history: Pick<History, 'note'>, { url }: UplinkSettings): Promise<number> {
+  return (await history.note(noteOf(url))) ?? 0;
+}
+
+function noteOf(url: string): string {
+  return `sent to ${url}`;
+}
+
+/**
+ * Sends a history to the centre, in the order of the log, until it is closed. Both sides store the offset after the Events, and the lower one counts.
+ * So a crash or a restored backup on either side only repeats Events, which the centre stores once.
+ */
+export class UplinkSender {
+  readonly #parts: SenderParts;
+  readonly #closing = new AbortController();
+  readonly #centre: Centre;
+  readonly #done: Promise<void>;
+  /** Offsets of the last Event that was acknowledged, and of the last one that was sent or left out. */
+  #sent = 0;
+  #read = 0;
+  #error: string | null = null;
+  #failures = 0;
+
+  constructor(parts: SenderParts) {
+    this.#parts = parts;
+    this.#centre = new Centre(parts.settings, parts.id, this.#closing.signal);
+    this.#done = this.#run();
+  }
+
+  get state(): UplinkState {
+    const { settings, history } = this.#parts;
+    return { url: settings.url, capture: settings.capture, waiting: history.offset() - this.#read, error: this.#error };
+  }
+
+  /** Stops sending. The next start sends the rest. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#done;
+  }
+
+  async #run(): Promise<void> {
+    const { history, timers = systemTimers } = this.#parts;
+    const { signal } = this.#closing;
+    const commits = new Wakeup();
+    const stopListening = history.onCommit(() => commits.wake());
+    let isAgreed = false;
+    while (!signal.aborted) {
+      try {
+        if (!isAgreed) await this.#agree();
+        isAgreed = true;
+        await this.#sendNext();
+        this.#succeeded();
+        if (this.#read < history.offset()) continue;
+        await within(timers, MAX_WAIT_MS, commits.wait(), signal);
+        isAgreed = this.#read < history.offset();
+        await delay(timers, GATHER_MS, signal);
+      } catch (error) {
+        isAgreed = false;
+        await delay(timers, this.#failed(error), signal);
+      }
+    }
+    stopListening();
+  }
+
+  async #agree(): Promise<void> {
+    const { history, settings, log } = this.#parts;
+    this.#sent = await sentOffset(history, settings);
+    this.#read = this.#sent;
+    const offset = await this.#centre.offset();
+    if (offset >= this.#sent) return;
+    log.warn({ uplink: settings.url, events: this.#sent - offset }, 'the centre lacks Events that it had acknowledged, so the uplink sends them again');
+    await this.#save(offset);
+  }
+
+  async #sendNext(): Promise<void> {
+    const { history, settings } = this.#parts;
+    const batch: Outgoing[] = [];
+    const slices = new Slices();
+    let end = history.offset();
+    let chars = 0;
+    for await (const stored of history.events({ after: this.#read })) {
+      if (stored.offset > end) break;
+      await slices.next();
+      // To store a command, the token would need the right to send commands to all agents of the team.
+      if (isCommand(stored.event.type)) continue;
+      const wire = gate(stored, settings.capture);
+      batch.push({ offset: stored.offset, wire });
+      chars += wire.json.length;
+      if (batch.length === BATCH_EVENTS || chars >= BATCH_CHARS) end = stored.offset;
+    }
+    await this.#send(batch, end);
+    this.#read = end;
+  }
+
+  /** One Event that the centre rejects must not hold up all later ones. It goes with less content, so its session has no gap. */
+  async #send(batch: readonly Outgoing[], through: number): Promise<void> {
+    const [first] = batch;
+    if (first === undefined) return;
+    const events = batch.map(({ wire }) => wire);
+    try {
+      await this.#centre.send(events, this.#sent, through);
+      await this.#save(through);
+      this.#parts.onSent?.(events);
+    } catch (error) {
+      if (!(error instanceof CentreError && error.isAboutEvents)) throw error;
+      if (batch.length > 1) {
+        const half = batch.slice(0, Math.floor(batch.length / 2));
+        await this.#send(half, (half.at(-1) ?? first).offset);
+        await this.#send(batch.slice(half.length), through);
+        return;
+      }
+      const wire = [gate(first.wire, 'metadata'), gate(first.wire, 'none')].find(({ json }) => json !== first.wire.json);
+      if (wire === undefined) throw error;
+      this.#parts.log.warn({ id: wire.event.id, reason: error.message }, 'the centre rejects an Event, so the uplink sends it with less content');
+      await this.#send([{ ...first, wire }], through);
+    }
+  }
+
+  async #save(offset: number): Promise<void> {
+    await this.#parts.history.setNote(noteOf(this.#parts.settings.url), offset);
+    this.#sent = offset;
+    this.#read = offset;
+  }
+
+  #succeeded(): void {
+    if (this.#error !== null) this.#parts.log.info({ uplink: this.#parts.settings.url }, 'the uplink works again');
+    this.#error = null;
+    this.#failures = 0;
+  }
+
+  /** Returns the delay before the next attempt, in milliseconds. It is random, so that uplinks that failed together do not return together. */
+  #failed(error: unknown): number {
+    const reason = reasonOf(error);
+    const isNews = reason !== this.#error && !this.#closing.signal.aborted;
+    if (isNews) this.#parts.log.warn({ uplink: this.#parts.settings.url, reason }, 'the uplink cannot send. Events wait in the history');
+    this.#error = reason;
+    const asked = error instanceof CentreError ? Math.min(error.retryAfterMs, MAX_WAIT_MS) : 0;
+    return asked + backoffMs(this.#failures++, BACKOFF);
+  }
+}
+
+/** `fetch` puts the reason into the cause of its error. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  if (error.name === 'AbortError') return 'it did not answer in time';
+  return error instanceof TypeError && error.cause instanceof Error ? error.cause.message || 'it does not accept connections' : error.message;
+}

@@ -1,0 +1,145 @@
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import type { CollectorValues } from '@aepkit/config';
+import { SILENT_LOG } from '@aepkit/endpoint';
+import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import type { WireEvent } from '@aepkit/envelope';
+import { openHistory } from '@aepkit/history';
+import { gate } from '@aepkit/taxonomy';
+import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
+import { backupData, openData, restoreData } from '../src/stored-events.js';
+import { UplinkSender } from '../src/uplink/sender.js';
+import { ndjson, post } from './support.js';
+
+const TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';
+const PATIENT = { timeout: 20_000 };
+
+let dir: TempDir;
+const running: Collector[] = [];
+
+beforeEach(async () => {
+  dir = await tempDir();
+  writeFileSync(dir.file('tokens'), `laptop emit ${TOKEN}\n`, { mode: 0o600 });
+  writeFileSync(dir.file('token'), `${TOKEN}\n`, { mode: 0o600 });
+});
+
+afterEach(async () => {
+  for (const collector of running.splice(0).reverse()) await collector.close();
+  await dir.remove();
+});
+
+async function start(name: string, values: Partial<CollectorValues>): Promise<Collector> {
+  const collector = await startCollector({ port: 0, data: dir.file(name), spool: 'off', 'shutdown-ms': 50, ...values });
+  running.push(collector);
+  return collector;
+}
+
+const startCentre = (values: Partial<CollectorValues> = {}) => start('centre', { 'token-file': dir.file('tokens'), ...values });
+const startLaptop = (uplink: string, values: Partial<CollectorValues> = {}) => start('laptop', { uplink, 'uplink-token-file': dir.file('token'), ...values });
+
+async function ask<Answer>({ url, data }: Collector, path: string, body?: object): Promise<Answer> {
+  const headers = { authorization: `Bearer ${(await readOwnerToken(ownerTokenFile(data)))?.token}` };
+  return (await (await fetch(`${url}/api/${path}`, { headers, ...(body && { method: 'POST', body: JSON.stringify(body) }) })).json()) as Answer;
+}
+
+async function atCentre(): Promise<string[]> {
+  const stored = openData(dir.file('centre'));
+  return await Array.fromAsync(stored.events(), ({ json }) => json).finally(() => stored.close());
+}
+
+const allSent = (laptop: Collector) => expect.poll(() => ask(laptop, 'uplink'), PATIENT).toMatchObject({ uplink: { waiting: 0, error: null } });
+const withoutText = (wire: WireEvent): string => gate(wire, 'metadata').json;
+
+function prompt(seq: number, text = 'private words'): WireEvent {
+  return buildWire({ id: `e${seq}`, seq, type: 'run.started', run: `r${seq}`, capture: 'redacted', data: { prompt: text }, time: '2020-01-01T00:00:00Z' });
+}
+
+it('the centre has all Events in order when the laptop has stopped, without text and without commands', async () => {
+  const laptop = await startLaptop((await startCentre()).url, { 'shutdown-ms': 20_000 });
+  const events = Array.from({ length: 700 }, (_, seq) => prompt(seq));
+  await post(`${laptop.url}/api/import`, ndjson([buildWire({ type: 'control.cancel', seq: undefined, data: undefined }), ...events]));
+  await laptop.close();
+  expect(await atCentre()).toEqual(events.map(withoutText));
+  expect(String(await atCentre())).not.toContain('private');
+});
+
+it('an uplink with a wrong token says so, and retention waits until the Events are sent', async () => {
+  const centre = await startCentre();
+  let laptop = await startLaptop(centre.url, { 'keep-days': 1, 'uplink-token': 'wrong' });
+  await post(laptop.url, ndjson([prompt(0)]));
+  await expect.poll(() => ask(laptop, 'uplink'), PATIENT).toMatchObject({ uplink: { waiting: 1, error: expect.stringContaining('Check the token') as string } });
+  expect(await ask(laptop, 'prune', {})).toMatchObject({ sessions: 0 });
+  await laptop.close();
+  laptop = await startLaptop(centre.url, { 'keep-days': 1 });
+  await allSent(laptop);
+  await ask(laptop, 'prune', {});
+  expect(await ask(laptop, 'sessions')).toMatchObject({ sessions: [] });
+  expect(await atCentre()).toHaveLength(1);
+});
+
+it('the uplink sends again what the centre has lost by restoring a backup', async () => {
+  const centre = await startCentre();
+  const laptop = await startLaptop(centre.url);
+  const send = (seq: number) => post(laptop.url, ndjson([prompt(seq)])).then(() => allSent(laptop));
+  await send(0);
+  await backupData(centre.data, dir.file('backup'));
+  await send(1);
+  await centre.close();
+  restoreData(centre.data, dir.file('backup'));
+  await startCentre({ port: centre.port });
+  await send(2);
+  expect(await atCentre()).toEqual([prompt(0), prompt(1), prompt(2)].map(withoutText));
+});
+
+it('an Event that is too large for the centre arrives without its text, and the others with theirs', async () => {
+  const centre = await startCentre({ 'max-event-bytes': 1024, 'max-batch': 2 });
+  const laptop = await startLaptop(centre.url, { 'uplink-capture': 'redacted' });
+  const large = prompt(1, 'long '.repeat(500));
+  await post(laptop.url, ndjson([prompt(0), large, prompt(2)]));
+  await allSent(laptop);
+  expect(await atCentre()).toEqual([prompt(0).json, withoutText(large), prompt(2).json]);
+});
+
+it.each([true, false])('a person at the centre can answer a permission prompt only if uplink-answers is on (%s)', async (answers) => {
+  let centre = await startCentre();
+  const laptop = await startLaptop(centre.url, { 'uplink-capture': 'redacted', 'uplink-answers': answers });
+  const body = JSON.stringify({ session_id: 'ask', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command: 'make' } });
+  const agent = fetch(`${laptop.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json', 'aep-hold': '60000' } }).then((response) => response.text(), () => '');
+  const { event } = await vi.waitUntil(async () => (await ask<{ requests: { event: string }[] }>(centre, 'requests')).requests[0], PATIENT);
+  // The question is claimed again after a break.
+  await centre.close();
+  centre = await startCentre({ port: centre.port });
+  const answer = () => ask(centre, `sessions/1/requests/${event}/answer`, { answer: { option: 'allow' } });
+  await expect.poll(answer, PATIENT).toMatchObject({ outcome: { type: answers ? 'accepted' : 'refused' } });
+  if (!answers) await laptop.close();
+  expect((await agent).includes('allow')).toBe(answers);
+});
+
+it.each([429, 503])('after a %i the uplink waits as long as the centre asks, and a random time more', async (status) => {
+  await using server = createServer((_request, response) => response.writeHead(status, { 'retry-after': '120' }).end());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const settings = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`, token: undefined, capture: 'metadata', answers: false } as const;
+  const history = await openHistory({ path: dir.file('history') });
+  const delays: number[] = [];
+  const timers = { setTimeout: (_call: () => void, ms: number) => delays.push(ms), clearTimeout: () => undefined };
+  const senders = Array.from({ length: 5 }, () => new UplinkSender({ settings, id: 'laptop', history, log: SILENT_LOG, timers }));
+  await expect.poll(() => delays, PATIENT).toHaveLength(5);
+  expect(Math.min(...delays)).toBeGreaterThan(120_000);
+  expect(new Set(delays).size).toBeGreaterThan(1);
+  await Promise.all(senders.map((sender) => sender.close()));
+  await history.close();
+});
+
+it.each([
+  ['http://team.example', {}, 'Use https'],
+  ['https://me:secret@team.example', {}, 'Use token instead'],
+  ['https://team.example', { 'uplink-answers': true }, 'Set uplink-capture to redacted'],
+])('a collector with the uplink %s and %j does not start', async (url, values, advice) => {
+  await expect(startLaptop(url, values)).rejects.toThrow(advice);
+});
