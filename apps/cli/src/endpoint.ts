@@ -37,6 +37,9 @@ function meantUrl(text: string): string {
   return /^[\w.-]+:\d{1,5}(\/|$)/.test(text) ? `; did you mean http://${text}?` : '';
 }
 
+/** No answer came from the endpoint. */
+export class NotReachedError extends CliError {}
+
 /** Returns the message for a URL that does not answer. */
 export function notReached(url: string, cause?: string): string {
   const tls = ofTls(cause);
@@ -88,7 +91,7 @@ export async function fetchJson(endpoint: Endpoint, path: string, { missing, tim
       signal: AbortSignal.timeout(timeoutMs),
     });
   } catch (error) {
-    throw new CliError(notReached(endpoint.url, causeOf(error)));
+    throw new NotReachedError(notReached(endpoint.url, causeOf(error)));
   }
   if (response.ok) return await response.json().catch(() => undefined);
   if (response.status === 404 && missing !== undefined) throw new CliError(`${endpoint.url} ${missing}: it is not a collector, or an older version`);

@@ -8,7 +8,7 @@ export function eventLine(event: AepEvent, paint: Paint): string {
   const about = event.subject === undefined ? '' : ` ${escapeText(event.subject)}`;
   const facts = summary(event.data);
   const type = severity === 'error' || severity === 'critical' ? paint.red(event.type) : severity === 'warning' || severity === 'notice' ? paint.yellow(event.type) : event.type;
-  const where = event.session === undefined ? escapeText(event.agent) : clip(escapeText(event.session), 12);
+  const where = event.session === undefined ? escapeText(event.agent) : escapeText(event.session.slice(0, 13));
   return `${paint.dim(timeOf(event.time))} ${paint.cyan(where)} ${type}${paint.bold(about)}${facts === '' ? '' : ` ${paint.dim(facts)}`}`;
 }
 

@@ -52,7 +52,7 @@ export function severityFlag(text: string): string {
 export function filterCommand(name: string) {
   return new Command(name)
     .option('--type <type...>', 'Only these types, such as run.failed, or tool.* for all tool types')
-    .option('--session <session...>', 'Only these sessions')
+    .option('--session <session...>', 'Only these sessions: their ids, or at least four first characters')
     .option('--agent <agent...>', 'Only these agents, such as claude-code')
     .option('--source <source...>', 'Only these sources (URIs)')
     .option('--severity <level>', 'Only this severity and higher: debug, info, notice, warning, error or critical')

@@ -16,7 +16,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
   'See what agents do:': {
     status: async () => (await import('./commands/sessions.js')).statusCommand,
     sessions: async () => (await import('./commands/sessions.js')).sessionsCommand,
-    show: async () => (await import('./commands/sessions.js')).showCommand,
+    show: async () => (await import('./commands/show.js')).showCommand,
     search: async () => (await import('./commands/search.js')).searchCommand,
     usage: async () => (await import('./commands/usage.js')).usageCommand,
     tail: async () => (await import('./commands/tail.js')).tailCommand,

@@ -116,3 +116,13 @@ export async function confirm(question: string): Promise<boolean> {
     reader.close();
   }
 }
+
+/** Returns text of people and agents for a cell of a table: on one line, and escaped. */
+export function oneLine(text: string): string {
+  return escapeText(text.replace(/[ \t\r\n]+/g, ' ').trim());
+}
+
+/** Returns the beginning of a session id, enough to find the session. A UUID of version 7 begins with its time, so it needs more characters. */
+export function shortId(id: string): string {
+  return escapeText(id.slice(0, /^[\da-f]{8}-[\da-f]{4}-7/.test(id) ? 13 : 8));
+}

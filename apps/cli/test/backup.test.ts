@@ -15,7 +15,7 @@ it('backup copies the history while the collector runs, and restore brings it ba
   await fetch(`${collector.url}/events`, { method: 'POST', body: buildWire({ id: 'later', seq: 1 }).json, headers });
   expect(await aep.run(['restore', copy], { env })).toMatchObject({ code: 1, stderr: 'aep: cannot restore: a collector uses it. Stop that one first\n' });
   await collector.process.stop();
-  expect((await aep.run(['restore', copy], { env })).stderr).toContain('history.sqlite.replaced.bak. Delete it when you no longer need it.');
+  expect(JSON.parse((await aep.run(['restore', copy, '--json'], { env })).stdout)).toEqual({ file: copy, replaced: expect.stringContaining('replaced.bak') as string });
   const { stdout } = await aep.run(['export', '-', '--data', data], { env });
   expect([stdout.includes('"kept"'), stdout.includes('"later"')]).toEqual([true, false]);
 });

@@ -31,7 +31,7 @@ it('import --from says what it will store, imports past sessions once, and shows
     ['Imported 4 sessions with 7 turns, 6 calls and 114,240 tokens.', '2 lines were not understood, written by claude-code 2.1.150. A newer version of aepkit may know them.'],
   ]);
   expect(JSON.parse((await importPast('--json')).stdout)).toMatchObject({ state: 'done', events: 0 });
-  expect((await aep.run(['show', 'a000'], { env })).stdout).toMatch(/Fix the price of the red shoes {2}4 calls, 1 failed, \$0\.11\n/);
+  expect((await aep.run(['show', 'a000'], { env })).stdout).toMatch(/4 calls, 1 failed, about \$0\.11\n {2}> Fix the price of the red shoes\n/);
   expect((await aep.run(['import', '--from', 'claude-code', 'file'], { env })).code).toBe(2);
 });
 

@@ -3,7 +3,8 @@ import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 
-import { type Session, sessionLines } from '../src/commands/sessions.js';
+import { sessionLines } from '../src/commands/sessions.js';
+import type { Session } from '../src/history.js';
 import { clip, column, painter } from '../src/terminal.js';
 
 const NOW = Date.UTC(2026, 0, 1, 12);

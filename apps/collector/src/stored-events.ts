@@ -1,9 +1,17 @@
 import { rmSync } from 'node:fs';
 
-import { EndpointError } from '@aepkit/endpoint';
+import type { Principal } from '@aepkit/access';
+import { EndpointError, errorResponse } from '@aepkit/endpoint';
 import { backupHistory, HistoryError, readHistory, type Rescued, rescueHistory, restoreHistory, type ReadOnlyHistory } from '@aepkit/history';
+import { Hono } from 'hono';
 
+import { routeAdder } from './api/api.js';
+import { findRoute } from './api/find-route.js';
+import { seenRoute } from './api/marks-routes.js';
+import { sessionRoutes } from './api/session-routes.js';
+import { trendRoutes } from './api/trend-routes.js';
 import { historyFile, importedFile } from './data-folder.js';
+import { readError } from './read-error.js';
 
 export type { Rescued, ReadOnlyHistory } from '@aepkit/history';
 
@@ -17,6 +25,28 @@ export function openData(folder: string): ReadOnlyHistory {
     return readHistory(historyFile(folder));
   } catch (error) {
     throw new EndpointError('data-unusable', `cannot read the data folder ${folder}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+  }
+}
+
+/** A user who can open the file can read all of it. */
+const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenticated: true };
+
+/**
+ * Answers a GET for sessions, search or usage from a data folder, as its collector would. It takes no lock, so a collector can start meanwhile.
+ * Rejects with EndpointError `data-unusable`.
+ *
+ * @example
+ * const response = await askData('./history', '/api/sessions?limit=5');
+ */
+export async function askData(folder: string, path: string): Promise<Response> {
+  const history = openData(folder);
+  const app = new Hono().onError((error, c) => errorResponse(c, error, readError));
+  const api = routeAdder((pattern, _methods, _scope, handle) => app.get(pattern, (c) => handle(c, OWNER)));
+  for (const routes of [sessionRoutes, findRoute, trendRoutes, seenRoute]) routes(history)({ api });
+  try {
+    return await app.request(path);
+  } finally {
+    history.close();
   }
 }
 

@@ -41,9 +41,9 @@ describe('a resume from a position', () => {
     expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 0:1', 's1 0:2', '/s1']);
   });
 
-  it('returns only the end of an unknown session', async () => {
+  it('says that an unknown session may have a gap', async () => {
     await using store = await testStore({ writer: 'inline' });
-    expect(await told(store.history, from(position(3, 0, 'nobody')))).toEqual(['/nobody']);
+    expect(await told(store.history, from(position(3, 0, 'nobody')))).toEqual(['/nobody gap']);
   });
 
   it('takes the lower of two positions of one session', async () => {

@@ -3,17 +3,19 @@ import { Command } from '@commander-js/extra-typings';
 
 import { usersCollector } from '../endpoint.js';
 import { DATA_FLAG } from '../flags.js';
-import { say } from '../terminal.js';
+import { print, say } from '../terminal.js';
 
 /** `aep backup`. */
 export const backupCommand = new Command('backup')
   .description('Copy the history to a file. The collector can run meanwhile.')
   .argument('<file>', 'New file')
   .option(...DATA_FLAG)
+  .option('--json', 'Print the result as a JSON object')
   .addHelpText('after', '\nExample: aep backup ~/aepkit-backup.sqlite')
-  .action(async (file, { data = usersCollector().data }) => {
+  .action(async (file, { data = usersCollector().data, json }) => {
     const { backupData } = await import('@aepkit/collector/stored-events');
     await backupData(data, file);
+    if (json === true) await print(JSON.stringify({ file }));
     say(`Copied the history to ${file}. Only you can read that file.`);
   });
 
@@ -22,9 +24,11 @@ export const restoreCommand = new Command('restore')
   .description('Replace the history with a backup. Stop the collector first.')
   .argument('<file>', 'File that aep backup wrote')
   .option(...DATA_FLAG)
-  .action(async (file, { data = usersCollector().data }) => {
+  .option('--json', 'Print the result as a JSON object')
+  .action(async (file, { data = usersCollector().data, json }) => {
     const { restoreData } = await import('@aepkit/collector/stored-events');
     const replaced = restoreData(data, file);
+    if (json === true) await print(JSON.stringify({ file, replaced: replaced ?? null }));
     say(`Restored the history from ${file}.`);
     if (replaced !== undefined) say(`The replaced history is in ${replaced}. Delete it when you no longer need it.`);
   });
@@ -33,9 +37,11 @@ export const restoreCommand = new Command('restore')
 export const rescueCommand = new Command('rescue')
   .description('Save the readable part of a damaged history. Stop the collector first.')
   .option(...DATA_FLAG)
-  .action(async ({ data = usersCollector().data }) => {
+  .option('--json', 'Print the result as a JSON object')
+  .action(async ({ data = usersCollector().data, json }) => {
     const { rescueData } = await import('@aepkit/collector/stored-events');
     const { events, lost, damaged } = rescueData(data);
+    if (json === true) await print(JSON.stringify({ events, lost, damaged: damaged ?? null }));
     say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost. You can start the collector again.`);
     if (damaged !== undefined) say(`The damaged history is in ${damaged}. Delete it when you no longer need it.`);
   });

@@ -4,7 +4,7 @@ import { Argument, Command, type CommandUnknownOpts, type Option } from '@comman
 import { fetchJson, findEndpoint } from '../endpoint.js';
 import { escapeText, print } from '../terminal.js';
 import { helpWords } from './help.js';
-import type { Session } from './sessions.js';
+import type { Session } from '../history.js';
 
 /** Each script asks `aep` at every Tab, so it stays right after an upgrade. Without a suggestion, the shell offers files. */
 const SCRIPTS = {

@@ -10,6 +10,7 @@ import { member } from '../control/request-text.js';
 import { type Endpoint, type EndpointFlags, findEndpoint } from '../endpoint.js';
 import { eventLine } from '../event-line.js';
 import { jsonObjectFlag, positive, TOKEN_FLAG, URL_FLAG, whole } from '../flags.js';
+import { HistoryClient } from '../history.js';
 import { escapeText, exactJson, painter, print, say } from '../terminal.js';
 
 /** Creates a command with the flags of all commands that control an agent. */
@@ -42,7 +43,7 @@ type RespondFlags = FlagsOf<typeof respondCommand>;
 /** `aep cancel`. */
 export const cancelCommand = controlCommand('cancel')
   .description('Ask an agent to stop its session, or one turn.')
-  .argument('<session>', 'Id of the session')
+  .argument('<session>', 'Id of the session, or its first characters')
   .option('--run <run>', 'Stop only the turn with this id')
   .option('--reason <text>', 'Reason that the agent gets')
   .addHelpText('after', '\nExample: aep cancel s1 --run r1')
@@ -51,23 +52,24 @@ export const cancelCommand = controlCommand('cancel')
 /** `aep pause`. */
 export const pauseCommand = controlCommand('pause')
   .description('Ask an agent to pause.')
-  .argument('<session>', 'Id of the session')
+  .argument('<session>', 'Id of the session, or its first characters')
   .addHelpText('after', '\nExample: aep pause s1')
   .action(withExitCode((session, flags) => pauseOrResume('control.pause', session, flags)));
 
 /** `aep resume`. */
 export const resumeCommand = controlCommand('resume')
   .description('Ask a paused agent to continue.')
-  .argument('<session>', 'Id of the session')
+  .argument('<session>', 'Id of the session, or its first characters')
   .addHelpText('after', '\nExample: aep resume s1')
   .action(withExitCode((session, flags) => pauseOrResume('control.resume', session, flags)));
 
 /** Answers a question of an agent. */
 export async function respond(targets: readonly string[], flags: RespondFlags): Promise<number> {
-  const [request = '', named] = targets.toReversed();
+  const [request = '', id] = targets.toReversed();
   if (targets.length > 2) throw new CliError('give the id of the question, or the id of its session and the id of the question', EXIT.usage);
   const answer = answerOf(flags);
   const endpoint = await findEndpoint(flags);
+  const named = id && (await new HistoryClient(flags).wholeId(id));
   const asked = await requestOf(endpoint, request, named);
   if (asked === undefined && named === undefined) throw new CliError(`found no question ${request}. If you know its session, run: aep respond <session> ${request}`);
   const verdict = asked === undefined ? undefined : checkAnswer(asked, answer);
@@ -107,7 +109,8 @@ async function requestOf(endpoint: Endpoint, id: string, session: string | undef
 }
 
 /** Asks an agent to stop one turn, or its session. */
-async function cancel(session: string, flags: CommandFlags & { readonly run?: string; readonly reason?: string }): Promise<number> {
+async function cancel(id: string, flags: CommandFlags & { readonly run?: string; readonly reason?: string }): Promise<number> {
+  const session = await new HistoryClient(flags).wholeId(id);
   const { run, reason } = flags;
   const data = { scope: run === undefined ? 'session' : 'run', ...(reason === undefined ? {} : { reason }) };
   return send(await findEndpoint(flags), flags, session, {
@@ -117,7 +120,8 @@ async function cancel(session: string, flags: CommandFlags & { readonly run?: st
 }
 
 /** Asks an agent to pause, or to continue. */
-export async function pauseOrResume(type: 'control.pause' | 'control.resume', session: string, flags: CommandFlags): Promise<number> {
+export async function pauseOrResume(type: 'control.pause' | 'control.resume', id: string, flags: CommandFlags): Promise<number> {
+  const session = await new HistoryClient(flags).wholeId(id);
   return send(await findEndpoint(flags), flags, session, {
     make: (link, ackWindowMs) => link.sender.command(type, { session, data: {}, ...(ackWindowMs === undefined ? {} : { ackWindowMs }) }),
     isOutcome: (_event, linked) => linked,

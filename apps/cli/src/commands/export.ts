@@ -5,6 +5,7 @@ import { formatCount } from '@aepkit/activity';
 import { CliError, EXIT, type FlagsOf, interruptible } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
 import { filterCommand, filterOf, timeOfFlag, TIMES } from '../flags.js';
+import { withWholeIds } from '../history.js';
 import { openExportFolder } from '../logs/export-folder.js';
 import { collectorPages, type Pages, storedPages, type Wanted } from '../logs/export-source.js';
 import { escapeText, Progress, say } from '../terminal.js';
@@ -27,7 +28,7 @@ async function exportEvents(target: string, options: ExportOptions): Promise<voi
   if (options.data !== undefined && options.url !== undefined) throw new CliError('use --url or --data, not both', EXIT.usage);
   if (options.force === true && target === '-') throw new CliError('--force needs a folder to replace', EXIT.usage);
   const wanted: Wanted = {
-    filter: filterOf(options),
+    filter: filterOf(await withWholeIds(options)),
     since: options.since === undefined ? undefined : timeOfFlag('since', options.since),
     until: options.until === undefined ? undefined : timeOfFlag('until', options.until),
   };

@@ -92,7 +92,8 @@ function foundLines({ agents, capture }: Found): string[] {
 }
 
 function progressLine({ bytes, bytesDone, sessions, turns }: ImportProgress): string {
-  return `${bytes === 0 ? 0 : Math.floor((100 * bytesDone) / bytes)} %  ${formatCount(sessions, 'session')}, ${formatCount(turns, 'turn')}`;
+  const percent = bytes === 0 ? 0 : Math.floor((100 * bytesDone) / bytes);
+  return `${'█'.repeat(percent / 5).padEnd(20, '░')} ${percent} %  ${formatCount(sessions, 'session')}, ${formatCount(turns, 'turn')}`;
 }
 
 /** Returns the result for people. */

@@ -11,12 +11,13 @@ import { createOpenRequests, type OpenRequests, REQUEST_TYPES } from '../control
 import { fieldLines, isAnswerable, requestLines } from '../control/request-text.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { TOKEN_FLAG, URL_FLAG } from '../flags.js';
+import { withWholeIds } from '../history.js';
 import { escapeText, painter, print, say } from '../terminal.js';
 
 /** `aep inbox`. */
 export const inboxCommand = new Command('inbox')
   .description('Answer the questions of your agents. In a script, it only lists them.')
-  .option('--session <session...>', 'Only these sessions')
+  .option('--session <session...>', 'Only these sessions: their ids, or at least four first characters')
   .option('--list', 'Only list the questions, also in a terminal')
   .option('-i, --interactive', 'Take answers from standard input, also in a script')
   .option('--watch', 'Wait for more questions after the last answer')
@@ -24,7 +25,7 @@ export const inboxCommand = new Command('inbox')
   .option(...URL_FLAG)
   .option(...TOKEN_FLAG)
   .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
-inboxCommand.action(withExitCode(inbox));
+inboxCommand.action(withExitCode(async (flags) => inbox(await withWholeIds(flags))));
 
 type InboxFlags = FlagsOf<typeof inboxCommand>;
 

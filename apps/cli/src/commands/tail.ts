@@ -2,9 +2,10 @@ import { type PositionStore, SseConsumer, type SseItem } from '@aepkit/binding-s
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 
 import { CliError, EXIT, type FlagsOf, interruptible, withExitCode } from '../command.js';
-import { type Endpoint, findEndpoint, notReached, ofTls, sayWaiting } from '../endpoint.js';
+import { type Endpoint, fetchJson, findEndpoint, notReached, ofTls, sayWaiting } from '../endpoint.js';
 import { eventLine, sayNothingShown } from '../event-line.js';
 import { filterCommand, filterOf, positive, whole } from '../flags.js';
+import { withWholeIds } from '../history.js';
 import { defaultPositionFile, PositionFile } from '../logs/positions.js';
 import { escapeText, painter, print, say } from '../terminal.js';
 
@@ -46,7 +47,7 @@ export async function tail(path: string | undefined, given: TailOptions): Promis
 
 async function tailCollector(options: TailOptions): Promise<number> {
   const endpoint = await findEndpoint(options);
-  const filter = filterOf(options);
+  const filter = filterOf(await withWholeIds(options));
   const capture = captureOf(options.capture);
   const keep = options.resume !== false && options.live !== true;
   const store = keep ? new PositionFile(options.state ?? defaultPositionFile(endpoint.url, filter)) : undefined;
@@ -96,6 +97,7 @@ async function show(consumer: SseConsumer, { json, count = Infinity, follow = tr
   for await (const item of consumer) {
     reports.answered();
     if (item.type !== 'event') {
+      if (item.type === 'closed' && item.detail === 'unavailable') await throwIfDamaged(endpoint);
       if (notice(item, endpoint)) return EXIT.failure;
       // With --no-follow, a reconnect would hide that Events are missing.
       if (!follow && item.type === 'closed' && item.retryInMs !== undefined) {
@@ -109,6 +111,13 @@ async function show(consumer: SseConsumer, { json, count = Infinity, follow = tr
   }
   if (shown === 0 && !follow) reports.nothing();
   return EXIT.ok;
+}
+
+/** Another attempt does not help if the history is damaged. The health check says what does. */
+async function throwIfDamaged(endpoint: Endpoint): Promise<void> {
+  await fetchJson(endpoint, 'healthz').catch((error: unknown) => {
+    if (error instanceof CliError && error.message.includes('aep rescue')) throw error;
+  });
 }
 
 /** Reports an item that is not an Event on standard error. Returns whether the command has to end with an error. */

@@ -1,18 +1,15 @@
-import { homedir } from 'node:os';
-import { resolve, sep } from 'node:path';
-
 import { formatCount } from '@aepkit/activity';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { CliError, type FlagsOf } from '../command.js';
-import { fetchJson, findEndpoint } from '../endpoint.js';
+import type { FlagsOf } from '../command.js';
 import { positive, timeOfFlag, URL_FLAG } from '../flags.js';
-import { column, escapeText, type Paint, painter, print, stringWidth } from '../terminal.js';
+import { HistoryClient, storedFolder } from '../history.js';
+import { column, oneLine, type Paint, painter, print, shortId, stringWidth } from '../terminal.js';
 
 /** `aep usage`. */
 export const usageCommand = new Command('usage')
   .description('Show how many tokens your agents used, and what they cost.')
-  .addOption(new Option('--by <group>', 'Print one line for each of these').choices(['day', 'model', 'agent', 'folder', 'session', 'turn']).default('day'))
+  .addOption(new Option('--by <group>', 'Print one line for each of these. A project is a folder').choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn']).default('day'))
   .option('--since <time>', 'First day, or how long ago. 7d is today and the six days before', '7d')
   .option('--until <time>', 'Only before this time')
   .option('--agent <name>', 'Only this agent, such as claude-code')
@@ -60,23 +57,18 @@ const MAX_NAME_COLUMNS = 40;
 
 /** Prints tokens and cost of a period. */
 async function usage(options: UsageOptions): Promise<void> {
-  const endpoint = await findEndpoint(options);
-  const query = new URLSearchParams({ by: options.by, limit: String(options.limit), zone: Intl.DateTimeFormat().resolvedOptions().timeZone });
-  if (options.agent !== undefined) query.set('agent', options.agent);
-  if (options.folder !== undefined) query.set('folder', folderOf(options.folder));
-  query.set('since', String(startOfDays(options.since) ?? timeOfFlag('since', options.since)));
-  if (options.until !== undefined) query.set('until', String(timeOfFlag('until', options.until)));
-  const answer = (await fetchJson(endpoint, `api/usage?${query.toString()}`, { missing: 'has no list of usage' })) as Partial<Usage> | undefined;
-  if (!Array.isArray(answer?.rows)) throw new CliError(`${endpoint.url} is not a collector`);
-  const lines = options.json === true ? [JSON.stringify(answer)] : usageLines(answer as Usage, painter(process.stdout), options.explain);
+  const history = new HistoryClient(options);
+  const answer = await history.get<Usage>('usage', {
+    by: options.by === 'project' ? 'folder' : options.by,
+    limit: options.limit,
+    zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+    agent: options.agent,
+    folder: await storedFolder(history, options.folder),
+    since: startOfDays(options.since) ?? timeOfFlag('since', options.since),
+    until: options.until && timeOfFlag('until', options.until),
+  });
+  const lines = options.json === true ? [JSON.stringify(answer)] : usageLines(answer, painter(process.stdout), options.explain);
   for (const line of lines) await print(line);
-}
-
-/** Returns a folder as sessions name it, with `~` for the home folder. */
-export function folderOf(path: string): string {
-  if (path.startsWith('~')) return path;
-  const [folder, home] = [resolve(path), homedir()];
-  return folder === home || folder.startsWith(home + sep) ? `~${folder.slice(home.length)}` : folder;
 }
 
 /** Returns the start of the first day. `7d` is today and the six days before it, as on the page. */
@@ -94,7 +86,7 @@ export function usageLines(usage: Usage, paint: Paint, explain = false): string[
   const { by, total, groups } = usage;
   if (isEmpty(total)) return ['No turns in this period.'];
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;
-  const names = rows.map((row) => escapeText(nameOf(row, usage)));
+  const names = rows.map((row) => oneLine(nameOf(row, usage)));
   const width = Math.min(MAX_NAME_COLUMNS, Math.max(5, ...names.map((name) => stringWidth(name))));
   const line = (name: string, cells: readonly string[]): string => `${column(name, width)}  ${cells.map((cell, index) => cell.padStart(index === 4 ? 11 : 10)).join('')}`.trimEnd();
   const more = groups > usage.rows.length ? [paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`)] : [];
@@ -115,7 +107,7 @@ function isEmpty({ turns, inputTokens }: Sums): boolean {
 function nameOf({ key, since, name, session, turn, prompt }: Row, { by, zone }: Usage): string {
   if (by === 'day' && since !== undefined) return new Date(since).toLocaleDateString('en-GB', { timeZone: zone, weekday: 'short', day: 'numeric', month: 'short' });
   if (by === 'turn') return prompt ?? `${name ?? ''}, turn ${turn ?? ''}`;
-  if (by === 'session') return `${session?.slice(0, 8) ?? ''} ${name ?? ''}`;
+  if (by === 'session') return `${shortId(session ?? '')} ${name ?? ''}`;
   return String(key ?? 'unknown');
 }
 

@@ -9,8 +9,8 @@ import { findCollector } from '@aepkit/collector/running';
 import type { CollectorValues } from '@aepkit/config';
 import { hookFolder, settingsFile } from '@aepkit/config/folders';
 
-import { loadPage } from '../commands/sessions.js';
 import { endpointOf, fetchJson, findEndpoint } from '../endpoint.js';
+import { HistoryClient } from '../history.js';
 import { HOOK_PROGRAM } from '../hook-program.js';
 import { serviceStatus } from '../service/service.js';
 import { accepts } from '../start-collector.js';
@@ -83,10 +83,11 @@ export async function* checkStart({ data, autostart }: CollectorValues): AsyncGe
 export async function* checkClock({ data }: CollectorValues): AsyncGenerator<Finding> {
   const own = await findCollector(data);
   if (!isElsewhere() && own?.version === undefined) return;
-  const page = await findEndpoint(isElsewhere() ? {} : { url: endpointOf(own?.url).url }).then((endpoint) => loadPage(endpoint, 'limit=50')).catch(() => undefined);
-  if (page === undefined) return;
-  const skewMs = Math.abs(page.now - Date.now());
-  const aheadMs = Math.max(0, ...page.sessions.map(({ lastAt }) => lastAt - page.now));
+  const history = new HistoryClient(isElsewhere() ? {} : { url: endpointOf(own?.url).url });
+  const sessions = await history.sessions({}, 50).catch(() => undefined);
+  if (sessions === undefined) return;
+  const skewMs = Math.abs(history.now - Date.now());
+  const aheadMs = Math.max(0, ...sessions.map(({ lastAt }) => lastAt - history.now));
   const remedy = 'Turn on automatic time on each machine that runs agents or the collector.';
   if (skewMs > MAX_SKEW_MS) yield warning(`this machine and the collector differ by ${formatDuration(skewMs)}`, remedy);
   else if (aheadMs > MAX_SKEW_MS) yield warning(`the latest Event is ${formatDuration(aheadMs)} in the future`, remedy);

@@ -1,5 +1,5 @@
 import type { Principal, Scope } from '@aepkit/access';
-import { type EndpointContext, json, type Lifecycle, type Plugin } from '@aepkit/endpoint';
+import { type EndpointContext, json, type Lifecycle, type Plugin, type Route } from '@aepkit/endpoint';
 import type { Context } from 'hono';
 
 import { describeApi } from './openapi.js';
@@ -36,6 +36,21 @@ export type AddRoute = <Answer, P extends Parameters = Readonly<Record<string, n
 /** Adds routes of one subject to the API. */
 export type ApiPlugin = (endpoint: EndpointContext & { readonly api: AddRoute }) => Lifecycle | undefined;
 
+/** Adds routes that need no running collector. */
+export type ReadRoutes = (endpoint: { readonly api: AddRoute }) => undefined;
+
+/** Returns a function that adds routes, and collects their declarations. */
+export function routeAdder(route: Route, declarations?: Map<RouteName, Declaration>): AddRoute {
+  return (name, declaration, handle) => {
+    declarations?.set(name, declaration);
+    const [method = '', path = ''] = name.split(' ');
+    route(path.replace(/\{(\w+)\}/g, ':$1'), [method], declaration.scope, async (c, caller) => {
+      const answer = await handle(readParameters(c, declaration.parameters ?? {}) as never, caller, c);
+      return answer instanceof Response ? answer : json(answer as object, declaration.status ?? 200);
+    });
+  };
+}
+
 /** Returns plug-ins that add their routes to one API, and the one that serves its description. */
 export function createApi(plugins: readonly ApiPlugin[]): readonly Plugin[] {
   const declarations = new Map<RouteName, Declaration>();
@@ -43,15 +58,5 @@ export function createApi(plugins: readonly ApiPlugin[]): readonly Plugin[] {
     api('GET /api/openapi.json', { summary: 'these routes as an OpenAPI document', scope: 'open', answer: anyObject }, () => describeApi(declarations));
     return undefined;
   };
-  return [...plugins, description].map((plugin) => (endpoint) => {
-    const api: AddRoute = (name, declaration, handle) => {
-      declarations.set(name, declaration);
-      const [method = '', path = ''] = name.split(' ');
-      endpoint.route(path.replace(/\{(\w+)\}/g, ':$1'), [method], declaration.scope, async (c, caller) => {
-        const answer = await handle(readParameters(c, declaration.parameters ?? {}) as never, caller, c);
-        return answer instanceof Response ? answer : json(answer as object, declaration.status ?? 200);
-      });
-    };
-    return plugin({ ...endpoint, api });
-  });
+  return [...plugins, description].map((plugin) => (endpoint) => plugin({ ...endpoint, api: routeAdder(endpoint.route, declarations) }));
 }

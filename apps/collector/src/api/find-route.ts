@@ -5,7 +5,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 
 import { CALL, SESSIONS, TURN } from './answers.js';
-import type { ApiPlugin } from './api.js';
+import type { ReadRoutes } from './api.js';
 import { mayReadTexts, visibleTo } from './content.js';
 import { countHits } from './find-counts.js';
 import { filter, limit, text, texts, whole } from './parameters.js';
@@ -34,7 +34,7 @@ const HITS = object({ now: number, hits: list(HIT), sessions: SESSIONS, next: op
 const COUNTS = object({ hits: number, from: optional(number), next: optional(number), sessions: map(object({ name: string, startedAt: number })), by: map(map(number)) });
 
 /** Adds `GET /api/find`, and the numbers of what it finds. */
-export function findRoute(history: HistoryReader): ApiPlugin {
+export function findRoute(history: HistoryReader): ReadRoutes {
   return ({ api }) => {
     const summary = 'Events that contain words or meet other conditions, the newest first. While there is a `next`, continue with it as `before`';
     api('GET /api/find', { summary, scope: 'observe', parameters: { ...CONDITIONS, limit: limit(200, 50) }, answer: HITS }, async ({ limit, ...conditions }, reader) => {

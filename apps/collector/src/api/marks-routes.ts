@@ -1,7 +1,7 @@
 import { RouteError } from '@aepkit/endpoint';
 import type { History, HistoryReader } from '@aepkit/history';
 
-import type { ApiPlugin } from './api.js';
+import type { ApiPlugin, ReadRoutes } from './api.js';
 import { jsonBody } from './body.js';
 import { sessionKey } from './parameters.js';
 import { boolean, number, object, optional, stringOrNull } from './schema.js';
@@ -12,7 +12,7 @@ const MAX_ROWS = 5000;
 const LONGEST_TURN_MS = 86_400_000;
 
 /** Adds `GET /api/seen`. */
-export function seenRoute(history: HistoryReader): ApiPlugin {
+export function seenRoute(history: HistoryReader): ReadRoutes {
   return ({ api }) => {
     const seen = object({ seenAt: number, finished: number, failed: number, waitedMs: number });
     api('GET /api/seen', { summary: 'turns and waits since a person looked', scope: 'observe', answer: seen }, async () => {

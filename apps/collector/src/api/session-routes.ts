@@ -2,7 +2,7 @@ import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader } from '@aepkit/history';
 
 import { CALL, REQUEST, SESSION, SESSIONS, TURN, USAGE } from './answers.js';
-import type { ApiPlugin } from './api.js';
+import type { ReadRoutes } from './api.js';
 import { eventFor, mayReadTexts, visibleTo } from './content.js';
 import { overviewOfSession } from './overview.js';
 import { choice, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
@@ -30,7 +30,7 @@ const TURN_ROW = either(
 );
 
 /** Adds the routes under `/api/sessions`: what agents did, and what they do now. */
-export function sessionRoutes(history: HistoryReader): ApiPlugin {
+export function sessionRoutes(history: HistoryReader): ReadRoutes {
   const outlines = new TurnOutlines(history);
   return ({ api }) => {
     const sessions = {

@@ -4,7 +4,7 @@ import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/histor
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
 import { TOKENS } from './answers.js';
-import type { ApiPlugin } from './api.js';
+import type { ReadRoutes } from './api.js';
 import { mayReadTexts, visibleTo } from './content.js';
 import { Calendar, type Day } from './days.js';
 import { choice, limit, text, whole, withDefault } from './parameters.js';
@@ -50,7 +50,7 @@ const WAITS = { requests: number, waitedMs: number, answered: number, medianMs: 
 const TOOL = { calls: number, failed: number, toolMs: number };
 
 /** Adds the routes of the trends: what agents cost, how long they waited for people, and the time and failures of their tools. */
-export function trendRoutes(history: HistoryReader): ApiPlugin {
+export function trendRoutes(history: HistoryReader): ReadRoutes {
   let prices: Promise<EstimateCost> | undefined;
   return ({ api }) => {
     const usage = {

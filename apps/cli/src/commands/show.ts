@@ -1,0 +1,71 @@
+import { type Call, formatCount, formatDuration, type Turn } from '@aepkit/activity';
+import { Command } from '@commander-js/extra-typings';
+
+import { CliError, EXIT, type FlagsOf } from '../command.js';
+import { positive, URL_FLAG } from '../flags.js';
+import { HistoryClient, MAX_PAGE } from '../history.js';
+import { clip, column, oneLine, type Paint, painter, print } from '../terminal.js';
+import { sessionLines } from './sessions.js';
+import { formatCost, type Usage } from './usage.js';
+
+/** `aep show`. */
+export const showCommand = new Command('show')
+  .description('Show the turns of a session, what failed, and the calls of its latest turn.')
+  .argument('<session>', 'Id of the session, or its first characters')
+  .option('--turn <n>', 'Show only the turn with this number, and all its calls', positive)
+  .option(...URL_FLAG)
+  .option('--json', 'Print one JSON object')
+  .addHelpText('after', '\nExample: aep show 3f2a');
+showCommand.action(show);
+
+async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<void> {
+  const history = new HistoryClient(flags);
+  const [session] = await history.find(id);
+  const route = `sessions/${session.key}`;
+  const all = await allRows<Turn>(history, `${route}/turns`);
+  // Numbers have the order of arrival, and an import adds past turns after later ones.
+  const turns = all.filter(({ number }) => number === (flags.turn ?? number)).sort((a, b) => a.startedAt - b.startedAt);
+  const latest = turns.at(-1);
+  if (latest === undefined && flags.turn !== undefined) throw new CliError(`the session has ${formatCount(all.length, 'turn')}. Leave out --turn to list them`, EXIT.usage);
+  const calls = await allRows<Call>(history, `${route}/calls`, { turn: latest?.number });
+  const failures = await allRows<Call>(history, `${route}/calls`, { turn: flags.turn, outcome: 'failed' });
+  const { rows: usage } = await history.get<Usage>('usage', { by: 'turn', session: session.key, limit: 1000 });
+  if (flags.json === true) {
+    await print(JSON.stringify({ session, turns, calls, failures, usage }));
+    return;
+  }
+  const paint = painter(process.stdout);
+  const about = [session.session, session.folder, session.branch, session.model].filter((part) => part !== null);
+  await print([...sessionLines([session], history.now, paint), paint.dim(about.map(oneLine).join('  '))].join('\n'));
+  if (latest === undefined) for (const call of calls) await print(callText(call, paint));
+  for (const turn of turns) {
+    await print(`\n${turnLine(turn, usage.find((row) => row.turn === turn.number)?.cost.usd ?? null, paint)}`);
+    if (turn.prompt !== null) await print(`  > ${clip(oneLine(turn.prompt), 300)}`);
+    for (const call of turn === latest ? calls : failures.filter((each) => each.turn === turn.number)) await print(callText(call, paint));
+    if (turn.error !== null) await print(paint.red(`  Error: ${oneLine(turn.error)}`));
+    if (turn.answer !== null) await print(`  ${clip(oneLine(turn.answer), 300)}`);
+  }
+}
+
+async function allRows<Row extends Turn | Call>(history: HistoryClient, route: string, query = {}): Promise<Row[]> {
+  const all: Row[] = [];
+  for (;;) {
+    const { rows } = await history.get<{ rows: Row[] }>(route, { ...query, after: all.at(-1)?.number, limit: MAX_PAGE });
+    all.push(...rows);
+    if (rows.length < MAX_PAGE) return all;
+  }
+}
+
+function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, usd: number | null, paint: Paint): string {
+  const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
+  const cost = usd === null ? '' : `, about ${formatCost(usd)}`;
+  return `${paint.bold(`Turn ${number}`)}  ${new Date(startedAt).toLocaleString('sv-SE')}  ${outcome}  ${formatCount(calls, 'call')}${failed}${cost}`;
+}
+
+function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call, paint: Paint): string {
+  const length = ms === null ? '' : ms < 10_000 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
+  const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
+  const line = `  ${new Date(startedAt).toLocaleTimeString('sv-SE')}  ${mark}  ${column(length, 10)}  ${oneLine(tool)}  ${clip(oneLine(text ?? ''), 80)}`.trimEnd();
+  const reason = error ?? (exitCode === null ? null : `Exit code ${exitCode}`);
+  return reason === null ? line : `${line}\n            ${paint.red(clip(oneLine(reason), 300))}`;
+}

@@ -1,0 +1,126 @@
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { resolve, sep } from 'node:path';
+
+import type { SessionOverview } from '@aepkit/activity';
+import { historyFile } from '@aepkit/collector/data-folder';
+
+import { CliError, EXIT } from './command.js';
+import { type EndpointFlags, fetchJson, findEndpoint, NotReachedError, responseError, usersCollector } from './endpoint.js';
+import { escapeText, say } from './terminal.js';
+
+/** A session of the collector. */
+export interface Session extends SessionOverview {
+  readonly key: number;
+}
+
+type Query = Readonly<Record<string, string | number | undefined>>;
+
+/** Most rows that one request returns. */
+export const MAX_PAGE = 500;
+const MAX_SUGGESTIONS = 5;
+/** Where any name is valid, a shorter one is not taken for the beginning of an id. So `s1` does not mean `s10`. */
+const MIN_PREFIX_LENGTH = 4;
+
+/** Says that an answer comes from the data folder. */
+export const NO_COLLECTOR = 'No collector runs, so the latest work of your agents is missing. Start it with: aep collector';
+
+/** Asks the history: a collector, or the data folder if your own collector does not run. Its methods throw CliError. */
+export class HistoryClient {
+  /** Whether the last answer came from the data folder, because no collector runs. */
+  isOffline = false;
+  /** Time of the collector at the last list of sessions, in milliseconds since 1970. */
+  now: number = Date.now();
+  readonly #flags: EndpointFlags & { readonly data?: string };
+
+  constructor(flags: EndpointFlags & { readonly data?: string }) {
+    this.#flags = flags;
+  }
+
+  /** Returns the answer of a route under `/api/`. */
+  async get<Answer extends object>(route: string, query: Query = {}): Promise<Answer> {
+    const parameters = Object.entries(query).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, String(value)]]));
+    const path = `api/${route}?${new URLSearchParams(parameters).toString()}`;
+    const { data } = this.#flags;
+    return (data === undefined ? await this.#askCollector(path) : await askFolder(data, path)) as Answer;
+  }
+
+  /** Returns sessions, the one with the latest Event first. */
+  async sessions(query: Query, limit = Infinity): Promise<Session[]> {
+    const found: Session[] = [];
+    let before: string | undefined;
+    do {
+      const page = await this.get<{ now: number; sessions?: Session[]; next?: string }>('sessions', { ...query, before, limit: Math.min(MAX_PAGE, limit - found.length) });
+      if (!Array.isArray(page.sessions)) throw new CliError('the program at this address is not a collector. Check --url');
+      found.push(...page.sessions);
+      before = page.next;
+      this.now = page.now;
+    } while (before !== undefined && found.length < limit);
+    return found;
+  }
+
+  /** Returns the session with an id, or the only one whose id starts with it. If several sources report that session, there is one for each. */
+  async find(id: string): Promise<readonly [Session, ...Session[]]> {
+    const [first, ...others] = id === '' ? [] : meantBy(id, await this.sessions({ id }));
+    if (first === undefined) throw new CliError(`found no session whose id starts with ${escapeText(id)}. List them with: aep sessions`);
+    return [first, ...others];
+  }
+
+  /** Returns the whole id for its beginning. An unknown one stays as it is: the session may start later, and a relay has no list. */
+  async wholeId(id: string): Promise<string> {
+    const found = id.length < MIN_PREFIX_LENGTH ? [] : await this.sessions({ id }).catch(() => []);
+    return meantBy(id, found)[0]?.session ?? id;
+  }
+
+  /** The key of the owner is read each time, since a restart of the collector changes it. */
+  async #askCollector(path: string): Promise<unknown> {
+    const endpoint = await findEndpoint(this.#flags);
+    try {
+      const answer = await fetchJson(endpoint, path, { missing: 'has no history' });
+      if (typeof answer !== 'object' || answer === null) throw new CliError(`${endpoint.url} is not a collector. Check --url`);
+      this.isOffline = false;
+      return answer;
+    } catch (error) {
+      const { data } = usersCollector();
+      const isOwn = (this.#flags.url ?? process.env.AEP_URL ?? '') === '';
+      if (!(error instanceof NotReachedError && isOwn && existsSync(historyFile(data)))) throw error;
+      if (!this.isOffline) say(NO_COLLECTOR);
+      this.isOffline = true;
+      return await askFolder(data, path);
+    }
+  }
+}
+
+/** Returns flags with the whole ids in `--session`. */
+export async function withWholeIds<Flags extends EndpointFlags & { readonly session?: string[] }>(flags: Flags): Promise<Flags> {
+  const history = new HistoryClient(flags);
+  return flags.session === undefined ? flags : { ...flags, session: await Promise.all(flags.session.map((id) => history.wholeId(id))) };
+}
+
+async function askFolder(folder: string, path: string): Promise<unknown> {
+  const { askData } = await import('@aepkit/collector/stored-events');
+  const response = await askData(folder, `/${path}`);
+  if (!response.ok) throw await responseError({ url: 'the history', token: undefined }, response);
+  return await response.json();
+}
+
+function meantBy(id: string, found: readonly Session[]): readonly Session[] {
+  const ids = new Set(found.map(({ session }) => session));
+  if (ids.has(id)) return found.filter(({ session }) => session === id);
+  if (ids.size <= 1) return found;
+  throw new CliError(escapeText(`the ids of ${ids.size} sessions start with ${id}. Use more characters: ${[...ids].slice(0, MAX_SUGGESTIONS).join(', ')}`), EXIT.usage);
+}
+
+/** Returns the names that sessions can have for a folder: with `~` for the home folder, and with the whole path at the capture level `full`. */
+export function folderNames(path: string): readonly [string, ...string[]] {
+  const home = homedir();
+  const folder = resolve(path === '~' || path.startsWith('~/') ? home + path.slice(1) : path);
+  return folder === home || folder.startsWith(home + sep) ? [`~${folder.slice(home.length)}`, folder] : [folder];
+}
+
+/** Returns the name of a folder under which the history has sessions. */
+export async function storedFolder(history: HistoryClient, path: string | undefined): Promise<string | undefined> {
+  if (path === undefined) return undefined;
+  const [short, whole] = folderNames(path);
+  return whole === undefined || (await history.sessions({ folder: short }, 1)).length > 0 ? short : whole;
+}
