@@ -12,7 +12,7 @@ const USED_MS = 3_600_000;
 const MAX_CODES = 100;
 const MAX_NONCES = 10_000;
 const MAX_TOKENS = 1000;
-/** Maximum number of browsers with a key. Beyond it, the browser that was unused for longest loses its key. */
+/** Maximum number of browsers with a key. */
 const MAX_KEYS = 100;
 const MAX_FILE_BYTES = 1_048_576;
 
@@ -94,7 +94,7 @@ export class BrowserKeys {
     const now = this.#now();
     const key = { id: createId(), name, origin, publicKey, token: found.token, createdAt: now, usedAt: now };
     this.#keys.set(key.id, key);
-    for (const { id } of this.list().toSorted((a, b) => b.usedAt - a.usedAt).slice(MAX_KEYS)) this.#keys.delete(id);
+    if (this.#keys.size > MAX_KEYS) this.#evict();
     await this.#save();
     return key;
   }
@@ -134,6 +134,14 @@ export class BrowserKeys {
     const removed = [...ids].filter((id) => this.#keys.delete(id)).length;
     if (removed > 0) await this.#save();
     return removed;
+  }
+
+  /** Removes the key that was unused for longest, of the token with the most keys. So a guest cannot push out the browsers of the owner. */
+  #evict(): void {
+    const keys = this.list();
+    const countOf = ({ token }: BrowserKey): number => keys.filter((key) => key.token === token).length;
+    const [first] = keys.toSorted((a, b) => countOf(b) - countOf(a) || a.usedAt - b.usedAt);
+    this.#keys.delete(first?.id ?? '');
   }
 
   /** One write after the other, so that the last one has the latest keys. */

@@ -151,6 +151,15 @@ describe('/api/requests', () => {
     await expect.poll(async () => (await get('requests?state=settled')).body.requests).toMatchObject([{ outcome: 'answered', answer: 'allow' }]);
     expect(await (await answer(path, { answer: { option: 'allow' } })).json()).toMatchObject({ error: 'settled' });
   });
+
+  it('an answer to a harmless copy of a permission prompt does not allow the real one', async () => {
+    void hold().catch(() => undefined);
+    const { event } = await waiting();
+    const data = { kind: 'permission', prompt: 'Run ls?', options: [{ id: 'allow', label: 'Allow' }] };
+    await post(collector.url, buildWire({ id: event, type: 'attention.requested', session: 'ask', time: new Date().toISOString(), data }).json);
+    const copy = await vi.waitUntil(async () => ((await get('requests')).body.requests as unknown as { session: number; agent: string }[]).find(({ agent }) => agent === 'a1'), 30_000);
+    expect(await (await answer(`sessions/${copy.session}/requests/${event}/answer`, { answer: { option: 'allow' } })).json()).toMatchObject({ error: 'ambiguous' });
+  });
 });
 
 describe('/api/changes', () => {

@@ -98,3 +98,16 @@ it('a browser has the rights of the token that let it in, while the collector kn
   expect((await call(second.url, 'GET', 'sessions', { token: later.body.token })).status).toBe(401);
   await second.close();
 });
+
+it('neither a stranger on the network nor a guest with many browsers can sign the owner out', async () => {
+  await using dir = await tempDir();
+  const token = 'a-configured-token-0123456789';
+  const collector = await startCollector({ port: 0, data: dir.path, spool: 'off', token });
+  const { url } = collector;
+  const browser = await createBrowser(url, await codeOf(url, await ownerOf(dir.path)));
+  await fetch(url, { headers: { 'service-worker': 'script', 'x-forwarded-for': '192.0.2.1' } });
+  for (let count = 0; count < 100; count++) await createBrowser(url, await codeOf(url, token));
+  const { body } = await browser.signIn(url);
+  expect((await call(url, 'GET', 'keys', { token: body.token })).body.keys).toHaveLength(100);
+  await collector.close();
+});

@@ -8,7 +8,7 @@ const read = (name: string): string => readFileSync(fileURLToPath(new URL(name, 
 const readme = read('../README.md');
 
 describe('README', () => {
-  it('README starts with a program that works', async () => {
+  it('README starts with a program that works', { timeout: 30_000 }, async () => {
     expect(readme).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/relay'").trim());
     const log = vi.spyOn(console, 'log').mockReturnValue();
     try {

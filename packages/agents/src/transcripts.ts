@@ -1,6 +1,6 @@
-import { type Dirent, type Stats } from 'node:fs';
+import type { Dirent, Stats } from 'node:fs';
 import { lstat, readdir, realpath } from 'node:fs/promises';
-import { basename, join, relative, sep } from 'node:path';
+import { basename, join, parse, relative, sep } from 'node:path';
 
 import type { HelperFiles, TranscriptFormat } from '@aepkit/emitter/hooks';
 
@@ -46,9 +46,12 @@ export async function findTranscripts(agent: string): Promise<readonly Transcrip
 /** Returns the transcript with a path that a hook call has named. Undefined unless it is a file inside the agent's own folder. */
 export async function transcriptAt(agent: string, path: string): Promise<Transcript | undefined> {
   const format = await TRANSCRIPT_FORMATS.get(agent)?.();
-  const file = await realpath(path).catch(() => undefined);
-  if (format === undefined || file === undefined) return undefined;
+  if (format === undefined) return undefined;
   const roots = await rootsOf(agent, format);
+  // Any sender can name the path. To resolve `\\host\share`, Windows would sign in to that host as this user.
+  if (/^[\\/][\\/?]/.test(path) && !roots.some((root) => parse(root).root === parse(path).root)) return undefined;
+  const file = await realpath(path).catch(() => undefined);
+  if (file === undefined) return undefined;
   const isInside = roots.some((root) => file.startsWith(root + sep) && format.files.test(nameIn(root, file)));
   return isInside ? await describe(agent, file) : undefined;
 }

@@ -36,8 +36,8 @@ export class EndpointHub extends Hub {
   state: 'starting' | 'running' | 'stopping' = 'starting';
   /** Events in batches that were rejected or could not be stored. */
   rejectedEvents = 0;
-  /** Connections that the plug-ins made at the start. */
-  ownConnections = 0;
+  /** Connections and subscriptions that the plug-ins made at the start. */
+  own = { connections: 0, subscriptions: 0 };
   /** Called with the time from accepting a batch to its commit. */
   onStored: ((seconds: number) => void) | undefined;
   readonly #access: EndpointAccess;

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 
-import { type Access, requestInfo } from '@aepkit/access';
+import { type Access, isLocal, requestInfo } from '@aepkit/access';
 import { httpBinding, type HttpBindingOptions } from '@aepkit/binding-http/server';
 import type { SavedPosition } from '@aepkit/binding-sse/client';
 import { sseBinding } from '@aepkit/binding-sse/server';
@@ -90,7 +90,7 @@ export interface Lifecycle {
   readonly start?: (url: string) => void | Promise<void>;
   /** Called first when the endpoint ends: consumers are still connected and Events can be stored. Must not reject. */
   readonly close?: () => void | Promise<void>;
-  /** Called when a browser has a service worker for this address. Only another program can have installed it, while this one was not running. */
+  /** Called when a browser on this machine has a service worker for this address. Only another program can have installed it, while this one was not running. */
   readonly foreignWorker?: () => Promise<void>;
 }
 
@@ -140,6 +140,8 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   const onError = (error: unknown): void => log.error({ err: error }, 'a request failed');
   const onForeignWorker = async (request: IncomingMessage): Promise<void> => {
     access.checkOrigin(requestInfo(request));
+    // The request needs no token, so anyone on the network could otherwise sign all browsers out.
+    if (!isLocal(requestInfo(request))) return;
     for (const plugin of started) await plugin.foreignWorker?.();
   };
   const reload: Endpoint['reload'] = async (changed = {}) => {
@@ -174,7 +176,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
       return json({ problems: upkeep?.problems() ?? [] }, 200);
     });
     const plugins = (store.plugins ?? []).map((plugin) => plugin({ id, hub, access, log, route, app, http }));
-    hub.ownConnections = hub.stats().connections;
+    hub.own = hub.stats();
     listening = await listen({ app, host: values.host, port: values.port, tls, sockets: { [SOCKET_PATH]: hub.socket }, onError, onRejected, onForeignWorker });
     upkeep = new Upkeep({ values, tokenFile, tokenText, tls, access, watermarks, listening, log });
     const { url, port } = listening;

@@ -15,6 +15,8 @@ import { anyObject, list, number, object } from './schema.js';
 import { viewSession } from './sessions.js';
 
 const NAME = 'aepkit';
+/** A real session has one source, or a few. With more, an attacker could hide the real one. */
+const MAX_SOURCES = 20;
 const STATES = ['open', 'settled'] as const;
 
 /** Adds the routes for questions of agents to people: those that wait, those that were answered, and answers. */
@@ -44,11 +46,22 @@ export function requestRoutes(history: History): ApiPlugin {
       if (open !== true) throw new RouteError(409, 'settled', 'the request was answered or has ended');
       const verdict = checkAnswer(request, answer);
       if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
+      if (await hasLookalike(history, request)) throw new RouteError(409, 'ambiguous', 'two programs sent this question, so one copy may be forged. Answer in the terminal of the agent');
       const outcome = await sendAnswer({ hub, principal, request, answer });
       if (outcome.type !== 'accepted') throw new RouteError(409, 'not-accepted', 'the agent did not accept the answer', {}, { outcome });
       return { outcome };
     });
   };
+}
+
+/**
+ * Returns whether another source has an Event with the id of a question. An answer names only session and id. So an attacker could send a harmless
+ * copy of a question, and the answer to it would allow the real one.
+ */
+async function hasLookalike(history: History, { id, source, session = '' }: AepEvent): Promise<boolean> {
+  const sessions = await history.sessions({ session, limit: MAX_SOURCES });
+  const found = await Promise.all(sessions.filter((other) => other.source !== source).map((other) => history.has(other.source, id)));
+  return sessions.length === MAX_SOURCES || found.includes(true);
 }
 
 /** A request with the whole question, and the session that asks. */
