@@ -1,11 +1,10 @@
-import type { Capture } from './capture.js';
-import { compactLength, numberLength } from './compact-length.js';
-import { issueAt, type EnvelopeIssue } from './errors.js';
+import { type EnvelopeIssue, issueAt } from './errors.js';
 import { isAgentScoped, isEventType, isForeignEmitter } from './event-type.js';
-import { CORE_ATTRIBUTES, extensionNameIssue, extensionValueIssue } from './extensions.js';
-import { memberPath } from './path.js';
-import { isRfc3339 } from './rfc3339.js';
-import type { Severity } from './severity.js';
+import { CORE_ATTRIBUTES, extensionIssue } from './extensions.js';
+import { isObject, memberPath } from './json.js';
+import { isCapture, isSeverity } from './levels.js';
+import { compactLength } from './proof.js';
+import { isRfc3339 } from './time.js';
 import { AEP_VERSION } from './version.js';
 
 const SECTION = 'AEP-0001 §5.1';
@@ -17,30 +16,8 @@ const ASCII_SOURCE = /^[A-Za-z][A-Za-z0-9+.-]*:[!-~]*$/;
 const SOURCE = /^[A-Za-z][A-Za-z0-9+.-]*:[^\s\u0000-\u001f\u007f-\u009f]*$/;
 
 /** Attributes whose presence is checked, as bits of a set. */
-const AEP = 512;
-const ID = 1;
-const TYPE = 2;
-const TIME = 4;
-const SOURCE_BIT = 8;
-const AGENT = 16;
-const SESSION = 32;
-const SEQ = 64;
-const RUN = 128;
-const STEP = 256;
-const ALWAYS: number = AEP | ID | TYPE | TIME | SOURCE_BIT | AGENT;
-
-const BITS: readonly (readonly [number, string])[] = [
-  [AEP, 'aep'],
-  [ID, 'id'],
-  [TYPE, 'type'],
-  [TIME, 'time'],
-  [SOURCE_BIT, 'source'],
-  [AGENT, 'agent'],
-  [SESSION, 'session'],
-  [SEQ, 'seq'],
-  [RUN, 'run'],
-  [STEP, 'step'],
-];
+const BIT = { aep: 1, id: 2, type: 4, time: 8, source: 16, agent: 32, session: 64, seq: 128, run: 256, step: 512 } as const;
+const ALWAYS = BIT.aep | BIT.id | BIT.type | BIT.time | BIT.source | BIT.agent;
 
 /**
  * Checks the envelope rules: attributes, names and scope. Accepts any value. Below the top level it only measures.
@@ -48,124 +25,77 @@ const BITS: readonly (readonly [number, string])[] = [
  * Returns the first issue. For a valid Event it returns the length for `isCompact`, measured up to `room` levels deep. One pass does both,
  * because every endpoint calls this for every Event.
  */
-export function checkEnvelope(value: unknown, room: number): EnvelopeIssue | number {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    return issueAt('not-an-object', '$', 'AEP-0001 §5', 'an Event is a JSON object');
-  }
-  const event = value as Readonly<Record<string, unknown>>;
+export function checkEnvelope(event: unknown, room: number): EnvelopeIssue | number {
+  if (!isObject(event)) return issueAt('not-an-object', '$', 'AEP-0001 §5', 'an Event is a JSON object');
   // Check the version first. An Event of another version has other rules.
   if (event.aep !== AEP_VERSION) return versionIssue(event.aep);
   let present = 0;
   let length = 1;
   for (const name in event) {
     if (!Object.prototype.hasOwnProperty.call(event, name)) continue;
-    length += name.length + 4;
     const attribute = event[name];
     if (attribute === undefined && CORE_ATTRIBUTES.includes(name)) continue;
-    switch (name) {
-      case 'aep':
-        length += AEP_VERSION.length + 2;
-        present |= AEP;
-        break;
-      case 'id':
-        if (!isText(attribute)) return textIssue(name);
-        length += attribute.length + 2;
-        present |= ID;
-        break;
-      case 'type':
-        if (typeof attribute !== 'string' || !isEventType(attribute)) {
-          return issueAt('invalid-type', '$.type', 'AEP-0001 §6', TYPE_FORMS);
-        }
-        length += attribute.length + 2;
-        present |= TYPE;
-        break;
-      case 'time':
-        if (typeof attribute !== 'string' || !isRfc3339(attribute)) {
-          return issueAt('invalid-attribute', '$.time', SECTION, 'must be an RFC 3339 date-time with a time zone');
-        }
-        length += attribute.length + 2;
-        present |= TIME;
-        break;
-      case 'source':
-        if (typeof attribute !== 'string' || !isSource(attribute)) {
-          return issueAt('invalid-attribute', '$.source', SECTION, 'must be a URI with a scheme and without white space');
-        }
-        length += attribute.length + 2;
-        present |= SOURCE_BIT;
-        break;
-      case 'agent':
-        if (!isText(attribute)) return textIssue(name);
-        length += attribute.length + 2;
-        present |= AGENT;
-        break;
-      case 'session':
-        if (!isText(attribute)) return textIssue(name);
-        length += attribute.length + 2;
-        present |= SESSION;
-        break;
-      case 'run':
-        if (!isText(attribute)) return textIssue(name);
-        length += attribute.length + 2;
-        present |= RUN;
-        break;
-      case 'step':
-        if (!isText(attribute)) return textIssue(name);
-        length += attribute.length + 2;
-        present |= STEP;
-        break;
-      case 'subject':
-      case 'cause':
-        if (!isText(attribute)) return textIssue(name);
-        length += attribute.length + 2;
-        break;
-      case 'seq':
-      case 'epoch':
-        if (!isCount(attribute)) return countIssue(name, attribute);
-        length += numberLength(attribute);
-        if (name === 'seq') present |= SEQ;
-        break;
-      case 'traceparent':
-        if (typeof attribute !== 'string' || !TRACEPARENT.test(attribute)) {
-          return issueAt('invalid-attribute', '$.traceparent', SECTION, 'must be a W3C trace context value');
-        }
-        length += attribute.length + 2;
-        break;
-      case 'severity':
-        if (!isSeverity(attribute)) return issueAt('invalid-attribute', '$.severity', SECTION, 'must be one of the six severities');
-        length += attribute.length + 2;
-        break;
-      case 'capture':
-        if (!isCapture(attribute)) return issueAt('invalid-attribute', '$.capture', SECTION, 'must be one of the four capture levels');
-        length += attribute.length + 2;
-        break;
-      case 'data':
-        if (typeof attribute !== 'object' || attribute === null || Array.isArray(attribute)) {
-          return issueAt('invalid-attribute', '$.data', SECTION, 'must be an object');
-        }
-        length += compactLength(attribute, room - 1);
-        break;
-      default: {
-        const issue = extensionNameIssue(name) ?? extensionValueIssue(name, attribute);
-        if (issue !== undefined) return issue;
-        length += compactLength(attribute, 0);
-      }
-    }
+    const bit = checkAttribute(name, attribute);
+    if (typeof bit !== 'number') return bit;
+    present |= bit;
+    length += name.length + 4 + (typeof attribute === 'string' ? attribute.length + 2 : compactLength(attribute, room - 1));
   }
   if ((present & ALWAYS) !== ALWAYS) return missing(ALWAYS & ~present, SECTION);
   return scopeIssue(event.type as string, present) ?? length;
 }
 
+/** Returns the issue of an attribute. For a valid one it returns its bit, or 0 if it has none. */
+function checkAttribute(name: string, value: unknown): EnvelopeIssue | number {
+  switch (name) {
+    case 'aep':
+      return BIT.aep;
+    case 'id':
+      return stringIssue(name, value) ?? BIT.id;
+    case 'type':
+      return typeof value === 'string' && isEventType(value) ? BIT.type : issueAt('invalid-type', '$.type', 'AEP-0001 §6', TYPE_FORMS);
+    case 'time':
+      return typeof value === 'string' && isRfc3339(value) ? BIT.time : invalid(name, 'must be an RFC 3339 date-time with a time zone');
+    case 'source':
+      return typeof value === 'string' && isSource(value) ? BIT.source : invalid(name, 'must be a URI with a scheme and without white space');
+    case 'agent':
+      return stringIssue(name, value) ?? BIT.agent;
+    case 'session':
+      return stringIssue(name, value) ?? BIT.session;
+    case 'run':
+      return stringIssue(name, value) ?? BIT.run;
+    case 'step':
+      return stringIssue(name, value) ?? BIT.step;
+    case 'subject':
+    case 'cause':
+      return stringIssue(name, value) ?? 0;
+    case 'seq':
+      return isCount(value) ? BIT.seq : countIssue(name, value);
+    case 'epoch':
+      return isCount(value) ? 0 : countIssue(name, value);
+    case 'traceparent':
+      return typeof value === 'string' && TRACEPARENT.test(value) ? 0 : invalid(name, 'must be a W3C trace context value');
+    case 'severity':
+      return isSeverity(value) ? 0 : invalid(name, 'must be one of the six severities');
+    case 'capture':
+      return isCapture(value) ? 0 : invalid(name, 'must be one of the four capture levels');
+    case 'data':
+      return isObject(value) ? 0 : invalid(name, 'must be an object');
+    default:
+      return extensionIssue(name, value) ?? 0;
+  }
+}
+
 /** Checks which of `session`, `seq`, `run` and `step` the type requires and forbids (AEP-0001 §5.2). */
 function scopeIssue(type: string, present: number): EnvelopeIssue | undefined {
   if (isAgentScoped(type)) {
-    const wrong = present & (SESSION | SEQ | RUN | STEP);
+    const wrong = present & (BIT.session | BIT.seq | BIT.run | BIT.step);
     return wrong === 0 ? undefined : forbidden(wrong, 'an agent-scoped Event belongs to no session');
   }
   if (isForeignEmitter(type)) {
-    if ((present & SESSION) === 0) return missing(SESSION, SCOPE);
-    return (present & SEQ) === 0 ? undefined : forbidden(SEQ, 'only the owner of the session numbers its Events');
+    if ((present & BIT.session) === 0) return missing(BIT.session, SCOPE);
+    return (present & BIT.seq) === 0 ? undefined : forbidden(BIT.seq, 'only the owner of the session numbers its Events');
   }
-  const lacking = (SESSION | SEQ) & ~present;
+  const lacking = (BIT.session | BIT.seq) & ~present;
   return lacking === 0 ? undefined : missing(lacking, SCOPE);
 }
 
@@ -173,30 +103,32 @@ function missing(bits: number, section: string): EnvelopeIssue {
   return issueAt('missing-attribute', memberPath(firstOf(bits)), section, 'the attribute is missing');
 }
 
-function forbidden(bits: number, says: string): EnvelopeIssue {
-  return issueAt('forbidden-attribute', memberPath(firstOf(bits)), SCOPE, says);
+function forbidden(bits: number, detail: string): EnvelopeIssue {
+  return issueAt('forbidden-attribute', memberPath(firstOf(bits)), SCOPE, detail);
 }
 
 function firstOf(bits: number): string {
-  return BITS.find(([bit]) => (bits & bit) !== 0)?.[1] ?? '';
+  return Object.entries(BIT).find(([, bit]) => (bits & bit) !== 0)?.[0] ?? '';
 }
 
-function versionIssue(attribute: unknown): EnvelopeIssue {
-  if (attribute === undefined) return issueAt('missing-attribute', '$.aep', SECTION, 'the attribute is missing');
-  return typeof attribute === 'string'
-    ? issueAt('unsupported-version', '$.aep', SECTION, `the version is not ${AEP_VERSION}`)
-    : issueAt('invalid-attribute', '$.aep', SECTION, `must be the string ${AEP_VERSION}`);
+function versionIssue(value: unknown): EnvelopeIssue {
+  if (value === undefined) return missing(BIT.aep, SECTION);
+  if (typeof value !== 'string') return invalid('aep', `must be the string ${AEP_VERSION}`);
+  return issueAt('unsupported-version', '$.aep', SECTION, `the version is not ${AEP_VERSION}`);
 }
 
-function textIssue(name: string): EnvelopeIssue {
-  return issueAt('invalid-attribute', memberPath(name), SECTION, 'must be a string that is not empty');
+function invalid(name: string, detail: string): EnvelopeIssue {
+  return issueAt('invalid-attribute', memberPath(name), SECTION, detail);
+}
+
+function stringIssue(name: string, value: unknown): EnvelopeIssue | undefined {
+  return typeof value === 'string' && value !== '' ? undefined : invalid(name, 'must be a string that is not empty');
 }
 
 function countIssue(name: string, attribute: unknown): EnvelopeIssue {
   const tooLarge = typeof attribute === 'bigint' ? attribute > 0n : Number.isInteger(attribute) && (attribute as number) > 0;
-  return tooLarge
-    ? issueAt('unsafe-integer', memberPath(name), 'AEP-0001 §7.1', 'must be at most 2^53-1')
-    : issueAt('invalid-attribute', memberPath(name), SECTION, 'must be an integer of at least 0');
+  if (!tooLarge) return invalid(name, 'must be an integer of at least 0');
+  return issueAt('unsafe-integer', memberPath(name), 'AEP-0001 §7.1', 'must be at most 2^53-1');
 }
 
 /** The last valid source. Events arrive in runs of one source, and this is the longest string to check. */
@@ -210,36 +142,6 @@ function isSource(text: string): boolean {
   return true;
 }
 
-function isText(value: unknown): value is string {
-  return typeof value === 'string' && value !== '';
-}
-
 function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
-function isSeverity(value: unknown): value is Severity {
-  switch (value) {
-    case 'debug':
-    case 'info':
-    case 'notice':
-    case 'warning':
-    case 'error':
-    case 'critical':
-      return true;
-    default:
-      return false;
-  }
-}
-
-function isCapture(value: unknown): value is Capture {
-  switch (value) {
-    case 'none':
-    case 'metadata':
-    case 'redacted':
-    case 'full':
-      return true;
-    default:
-      return false;
-  }
 }

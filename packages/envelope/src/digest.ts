@@ -3,8 +3,8 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import canonicalize from 'canonicalize';
 
 import { EnvelopeError } from './errors.js';
-import type { JsonValue } from './json.js';
 import { jsonIssue } from './json-issue.js';
+import type { JsonValue } from './json.js';
 
 const DIGEST_BYTES = 16;
 

@@ -22,28 +22,9 @@ import { isStatusError } from './internal/errors.js';
  * - `reserved-name`: an extension attribute has the name of a core attribute. Only from `checkExtensions`.
  * - `invalid-extension`: an extension attribute is not a string, an integer or a boolean.
  */
-export type EnvelopeErrorCode =
-  | 'invalid-utf8'
-  | 'byte-order-mark'
-  | 'invalid-json'
-  | 'not-json'
-  | 'duplicate-member'
-  | 'too-deep'
-  | 'too-large'
-  | 'lone-surrogate'
-  | 'not-an-object'
-  | 'missing-attribute'
-  | 'forbidden-attribute'
-  | 'unsupported-version'
-  | 'invalid-type'
-  | 'invalid-attribute'
-  | 'unsafe-integer'
-  | 'invalid-name'
-  | 'reserved-name'
-  | 'invalid-extension';
+export type EnvelopeErrorCode = (typeof CODES)[number];
 
-/** Every {@link EnvelopeErrorCode}. */
-export const ENVELOPE_ERROR_CODES: readonly EnvelopeErrorCode[] = Object.freeze([
+const CODES = [
   'invalid-utf8',
   'byte-order-mark',
   'invalid-json',
@@ -62,7 +43,10 @@ export const ENVELOPE_ERROR_CODES: readonly EnvelopeErrorCode[] = Object.freeze(
   'invalid-name',
   'reserved-name',
   'invalid-extension',
-] as const);
+] as const;
+
+/** Every {@link EnvelopeErrorCode}. */
+export const ENVELOPE_ERROR_CODES: readonly EnvelopeErrorCode[] = Object.freeze(CODES);
 
 /** One problem of an Event. */
 export interface EnvelopeIssue {
@@ -105,6 +89,6 @@ export class EnvelopeError extends Error {
 }
 
 /** Creates an issue. Its message consists of the path, the explanation and the section. */
-export function issueAt(code: EnvelopeErrorCode, path: string, section: string, says: string): EnvelopeIssue {
-  return { code, path, section, message: `${path}: ${says} (${section})` };
+export function issueAt(code: EnvelopeErrorCode, path: string, section: string, detail: string): EnvelopeIssue {
+  return { code, path, section, message: `${path}: ${detail} (${section})` };
 }

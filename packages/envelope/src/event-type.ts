@@ -45,13 +45,5 @@ export function isForeignEmitter(type: string): boolean {
 /** Whether a type is a command: one of the four core commands, or `x.{vendor}.control.…` (AEP-0001 §5.2, AEP-0004 §2). */
 export function isCommand(type: string): boolean {
   if (type.charCodeAt(0) === 0x78) return VENDOR_COMMAND.test(type);
-  switch (type) {
-    case 'control.attention.respond':
-    case 'control.cancel':
-    case 'control.pause':
-    case 'control.resume':
-      return true;
-    default:
-      return false;
-  }
+  return type === 'control.attention.respond' || type === 'control.cancel' || type === 'control.pause' || type === 'control.resume';
 }

@@ -1,6 +1,5 @@
-import type { Capture } from './capture.js';
 import type { JsonObject } from './json.js';
-import type { Severity } from './severity.js';
+import type { Capture, Severity } from './levels.js';
 
 /** Value of an extension attribute (AEP-0001 §5.4). Numbers are integers. Integers beyond ±(2^53−1) are exact `bigint`s. */
 export type ExtensionValue = string | number | boolean | bigint;
@@ -47,4 +46,35 @@ export interface AepEvent {
   readonly data?: JsonObject;
   /** Extension attributes. Their names match `[a-z0-9]{1,20}`. */
   readonly [extension: string]: ExtensionValue | JsonObject | undefined;
+}
+
+/**
+ * An Event with its text. Forward `json`, not a new serialisation of `event`.
+ *
+ * If the Event was parsed from a part of a larger string, `json` may keep that string in memory.
+ */
+export interface WireEvent {
+  /** The parsed Event. Do not change it, because `json` would no longer match. */
+  readonly event: AepEvent;
+  /** The received text as one JSON object on one line. Digits, escapes and the order of members are unchanged. */
+  readonly json: string;
+  /** The text exactly as received, if it differs from `json`. Only on commands, because a command must reach its target unchanged (AEP-0004 §4.4). */
+  readonly received?: string;
+  /** Set by a store that parses {@link WireEvent.event} only when it is read. Read it with `headOf`. */
+  readonly head?: EventHead;
+}
+
+/**
+ * The attributes that an endpoint reads of every Event that it forwards. A store that has them beside the text does not need to parse it
+ * for a replay.
+ */
+export interface EventHead {
+  readonly type: string;
+  readonly source: string;
+  /** Absent on agent-scoped Events. */
+  readonly session: string | undefined;
+  /** 0 if the Event has none. */
+  readonly epoch: number;
+  /** Absent on Events without a place in the order of their session (AEP-0001 §5.2). */
+  readonly seq: number | undefined;
 }

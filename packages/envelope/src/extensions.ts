@@ -1,5 +1,5 @@
-import { issueAt, type EnvelopeIssue } from './errors.js';
-import { memberPath } from './path.js';
+import { type EnvelopeIssue, issueAt } from './errors.js';
+import { isObject, memberPath } from './json.js';
 
 /** The sixteen context attributes and `data`, in the order of AEP-0001 §5.1. Extension attributes must not use these names. */
 export const CORE_ATTRIBUTES: readonly string[] = Object.freeze([
@@ -30,20 +30,6 @@ export function isExtensionName(name: string): boolean {
   return NAME.test(name) && !CORE.has(name);
 }
 
-/** Whether an extension attribute may have this value: a string, an integer or a boolean (AEP-0001 §5.4). */
-export function isExtensionValue(value: unknown): boolean {
-  switch (typeof value) {
-    case 'string':
-    case 'boolean':
-    case 'bigint':
-      return true;
-    case 'number':
-      return Number.isInteger(value);
-    default:
-      return false;
-  }
-}
-
 /**
  * Checks extension attributes before they are merged into an Event (AEP-0001 §5.4). Returns the first issue, or `undefined`.
  *
@@ -56,14 +42,10 @@ export function isExtensionValue(value: unknown): boolean {
  * if (issue !== undefined) throw new EnvelopeError(issue);
  */
 export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined {
-  if (typeof extensions !== 'object' || extensions === null || Array.isArray(extensions)) {
-    return issueAt('not-an-object', '$', 'AEP-0001 §5.4', 'extension attributes must be an object');
-  }
-  for (const [name, value] of Object.entries(extensions as Record<string, unknown>)) {
-    if (CORE.has(name)) {
-      return issueAt('reserved-name', memberPath(name), 'AEP-0001 §5.4', 'a core attribute has this name');
-    }
-    const issue = extensionNameIssue(name) ?? extensionValueIssue(name, value);
+  if (!isObject(extensions)) return issueAt('not-an-object', '$', 'AEP-0001 §5.4', 'extension attributes must be an object');
+  for (const [name, value] of Object.entries(extensions)) {
+    if (CORE.has(name)) return issueAt('reserved-name', memberPath(name), 'AEP-0001 §5.4', 'a core attribute has this name');
+    const issue = extensionIssue(name, value);
     if (issue !== undefined) return issue;
     if (typeof value === 'string' && !value.isWellFormed()) {
       return issueAt('lone-surrogate', memberPath(name), 'AEP-0001 §5', 'the string contains half of a surrogate pair');
@@ -72,14 +54,9 @@ export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined 
   return undefined;
 }
 
-/** Returns the issue of a name that is not a core attribute, if there is one. */
-export function extensionNameIssue(name: string): EnvelopeIssue | undefined {
-  if (NAME.test(name)) return undefined;
-  return issueAt('invalid-name', memberPath(name), 'AEP-0001 §5.4', 'names of extension attributes have 1 to 20 characters of a-z and 0-9');
-}
-
-/** Returns the issue of the value of an extension attribute, if there is one. */
-export function extensionValueIssue(name: string, value: unknown): EnvelopeIssue | undefined {
-  if (isExtensionValue(value)) return undefined;
+/** Returns the issue of an attribute that is not a core attribute, if there is one. */
+export function extensionIssue(name: string, value: unknown): EnvelopeIssue | undefined {
+  if (!NAME.test(name)) return issueAt('invalid-name', memberPath(name), 'AEP-0001 §5.4', 'names of extension attributes have 1 to 20 characters of a-z and 0-9');
+  if (typeof value === 'string' || typeof value === 'boolean' || typeof value === 'bigint' || Number.isInteger(value)) return undefined;
   return issueAt('invalid-extension', memberPath(name), 'AEP-0001 §5.4', 'an extension attribute must be a string, an integer or a boolean');
 }

@@ -26,11 +26,8 @@ export function createIdFactory(options: IdFactoryOptions = {}): (now?: number) 
   return (time = now()) => {
     const at = Math.floor(time);
     if (!(at >= 0 && at <= TIME_MAX)) throw new RangeError('the time of an id is 0 to 2^48-1 milliseconds');
-    if (at > lastTime) {
-      lastTime = at;
-      lastRandom = draw(random);
-    } else if (lastRandom === LAST_RANDOM) {
-      lastTime += 1;
+    if (at > lastTime || lastRandom === LAST_RANDOM) {
+      lastTime = Math.max(at, lastTime + 1);
       lastRandom = draw(random);
     } else {
       lastRandom = incrementBase32(lastRandom);

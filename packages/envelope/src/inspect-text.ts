@@ -1,4 +1,4 @@
-import type { PathSegment } from './path.js';
+import type { PathSegment } from './json.js';
 
 /** A problem in a JSON text that `JSON.parse` accepts. */
 export interface TextFinding {
@@ -6,77 +6,49 @@ export interface TextFinding {
   readonly path: readonly PathSegment[];
 }
 
-const QUOTE = 34;
 const BACKSLASH = 92;
+const NUMBER_TOKEN = /[-+.\deE]+/y;
 
 /**
  * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a duplicate member, too many levels, or half of a
  * surrogate pair. Calls `onNumber` with each number as written and its path. The path changes after the call.
  *
- * `JSON.parse` must accept the text. Takes linear time and needs no recursion. Used only if the fast checks in `parse-text.ts` do not decide.
+ * `JSON.parse` must accept the text. Takes linear time and needs no recursion. Used only if the fast checks in `proof.ts` do not decide.
  */
-export function inspectText(
-  text: string,
-  maxDepth: number,
-  onNumber?: (path: readonly PathSegment[], token: string) => void,
-): TextFinding | undefined {
+export function inspectText(text: string, maxDepth: number, onNumber?: (path: readonly PathSegment[], token: string) => void): TextFinding | undefined {
   const path: PathSegment[] = [];
-  /** Per open container: the names so far, or null for an array. */
-  const open: (Set<string> | null)[] = [];
-  let names: Set<string> | null = null;
-  let nameNext = false;
-  let at = 0;
-
-  while (at < text.length) {
-    const unit = text.charCodeAt(at);
-    switch (unit) {
-      case 0x7b:
-      case 0x5b: {
-        if (open.length >= maxDepth) return { code: 'too-deep', path };
-        names = unit === 0x7b ? new Set() : null;
-        nameNext = names !== null;
-        open.push(names);
-        path.push(nameNext ? '' : 0);
-        at += 1;
-        break;
-      }
-      case 0x7d:
-      case 0x5d:
-        open.pop();
-        path.pop();
-        names = open.at(-1) ?? null;
-        at += 1;
-        break;
-      case 0x2c:
-        nameNext = names !== null;
-        if (names === null) path[path.length - 1] = (path[path.length - 1] as number) + 1;
-        at += 1;
-        break;
-      case QUOTE: {
-        const end = endOfString(text, at);
-        const raw = text.slice(at + 1, end);
-        const value = raw.includes('\\') ? (JSON.parse(text.slice(at, end + 1)) as string) : raw;
-        // If one half of a pair is a raw character and the other an escape, only some readers see a pair.
-        const broken = !value.isWellFormed() || !raw.isWellFormed();
-        if (nameNext && names !== null) {
-          path[path.length - 1] = value;
-          if (names.has(value)) return { code: 'duplicate-member', path };
-          names.add(value);
-          nameNext = false;
-        }
-        if (broken) return { code: 'lone-surrogate', path };
-        at = end + 1;
-        break;
-      }
-      default:
-        if (unit === 0x2d || isDigit(unit)) {
-          const start = at;
-          do at += 1;
-          while (at < text.length && isNumberUnit(text.charCodeAt(at)));
-          onNumber?.(path, text.slice(start, at));
-        } else {
-          at += 1;
-        }
+  /** Per open container: the names so far, or `undefined` for an array. */
+  const open: (Set<string> | undefined)[] = [];
+  /** The names of the current object, if the next string is a name. */
+  let names: Set<string> | undefined;
+  for (let at = 0; at < text.length; at += 1) {
+    const char = text.charAt(at);
+    if (char === '"') {
+      const raw = text.slice(at + 1, endOfString(text, at));
+      const value = raw.includes('\\') ? (JSON.parse(`"${raw}"`) as string) : raw;
+      if (names !== undefined) path[path.length - 1] = value;
+      if (names?.has(value) === true) return { code: 'duplicate-member', path };
+      // If one half of a pair is a raw character and the other an escape, only some readers see a pair.
+      if (!value.isWellFormed() || !raw.isWellFormed()) return { code: 'lone-surrogate', path };
+      names?.add(value);
+      names = undefined;
+      at += raw.length + 1;
+    } else if (char === '{' || char === '[') {
+      if (open.length >= maxDepth) return { code: 'too-deep', path };
+      names = char === '{' ? new Set() : undefined;
+      open.push(names);
+      path.push(0);
+    } else if (char === '}' || char === ']') {
+      open.pop();
+      path.pop();
+    } else if (char === ',') {
+      names = open.at(-1);
+      if (names === undefined) path.push(Number(path.pop()) + 1);
+    } else if (onNumber !== undefined && (char === '-' || (char >= '0' && char <= '9'))) {
+      NUMBER_TOKEN.lastIndex = at;
+      const token = NUMBER_TOKEN.exec(text)?.[0] ?? char;
+      onNumber(path, token);
+      at += token.length - 1;
     }
   }
   return undefined;
@@ -85,24 +57,13 @@ export function inspectText(
 /** Whether a string has more levels than allowed. It need not be JSON. */
 export function opensDeeperThan(text: string, maxDepth: number): boolean {
   let depth = 0;
-  for (let at = 0; at < text.length; at += 1) {
-    switch (text.charCodeAt(at)) {
-      case 0x7b:
-      case 0x5b:
-        depth += 1;
-        if (depth > maxDepth) return true;
-        break;
-      case 0x7d:
-      case 0x5d:
-        depth -= 1;
-        break;
-      case QUOTE:
-        at = endOfString(text, at);
-        break;
-      default:
-    }
+  for (let at = 0; at < text.length && depth <= maxDepth; at += 1) {
+    const char = text[at];
+    if (char === '"') at = endOfString(text, at);
+    else if (char === '{' || char === '[') depth += 1;
+    else if (char === '}' || char === ']') depth -= 1;
   }
-  return false;
+  return depth > maxDepth;
 }
 
 /** Whether the quote at `at` is escaped: an odd number of backslashes comes before it. */
@@ -113,16 +74,38 @@ export function isEscaped(text: string, at: number): boolean {
 }
 
 /** Returns the index of the quote that ends the string, or the end of the text if there is none. */
-function endOfString(text: string, from: number): number {
+export function endOfString(text: string, from: number): number {
   let at = text.indexOf('"', from + 1);
   while (at !== -1 && isEscaped(text, at)) at = text.indexOf('"', at + 1);
   return at === -1 ? text.length : at;
 }
 
-function isDigit(unit: number): boolean {
-  return unit >= 48 && unit <= 57;
+/** Returns all integers beyond ±(2^53−1) with their exact values. `undefined` stands for a fraction that rounds to an integer. */
+export function unsafeIntegers(text: string): { readonly path: readonly PathSegment[]; readonly integer: bigint | undefined }[] {
+  const found: { path: readonly PathSegment[]; integer: bigint | undefined }[] = [];
+  inspectText(text, Infinity, (path, token) => {
+    const double = Number(token);
+    if (!Number.isFinite(double) || Math.abs(double) <= Number.MAX_SAFE_INTEGER) return;
+    found.push({ path: [...path], integer: exactInteger(token) });
+  });
+  return found;
 }
 
-function isNumberUnit(unit: number): boolean {
-  return isDigit(unit) || unit === 0x2e || unit === 0x65 || unit === 0x45 || unit === 0x2b || unit === 0x2d;
+const NUMBER = /^(-?)([0-9]+)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?$/;
+
+/**
+ * Returns the exact value of a JSON number if it is an integer, or `undefined` for a fraction. The number must be finite as a double, so
+ * the result has at most 309 digits.
+ */
+function exactInteger(token: string): bigint | undefined {
+  const match = NUMBER.exec(token);
+  if (match === null) return undefined;
+  const [, sign = '', whole = '', fraction = '', exponent = '0'] = match;
+  const digits = whole + fraction;
+  const kept = whole.length + Number(exponent);
+  const first = digits.search(/[1-9]/);
+  if (first === -1) return 0n;
+  if (kept <= first || /[1-9]/.test(digits.slice(kept))) return undefined;
+  const integer = BigInt(digits.slice(first, kept).padEnd(kept - first, '0'));
+  return sign === '' ? integer : -integer;
 }

@@ -1,6 +1,5 @@
-import { walkDepth } from './count-members.js';
-import { issueAt, type EnvelopeErrorCode, type EnvelopeIssue } from './errors.js';
-import { formatPath, type PathSegment } from './path.js';
+import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js';
+import { formatPath, type PathSegment } from './json.js';
 
 /**
  * Returns the first problem of a value that its text would be rejected for: too many levels, or half of a surrogate pair. `strict` also
@@ -29,48 +28,39 @@ function isFine(value: unknown, room: number, strict: boolean): boolean {
   return true;
 }
 
-interface Level {
-  readonly names: readonly string[] | undefined;
-  readonly holder: object;
-  readonly length: number;
-  next: number;
-}
-
 /** Works without recursion, so no depth can exhaust the stack. A cycle ends at the limit. */
 function findIssue(root: unknown, maxDepth: number, strict: boolean, at: readonly PathSegment[]): EnvelopeIssue | undefined {
   const path: PathSegment[] = [...at];
-  const levels: Level[] = [];
+  const levels: { readonly holder: object; readonly members: Iterator<[PathSegment, unknown], undefined> }[] = [];
   const ancestors = new Set<object>();
-  const fault = (code: EnvelopeErrorCode, says: string): EnvelopeIssue => issueAt(code, formatPath(path), 'AEP-0001 §5', says);
+  const issueHere = (code: EnvelopeErrorCode, detail: string): EnvelopeIssue => issueAt(code, formatPath(path), 'AEP-0001 §5', detail);
 
   const enter = (value: unknown): EnvelopeIssue | undefined => {
-    if (typeof value === 'string') return value.isWellFormed() ? undefined : fault('lone-surrogate', 'the string contains half of a surrogate pair');
+    if (typeof value === 'string') return value.isWellFormed() ? undefined : issueHere('lone-surrogate', 'the string contains half of a surrogate pair');
     if (typeof value !== 'object' || value === null) {
-      return strict && !isJsonScalar(value) ? fault('not-json', 'the value has no JSON form') : undefined;
+      return strict && !isJsonScalar(value) ? issueHere('not-json', 'the value has no JSON form') : undefined;
     }
-    if (strict && !isPlain(value)) return fault('not-json', 'the value is not plain data');
-    if (ancestors.has(value)) return fault('not-json', 'the value contains itself');
-    if (levels.length >= maxDepth) return fault('too-deep', 'too many levels of arrays and objects');
+    if (strict && !isPlain(value)) return issueHere('not-json', 'the value is not plain data');
+    if (ancestors.has(value)) return issueHere('not-json', 'the value contains itself');
+    if (levels.length >= maxDepth) return issueHere('too-deep', 'too many levels of arrays and objects');
     ancestors.add(value);
-    const names = Array.isArray(value) ? undefined : Object.keys(value);
-    levels.push({ names, holder: value, length: names === undefined ? (value as unknown[]).length : names.length, next: 0 });
+    levels.push({ holder: value, members: Array.isArray(value) ? value.entries() : Object.entries(value).values() });
     return undefined;
   };
 
   let issue = enter(root);
   for (let level = levels.at(-1); issue === undefined && level !== undefined; level = levels.at(-1)) {
     path.length = at.length + levels.length - 1;
-    if (level.next === level.length) {
+    const member = level.members.next().value;
+    if (member === undefined) {
       ancestors.delete(level.holder);
       levels.pop();
       continue;
     }
-    const segment = level.names === undefined ? level.next : (level.names[level.next] ?? '');
-    level.next += 1;
+    const [segment, item] = member;
     path.push(segment);
-    if (typeof segment === 'string' && !segment.isWellFormed()) return fault('lone-surrogate', 'the name contains half of a surrogate pair');
-    const item = (level.holder as Readonly<Record<PathSegment, unknown>>)[segment];
-    if (item !== undefined || level.names === undefined) issue = enter(item);
+    if (typeof segment === 'string' && !segment.isWellFormed()) return issueHere('lone-surrogate', 'the name contains half of a surrogate pair');
+    if (item !== undefined || typeof segment === 'number') issue = enter(item);
   }
   return issue;
 }
@@ -82,4 +72,12 @@ function isJsonScalar(value: unknown): boolean {
 /** Whether JSON.stringify writes an object with exactly its own members or items. */
 function isPlain(value: object): boolean {
   return !('toJSON' in value) && (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]');
+}
+
+/** Maximum depth of a recursive walk. Deeper values are checked without recursion. */
+const WALK_DEPTH = 256;
+
+/** Returns the maximum depth of a recursive walk under a limit. */
+export function walkDepth(maxDepth: number): number {
+  return Math.min(maxDepth, WALK_DEPTH);
 }

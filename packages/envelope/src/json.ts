@@ -13,3 +13,55 @@ export type ExactJsonValue = string | number | bigint | boolean | null | readonl
 export interface ExactJsonObject {
   readonly [name: string]: ExactJsonValue;
 }
+
+/** Whether a value is an object, and not an array. Does not check its members. */
+export function isObject(value: unknown): value is JsonObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Returns an own member of a JSON object, or `undefined` for any other value. */
+export function own(value: unknown, name: string): JsonValue | undefined {
+  return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+}
+
+/** Returns an own member of a JSON object if it is a string. */
+export function ownString(value: unknown, name: string): string | undefined {
+  const member = own(value, name);
+  return typeof member === 'string' ? member : undefined;
+}
+
+/** Returns the elements of a JSON array, and none for any other value. */
+export function elementsOf(value: unknown): readonly JsonValue[] {
+  return Array.isArray(value) ? (value as readonly JsonValue[]) : [];
+}
+
+/** One step into a JSON value: the name of a member, or an index. */
+export type PathSegment = string | number;
+
+const MAX_PATH_CHARS = 200;
+const MAX_NAME_CHARS = 64;
+const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
+
+/**
+ * Returns a path as text. Names come from the sender. They are shortened, quoted unless they are identifiers, and made well-formed. So a path
+ * never contains a line break or half a character.
+ */
+export function formatPath(segments: readonly PathSegment[]): string {
+  let path = '$';
+  for (const segment of segments) {
+    path += formatSegment(segment);
+    if (path.length > MAX_PATH_CHARS) return `${path.slice(0, MAX_PATH_CHARS).toWellFormed()}…`;
+  }
+  return path;
+}
+
+/** Returns the path of a member of the value at `parent`, by default of the Event. */
+export function memberPath(name: PathSegment, parent = '$'): string {
+  return parent + formatSegment(name);
+}
+
+function formatSegment(segment: PathSegment): string {
+  if (typeof segment === 'number') return `[${String(segment)}]`;
+  const name = segment.length > MAX_NAME_CHARS ? `${segment.slice(0, MAX_NAME_CHARS)}…` : segment;
+  return IDENTIFIER.test(name) ? `.${name}` : `[${JSON.stringify(name.toWellFormed())}]`;
+}

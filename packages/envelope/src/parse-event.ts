@@ -1,15 +1,12 @@
 import { checkEnvelope } from './check-envelope.js';
-import { walkDepth } from './count-members.js';
-import { EnvelopeError, issueAt } from './errors.js';
-import type { AepEvent } from './event.js';
+import { EnvelopeError, type EnvelopeIssue, issueAt } from './errors.js';
 import { isCommand } from './event-type.js';
-import { resolveParseLimits, type ParseOptions } from './limits.js';
-import { oneLine } from './one-line.js';
-import { textOf, unsafeIntegers } from './parse-json.js';
-import { readText, checkHidden } from './parse-text.js';
-import { formatPath } from './path.js';
+import type { AepEvent, WireEvent } from './event.js';
+import { unsafeIntegers } from './inspect-text.js';
+import { jsonIssue, walkDepth } from './json-issue.js';
+import { formatPath } from './json.js';
+import { checkHidden, decodeInput, type ParseOptions, readText, resolveParseLimits } from './parse-json.js';
 import { isCompact, isProven } from './proof.js';
-import type { WireEvent } from './wire-event.js';
 
 /**
  * Parses one Event from a string or from bytes of UTF-8 (AEP-0001 §5), and keeps its text.
@@ -26,7 +23,7 @@ import type { WireEvent } from './wire-event.js';
  */
 export function parseEvent(input: string | Uint8Array, options?: ParseOptions): WireEvent {
   const limits = resolveParseLimits(options);
-  const text = textOf(input, limits.maxBytes);
+  const text = decodeInput(input, limits.maxBytes);
   const value = readText(text, limits);
   const verdict = checkEnvelope(value, walkDepth(limits.maxDepth));
   if (typeof verdict === 'number' && isCompact(text, verdict)) return { event: value as unknown as AepEvent, json: text };
@@ -57,4 +54,72 @@ function restoreIntegers(event: AepEvent, text: string): void {
     }
     Object.defineProperty(event, name, { value: integer, writable: true, enumerable: true, configurable: true });
   }
+}
+
+/**
+ * Validates and serialises an Event that was built in code (AEP-0001 §10).
+ *
+ * The result contains the Event as a receiver reads it, so later changes of the argument have no effect. Members that are `undefined` are left
+ * out. No defaults are filled in.
+ *
+ * Throws {@link EnvelopeError} with the codes of `validateEvent`, `not-json` for values without a JSON form, or `too-large`. Throws RangeError
+ * for an invalid limit.
+ *
+ * @example
+ * const { json } = wireEvent({ aep: '0.1', id: createId(), type: 'agent.started', time: new Date().toISOString(), source, agent });
+ */
+export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
+  const { maxDepth } = resolveParseLimits(options);
+  // If the envelope is valid, only `data` can contain values that JSON.stringify changes or rejects.
+  const issue = envelopeIssue(event) ?? (event.data === undefined ? undefined : jsonIssue(event.data, maxDepth - 1, true, ['data']));
+  if (issue !== undefined) throw new EnvelopeError(issue);
+  return parseEvent(serialise(event), options);
+}
+
+function serialise(event: AepEvent): string {
+  const members: string[] = [];
+  for (const [name, value] of Object.entries(event)) {
+    if (value === undefined) continue;
+    members.push(`${JSON.stringify(name)}:${typeof value === 'bigint' ? String(value) : JSON.stringify(value)}`);
+  }
+  return `{${members.join(',')}}`;
+}
+
+/**
+ * Checks a parsed value against the envelope rules (AEP-0001 §5, §6). Returns the first problem, or `undefined` for a valid Event.
+ *
+ * `parseEvent` gives the same result for the text of the value. Only own properties count, and a core attribute that is `undefined` counts as
+ * missing. Does not check whether the type is registered or what `data` contains.
+ *
+ * Codes: `not-an-object`, `missing-attribute`, `forbidden-attribute`, `unsupported-version`, `invalid-type`, `invalid-attribute`,
+ * `unsafe-integer`, `invalid-name`, `invalid-extension`, `too-deep` and `lone-surrogate`.
+ *
+ * @example
+ * const issue = validateEvent(value);
+ * if (issue !== undefined) report(issue.code, issue.path);
+ */
+export function validateEvent(value: unknown, options?: { readonly maxDepth?: number }): EnvelopeIssue | undefined {
+  const { maxDepth } = resolveParseLimits(options);
+  return jsonIssue(value, maxDepth) ?? envelopeIssue(value);
+}
+
+/** Whether a value is a valid Event. `validateEvent` returns the reason if it is not. */
+export function isEvent(value: unknown): value is AepEvent {
+  return validateEvent(value) === undefined;
+}
+
+/** Checks the envelope rules alone, without reading `data`. */
+function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
+  const verdict = checkEnvelope(value, 0);
+  return typeof verdict === 'number' ? undefined : verdict;
+}
+
+/**
+ * Removes white space around a JSON text, and white space that contains a line break. Everything else stays as it is. `JSON.parse` must
+ * accept the text. Then strings contain no raw line breaks, so only white space between tokens is removed.
+ */
+export function oneLine(text: string): string {
+  const trimmed = text.trim();
+  // The look-behind allows one attempt per run of blanks, which keeps the time linear.
+  return trimmed.includes('\n') || trimmed.includes('\r') ? trimmed.replaceAll(/(?<![ \t])[ \t]*[\r\n][ \t\r\n]*/g, '') : trimmed;
 }

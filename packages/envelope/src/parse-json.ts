@@ -1,11 +1,34 @@
-import { decodeUtf8 } from './decode-utf8.js';
-import { EnvelopeError, issueAt } from './errors.js';
-import { exactInteger } from './exact-integer.js';
-import { inspectText } from './inspect-text.js';
-import type { ExactJsonValue, JsonValue } from './json.js';
-import { resolveParseLimits, type ParseOptions } from './limits.js';
-import { parseText } from './parse-text.js';
-import type { PathSegment } from './path.js';
+import { EnvelopeError, type EnvelopeErrorCode, issueAt } from './errors.js';
+import { inspectText, opensDeeperThan, type TextFinding, unsafeIntegers } from './inspect-text.js';
+import { resolveLimits } from './internal/options.js';
+import { utf8Length } from './internal/text.js';
+import { walkDepth } from './json-issue.js';
+import { type ExactJsonValue, formatPath, type JsonValue, type PathSegment } from './json.js';
+import { compactLength, isCompact, isProven } from './proof.js';
+
+/** Default of `maxBytes`: 1 MiB of UTF-8. */
+export const DEFAULT_MAX_BYTES: number = 1024 * 1024;
+
+/** Default of `maxDepth`, including the outermost level. */
+export const DEFAULT_MAX_DEPTH = 64;
+
+/** Limits for JSON text. `Infinity` turns one off. */
+export interface ParseOptions {
+  /** Maximum size in bytes of UTF-8. Default {@link DEFAULT_MAX_BYTES}. Larger text throws `too-large`. */
+  readonly maxBytes?: number;
+  /** Maximum number of nested arrays and objects. Default {@link DEFAULT_MAX_DEPTH}. More throw `too-deep`. */
+  readonly maxDepth?: number;
+}
+
+/** Limits with all defaults. */
+type Limits = Required<ParseOptions>;
+
+const DEFAULTS: Limits = { maxBytes: DEFAULT_MAX_BYTES, maxDepth: DEFAULT_MAX_DEPTH };
+
+/** Fills in the defaults. Throws RangeError for an invalid limit. */
+export function resolveParseLimits(options: ParseOptions | undefined): Limits {
+  return options === undefined ? DEFAULTS : resolveLimits(options, DEFAULTS);
+}
 
 /** Options of {@link parseJson}. */
 export interface ParseJsonOptions extends ParseOptions {
@@ -30,8 +53,11 @@ export function parseJson(input: string | Uint8Array, options: ParseJsonOptions 
 export function parseJson(input: string | Uint8Array, options?: ParseOptions & { readonly bigints?: false }): JsonValue;
 export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions): ExactJsonValue {
   const limits = resolveParseLimits(options);
-  const text = textOf(input, limits.maxBytes);
-  const value = parseText(text, limits);
+  const text = decodeInput(input, limits.maxBytes);
+  const value = readText(text, limits);
+  // `JSON.parse` hides some problems. Only if neither fast check proves that there are none is the text read token by token.
+  const compact = compactLength(value, walkDepth(limits.maxDepth));
+  if (!isCompact(text, compact) && !isProven(text, value, limits.maxDepth)) checkHidden(text, limits.maxDepth);
   if (options?.bigints !== true || !MAYBE_UNSAFE.test(text)) return value;
   const root = { value };
   for (const { path, integer } of unsafeIntegers(text)) {
@@ -49,21 +75,63 @@ export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions
 }
 
 /** Returns the input as a string. Checks the size of bytes first. */
-export function textOf(input: string | Uint8Array, maxBytes: number): string {
+export function decodeInput(input: string | Uint8Array, maxBytes: number): string {
   if (typeof input === 'string') return input;
-  if (input.byteLength > maxBytes) {
-    throw new EnvelopeError(issueAt('too-large', '$', 'AEP-0001 §5', `more than ${String(maxBytes)} bytes`));
-  }
+  if (input.byteLength > maxBytes) reject('too-large', `more than ${String(maxBytes)} bytes`);
   return decodeUtf8(input);
 }
 
-/** Returns all integers beyond ±(2^53−1) with their exact values. `undefined` stands for a fraction that rounds to an integer. */
-export function unsafeIntegers(text: string): { readonly path: readonly PathSegment[]; readonly integer: bigint | undefined }[] {
-  const found: { path: readonly PathSegment[]; integer: bigint | undefined }[] = [];
-  inspectText(text, Infinity, (path, token) => {
-    const double = Number(token);
-    if (!Number.isFinite(double) || Math.abs(double) <= Number.MAX_SAFE_INTEGER) return;
-    found.push({ path: [...path], integer: exactInteger(token) });
-  });
-  return found;
+const BYTE_ORDER_MARK = 0xfeff;
+
+const MESSAGES: Readonly<Record<TextFinding['code'], string>> = {
+  'duplicate-member': 'the member occurs twice',
+  'too-deep': 'too many levels of arrays and objects',
+  'lone-surrogate': 'the string contains half of a surrogate pair',
+};
+
+/** Calls `JSON.parse`. Before that, it checks the size and the byte-order mark. */
+export function readText(text: string, limits: Limits): JsonValue {
+  checkSize(text, limits.maxBytes);
+  if (text.charCodeAt(0) === BYTE_ORDER_MARK) reject('byte-order-mark', 'the text starts with a byte-order mark');
+  try {
+    return JSON.parse(text) as JsonValue;
+  } catch {
+    // Some engines fail with an error of their own for deep JSON text. The result must not depend on the engine.
+    if (opensDeeperThan(text, limits.maxDepth)) reject('too-deep', MESSAGES['too-deep']);
+    reject('invalid-json', 'the text is not one JSON value');
+  }
+}
+
+/** Reads the whole text, and throws for problems that `JSON.parse` hides: `duplicate-member`, `too-deep`, `lone-surrogate`. */
+export function checkHidden(text: string, maxDepth: number): void {
+  const finding = inspectText(text, maxDepth);
+  if (finding === undefined) return;
+  throw new EnvelopeError(issueAt(finding.code, formatPath(finding.path), 'AEP-0001 §5', MESSAGES[finding.code]));
+}
+
+/** Throws `too-large` if a string has too many bytes. */
+function checkSize(text: string, maxBytes: number): void {
+  // A UTF-16 unit needs one to three bytes.
+  if (text.length * 3 <= maxBytes) return;
+  if (text.length > maxBytes || utf8Length(text) > maxBytes) reject('too-large', `more than ${String(maxBytes)} bytes`);
+}
+
+function reject(code: EnvelopeErrorCode, detail: string): never {
+  throw new EnvelopeError(issueAt(code, '$', 'AEP-0001 §5', detail));
+}
+
+let decoder: { decode(bytes: Uint8Array): string } | undefined;
+
+/**
+ * Decodes UTF-8. Invalid bytes are rejected, not replaced by U+FFFD. A byte-order mark is kept as U+FEFF.
+ *
+ * Throws {@link EnvelopeError} `invalid-utf8`.
+ */
+export function decodeUtf8(bytes: Uint8Array): string {
+  decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+  try {
+    return decoder.decode(bytes);
+  } catch {
+    throw new EnvelopeError(issueAt('invalid-utf8', '$', 'AEP-0001 §5', 'the bytes are not UTF-8'));
+  }
 }

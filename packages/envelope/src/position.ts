@@ -1,4 +1,4 @@
-import type { AepEvent } from './event.js';
+import type { AepEvent, EventHead, WireEvent } from './event.js';
 
 /** Position of an Event in its session. Consumers resume from it (AEP-0001 §7). */
 export interface Position {
@@ -6,6 +6,9 @@ export interface Position {
   readonly epoch: number;
   readonly seq: number;
 }
+
+/** A position without its session. */
+export type SeqPosition = Pick<Position, 'epoch' | 'seq'>;
 
 /** Epoch of an Event without `epoch` (AEP-0001 §5.1). */
 export const DEFAULT_EPOCH = 0;
@@ -25,11 +28,28 @@ export function positionOf(event: AepEvent): Position | undefined {
 }
 
 /** Compares positions of one session: `epoch` first, then `seq` (AEP-0001 §7.3). Both may be up to 2^53−1, so they never fit into one number. */
-export function comparePositions(
-  a: { readonly epoch: number; readonly seq: number },
-  b: { readonly epoch: number; readonly seq: number },
-): -1 | 0 | 1 {
+export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   if (a.epoch !== b.epoch) return a.epoch < b.epoch ? -1 : 1;
   if (a.seq !== b.seq) return a.seq < b.seq ? -1 : 1;
   return 0;
+}
+
+/** Returns the lowest position of each session. If a consumer names a session twice, too many Events are legal, and a loss is not. */
+export function lowestPositions(positions: readonly Position[]): Map<string, Position> {
+  const lowest = new Map<string, Position>();
+  for (const position of positions) {
+    const known = lowest.get(position.session);
+    if (known === undefined || comparePositions(position, known) < 0) lowest.set(position.session, position);
+  }
+  return lowest;
+}
+
+/** Returns the head of an Event: the stored one if there is one, otherwise from its attributes. Reads own properties only. */
+export function headOf(wire: WireEvent): EventHead {
+  if (wire.head !== undefined) return wire.head;
+  const { event } = wire;
+  const session = Object.hasOwn(event, 'session') ? event.session : undefined;
+  const seq = Object.hasOwn(event, 'seq') ? event.seq : undefined;
+  // JSON has both 0 and -0. As positions they are equal.
+  return { type: event.type, source: event.source, session, epoch: epochOf(event) + 0, seq: seq === undefined ? undefined : seq + 0 };
 }

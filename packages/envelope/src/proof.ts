@@ -1,10 +1,9 @@
-import { countMembers, walkDepth } from './count-members.js';
 import { isEscaped } from './inspect-text.js';
+import { jsonIssue, walkDepth } from './json-issue.js';
 import type { JsonValue } from './json.js';
 
 const QUOTE = 0x22;
 const SPACE = 0x20;
-const BACKSLASH = 0x5c;
 const EIGHT = 0x38;
 const LOWER_D = 0x64;
 const LOWER_U = 0x75;
@@ -23,13 +22,9 @@ export function isCompact(text: string, compact: number): boolean {
   // JSON has backslashes only in strings, so each one found here starts an escape. The search skips two characters, and with them an
   // escaped backslash.
   for (let at = text.indexOf('\\'); at !== -1; at = text.indexOf('\\', at + 2)) {
-    if (text.charCodeAt(at + 1) !== LOWER_U) {
-      length -= 1;
-    } else if (isSurrogateEscape(text, at)) {
-      return false;
-    } else {
-      length -= 5;
-    }
+    const isLong = text.charCodeAt(at + 1) === LOWER_U;
+    if (isLong && isSurrogateEscape(text, at)) return false;
+    length -= isLong ? 5 : 1;
   }
   return length === compact && text.isWellFormed();
 }
@@ -47,9 +42,9 @@ function isSurrogateEscape(text: string, at: number): boolean {
  * proves that none was. C is too high if a string starts with a colon. That is rare, and then nothing is proved.
  */
 export function isProven(text: string, value: JsonValue, maxDepth: number): boolean {
-  const members = typeof value === 'object' && value !== null ? countMembers(value, walkDepth(maxDepth)) : 0;
+  const members = countMembers(value, walkDepth(maxDepth));
   if (countNameEnds(text) !== members || !text.isWellFormed()) return false;
-  return !text.includes('\\') || !SURROGATE_ESCAPE.test(text) || isWellFormedValue(value);
+  return !text.includes('\\') || !SURROGATE_ESCAPE.test(text) || jsonIssue(value, maxDepth) === undefined;
 }
 
 /** Counts places where a name may end: an unescaped quote, optional white space, a colon. */
@@ -58,18 +53,68 @@ function countNameEnds(text: string): number {
   for (let at = text.indexOf(':'); at !== -1; at = text.indexOf(':', at + 1)) {
     let last = at - 1;
     while (last > 0 && text.charCodeAt(last) <= SPACE) last -= 1;
-    if (text.charCodeAt(last) === QUOTE && !(text.charCodeAt(last - 1) === BACKSLASH && isEscaped(text, last))) count += 1;
+    if (text.charCodeAt(last) === QUOTE && !isEscaped(text, last)) count += 1;
   }
   return count;
 }
 
-/** Whether no name and no string contains half of a surrogate pair. Recursion is safe, because the number of levels was checked. */
-function isWellFormedValue(value: JsonValue): boolean {
-  if (typeof value === 'string') return value.isWellFormed();
-  if (typeof value !== 'object' || value === null) return true;
-  if (Array.isArray(value)) return value.every(isWellFormedValue);
-  for (const [name, item] of Object.entries(value as Readonly<Record<string, JsonValue>>)) {
-    if (!name.isWellFormed() || !isWellFormedValue(item)) return false;
+/**
+ * Returns the length of the shortest JSON text for a value, with each escape counted as one character: without white space, each member
+ * once, each number in its shortest form. Returns NaN if that cannot be determined quickly: for more than `room` levels, and for numbers
+ * that an exponent might shorten.
+ */
+export function compactLength(value: unknown, room: number): number {
+  if (typeof value === 'string') return value.length + 2;
+  if (typeof value === 'number') return numberLength(value);
+  if (typeof value === 'boolean' || value === null) return value === false ? 5 : 4;
+  if (typeof value !== 'object' || room <= 0) return Number.NaN;
+  return Array.isArray(value) ? arrayLength(value, room - 1) : objectLength(value, room - 1);
+}
+
+/** Like {@link compactLength}, for a number. Returns NaN for an integer beyond ±(2^53−1). Callers rely on that. */
+function numberLength(value: number): number {
+  if (value < 0) return 1 + numberLength(-value);
+  if (!Number.isSafeInteger(value)) return fractionLength(value);
+  if (value < 1000) return value < 10 ? 1 : value < 100 ? 2 : 3;
+  // 1e3 is shorter than 1000, and 12e3 is shorter than 12000. With fewer zeros at the end, an exponent saves nothing.
+  if (value % 1000 === 0) return Number.NaN;
+  let length = 4;
+  for (let bound = 10_000; value >= bound; bound *= 10) length += 1;
+  return length;
+}
+
+/** JavaScript writes a number with as few digits as possible. From 0.01 on, an exponent saves nothing. */
+function fractionLength(value: number): number {
+  return value >= 0.01 && !Number.isInteger(value) && value < Infinity ? String(value).length : Number.NaN;
+}
+
+function arrayLength(items: readonly unknown[], room: number): number {
+  let length = 1 + Math.max(items.length, 1);
+  for (const item of items) length += compactLength(item, room);
+  return length;
+}
+
+function objectLength(value: object, room: number): number {
+  let length = 1;
+  for (const name in value) {
+    // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
+    if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
+    // Two quotes, a colon, and a comma or the closing brace.
+    length += name.length + 4 + compactLength((value as Readonly<Record<string, unknown>>)[name], room);
   }
-  return true;
+  return length === 1 ? 2 : length;
+}
+
+/** Returns the number of members in a value and everything in it, or NaN if it has more levels than `room`. Counts own properties only. */
+function countMembers(value: unknown, room: number): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  if (room <= 0) return Number.NaN;
+  let count = 0;
+  if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + countMembers(item, room - 1), 0);
+  for (const name in value) {
+    // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
+    if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
+    count += 1 + countMembers((value as Record<string, unknown>)[name], room - 1);
+  }
+  return count;
 }

@@ -1,7 +1,7 @@
-import { dedupeKey } from './dedupe-key.js';
 import type { AepEvent } from './event.js';
-import { timeMs } from './internal/time-ms.js';
+import { dedupeKey } from './keys.js';
 import { comparePositions, positionOf } from './position.js';
+import { timeMs } from './time.js';
 
 /**
  * Sorts the Events of one session as every consumer should show them (AEP-0001 §5.2, §7.2).
@@ -28,30 +28,26 @@ export function sessionView(events: Iterable<AepEvent>): AepEvent[] {
     if (positionOf(event) === undefined) foreign.push(event);
     else sequenced.push(event);
   }
-  sequenced.sort((a, b) => comparePositions(place(a), place(b)));
+  sequenced.sort((a, b) => comparePositions(positionOf(a) ?? START, positionOf(b) ?? START));
   return foreign.length === 0 ? sequenced : weave(sequenced, foreign);
 }
 
 const START = { epoch: 0, seq: 0 };
 
-function place(event: AepEvent): { readonly epoch: number; readonly seq: number } {
-  return positionOf(event) ?? START;
-}
-
 /** Inserts each foreign Event into a gap. Gap `n` is before the numbered Event `n`. */
 function weave(sequenced: readonly AepEvent[], foreign: readonly AepEvent[]): AepEvent[] {
-  const placeOf = new Map<string, number>();
+  const indexOf = new Map<string, number>();
   const firstEffect = new Map<string, number>();
-  for (const [place, { id, cause }] of sequenced.entries()) {
-    if (!placeOf.has(id)) placeOf.set(id, place);
-    if (cause !== undefined && !firstEffect.has(cause)) firstEffect.set(cause, place);
+  for (const [index, { id, cause }] of sequenced.entries()) {
+    if (!indexOf.has(id)) indexOf.set(id, index);
+    if (cause !== undefined && !firstEffect.has(cause)) firstEffect.set(cause, index);
   }
   const times = sequenced.map(({ time }) => timeMs(time));
   const gaps: AepEvent[][] = Array.from({ length: sequenced.length + 1 }, () => []);
   const gapOf = new Map<string, number>();
   for (const event of inCausalOrder(foreign)) {
     const { id, cause } = event;
-    const causeAt = cause === undefined ? undefined : placeOf.get(cause);
+    const causeAt = cause === undefined ? undefined : indexOf.get(cause);
     const lowest = causeAt === undefined ? (cause === undefined ? 0 : (gapOf.get(cause) ?? 0)) : causeAt + 1;
     const highest = Math.max(lowest, firstEffect.get(id) ?? sequenced.length);
     const time = timeMs(event.time);
@@ -60,8 +56,8 @@ function weave(sequenced: readonly AepEvent[], foreign: readonly AepEvent[]): Ae
     gapOf.set(id, gap);
     gaps[gap]?.push(event);
   }
-  return gaps.flatMap((gap, place) => {
-    const next = sequenced[place];
+  return gaps.flatMap((gap, index) => {
+    const next = sequenced[index];
     return next === undefined ? gap : [...gap, next];
   });
 }
@@ -70,21 +66,15 @@ function weave(sequenced: readonly AepEvent[], foreign: readonly AepEvent[]): Ae
 function inCausalOrder(foreign: readonly AepEvent[]): AepEvent[] {
   const byTime = foreign.map((event) => ({ event, time: timeMs(event.time) })).sort((a, b) => a.time - b.time);
   const byId = new Map(byTime.map(({ event }) => [event.id, event]));
-  const placed = new Set<AepEvent>();
-  const order: AepEvent[] = [];
+  const ordered = new Set<AepEvent>();
   for (const { event } of byTime) {
     // Causes come first. A chain of causes that forms a loop ends where it started.
-    const chain: AepEvent[] = [];
-    const met = new Set<AepEvent>();
-    for (let link: AepEvent | undefined = event; link !== undefined && !placed.has(link) && !met.has(link); ) {
-      met.add(link);
-      chain.push(link);
+    const chain = new Set<AepEvent>();
+    for (let link: AepEvent | undefined = event; link !== undefined && !ordered.has(link) && !chain.has(link); ) {
+      chain.add(link);
       link = link.cause === undefined ? undefined : byId.get(link.cause);
     }
-    for (const link of chain.reverse()) {
-      placed.add(link);
-      order.push(link);
-    }
+    for (const link of [...chain].reverse()) ordered.add(link);
   }
-  return order;
+  return [...ordered];
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 
 import { ENVELOPE_ERROR_CODES, EnvelopeError, parseEvent } from '../src/index.js';
-import { memberPath, formatPath } from '../src/path.js';
+import { formatPath, memberPath } from '../src/json.js';
 import { minimal, refusal } from './support.js';
 
 describe('EnvelopeError', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { EnvelopeError, parseEvent, parseJson, validateEvent, wireEvent, type AepEvent } from '../src/index.js';
-import { oneLine } from '../src/one-line.js';
+import { oneLine } from '../src/parse-event.js';
 import { full, minimal, refusal, without } from './support.js';
 
 const head = JSON.stringify(minimal.session).slice(0, -1);
@@ -24,6 +24,7 @@ function charactersRead(work: () => unknown): number {
   const prototype = String.prototype as unknown as Record<string, (...args: unknown[]) => unknown>;
   let read = 0;
   const covers: Record<string, (text: string, args: readonly unknown[], result: unknown) => number> = {
+    charAt: () => 1,
     charCodeAt: () => 1,
     indexOf: (text, args, result) => (result === -1 ? text.length : Number(result) + 1) - Number(args[1] ?? 0),
     includes: (text) => text.length,
@@ -183,11 +184,11 @@ describe('hostile values', () => {
 });
 
 describe('white space', () => {
-  it('parseEvent needs at most twice the work for twice the line breaks', () => {
-    for (const make of [(n: number) => `[${' '.repeat(n)}\n1]`, (n: number) => `[1${' \n'.repeat(n)}]`, (n: number) => `["${' '.repeat(n)}"\n]`, (n: number) => `[${'1 ,\n'.repeat(n)}1]`]) {
-      const once = charactersRead(() => oneLine(make(2000)));
-      const twice = charactersRead(() => oneLine(make(4000)));
-      expect(twice).toBeLessThan(2.2 * once + 500);
-    }
+  it('oneLine removes line breaks among a million blanks, which would take minutes in quadratic time', () => {
+    const blanks = ' '.repeat(1_000_000);
+    expect(oneLine(`[${blanks}\n1]`)).toBe('[1]');
+    expect(oneLine(`[1${' \n'.repeat(500_000)}]`)).toBe('[1]');
+    expect(oneLine(`["${blanks}"\n]`)).toBe(`["${blanks}"]`);
+    expect(oneLine(`[${'1 ,\n'.repeat(100_000)}1]`)).toBe(`[${'1 ,'.repeat(100_000)}1]`);
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { oneLine } from '../src/one-line.js';
+import { oneLine } from '../src/parse-event.js';
 import { json } from './arbitraries.js';
 import { runs } from './support.js';
 

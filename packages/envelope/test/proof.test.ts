@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { compactLength } from '../src/compact-length.js';
 import { inspectText } from '../src/inspect-text.js';
+import { compactLength, isCompact, isProven } from '../src/proof.js';
 import { parseJson, type JsonValue } from '../src/index.js';
-import { isCompact, isProven } from '../src/proof.js';
 import { refusal, runs } from './support.js';
 
 /** A JSON text, and whether it has duplicate members or lone surrogates. */

@@ -1,7 +1,7 @@
 import { isRfc3339 } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { timeMs } from '../src/internal/time-ms.js';
+import { timeMs } from '../src/time.js';
 
 describe('timeMs', () => {
   it.each([

@@ -1,5 +1,25 @@
 import { EnvelopeError, issueAt } from './errors.js';
 
+/**
+ * Returns the identity of an Event, `(source, id)`, as one string (AEP-0001 §7.4). Different pairs always have different keys.
+ *
+ * @example
+ * dedupeKey(a) === dedupeKey(b)   // the same Event, sent again
+ */
+export function dedupeKey(event: { readonly source: string; readonly id: string }): string {
+  // The length shows where `source` ends. Any separator could be part of either string.
+  return `${String(event.source.length)}:${event.source}${event.id}`;
+}
+
+/**
+ * Returns the identity of a session, `(source, session)`, as one string (AEP-0001 §5.2). Different pairs always have different keys.
+ *
+ * Do not use it for a command or `attention.routed`. Their `source` is the author, not the owner of the session.
+ */
+export function sessionKey({ source, session }: { readonly source: string; readonly session: string }): string {
+  return dedupeKey({ source, id: session });
+}
+
 /** Parts of a {@link sourceUri}. Any strings that are not empty. */
 export interface SourceParts {
   readonly host: string;

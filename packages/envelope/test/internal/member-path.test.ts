@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { memberPath } from '../src/member-path.js';
+import { memberPath } from '../../src/internal.js';
 
 describe('memberPath', () => {
   it.each([
@@ -14,6 +14,6 @@ describe('memberPath', () => {
     ['n'.repeat(65), `$["${'n'.repeat(64)}…"]`],
     [`${'n'.repeat(63)}😀`, `$["${'n'.repeat(63)}\ufffd…"]`],
   ])('memberPath writes %j as %s', (name, path) => {
-    expect(memberPath('$', name)).toBe(path);
+    expect(memberPath(name)).toBe(path);
   });
 });

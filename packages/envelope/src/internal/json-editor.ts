@@ -1,0 +1,108 @@
+import { endOfString } from '../inspect-text.js';
+
+const SPACE = 0x20;
+const SCALAR = /[-+.\w]+/y;
+
+/**
+ * Removes and replaces values in a JSON text. Every other character stays as it is: large numbers, escapes, order and blanks.
+ *
+ * Reads the text once, from its start, in linear time. Throws SyntaxError if it meets something that is not JSON.
+ */
+export class JsonEditor {
+  readonly #text: string;
+  readonly #hasEscapes: boolean;
+  #at = 0;
+  #output = '';
+  /** The text up to here has been copied to the output, or left out. */
+  #copied = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+    this.#hasEscapes = text.includes('\\');
+  }
+
+  /** Skips white space and returns the next character. Before a value, that shows its type. */
+  peek(): string {
+    while (this.#text.charCodeAt(this.#at) <= SPACE) this.#at += 1;
+    return this.#text.charAt(this.#at);
+  }
+
+  /**
+   * Calls `keep` before each value in the next object or array, and removes the value if it returns `false`. A value that `keep` does not
+   * read is skipped. Elements of an array have an empty name.
+   */
+  filter(open: '{' | '[', keep: (name: string, index: number) => boolean): void {
+    const close = open === '{' ? '}' : ']';
+    this.#expect(open);
+    let start = this.#at;
+    let hasKept = false;
+    for (let index = 0, hasMore = this.peek() !== close; hasMore; index++) {
+      const name = open === '{' ? this.#readName() : '';
+      this.peek();
+      const valueStart = this.#at;
+      const isKept = keep(name, index);
+      if (this.#at === valueStart) this.#skip();
+      hasMore = this.peek() === ',';
+      // A removed value takes the comma before it along, or the one after it if it is the first.
+      if (!isKept) this.#splice(hasKept ? start - 1 : start, !hasKept && hasMore ? this.#at + 1 : this.#at, '');
+      hasKept ||= isKept;
+      if (hasMore) start = this.#at += 1;
+    }
+    this.#expect(close);
+  }
+
+  /** Returns the next value as it is written. */
+  read(): string {
+    return this.#text.slice(this.#at, this.#skip());
+  }
+
+  /** Replaces the next value by a JSON text. */
+  replace(json: string): void {
+    this.#splice(this.#at, this.#skip(), json);
+  }
+
+  /** Adds a member to the object that `filter` has just read. The object must not be empty. */
+  append(name: string, json: string): void {
+    this.#splice(this.#at - 1, this.#at - 1, `,${JSON.stringify(name)}:${json}`);
+  }
+
+  /** Returns the edited text, as far as it has been read. */
+  result(): string {
+    this.#splice(this.#at, this.#at, '');
+    return this.#output;
+  }
+
+  #splice(from: number, to: number, replacement: string): void {
+    this.#output += this.#text.slice(this.#copied, from) + replacement;
+    this.#copied = to;
+  }
+
+  #expect(char: string): void {
+    if (this.peek() !== char) throw new SyntaxError(`expected ${char} in the JSON text`);
+    this.#at += 1;
+  }
+
+  #readName(): string {
+    this.#expect('"');
+    const name = this.#text.slice(this.#at, endOfString(this.#text, this.#at - 1));
+    this.#at += name.length + 1;
+    this.#expect(':');
+    return this.#hasEscapes && name.includes('\\') ? (JSON.parse(`"${name}"`) as string) : name;
+  }
+
+  /** Skips a value and returns its end. Works without recursion, because the sender chooses the depth. */
+  #skip(): number {
+    const text = this.#text;
+    for (let at = this.#at, depth = 0; at < text.length; at += 1) {
+      const char = text[at];
+      if (char === '"') at = endOfString(text, at);
+      else if (char === '{' || char === '[') depth += 1;
+      else if (depth === 0) break;
+      else if (char === '}' || char === ']') depth -= 1;
+      if (depth === 0) return (this.#at = at + 1);
+    }
+    SCALAR.lastIndex = this.#at;
+    if (!SCALAR.test(text)) throw new SyntaxError('expected a value in the JSON text');
+    return (this.#at = SCALAR.lastIndex);
+  }
+}
