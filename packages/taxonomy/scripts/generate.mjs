@@ -17,7 +17,7 @@ export function generate(schemas, registry) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const { payloadSchemas } = await import('../dist/payload-schemas.js');
+  const { payloadSchemas } = await import('../dist/table/payloads.js');
   const { registry } = await import('../dist/registry.js');
   const stale = [];
   for (const [name, text] of Object.entries(generate(payloadSchemas, registry))) {

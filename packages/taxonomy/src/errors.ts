@@ -6,9 +6,6 @@
  */
 export type GateErrorCode = 'unknown-level' | 'text-mismatch';
 
-/** Every {@link GateErrorCode}. */
-export const GATE_ERROR_CODES: readonly GateErrorCode[] = /* @__PURE__ */ Object.freeze(['unknown-level', 'text-mismatch'] as const);
-
 /** Thrown by {@link gate} and {@link gateData} instead of returning content that might be above the level. Has a `name` and a `code`. */
 export class GateError extends Error {
   override readonly name = 'GateError';

@@ -1,6 +1,5 @@
 import type { JsonValue } from '@aepkit/envelope';
-
-import { own } from './synthesised.js';
+import { elementsOf, own } from '@aepkit/envelope/internal';
 
 /** Rules for the answer to one field of a form. Missing flags count as false (AEP-0002 §5.2). */
 export interface FormField {
@@ -17,11 +16,11 @@ export interface FormField {
 /** Returns the fields of a form by id. Skips invalid fields. */
 export function formOf(fields: unknown): ReadonlyMap<string, FormField> {
   const form = new Map<string, FormField>();
-  for (const field of list(fields)) {
+  for (const field of elementsOf(fields)) {
     const id = own(field, 'id');
     const type = own(field, 'type');
     if (typeof id !== 'string' || !(type === 'string' || type === 'number' || type === 'boolean' || type === 'select')) continue;
-    const choices = list(own(field, 'choices')).map((choice) => own(choice, 'id'));
+    const choices = elementsOf(own(field, 'choices')).map((choice) => own(choice, 'id'));
     const [min, max] = [own(field, 'min'), own(field, 'max')];
     form.set(id, {
       type,
@@ -38,15 +37,8 @@ export function formOf(fields: unknown): ReadonlyMap<string, FormField> {
 
 /** Whether an answer contains no free text. Depends on the value and on the type of its field (AEP-0006). */
 export function isStructuralAnswer(field: FormField, value: JsonValue): boolean {
-  switch (field.type) {
-    case 'number':
-    case 'boolean':
-      return isStructural(value);
-    case 'select':
-      return Array.isArray(value) ? (value as readonly JsonValue[]).every((element) => isChoice(field, element)) : isChoice(field, value);
-    case 'string':
-      return false;
-  }
+  if (field.type === 'select') return [value].flat().every((element) => isChoice(field, element));
+  return field.type !== 'string' && isStructural(value);
 }
 
 export function isChoice(field: FormField, value: JsonValue): boolean {
@@ -56,8 +48,4 @@ export function isChoice(field: FormField, value: JsonValue): boolean {
 /** Whether a value contains no free text, if the form is unknown. */
 export function isStructural(value: JsonValue): boolean {
   return typeof value === 'number' || typeof value === 'boolean';
-}
-
-function list(value: unknown): readonly JsonValue[] {
-  return Array.isArray(value) ? (value as readonly JsonValue[]) : [];
 }

@@ -1,11 +1,10 @@
 import type { Capture, JsonObject, JsonValue } from '@aepkit/envelope';
+import { isObject } from '@aepkit/envelope/internal';
 
-import { gateAnswerValues } from './gate-answer-values.js';
-import { nodeOf, type GateNode, type GateTree } from './gate-tree.js';
+import { formOf, isStructural, isStructuralAnswer } from './form.js';
+import { FULL, type GateNode, type GateTree, labelOf, levelRank, METADATA, nodeOf, NONE, promptOf, REDACTED } from './gate-tree.js';
 import { gates } from './generated/gates.js';
 import type { FieldSpec } from './generated/payloads.js';
-import { FULL, levelRank, NONE, REDACTED } from './level.js';
-import { labelOf, own, promptOf } from './synthesised.js';
 
 /** Information that only the emitter has. */
 export interface GateContext {
@@ -65,7 +64,7 @@ function pruneNode(node: GateNode, value: JsonValue, owner: JsonObject, index: n
   if (typeof node === 'string') {
     if (node === 'values') return pruneValues(value, pruning);
     if (rank >= REDACTED) return value;
-    return node === 'label' ? labelOf(owner, index) : (context.prompt ?? promptOf({ agent: context.agent, subject: context.subject, kind: own(owner, 'kind') }));
+    return node === 'label' ? labelOf(owner, index) : (context.prompt ?? promptOf(context, owner));
   }
   if ('elements' in node) {
     if (!Array.isArray(value)) return misfit(value, rank);
@@ -76,17 +75,22 @@ function pruneNode(node: GateNode, value: JsonValue, owner: JsonObject, index: n
   return isObject(value) ? prune(node.members, value, index, pruning) : misfit(value, rank);
 }
 
-function pruneValues(value: JsonValue, { rank, context }: Pruning): JsonValue | undefined {
-  if (!isObject(value)) return misfit(value, rank);
-  const kept = gateAnswerValues(value, rank, context.fields);
-  return Object.keys(kept).length === Object.keys(value).length ? value : kept;
+/**
+ * Returns the answers to a form at a level (AEP-0002 §5.3, AEP-0006). If the fields are known, answers to unknown fields are dropped, and
+ * below `redacted` only numbers, booleans and choices stay. If they are unknown, as in a relay, only numbers and booleans stay.
+ */
+function pruneValues(values: JsonValue, { rank, context }: Pruning): JsonValue | undefined {
+  if (!isObject(values)) return misfit(values, rank);
+  const form = context.fields && formOf(context.fields);
+  const kept = Object.entries(values).filter(([id, value]) => {
+    if (form === undefined) return rank > METADATA || isStructural(value);
+    const field = form.get(id);
+    return field !== undefined && (rank > METADATA || isStructuralAnswer(field, value));
+  });
+  return kept.length === Object.keys(values).length ? values : Object.fromEntries(kept);
 }
 
 /** Decides about a value whose type differs from the schema. It cannot be classified, see {@link gate}. */
 function misfit(value: JsonValue, rank: number): JsonValue | undefined {
   return rank === FULL || typeof value === 'number' || typeof value === 'boolean' || value === null ? value : undefined;
-}
-
-function isObject(value: JsonValue): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

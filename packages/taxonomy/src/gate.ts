@@ -1,9 +1,9 @@
-import { captureOf, type AepEvent, type Capture, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, type Capture, captureOf, type JsonObject, type JsonValue, type WireEvent } from '@aepkit/envelope';
+import { elementsOf, JsonEditor, own } from '@aepkit/envelope/internal';
 
+import { GateError } from './errors.js';
+import { FULL, type GateNode, type GateTree, labelOf, levelRank, METADATA, nodeOf, NONE, promptOf } from './gate-tree.js';
 import { gates } from './generated/gates.js';
-import { holdsAbove } from './holds-above.js';
-import { FULL, levelRank, METADATA, NONE } from './level.js';
-import { lowerText, type Lowering } from './lower-text.js';
 
 /**
  * Lowers an Event to a ceiling without redaction, for everything that forwards Events (AEP-0001 §8.2, AEP-0002 §5.1).
@@ -28,25 +28,81 @@ export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
   if (limit === FULL) return wire;
   const { event } = wire;
   const tree = gates.get(event.type);
-  if (levelRank(captureOf(event)) <= limit) {
-    if (event.data === undefined) return wire;
-    if (limit !== NONE && (tree === undefined || !holdsAbove(tree, event.data, limit))) return wire;
-    return lowered(wire.json, { event, capture: undefined, rank: limit, tree, degrade: false });
-  }
-  return limit === NONE
-    ? lowered(wire.json, { event, capture: 'none', rank: NONE, tree: undefined, degrade: true })
-    : lowered(wire.json, { event, capture: 'metadata', rank: METADATA, tree, degrade: true });
+  if (levelRank(captureOf(event)) > limit) return limit === NONE ? lower(wire, undefined, NONE, 'none') : lower(wire, tree, METADATA, 'metadata');
+  if (event.data === undefined) return wire;
+  if (limit === NONE) return lower(wire, undefined, NONE);
+  return tree !== undefined && hasAbove(tree, event.data, limit) ? lower(wire, tree, limit) : wire;
 }
 
-function lowered(text: string, lowering: Lowering): WireEvent {
-  const { json, data } = lowerText(text, lowering);
-  const { event, capture } = lowering;
+/** Whether an object contains a member that its schema allows only above a rank. Recursion follows the schema, not the data. */
+function hasAbove(tree: GateTree, data: JsonValue, rank: number): boolean {
+  return tree.some(([name, node]) => {
+    const value = own(data, name);
+    if (value === undefined || typeof node === 'string') return false;
+    if (typeof node === 'number') return node > rank;
+    return 'members' in node ? hasAbove(node.members, value, rank) : elementsOf(value).some((element) => hasAbove(node.elements, element, rank));
+  });
+}
+
+interface Lowering {
+  readonly editor: JsonEditor;
+  readonly event: AepEvent;
+  /** Members above this rank are removed. */
+  readonly rank: number;
+  /** Whether prompts, labels and answers are replaced, and content that cannot be classified is removed. */
+  readonly degrade: boolean;
+}
+
+/** Edits the text of an Event. Without a tree, all of `data` is removed. Without `capture`, the Event keeps its level. */
+function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: number, capture?: Capture): WireEvent {
+  const editor = new JsonEditor(json);
+  let lowered = capture === undefined ? event : { ...event, capture };
+  try {
+    editor.filter('{', (name) => {
+      if (name === 'capture' && capture !== undefined) editor.replace(`"${capture}"`);
+      if (name !== 'data') return true;
+      if (tree === undefined) return false;
+      const start = editor.result().length;
+      lowerMembers({ editor, event, rank, degrade: capture !== undefined }, tree, event.data, 0);
+      lowered = { ...lowered, data: JSON.parse(editor.result().slice(start)) as JsonObject };
+      return true;
+    });
+  } catch {
+    throw new GateError('text-mismatch', 'json must be the text of one JSON object');
+  }
+  // Without `capture` an Event is at `metadata`, so another level has to be written.
+  if (capture === 'none' && own(event, 'capture') === undefined) editor.append('capture', '"none"');
   // `received` may contain content above the ceiling, so it is left out.
-  if (data === undefined) return { event: { ...withoutData(event), ...(capture === undefined ? {} : { capture }) }, json };
-  const parsed = JSON.parse(data) as JsonObject;
-  return { event: capture === undefined ? { ...event, data: parsed } : { ...event, capture, data: parsed }, json };
+  return { event: tree === undefined ? withoutData(lowered) : lowered, json: editor.result() };
 }
 
 function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {
   return attributes;
+}
+
+/** Lowers the next object of the text. `parsed` is its value, and `index` its place in a list. */
+function lowerMembers(lowering: Lowering, tree: GateTree, parsed: JsonValue | undefined, index: number): void {
+  const { editor, event, rank, degrade } = lowering;
+  editor.filter('{', (name) => {
+    const node = nodeOf(tree, name);
+    if (typeof node === 'number') return node <= rank;
+    if (typeof node === 'object') return lowerContainer(lowering, node, own(parsed, name), 0);
+    if (node === undefined || !degrade) return true;
+    if (node === 'values') return lowerContainer(lowering, node, undefined, 0);
+    editor.replace(JSON.stringify(node === 'label' ? labelOf(parsed, index) : promptOf(event, parsed)));
+    return true;
+  });
+}
+
+/** Lowers the next value, which the schema expects to be an object or a list. Returns whether it stays. */
+function lowerContainer(lowering: Lowering, node: Extract<GateNode, object | 'values'>, parsed: JsonValue | undefined, index: number): boolean {
+  const { editor, degrade } = lowering;
+  const open = node !== 'values' && 'elements' in node ? '[' : '{';
+  // Text or structure of another type cannot be classified. Numbers, booleans and null stay.
+  if (editor.peek() !== open) return !degrade || !'"{['.includes(editor.peek());
+  // Without the form, only numbers and booleans in answers are known to contain no free text (AEP-0006).
+  if (node === 'values') editor.filter(open, () => /[-\dtf]/.test(editor.peek()));
+  else if ('members' in node) lowerMembers(lowering, node.members, parsed, index);
+  else editor.filter(open, (_, at) => lowerContainer(lowering, { members: node.elements }, elementsOf(parsed)[at], at));
+  return true;
 }

@@ -1,25 +1,36 @@
 export { checkEmission } from './check-emission.js';
-export { formOf } from './form.js';
-export { gate } from './gate.js';
 export { GateError } from './errors.js';
+export { formOf } from './form.js';
 export { gateData } from './gate-data.js';
+export { gate } from './gate.js';
 export { lowerData } from './lower-data.js';
-export { payloadOf } from './payload-of.js';
-export { payloadSchemas } from './payload-schemas.js';
 export { registry, typeEntry } from './registry.js';
 export { StreamValidator } from './stream/stream-validator.js';
-export { validatePayload } from './validate-payload.js';
+export { payloadSchemas } from './table/payloads.js';
+export { payloadOf, validatePayload } from './validate-payload.js';
 
-export type { CoreType, PayloadOf, Payloads, PayloadType } from './generated/payloads.js';
-export type { Answer, Choice, Citation, Cost, ErrorInfo, FieldSpec, Guardrail, SourceDocument, ToolRef } from './generated/payloads.js';
-export type { Degraded, GatedLevel, PayloadSchema } from './payload-schema.js';
+export type { GateErrorCode } from './errors.js';
 export type { FormField } from './form.js';
 export type { GateContext } from './gate-data.js';
-export type { GateErrorCode } from './errors.js';
-export type { IssueOptions } from './issue-list.js';
+export type {
+  Answer,
+  Choice,
+  Citation,
+  CoreType,
+  Cost,
+  ErrorInfo,
+  FieldSpec,
+  Guardrail,
+  PayloadOf,
+  Payloads,
+  PayloadType,
+  SourceDocument,
+  ToolRef,
+} from './generated/payloads.js';
 export type { LowerContext, LoweredData } from './lower-data.js';
-export type { PayloadIssue, PayloadIssueCode } from './payload-issue.js';
+export type { IssueOptions, PayloadIssue, PayloadIssueCode } from './payload-issue.js';
 export type { Redactor } from './redactor.js';
-export type { StreamIssue, StreamIssueCode } from './stream/stream-issue.js';
-export type { StreamOptions } from './stream/stream-options.js';
 export type { TypeEntry, TypeScope, TypeStatus } from './registry.js';
+export type { StreamIssue, StreamIssueCode } from './stream/stream-issue.js';
+export type { StreamOptions } from './stream/stream-state.js';
+export type { Degraded, GatedLevel, PayloadSchema } from './table/nodes.js';

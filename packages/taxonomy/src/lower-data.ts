@@ -1,9 +1,9 @@
-import { digest, type Capture, type JsonObject, type JsonValue } from '@aepkit/envelope';
+import { type Capture, digest, type JsonObject } from '@aepkit/envelope';
+import { elementsOf, isObject, own } from '@aepkit/envelope/internal';
 
-import { fitContent } from './fit-content.js';
-import { gateData, type GateContext } from './gate-data.js';
-import { isObject, mapContent, redactMember, type Redactor } from './redactor.js';
-import { own, promptOf } from './synthesised.js';
+import { type GateContext, gateData } from './gate-data.js';
+import { promptOf } from './gate-tree.js';
+import { fitContent, mapContent, redactMember, type Redactor } from './redactor.js';
 
 /** Options of {@link lowerData}. */
 export interface LowerContext extends GateContext {
@@ -65,7 +65,7 @@ const DIGESTS: ReadonlyMap<string, readonly [content: string, digest: string]> =
 
 /** Adds what follows from the original: its digest, and the prompt of a request that has none. */
 function withDerived(type: string, data: JsonObject, { agent, subject, prompt }: GateContext): JsonObject {
-  if (type === 'attention.requested' && !Object.hasOwn(data, 'prompt')) return { ...data, prompt: prompt ?? promptOf({ agent, subject, kind: own(data, 'kind') }) };
+  if (type === 'attention.requested' && !Object.hasOwn(data, 'prompt')) return { ...data, prompt: prompt ?? promptOf({ agent, subject }, data) };
   const names = DIGESTS.get(type);
   if (names === undefined || !Object.hasOwn(data, names[0])) return data;
   const [name, digestName] = names;
@@ -75,40 +75,30 @@ function withDerived(type: string, data: JsonObject, { agent, subject, prompt }:
   return content === null || (name === 'args' && !isObject(content)) ? derived : { ...derived, [name]: content };
 }
 
-/** Members that exist verbatim for `full` and redacted for `redacted` (AEP-0002 §6), by the name of the list that has them. */
-const TWINS: readonly (readonly [list: string | undefined, content: string, redacted: string])[] = [
-  [undefined, 'args', 'args_redacted'],
-  [undefined, 'result', 'result_redacted'],
-  ['documents', 'content', 'content_redacted'],
-  ['input_documents', 'content', 'content_redacted'],
-  ['output_documents', 'content', 'content_redacted'],
-  ['citations', 'cited_text', 'cited_text_redacted'],
-];
-const TWIN_TYPES: ReadonlySet<string> = new Set([
-  'tool.requested',
-  'tool.completed',
-  'resource.retrieval.returned',
-  'resource.retrieval.reranked',
-  'resource.citation.recorded',
+/** Members that exist verbatim for `full`, and with the suffix `_redacted` for `redacted` (AEP-0002 §6). Some are in the elements of lists. */
+const TWINS: ReadonlyMap<string, readonly [member: string, ...lists: string[]]> = new Map([
+  ['tool.requested', ['args']],
+  ['tool.completed', ['result']],
+  ['resource.retrieval.returned', ['content', 'documents']],
+  ['resource.retrieval.reranked', ['content', 'input_documents', 'output_documents']],
+  ['resource.citation.recorded', ['cited_text', 'citations']],
 ]);
 
 /** Copies each verbatim member to the name that it has at `redacted`. */
 function withTwins(type: string, data: JsonObject): JsonObject {
-  if (!TWIN_TYPES.has(type)) return data;
-  let result = data;
-  for (const [list, content, twin] of TWINS) {
-    if (list === undefined) result = withTwin(result, content, twin);
-    else if (Object.hasOwn(result, list) && Array.isArray(result[list])) {
-      const items = result[list] as readonly JsonValue[];
-      result = { ...result, [list]: items.map((item) => (isObject(item) ? withTwin(item, content, twin) : item)) };
-    }
+  const [member, ...lists] = TWINS.get(type) ?? [];
+  if (member === undefined) return data;
+  if (lists.length === 0) return withTwin(data, member);
+  const result = { ...data };
+  for (const list of lists) {
+    if (Array.isArray(own(data, list))) result[list] = elementsOf(data[list]).map((item) => (isObject(item) ? withTwin(item, member) : item));
   }
   return result;
 }
 
-function withTwin(data: JsonObject, content: string, twin: string): JsonObject {
-  if (!Object.hasOwn(data, content) || Object.hasOwn(data, twin)) return data;
-  return { ...data, [twin]: data[content] as JsonValue };
+function withTwin(data: JsonObject, member: string): JsonObject {
+  const content = own(data, member);
+  return content === undefined || Object.hasOwn(data, `${member}_redacted`) ? data : { ...data, [`${member}_redacted`]: content };
 }
 
 /** After the pipeline, which reads structure better than its text. */

@@ -1,6 +1,6 @@
-import { report, type IssueList } from './issue-list.js';
-import { memberPath } from './member-path.js';
-import type { PayloadIssueCode } from './payload-issue.js';
+import { memberPath } from '@aepkit/envelope/internal';
+
+import { type IssueList, type PayloadIssueCode, report } from './payload-issue.js';
 
 /** List to which the generated checks add issues. */
 export type Failures = IssueList;
@@ -20,8 +20,8 @@ const CODES: Readonly<Record<Keyword, PayloadIssueCode>> = {
 /** Called by the generated checks. `pointer` is a JSON Pointer into `data`, made of names from the schema and indexes. */
 export function fail(issues: Failures, pointer: string, keyword: Keyword, detail: string): void {
   let path = '$.data';
-  for (const segment of pointer.split('/').slice(1)) path = /^\d+$/.test(segment) ? `${path}[${segment}]` : memberPath(path, segment);
-  if (keyword === 'required') path = memberPath(path, detail);
+  for (const segment of pointer.split('/').slice(1)) path = /^\d+$/.test(segment) ? `${path}[${segment}]` : memberPath(segment, path);
+  if (keyword === 'required') path = memberPath(detail, path);
   report(issues, CODES[keyword], path, sentence(keyword, detail));
 }
 

@@ -1,3 +1,5 @@
+import { checkLimit } from '@aepkit/envelope/internal';
+
 /**
  * Code of a {@link PayloadIssue}.
  *
@@ -50,31 +52,6 @@ export type PayloadIssueCode =
   | 'empty-token'
   | 'more';
 
-/** Every {@link PayloadIssueCode}. */
-export const PAYLOAD_ISSUE_CODES: readonly PayloadIssueCode[] = /* @__PURE__ */ Object.freeze([
-  'missing-member',
-  'wrong-type',
-  'unknown-value',
-  'out-of-range',
-  'invalid-format',
-  'unregistered-type',
-  'reserved-type',
-  'above-capture',
-  'data-at-none',
-  'missing-data',
-  'missing-step',
-  'low-severity',
-  'misplaced-member',
-  'missing-fields',
-  'duplicate-id',
-  'nested-answer',
-  'invalid-currency',
-  'missing-source',
-  'several-offsets',
-  'empty-token',
-  'more',
-] as const);
-
 /** One problem of a payload. */
 export interface PayloadIssue {
   readonly code: PayloadIssueCode;
@@ -84,4 +61,29 @@ export interface PayloadIssue {
   readonly path: string;
   /** Explanation for people. Starts with the path. Contains names of members, but no values. */
   readonly message: string;
+}
+
+/** Options of {@link validatePayload} and {@link checkEmission}. */
+export interface IssueOptions {
+  /**
+   * Maximum number of issues. If there are more, one with the code `more` follows. Default: 100. `Infinity` turns the
+   * limit off.
+   */
+  readonly maxIssues?: number;
+}
+
+/** Collects issues up to the limit, so that a hostile payload needs no memory. */
+export interface IssueList {
+  readonly issues: PayloadIssue[];
+  readonly max: number;
+}
+
+export function issueList(options: IssueOptions | undefined): IssueList {
+  return { issues: [], max: checkLimit('maxIssues', options?.maxIssues ?? 100) };
+}
+
+export function report(list: IssueList, code: PayloadIssueCode, path: string, detail: string, severity: 'error' | 'warning' = 'error'): void {
+  const { issues, max } = list;
+  if (issues.length < max) issues.push({ code, severity, path, message: `${path}: ${detail}` });
+  else if (issues.length === max) issues.push({ code: 'more', severity: 'error', path: '$', message: '$: there are more issues' });
 }

@@ -1,3 +1,5 @@
+import { isCommand } from '@aepkit/envelope';
+
 import type { CoreType } from './generated/payloads.js';
 
 /** How far consumers and emitters have to support a type (AEP-0002 §1). */
@@ -9,11 +11,11 @@ export type TypeScope = 'session' | 'agent' | 'command';
 /** One row of the {@link registry}. */
 export interface TypeEntry {
   readonly type: CoreType;
-  /** Whether the type may still change. Endpoints announce such types in `capabilities.experimental` (AEP-0003 §4). */
+  /** First segment of the type. */
   readonly category: string;
   readonly status: TypeStatus;
   readonly scope: TypeScope;
-  /** May change or go before it is promoted; advertised under `capabilities.experimental` (AEP-0003 §4). */
+  /** Whether the type may still change. Endpoints announce such types in `capabilities.experimental` (AEP-0003 §4). */
   readonly experimental: boolean;
   /** Meaning of an Event of this type, in a few words. */
   readonly summary: string;
@@ -81,12 +83,10 @@ const RESERVED: readonly Row[] = [
   ['message.agent.replied', 'reserved for messages of the agent'],
 ];
 
-const COMMANDS: ReadonlySet<string> = new Set(['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume']);
-
 const entries = (rows: readonly Row[], status: TypeStatus, experimental = false): TypeEntry[] =>
   rows.map(([type, summary]) => {
     const category = type.slice(0, type.indexOf('.'));
-    const scope = COMMANDS.has(type) ? 'command' : category === 'agent' ? 'agent' : 'session';
+    const scope = isCommand(type) ? 'command' : category === 'agent' ? 'agent' : 'session';
     return { type, category, status, scope, experimental, summary, hasSchema: status !== 'reserved' };
   });
 

@@ -2,9 +2,7 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it, vi } from 'vitest';
 
-import { GATE_ERROR_CODES } from '../src/errors.js';
-import { PAYLOAD_ISSUE_CODES } from '../src/payload-issue.js';
-import { STREAM_ISSUE_CODES } from '../src/stream/stream-issue.js';
+import pins from './pins.json' with { type: 'json' };
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
@@ -25,7 +23,7 @@ describe('README', () => {
   });
 
   it('README explains every code', () => {
-    for (const code of [...GATE_ERROR_CODES, ...PAYLOAD_ISSUE_CODES, ...STREAM_ISSUE_CODES]) expect(readme).toContain(`\`${code}\``);
+    for (const code of Object.values(pins.codes).flat()) expect(readme).toContain(`\`${code}\``);
   });
 
   it('README has at most 8 KB', () => {

@@ -1,10 +1,9 @@
-import type { AepEvent, JsonObject } from '@aepkit/envelope';
+import { type AepEvent, captureOf, compareCapture, comparePositions, type JsonValue } from '@aepkit/envelope';
+import { isObject, memberPath, own, ownString } from '@aepkit/envelope/internal';
 
-import { formOf } from '../form.js';
-import { own } from '../synthesised.js';
-import { checkAnswers } from './check-answers.js';
-import { cut, keyOf, quoted } from './keys.js';
-import { find, sessionOf, type At, type Finding, type Placed, type RequestState, type StreamState } from './stream-state.js';
+import { type FormField, formOf, isChoice, isStructuralAnswer } from '../form.js';
+import { addIssue, type Finding, type StreamIssue } from './stream-issue.js';
+import { cut, type KeyedPosition, keyOf, quoted, type RequestState, sessionOf, type StreamState } from './stream-state.js';
 
 const LATER: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
 
@@ -13,76 +12,100 @@ export function checkAttentionLinks(finding: Finding): void {
   const { event } = finding;
   const later = LATER.has(event.type) || event.type === 'attention.routed';
   if (!later && event.type !== 'control.attention.respond') return;
-  if (event.subject === undefined) find(finding, 'missing-subject', 'does not name its request', '$.subject');
-  if (later && event.cause === undefined) find(finding, 'unlinked-attention', 'does not name its cause', '$.cause', 'warning');
+  if (event.subject === undefined) addIssue(finding, 'missing-subject', 'does not name its request', '$.subject');
+  if (later && event.cause === undefined) addIssue(finding, 'unlinked-attention', 'does not name its cause', '$.cause', 'warning');
 }
 
 /** Checks the requests to people in one session (AEP-0002 §7). */
-export function checkAttention(state: StreamState, finding: Finding, place: Placed): void {
+export function checkAttention(state: StreamState, finding: Finding, position: KeyedPosition): void {
   const { event } = finding;
   if (event.type === 'attention.requested') {
-    raise(state, event, place);
+    raise(state, event, position);
     return;
   }
   if (!LATER.has(event.type) || event.subject === undefined) return;
   const named = state.events.touch(keyOf(event.source, event.subject));
-  if (named?.nameKey === place.nameKey && named.type !== 'attention.requested') {
-    find(finding, 'wrong-subject', `subject ${quoted(event.subject)} is an Event of type ${named.type}`, '$.subject');
+  if (named?.nameKey === position.nameKey && named.type !== 'attention.requested') {
+    addIssue(finding, 'wrong-subject', `subject ${quoted(event.subject)} is an Event of type ${named.type}`, '$.subject');
     return;
   }
-  const request = requestOf(state, place, event.subject);
+  const request = requestOf(state, position, event.subject);
   if (event.type === 'attention.answered') {
     checkAnswers(finding, request);
     return;
   }
   if (request.terminal === undefined) {
-    request.terminal = { type: event.type, at: { epoch: place.epoch, seq: place.seq } };
-    sessionOf(state, place).open?.delete(request.key);
+    request.terminal = { type: event.type, at: { epoch: position.epoch, seq: position.seq } };
+    sessionOf(state, position).open?.delete(request.key);
     return;
   }
-  const drawn = request.terminal.type === 'attention.timeout' && event.type === 'attention.resolved';
-  find(finding, 'second-attention-terminal', `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`, '$.type', drawn ? 'warning' : 'error');
+  const isAfterTimeout = request.terminal.type === 'attention.timeout' && event.type === 'attention.resolved';
+  addIssue(finding, 'second-attention-terminal', `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`, '$.type', isAfterTimeout ? 'warning' : 'error');
 }
 
-function raise(state: StreamState, event: AepEvent, place: Placed): void {
+function raise(state: StreamState, event: AepEvent, position: KeyedPosition): void {
   const fields = own(event.data, 'fields');
   const form = Array.isArray(fields) ? formOf(fields) : undefined;
   let size = 1;
   for (const field of form?.values() ?? []) size += 1 + field.choices.size;
-  const request = requestOf(state, place, event.id, size);
-  request.raised = { epoch: place.epoch, seq: place.seq };
-  request.kind = kindOf(event.data);
+  const request = requestOf(state, position, event.id, size);
+  request.raised = { epoch: position.epoch, seq: position.seq };
+  request.kind = ownString(event.data, 'kind')?.slice(0, 16);
   request.form = form;
-  if (request.terminal === undefined) (sessionOf(state, place).open ??= new Map()).set(request.key, request);
+  if (request.terminal === undefined) (sessionOf(state, position).open ??= new Map()).set(request.key, request);
 }
 
-function requestOf(state: StreamState, place: Placed, id: string, size?: number): RequestState {
-  const key = keyOf(place.sessionKey, id);
+function requestOf(state: StreamState, position: KeyedPosition, id: string, size?: number): RequestState {
+  const key = keyOf(position.sessionKey, id);
   const known = state.requests.touch(key);
   if (known !== undefined && size === undefined) return known;
-  const request = known ?? { key, id: cut(id), sessionKey: place.sessionKey, raised: undefined, kind: undefined, form: undefined, terminal: undefined };
+  const request = known ?? { key, id: cut(id), sessionKey: position.sessionKey, raised: undefined, kind: undefined, form: undefined, terminal: undefined };
   // A form that is larger than the limit is checked until the next request.
   state.requests.set(key, request, Math.min(size ?? 1, state.options.maxRequests));
   return request;
 }
 
-function kindOf(data: JsonObject | undefined): string | undefined {
-  const kind = own(data, 'kind');
-  return typeof kind === 'string' ? kind.slice(0, 16) : undefined;
-}
-
-/** Returns the requests that were open when their session ended. For a stream in the order of arrival, call it at the end. */
-export function openRequests(state: StreamState): readonly { readonly request: RequestState; readonly id: string; readonly source: string }[] {
-  const open: { request: RequestState; id: string; source: string }[] = [];
-  for (const request of state.requests.values()) {
-    const end = state.sessions.touch(request.sessionKey)?.end;
-    if (end === undefined || request.raised === undefined || !isBefore(request.raised, end.at)) continue;
-    if (request.terminal !== undefined && isBefore(request.terminal.at, end.at)) continue;
-    open.push({ request, id: end.id, source: end.source });
+/** Reports the requests that were open when their session ended. For a stream in the order of arrival, call it at the end. */
+export function* openRequests(state: StreamState): Generator<StreamIssue> {
+  for (const { id, sessionKey, raised, terminal } of state.requests.values()) {
+    const end = state.sessions.touch(sessionKey)?.end;
+    if (end === undefined || raised === undefined || comparePositions(raised, end.at) >= 0) continue;
+    if (terminal !== undefined && comparePositions(terminal.at, end.at) < 0) continue;
+    yield { code: 'open-attention', severity: 'error', message: `request ${quoted(id)} was never closed`, source: end.source, eventId: end.id };
   }
-  return open;
 }
 
-function isBefore(a: At, b: At): boolean {
-  return a.epoch === b.epoch ? a.seq < b.seq : a.epoch < b.epoch;
+/**
+ * Checks the answers to a form (AEP-0002 §5.3, AEP-0006). Answers to required fields may be missing, because free text is removed below
+ * `redacted`. Without the request, nothing is checked.
+ */
+function checkAnswers(finding: Finding, request: RequestState): void {
+  const values = own(own(finding.event.data, 'answer'), 'values');
+  if (request.raised === undefined || !isObject(values)) return;
+  const path = '$.data.answer.values';
+  if (request.kind !== undefined && request.kind !== 'form') {
+    addIssue(finding, 'not-a-form', 'contains answers to fields, but the request has none', path);
+    return;
+  }
+  if (request.form === undefined) return;
+  for (const [id, value] of Object.entries(values)) {
+    const at = memberPath(id, path);
+    const field = request.form.get(id);
+    if (field === undefined) addIssue(finding, 'unknown-field', 'the form has no such field', at);
+    else checkAnswer(finding, field, value, at);
+  }
+}
+
+function checkAnswer(finding: Finding, field: FormField, value: JsonValue, at: string): void {
+  if (field.type !== 'select') {
+    if (typeof value !== field.type) addIssue(finding, 'wrong-answer', `must be a ${field.type}`, at);
+  } else {
+    if (Array.isArray(value) && !field.multi) addIssue(finding, 'wrong-answer', 'must be a single choice', at);
+    // With `other`, free text is allowed instead of a choice, but no other type.
+    const isAllowed = (element: JsonValue): boolean => isChoice(field, element) || (field.other && typeof element === 'string');
+    if (![value].flat().every(isAllowed)) addIssue(finding, 'not-a-choice', 'is not one of the choices of its field', at);
+  }
+  if (compareCapture(captureOf(finding.event), 'redacted') < 0 && !isStructuralAnswer(field, value)) {
+    addIssue(finding, 'ungated-answer', 'contains free text, which needs capture redacted or full', at);
+  }
 }

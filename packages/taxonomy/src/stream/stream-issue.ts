@@ -1,3 +1,5 @@
+import type { AepEvent } from '@aepkit/envelope';
+
 /**
  * Code of a {@link StreamIssue} (AEP-0001 §7.4, AEP-0002 §2.5 and §7, AEP-0004 §3).
  *
@@ -27,34 +29,30 @@
  * - `unlinked-attention`: a later attention Event has no `cause`.
  * - `forgotten`: a limit was reached, so some checks were skipped.
  */
-export type StreamIssueCode = (typeof STREAM_ISSUE_CODES)[number];
-
-/** Every {@link StreamIssueCode}. */
-export const STREAM_ISSUE_CODES = [
-  'id-collision',
-  'position-taken',
-  'position-not-increasing',
-  'epoch-return',
-  'second-run-terminal',
-  'second-session-end',
-  'second-attention-terminal',
-  'open-attention',
-  'missing-subject',
-  'wrong-subject',
-  'missing-cause',
-  'wrong-cause',
-  'second-ack',
-  'not-a-choice',
-  'wrong-answer',
-  'unknown-field',
-  'not-a-form',
-  'ungated-answer',
-  'missing-run',
-  'second-tool-terminal',
-  'unlinked-terminal',
-  'unlinked-attention',
-  'forgotten',
-] as const;
+export type StreamIssueCode =
+  | 'id-collision'
+  | 'position-taken'
+  | 'position-not-increasing'
+  | 'epoch-return'
+  | 'second-run-terminal'
+  | 'second-session-end'
+  | 'second-attention-terminal'
+  | 'open-attention'
+  | 'missing-subject'
+  | 'wrong-subject'
+  | 'missing-cause'
+  | 'wrong-cause'
+  | 'second-ack'
+  | 'not-a-choice'
+  | 'wrong-answer'
+  | 'unknown-field'
+  | 'not-a-form'
+  | 'ungated-answer'
+  | 'missing-run'
+  | 'second-tool-terminal'
+  | 'unlinked-terminal'
+  | 'unlinked-attention'
+  | 'forgotten';
 
 /** One problem of a stream. */
 export interface StreamIssue {
@@ -69,4 +67,15 @@ export interface StreamIssue {
   readonly eventId: string;
   /** Place in that Event: `$.subject`, `$.data.answer.values.f1`. */
   readonly path?: string;
+}
+
+/** Collects the issues of one Event. */
+export interface Finding {
+  readonly event: AepEvent;
+  readonly issues: StreamIssue[];
+}
+
+export function addIssue(finding: Finding, code: StreamIssueCode, message: string, path?: string, severity: 'error' | 'warning' = 'error'): void {
+  const { event, issues } = finding;
+  issues.push({ code, severity, message, source: event.source, eventId: event.id, ...(path === undefined ? {} : { path }) });
 }

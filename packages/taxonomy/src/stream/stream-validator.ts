@@ -1,14 +1,10 @@
-import { captureOf, epochOf, isCommand, type AepEvent } from '@aepkit/envelope';
+import { type AepEvent, epochOf, isCommand } from '@aepkit/envelope';
 
-import { checkAck, noteCommand } from './check-acks.js';
-import { checkAttention, checkAttentionLinks, openRequests } from './check-attention.js';
-import { checkOrder } from './check-order.js';
-import { checkSessionEnd, checkUnits } from './check-units.js';
 import { typeEntry } from '../registry.js';
-import { cut, fingerprint, keyOf, quoted } from './keys.js';
-import type { StreamIssue } from './stream-issue.js';
-import { resolveStreamOptions, type StreamOptions } from './stream-options.js';
-import { find, sessionOf, streamState, type Finding, type KnownEvent, type Placed, type StreamState } from './stream-state.js';
+import { checkAttention, checkAttentionLinks, openRequests } from './check-attention.js';
+import { checkAck, checkOrder, checkSessionEnd, checkUnits, noteCommand } from './check-session.js';
+import { addIssue, type Finding, type StreamIssue } from './stream-issue.js';
+import { cut, fingerprint, type KeyedPosition, keyOf, type KnownEvent, sessionOf, type StreamOptions, streamState, type StreamState } from './stream-state.js';
 
 /**
  * Checks rules that concern several Events: order, ends, requests to people, answers to forms, and acks (AEP-0001 §7.4, AEP-0002 §2.5 and §7,
@@ -28,44 +24,39 @@ export class StreamValidator {
   readonly #state: StreamState;
 
   constructor(options: StreamOptions = {}) {
-    this.#state = streamState(resolveStreamOptions(options));
+    this.#state = streamState(options);
   }
 
   /** Adds the next Event of the stream and returns its issues. */
   push(event: AepEvent): readonly StreamIssue[] {
     const state = this.#state;
-    const finding: Finding = { event, level: captureOf(event), issues: [] };
+    const finding: Finding = { event, issues: [] };
     const key = keyOf(event.source, event.id);
     const print = fingerprint(event, state.options.merged);
     const known = state.events.touch(key);
     if (known !== undefined) {
-      if (known.fingerprint !== print) find(finding, 'id-collision', 'another Event of this source has the same id', '$.id');
+      if (known.fingerprint !== print) addIssue(finding, 'id-collision', 'another Event of this source has the same id', '$.id');
       return finding.issues;
     }
 
     checkAttentionLinks(finding);
     noteCommand(state, finding);
-    const place = placeOf(event);
-    if (place !== undefined) {
-      checkOrder(state, finding, place);
-      checkUnits(state, finding, place);
-      checkAttention(state, finding, place);
-      checkAck(state, finding, place);
-      checkSessionEnd(state, finding, place);
+    const position = keyedPositionOf(event);
+    if (position !== undefined) {
+      checkOrder(state, finding, position);
+      checkUnits(state, finding, position);
+      checkAttention(state, finding, position);
+      checkAck(state, finding, position);
+      checkSessionEnd(state, finding, position);
     }
-    state.events.set(key, knownEvent(state, event, place, print));
+    state.events.set(key, knownEvent(state, event, position, print));
     return finding.issues;
   }
 
   /** Ends the stream and returns the remaining issues. */
   end(): readonly StreamIssue[] {
     const state = this.#state;
-    const issues: StreamIssue[] = [];
-    if (state.options.order === 'arrival') {
-      for (const { request, id, source } of openRequests(state)) {
-        issues.push({ code: 'open-attention', severity: 'error', message: `request ${quoted(request.id)} was never closed`, source, eventId: id });
-      }
-    }
+    const issues = state.options.order === 'arrival' ? [...openRequests(state)] : [];
     const forgotten = this.forgotten;
     if (forgotten > 0) {
       const message = `limits were reached: checks that needed ${forgotten} older Events, sessions, units or requests were skipped`;
@@ -81,14 +72,14 @@ export class StreamValidator {
   }
 }
 
-function placeOf(event: AepEvent): Placed | undefined {
+function keyedPositionOf(event: AepEvent): KeyedPosition | undefined {
   const { session, seq, source } = event;
   if (session === undefined || seq === undefined) return undefined;
   return { sessionKey: keyOf(source, session), nameKey: keyOf(session), epoch: epochOf(event), seq };
 }
 
 /** Stores equal strings only once. A parser creates a new one for every Event. */
-function knownEvent(state: StreamState, { type, session }: AepEvent, place: Placed | undefined, print: number): KnownEvent {
-  const nameKey = session === undefined ? undefined : place === undefined ? keyOf(session) : sessionOf(state, place).nameKey;
+function knownEvent(state: StreamState, { type, session }: AepEvent, position: KeyedPosition | undefined, print: number): KnownEvent {
+  const nameKey = session === undefined ? undefined : position === undefined ? keyOf(session) : sessionOf(state, position).nameKey;
   return { fingerprint: print, type: typeEntry(type)?.type ?? cut(type), command: isCommand(type), nameKey };
 }

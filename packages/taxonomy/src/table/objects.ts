@@ -1,5 +1,4 @@
-import type { PayloadSchema } from '../payload-schema.js';
-import { count, degraded, flag, integer, list, number, object, oneOf, open, text, token, verbatim } from './nodes.js';
+import { count, degraded, flag, integer, list, number, object, oneOf, open, type PayloadSchema, text, token, verbatim } from './nodes.js';
 
 // Payload objects that several types use (AEP-0002 §5.2). The generated types and checks share them by title.
 
@@ -12,7 +11,7 @@ export const toolRef: PayloadSchema = object(
 
 export const errorInfo: PayloadSchema = object({ type: token('Class of the fault.'), message: text() }, [], undefined, 'ErrorInfo');
 
-export const cost: PayloadSchema = object(
+const cost: PayloadSchema = object(
   {
     currency: token('ISO 4217 alpha-3 code of every amount.'),
     total: number('The whole; the parts need not add up to it.', { minimum: 0 }),

@@ -1,0 +1,171 @@
+import type { PayloadType } from '../generated/payloads.js';
+import { count, degraded, flag, gatedList, list, noted, number, object, oneOf, open, openOrText, payload, type PayloadSchema, text, token } from './nodes.js';
+import { answer, citation, document, errorInfo, fields, guardrail, options, toolRef, usage, usageAndCost } from './objects.js';
+
+/** AEP-0002 §5.3 */
+const mandatory: Readonly<Record<string, PayloadSchema>> = {
+  'session.started': payload({
+    label: text('Title for people; can hold text of the task.'),
+    parent: object({ session: token(), run: token(), agent: token() }, ['session'], 'Where a subagent session comes from.'),
+    client: object({ name: token(), version: token() }, ['name']),
+    'gen_ai.request.model': token(),
+    cwd: text('Working directory.'),
+  }),
+  'session.ended': payload({
+    reason: oneOf(['normal', 'error', 'timeout', 'killed', 'compaction']),
+    duration_ms: count(),
+    runs: count('Number of runs.'),
+  }),
+  'run.started': payload({
+    trigger: oneOf(['user', 'schedule', 'agent', 'control', 'resume']),
+    prompt: text('What the run was asked to do.'),
+    ...usageAndCost,
+  }),
+  'run.finished': payload({ duration_ms: count(), summary: text(), ...usageAndCost }),
+  'run.failed': payload(
+    { reason: token('Machine token of an open set, such as `error`, `rejected`, `budget_exceeded`.'), error: errorInfo, duration_ms: count() },
+    ['reason'],
+  ),
+  'run.cancelled': payload({
+    by: oneOf(['user', 'control', 'policy', 'shutdown']),
+    reason: text('Free text, unlike the reason of `run.failed`.'),
+    duration_ms: count(),
+  }),
+  'tool.requested': payload(
+    {
+      tool: toolRef,
+      args_digest: token('Digest of the arguments as they were.'),
+      args_redacted: open('redacted', 'The arguments after the redaction pipeline.'),
+      args: open('full', 'The arguments as they are.'),
+    },
+    ['tool'],
+  ),
+  'tool.completed': payload(
+    {
+      tool: toolRef,
+      duration_ms: count(),
+      status: token('Absent: `success`.'),
+      result_digest: token('Digest of the result as it was.'),
+      result_redacted: openOrText('redacted', 'The result after the redaction pipeline.'),
+      result: openOrText('full', 'The result as it is.'),
+      ...usageAndCost,
+    },
+    ['tool'],
+  ),
+  'tool.failed': payload({ tool: toolRef, error: noted(errorInfo, 'May be empty.'), duration_ms: count() }, ['tool', 'error']),
+  'tool.denied': payload(
+    { tool: toolRef, by: oneOf(['policy', 'user_setting', 'runtime']), rule: token('The policy that matched.') },
+    ['tool', 'by'],
+  ),
+  'attention.requested': payload(
+    {
+      kind: oneOf(['permission', 'input', 'auth', 'review', 'form', 'other']),
+      prompt: degraded(token('Question, or title of a form. Below `redacted` made from structural facts.'), 'prompt'),
+      options,
+      fields,
+      expires_at: { ...token('RFC 3339.'), format: 'date-time' },
+      respond_via: list({ enum: ['control', 'oob'] }, 'Where an answer is taken. Absent: nothing is declared.'),
+      context: open('full'),
+    },
+    ['kind', 'prompt'],
+  ),
+  'attention.answered': payload(
+    { answer: noted(answer, 'What was applied.'), by: token('Who answered; open.'), via: oneOf(['control', 'oob']) },
+    ['answer'],
+  ),
+  'attention.resolved': payload({ resolution: oneOf(['answered', 'auto', 'dismissed']), latency_ms: count() }, ['resolution']),
+  'attention.timeout': payload({ after_ms: count() }),
+};
+
+const task = object({ id: token(), title: text() });
+const child = object({ session: token(), run: token(), agent: token() }, [], 'Handle of the child.');
+
+/** AEP-0002 §5.4, including the experimental types. The payloads of control types are from AEP-0004 §3 and §5. */
+const optional: Readonly<Record<string, PayloadSchema>> = {
+  'session.compacted': payload({
+    trigger: token('Why, such as `auto`, `manual`, `threshold`; open.'),
+    strategy: token('How, such as `truncate-middle`; open.'),
+    estimated_token_count: count(),
+    forgotten: count('Number of items dropped.'),
+    ...usage,
+  }),
+  'run.step.started': payload({ name: text('Label of the phase.'), initial_num_steps: count('Planned number of steps.') }),
+  'run.step.finished': payload({ status: token('Outcome, usually `success`.') }),
+  'progress.status': payload({ message: text(), phase: token(), percent: number(undefined, { minimum: 0, maximum: 100 }) }),
+  'progress.task.planned': payload({ task, parent: token('Id of the task around it.') }),
+  'progress.task.completed': payload({ task, status: token('`completed` by convention.') }),
+  'progress.artifact.produced': payload({
+    artifact: object({ id: token(), name: text(), mime: token(), bytes: count(), uri: text() }),
+  }),
+  'delegation.subagent.started': payload({ child, agent_type: token(), role: token() }),
+  'delegation.subagent.stopped': payload({ child, agent_type: token(), status: token('Outcome.'), duration_ms: count() }),
+  'attention.routed': payload({ to: token('Surface, such as `slack`; open.'), via: token('Mechanism of the router; open.') }),
+  'agent.presence': payload({ state: oneOf(['online', 'offline', 'busy']) }, ['state']),
+  'agent.idle': payload({ since_ms: count('Idle for how long.'), reason: token('Such as `awaiting_input`.') }),
+  'agent.health': payload({ status: oneOf(['ok', 'degraded', 'failing']), detail: text() }, ['status']),
+  'agent.heartbeat': payload({ tick: count('Unrelated to `seq`.'), interval_ms: count('Expected cadence.') }),
+  'error.raised': payload({ error: errorInfo, code: token(), fatal: flag('Whether the run or session ended by it.') }),
+  'state.snapshot': payload({ state: open('redacted'), key: token('State channel.'), rev: count('Revision of this image.') }),
+  'state.delta': payload({
+    delta: gatedList({ type: 'object' }, 'redacted', 'RFC 6902 operations on the last image of `key`.'),
+    key: token('State channel.'),
+    rev: count('Revision reached.'),
+  }),
+
+  'resource.retrieval.requested': payload({ query: text(), query_digest: token(), corpus: token('Index.'), top_k: count('Documents asked for.') }),
+  'resource.retrieval.returned': payload({
+    documents: list(document),
+    count: count('Documents returned.'),
+    corpus: token('Index.'),
+    duration_ms: count(),
+  }),
+  'resource.retrieval.reranked': payload({
+    query: text(),
+    query_digest: token(),
+    model: token('Name of the reranker.'),
+    top_k: count('Documents kept.'),
+    input_documents: list(document, 'The candidates.'),
+    output_documents: list(document, 'Scored and in their new order.'),
+    count: count('Documents that came out.'),
+    duration_ms: count(),
+  }),
+  'resource.citation.recorded': payload({ citations: list(citation), count: count('Number of citations.') }),
+  'assessment.evaluation.recorded': payload({
+    'gen_ai.evaluation.name': token('Metric.'),
+    'gen_ai.evaluation.score.value': number('On a scale of its own.'),
+    'gen_ai.evaluation.score.label': token('Such as `pass`, `fail`.'),
+    'gen_ai.evaluation.explanation': text(),
+    evaluator: token('Judge or check.'),
+  }),
+  'assessment.feedback.received': payload({
+    rating: number('Unbounded.'),
+    label: token('Such as `thumbs_up`.'),
+    comment: text(),
+    correction: text('What the person would have had.'),
+    source: token('Class of author, such as `human`.'),
+  }),
+  'assessment.guardrail.recorded': payload({ guardrail }),
+
+  'control.attention.respond': payload({ answer }, ['answer']),
+  'control.cancel': payload({ scope: oneOf(['run', 'session']), reason: text() }, ['scope']),
+  'control.pause': payload(),
+  'control.resume': payload(),
+  'control.accepted': payload(),
+  'control.rejected': payload({ reason: oneOf(['unsupported', 'unauthorized', 'busy', 'refused', 'invalid']), detail: text() }, ['reason']),
+};
+
+/**
+ * JSON Schema 2020-12 for the `data` of the 44 types that have one, with `x-aep-capture` on every member (AEP-0002 §5). Further members are
+ * allowed, and count as `metadata`. {@link validatePayload} does not use these objects, but code that is generated from them.
+ *
+ * Your validator has to check `format`. The `$id`s are names, not addresses.
+ */
+export const payloadSchemas: Readonly<Record<PayloadType, PayloadSchema>> = /* @__PURE__ */ withNames({ ...mandatory, ...optional });
+
+function withNames(schemas: Readonly<Record<string, PayloadSchema>>): Readonly<Record<PayloadType, PayloadSchema>> {
+  const named = Object.entries(schemas).map(([type, schema]) => [
+    type,
+    { $schema: 'https://json-schema.org/draft/2020-12/schema', $id: `aep://schemas/0.1/types/${type}.schema.json`, ...schema },
+  ]);
+  return Object.freeze(Object.fromEntries(named) as Record<PayloadType, PayloadSchema>);
+}
