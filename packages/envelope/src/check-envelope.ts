@@ -10,6 +10,7 @@ import { AEP_VERSION } from './version.js';
 const SECTION = 'AEP-0001 §5.1';
 const SCOPE = 'AEP-0001 §5.2';
 const TYPE_FORMS = 'neither a core type, {category}.{name} with one of the categories, nor a vendor type, x.{vendor}.{category}.{name}';
+const NOT_EMPTY = 'must be a string that is not empty';
 const TRACEPARENT = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
 const ASCII_SOURCE = /^[A-Za-z][A-Za-z0-9+.-]*:[!-~]*$/;
 /** A scheme, then anything except white space and control characters (AEP-0001 §5.1). */
@@ -33,56 +34,77 @@ export function checkEnvelope(event: unknown, room: number): EnvelopeIssue | num
   let length = 1;
   for (const name in event) {
     if (!Object.prototype.hasOwnProperty.call(event, name)) continue;
-    const attribute = event[name];
-    if (attribute === undefined && CORE_ATTRIBUTES.includes(name)) continue;
-    const bit = checkAttribute(name, attribute);
-    if (typeof bit !== 'number') return bit;
-    present |= bit;
-    length += name.length + 4 + (typeof attribute === 'string' ? attribute.length + 2 : compactLength(attribute, room - 1));
+    const value = event[name];
+    if (value === undefined && CORE_ATTRIBUTES.includes(name)) continue;
+    // One function with a switch is measurably faster than a table or a call per attribute.
+    switch (name) {
+      case 'aep':
+        present |= BIT.aep;
+        break;
+      case 'id':
+        if (!isName(value)) return invalid(name, NOT_EMPTY);
+        present |= BIT.id;
+        break;
+      case 'type':
+        if (typeof value !== 'string' || !isEventType(value)) return issueAt('invalid-type', '$.type', 'AEP-0001 §6', TYPE_FORMS);
+        present |= BIT.type;
+        break;
+      case 'time':
+        if (typeof value !== 'string' || !isRfc3339(value)) return invalid(name, 'must be an RFC 3339 date-time with a time zone');
+        present |= BIT.time;
+        break;
+      case 'source':
+        if (typeof value !== 'string' || !isSource(value)) return invalid(name, 'must be a URI with a scheme and without white space');
+        present |= BIT.source;
+        break;
+      case 'agent':
+        if (!isName(value)) return invalid(name, NOT_EMPTY);
+        present |= BIT.agent;
+        break;
+      case 'session':
+        if (!isName(value)) return invalid(name, NOT_EMPTY);
+        present |= BIT.session;
+        break;
+      case 'run':
+        if (!isName(value)) return invalid(name, NOT_EMPTY);
+        present |= BIT.run;
+        break;
+      case 'step':
+        if (!isName(value)) return invalid(name, NOT_EMPTY);
+        present |= BIT.step;
+        break;
+      case 'subject':
+      case 'cause':
+        if (!isName(value)) return invalid(name, NOT_EMPTY);
+        break;
+      case 'seq':
+        if (!isCount(value)) return countIssue(name, value);
+        present |= BIT.seq;
+        break;
+      case 'epoch':
+        if (!isCount(value)) return countIssue(name, value);
+        break;
+      case 'traceparent':
+        if (typeof value !== 'string' || !TRACEPARENT.test(value)) return invalid(name, 'must be a W3C trace context value');
+        break;
+      case 'severity':
+        if (!isSeverity(value)) return invalid(name, 'must be one of the six severities');
+        break;
+      case 'capture':
+        if (!isCapture(value)) return invalid(name, 'must be one of the four capture levels');
+        break;
+      case 'data':
+        if (!isObject(value)) return invalid(name, 'must be an object');
+        break;
+      default: {
+        const issue = extensionIssue(name, value);
+        if (issue !== undefined) return issue;
+      }
+    }
+    length += name.length + 4 + (typeof value === 'string' ? value.length + 2 : compactLength(value, room - 1));
   }
   if ((present & ALWAYS) !== ALWAYS) return missing(ALWAYS & ~present, SECTION);
   return scopeIssue(event.type as string, present) ?? length;
-}
-
-/** Returns the issue of an attribute. For a valid one it returns its bit, or 0 if it has none. */
-function checkAttribute(name: string, value: unknown): EnvelopeIssue | number {
-  switch (name) {
-    case 'aep':
-      return BIT.aep;
-    case 'id':
-      return stringIssue(name, value) ?? BIT.id;
-    case 'type':
-      return typeof value === 'string' && isEventType(value) ? BIT.type : issueAt('invalid-type', '$.type', 'AEP-0001 §6', TYPE_FORMS);
-    case 'time':
-      return typeof value === 'string' && isRfc3339(value) ? BIT.time : invalid(name, 'must be an RFC 3339 date-time with a time zone');
-    case 'source':
-      return typeof value === 'string' && isSource(value) ? BIT.source : invalid(name, 'must be a URI with a scheme and without white space');
-    case 'agent':
-      return stringIssue(name, value) ?? BIT.agent;
-    case 'session':
-      return stringIssue(name, value) ?? BIT.session;
-    case 'run':
-      return stringIssue(name, value) ?? BIT.run;
-    case 'step':
-      return stringIssue(name, value) ?? BIT.step;
-    case 'subject':
-    case 'cause':
-      return stringIssue(name, value) ?? 0;
-    case 'seq':
-      return isCount(value) ? BIT.seq : countIssue(name, value);
-    case 'epoch':
-      return isCount(value) ? 0 : countIssue(name, value);
-    case 'traceparent':
-      return typeof value === 'string' && TRACEPARENT.test(value) ? 0 : invalid(name, 'must be a W3C trace context value');
-    case 'severity':
-      return isSeverity(value) ? 0 : invalid(name, 'must be one of the six severities');
-    case 'capture':
-      return isCapture(value) ? 0 : invalid(name, 'must be one of the four capture levels');
-    case 'data':
-      return isObject(value) ? 0 : invalid(name, 'must be an object');
-    default:
-      return extensionIssue(name, value) ?? 0;
-  }
 }
 
 /** Checks which of `session`, `seq`, `run` and `step` the type requires and forbids (AEP-0001 §5.2). */
@@ -121,8 +143,8 @@ function invalid(name: string, detail: string): EnvelopeIssue {
   return issueAt('invalid-attribute', memberPath(name), SECTION, detail);
 }
 
-function stringIssue(name: string, value: unknown): EnvelopeIssue | undefined {
-  return typeof value === 'string' && value !== '' ? undefined : invalid(name, 'must be a string that is not empty');
+function isName(value: unknown): boolean {
+  return typeof value === 'string' && value !== '';
 }
 
 function countIssue(name: string, attribute: unknown): EnvelopeIssue {

@@ -1,8 +1,7 @@
 // Small helpers for the packages of this project. This entry may change in any release.
 export { Fifo, serial, Wakeup, withDeadline, within } from './internal/async.js';
-export { bearer, endpointUrl, isWireEvent } from './internal/client.js';
-export { defined, ignoreErrors } from './internal/values.js';
 export { BoundedMap } from './internal/bounded-map.js';
+export { bearer, endpointUrl, isWireEvent } from './internal/client.js';
 export { isStatusError, RouteError } from './internal/errors.js';
 export { JsonEditor } from './internal/json-editor.js';
 export { checkDuration, checkInteger, checkLimit, resolveLimits } from './internal/options.js';
@@ -11,14 +10,15 @@ export { responseObject, responseText } from './internal/response.js';
 export { backoffMs, parseRetryAfter } from './internal/retry.js';
 export { utf8Length } from './internal/text.js';
 export { after, backgroundTimers, delay, MAX_TIMER_MS, systemTimers } from './internal/timers.js';
+export { defined, ignoreErrors } from './internal/values.js';
 export { elementsOf, isObject, memberPath, own, ownString } from './json.js';
 export { isCapture, isSeverity } from './levels.js';
 export { lowestPositions } from './position.js';
 export { timeMs } from './time.js';
 
 export type { BoundedMapOptions } from './internal/bounded-map.js';
+export type { FetchLike } from './internal/client.js';
 export type { RejectedRequest } from './internal/errors.js';
 export type { Backoff } from './internal/retry.js';
 export type { Timers } from './internal/timers.js';
-export type { FetchLike } from './internal/client.js';
 export type { SeqPosition } from './position.js';

@@ -1,5 +1,4 @@
-import type { AepEvent } from '../event.js';
-import type { WireEvent } from '../wire-event.js';
+import type { AepEvent, WireEvent } from '../event.js';
 
 /** The part of `fetch` that clients use. */
 export type FetchLike = (url: string, init: RequestInit) => Promise<Response>;
