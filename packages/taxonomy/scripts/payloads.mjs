@@ -7,9 +7,8 @@ export function payloadsSource(schemas, registry) {
     const { summary } = registry.find((entry) => entry.type === type);
     return `  /** ${summary} */\n  readonly '${type}': ${objectType(schema, shared, '  ')};\n`;
   });
-  const objects = [...shared].map(([title, { note, text }]) => `${comment(note, '')}export type ${title} = ${text};\n`);
-  return `// Made by scripts/generate.mjs from the payload table. Do not edit.
-import type { JsonObject } from '@aepkit/envelope';
+  const objects = [...shared].map(([title, text]) => `/** A common payload object (AEP-0002 §5.2). */\nexport type ${title} = ${text};\n`);
+  return `import type { JsonObject } from '@aepkit/envelope';
 
 ${objects.join('\n')}
 /** \`data\` by type (AEP-0002 §5). Payloads may have further members, which are not typed. */
@@ -42,7 +41,7 @@ function objectType(schema, shared, indent) {
   const lines = members.map(([name, member]) => {
     const key = /^[a-z_]+$/.test(name) ? name : `'${name}'`;
     const optional = schema.required?.includes(name) ? '' : '?';
-    return `${comment(note(member), inner)}${inner}readonly ${key}${optional}: ${typeOf(member, shared, inner)};\n`;
+    return `${comment(member, inner)}${inner}readonly ${key}${optional}: ${typeOf(member, shared, inner)};\n`;
   });
   return `{\n${lines.join('')}${indent}}`;
 }
@@ -50,34 +49,18 @@ function objectType(schema, shared, indent) {
 function typeOf(schema, shared, indent) {
   if (schema.enum !== undefined) return schema.enum.map((value) => `'${value}'`).join(' | ');
   if (schema.title !== undefined) {
-    if (!shared.has(schema.title)) {
-      shared.set(schema.title, undefined);
-      const text = objectType(schema, shared, '');
-      shared.delete(schema.title);
-      shared.set(schema.title, { text, note: `A common payload object (AEP-0002 §5.2).` });
-    }
+    shared.set(schema.title, objectType(schema, shared, ''));
     return schema.title;
   }
-  switch (schema.type) {
-    case 'object':
-      return objectType(schema, shared, indent);
-    case 'array': {
-      const item = typeOf(schema.items, shared, indent);
-      return `readonly ${item.includes('|') ? `(${item})` : item}[]`;
-    }
-    case 'integer':
-    case 'number':
-      return 'number';
-    case 'string':
-    case 'boolean':
-      return schema.type;
-    default:
-      return schema.type.map((type) => (type === 'object' ? 'JsonObject' : type)).join(' | ');
-  }
+  if (schema.type === 'object') return objectType(schema, shared, indent);
+  if (schema.type === 'integer') return 'number';
+  if (schema.type !== 'array') return [schema.type].flat().join(' | ').replace('object', 'JsonObject');
+  const item = typeOf(schema.items, shared, indent);
+  return `readonly ${item.includes('|') ? `(${item})` : item}[]`;
 }
 
 /** Returns the comment of a member: its level unless it is the usual one, its bounds and its note. */
-function note(schema) {
+function comment(schema, indent) {
   const parts = [];
   const level = schema['x-aep-capture'];
   if (level !== undefined && level !== 'metadata') parts.push(`From \`${level}\` on.`);
@@ -86,9 +69,5 @@ function note(schema) {
   else if (schema.type === 'integer') parts.push('Integer.');
   else if (schema.maximum !== undefined) parts.push(`${schema.minimum} to ${schema.maximum}.`);
   else if (schema.minimum === 0) parts.push('0 or more.');
-  return parts.length === 0 ? undefined : parts.join(' ');
-}
-
-function comment(text, indent) {
-  return text === undefined ? '' : `${indent}/** ${text} */\n`;
+  return parts.length === 0 ? '' : `${indent}/** ${parts.join(' ')} */\n`;
 }

@@ -2,10 +2,9 @@ import { type AepEvent, captureOf, compareSeverity, isVendorType, type JsonObjec
 import { elementsOf, isObject, memberPath, own } from '@aepkit/envelope/internal';
 
 import { type GateTree, levelRank, NONE } from './gate-tree.js';
-import { gates } from './generated/gates.js';
+import { gates, requiredMembers } from './generated/gates.js';
 import { issueList, type IssueList, type IssueOptions, type PayloadIssue, report } from './payload-issue.js';
 import { typeEntry } from './registry.js';
-import { requiredMembers } from './required-members.js';
 
 /**
  * Checks the rules for emitters that go beyond the envelope and the payload schema (AEP-0002 §5, §15): a registered type, no member above the

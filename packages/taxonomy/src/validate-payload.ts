@@ -18,7 +18,7 @@ const NONE: readonly PayloadIssue[] = /* @__PURE__ */ Object.freeze([]);
 export function validatePayload(event: AepEvent, options?: IssueOptions): readonly PayloadIssue[] {
   const list = issueList(options);
   if (!Object.hasOwn(event, 'data') || event.data === undefined) return NONE;
-  validators.get(event.type)?.(event.data, list);
+  validators.get(event.type)?.(event.data, list, '$.data');
   return list.issues;
 }
 

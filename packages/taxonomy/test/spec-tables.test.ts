@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 
 import { payloadSchemas, registry, type PayloadSchema } from '../src/index.js';
-import { requiredMembers } from '../src/required-members.js';
+import { requiredMembers } from '../src/generated/gates.js';
 
 // These tests compare the code with the tables in our copy of AEP-0002, in both directions.
 const spec = readFileSync(new URL('../../../spec/aep-0002-taxonomy.md', import.meta.url), 'utf8');

@@ -1,2073 +1,1228 @@
-// @ts-nocheck
 // Made by scripts/generate.mjs from the payload table. Do not edit.
+// @ts-nocheck
 import { isRfc3339 } from '@aepkit/envelope';
+import { isObject } from '@aepkit/envelope/internal';
 
-import { fail } from '../payload-failure.js';
+import { type IssueList, report } from '../payload-issue.js';
 
-const formats = { 'date-time': isRfc3339 };
-const own = Object.prototype.hasOwnProperty;
-const has = (object, name) => object[name] !== undefined && own.call(object, name);
-const payload0 = validate21;
-
-function validate21(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "label")){
-if(typeof data.label !== "string"){
-fail(issues, path+"/label", 'type', "string");
-}
-}
-if(has(data, "parent")){
-let data1 = data.parent;
-if(data1 && typeof data1 == "object" && !Array.isArray(data1)){
-if(!has(data1, "session")){
-fail(issues, path+"/parent", 'required', "session");
-}
-if(has(data1, "session")){
-if(typeof data1.session !== "string"){
-fail(issues, path+"/parent/session", 'type', "string");
-}
-}
-if(has(data1, "run")){
-if(typeof data1.run !== "string"){
-fail(issues, path+"/parent/run", 'type', "string");
-}
-}
-if(has(data1, "agent")){
-if(typeof data1.agent !== "string"){
-fail(issues, path+"/parent/agent", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path+"/parent", 'type', "object");
-}
-}
-if(has(data, "client")){
-let data5 = data.client;
-if(data5 && typeof data5 == "object" && !Array.isArray(data5)){
-if(!has(data5, "name")){
-fail(issues, path+"/client", 'required', "name");
-}
-if(has(data5, "name")){
-if(typeof data5.name !== "string"){
-fail(issues, path+"/client/name", 'type', "string");
-}
-}
-if(has(data5, "version")){
-if(typeof data5.version !== "string"){
-fail(issues, path+"/client/version", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path+"/client", 'type', "object");
-}
-}
-if(has(data, "gen_ai.request.model")){
-if(typeof data["gen_ai.request.model"] !== "string"){
-fail(issues, path+"/gen_ai.request.model", 'type', "string");
-}
-}
-if(has(data, "cwd")){
-if(typeof data.cwd !== "string"){
-fail(issues, path+"/cwd", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload1 = validate22;
-
-function validate22(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "reason")){
-let data0 = data.reason;
-if(!(((((data0 === "normal") || (data0 === "error")) || (data0 === "timeout")) || (data0 === "killed")) || (data0 === "compaction"))){
-fail(issues, path+"/reason", 'enum', "normal, error, timeout, killed, compaction");
-}
-}
-if(has(data, "duration_ms")){
-let data1 = data.duration_ms;
-if(!((typeof data1 == "number") && (!(data1 % 1) && !isNaN(data1)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
-}
-if(typeof data1 == "number"){
-if(data1 < 0 || isNaN(data1)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "runs")){
-let data2 = data.runs;
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/runs", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/runs", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload2 = validate23;
-
-function validate24(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "currency")){
-fail(issues, path, 'required', "currency");
-}
-if(has(data, "currency")){
-if(typeof data.currency !== "string"){
-fail(issues, path+"/currency", 'type', "string");
-}
-}
-if(has(data, "total")){
-let data1 = data.total;
-if(typeof data1 == "number"){
-if(data1 < 0 || isNaN(data1)){
-fail(issues, path+"/total", 'minimum', ">= 0");
-}
-}
-else {
-fail(issues, path+"/total", 'type', "number");
-}
-}
-if(has(data, "prompt")){
-let data2 = data.prompt;
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/prompt", 'minimum', ">= 0");
-}
-}
-else {
-fail(issues, path+"/prompt", 'type', "number");
-}
-}
-if(has(data, "completion")){
-let data3 = data.completion;
-if(typeof data3 == "number"){
-if(data3 < 0 || isNaN(data3)){
-fail(issues, path+"/completion", 'minimum', ">= 0");
-}
-}
-else {
-fail(issues, path+"/completion", 'type', "number");
-}
-}
-if(has(data, "cache")){
-let data4 = data.cache;
-if(typeof data4 == "number"){
-if(data4 < 0 || isNaN(data4)){
-fail(issues, path+"/cache", 'minimum', ">= 0");
-}
-}
-else {
-fail(issues, path+"/cache", 'type', "number");
-}
-}
-if(has(data, "reasoning")){
-let data5 = data.reasoning;
-if(typeof data5 == "number"){
-if(data5 < 0 || isNaN(data5)){
-fail(issues, path+"/reasoning", 'minimum', ">= 0");
-}
-}
-else {
-fail(issues, path+"/reasoning", 'type', "number");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-
-function validate23(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "trigger")){
-let data0 = data.trigger;
-if(!(((((data0 === "user") || (data0 === "schedule")) || (data0 === "agent")) || (data0 === "control")) || (data0 === "resume"))){
-fail(issues, path+"/trigger", 'enum', "user, schedule, agent, control, resume");
-}
-}
-if(has(data, "prompt")){
-if(typeof data.prompt !== "string"){
-fail(issues, path+"/prompt", 'type', "string");
-}
-}
-if(has(data, "gen_ai.usage.input_tokens")){
-let data2 = data["gen_ai.usage.input_tokens"];
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/gen_ai.usage.input_tokens", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/gen_ai.usage.input_tokens", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "gen_ai.usage.output_tokens")){
-let data3 = data["gen_ai.usage.output_tokens"];
-if(!((typeof data3 == "number") && (!(data3 % 1) && !isNaN(data3)))){
-fail(issues, path+"/gen_ai.usage.output_tokens", 'type', "integer");
-}
-if(typeof data3 == "number"){
-if(data3 < 0 || isNaN(data3)){
-fail(issues, path+"/gen_ai.usage.output_tokens", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "cost")){
-validate24(data.cost, issues, path+"/cost");
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload3 = validate26;
-
-function validate26(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "duration_ms")){
-let data0 = data.duration_ms;
-if(!((typeof data0 == "number") && (!(data0 % 1) && !isNaN(data0)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
-}
-if(typeof data0 == "number"){
-if(data0 < 0 || isNaN(data0)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "summary")){
-if(typeof data.summary !== "string"){
-fail(issues, path+"/summary", 'type', "string");
-}
-}
-if(has(data, "gen_ai.usage.input_tokens")){
-let data2 = data["gen_ai.usage.input_tokens"];
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/gen_ai.usage.input_tokens", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/gen_ai.usage.input_tokens", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "gen_ai.usage.output_tokens")){
-let data3 = data["gen_ai.usage.output_tokens"];
-if(!((typeof data3 == "number") && (!(data3 % 1) && !isNaN(data3)))){
-fail(issues, path+"/gen_ai.usage.output_tokens", 'type', "integer");
-}
-if(typeof data3 == "number"){
-if(data3 < 0 || isNaN(data3)){
-fail(issues, path+"/gen_ai.usage.output_tokens", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "cost")){
-validate24(data.cost, issues, path+"/cost");
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload4 = validate28;
-
-function validate29(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "type")){
-if(typeof data.type !== "string"){
-fail(issues, path+"/type", 'type', "string");
-}
-}
-if(has(data, "message")){
-if(typeof data.message !== "string"){
-fail(issues, path+"/message", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-
-function validate28(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "reason")){
-fail(issues, path, 'required', "reason");
-}
-if(has(data, "reason")){
-if(typeof data.reason !== "string"){
-fail(issues, path+"/reason", 'type', "string");
-}
-}
-if(has(data, "error")){
-validate29(data.error, issues, path+"/error");
-}
-if(has(data, "duration_ms")){
-let data2 = data.duration_ms;
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload5 = validate31;
-
-function validate31(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "by")){
-let data0 = data.by;
-if(!((((data0 === "user") || (data0 === "control")) || (data0 === "policy")) || (data0 === "shutdown"))){
-fail(issues, path+"/by", 'enum', "user, control, policy, shutdown");
-}
-}
-if(has(data, "reason")){
-if(typeof data.reason !== "string"){
-fail(issues, path+"/reason", 'type', "string");
-}
-}
-if(has(data, "duration_ms")){
-let data2 = data.duration_ms;
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload6 = validate32;
-
-function validate33(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "name")){
-fail(issues, path, 'required', "name");
-}
-if(has(data, "name")){
-if(typeof data.name !== "string"){
-fail(issues, path+"/name", 'type', "string");
-}
-}
-if(has(data, "call_id")){
-if(typeof data.call_id !== "string"){
-fail(issues, path+"/call_id", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-
-function validate32(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "tool")){
-fail(issues, path, 'required', "tool");
-}
-if(has(data, "tool")){
-validate33(data.tool, issues, path+"/tool");
-}
-if(has(data, "args_digest")){
-if(typeof data.args_digest !== "string"){
-fail(issues, path+"/args_digest", 'type', "string");
-}
-}
-if(has(data, "args_redacted")){
-let data2 = data.args_redacted;
-if(!(data2 && typeof data2 == "object" && !Array.isArray(data2))){
-fail(issues, path+"/args_redacted", 'type', "object");
-}
-}
-if(has(data, "args")){
-let data3 = data.args;
-if(!(data3 && typeof data3 == "object" && !Array.isArray(data3))){
-fail(issues, path+"/args", 'type', "object");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload7 = validate35;
-
-function validate35(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "tool")){
-fail(issues, path, 'required', "tool");
-}
-if(has(data, "tool")){
-validate33(data.tool, issues, path+"/tool");
-}
-if(has(data, "duration_ms")){
-let data1 = data.duration_ms;
-if(!((typeof data1 == "number") && (!(data1 % 1) && !isNaN(data1)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
-}
-if(typeof data1 == "number"){
-if(data1 < 0 || isNaN(data1)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "status")){
-if(typeof data.status !== "string"){
-fail(issues, path+"/status", 'type', "string");
-}
-}
-if(has(data, "result_digest")){
-if(typeof data.result_digest !== "string"){
-fail(issues, path+"/result_digest", 'type', "string");
-}
-}
-if(has(data, "result_redacted")){
-let data4 = data.result_redacted;
-if((!(data4 && typeof data4 == "object" && !Array.isArray(data4))) && (typeof data4 !== "string")){
-fail(issues, path+"/result_redacted", 'type', "object or string");
-}
-}
-if(has(data, "result")){
-let data5 = data.result;
-if((!(data5 && typeof data5 == "object" && !Array.isArray(data5))) && (typeof data5 !== "string")){
-fail(issues, path+"/result", 'type', "object or string");
-}
-}
-if(has(data, "gen_ai.usage.input_tokens")){
-let data6 = data["gen_ai.usage.input_tokens"];
-if(!((typeof data6 == "number") && (!(data6 % 1) && !isNaN(data6)))){
-fail(issues, path+"/gen_ai.usage.input_tokens", 'type', "integer");
-}
-if(typeof data6 == "number"){
-if(data6 < 0 || isNaN(data6)){
-fail(issues, path+"/gen_ai.usage.input_tokens", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "gen_ai.usage.output_tokens")){
-let data7 = data["gen_ai.usage.output_tokens"];
-if(!((typeof data7 == "number") && (!(data7 % 1) && !isNaN(data7)))){
-fail(issues, path+"/gen_ai.usage.output_tokens", 'type', "integer");
-}
-if(typeof data7 == "number"){
-if(data7 < 0 || isNaN(data7)){
-fail(issues, path+"/gen_ai.usage.output_tokens", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "cost")){
-validate24(data.cost, issues, path+"/cost");
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload8 = validate38;
-
-function validate38(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "tool")){
-fail(issues, path, 'required', "tool");
-}
-if(!has(data, "error")){
-fail(issues, path, 'required', "error");
-}
-if(has(data, "tool")){
-validate33(data.tool, issues, path+"/tool");
-}
-if(has(data, "error")){
-validate29(data.error, issues, path+"/error");
-}
-if(has(data, "duration_ms")){
-let data2 = data.duration_ms;
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload9 = validate41;
-
-function validate41(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "tool")){
-fail(issues, path, 'required', "tool");
-}
-if(!has(data, "by")){
-fail(issues, path, 'required', "by");
-}
-if(has(data, "tool")){
-validate33(data.tool, issues, path+"/tool");
-}
-if(has(data, "by")){
-let data1 = data.by;
-if(!(((data1 === "policy") || (data1 === "user_setting")) || (data1 === "runtime"))){
-fail(issues, path+"/by", 'enum', "policy, user_setting, runtime");
-}
-}
-if(has(data, "rule")){
-if(typeof data.rule !== "string"){
-fail(issues, path+"/rule", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload10 = validate43;
-
-function validate44(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "id")){
-fail(issues, path, 'required', "id");
-}
-if(!has(data, "label")){
-fail(issues, path, 'required', "label");
-}
-if(has(data, "id")){
-if(typeof data.id !== "string"){
-fail(issues, path+"/id", 'type', "string");
-}
-}
-if(has(data, "label")){
-if(typeof data.label !== "string"){
-fail(issues, path+"/label", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-
-function validate46(data, issues, path = ''){
-let errors = 0;
-const _errs1 = errors;
-let valid0 = true;
-const _errs2 = errors;
-if(data && typeof data == "object" && !Array.isArray(data)){
-let missing0;
-if((!has(data, "type")) && (missing0 = "type")){
-errors++;
-}
-else {
-if(has(data, "type")){
-if("select" !== data.type){
-errors++;
-}
-}
-}
-}
-var _valid0 = _errs2 === errors;
-errors = _errs1;
-if(_valid0){
-const _errs4 = errors;
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "choices")){
-fail(issues, path, 'required', "choices");
-}
-}
-var _valid0 = _errs4 === errors;
-valid0 = _valid0;
-}
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "id")){
-fail(issues, path, 'required', "id");
-}
-if(!has(data, "type")){
-fail(issues, path, 'required', "type");
-}
-if(!has(data, "label")){
-fail(issues, path, 'required', "label");
-}
-if(has(data, "id")){
-if(typeof data.id !== "string"){
-fail(issues, path+"/id", 'type', "string");
-}
-}
-if(has(data, "type")){
-let data2 = data.type;
-if(!((((data2 === "string") || (data2 === "number")) || (data2 === "boolean")) || (data2 === "select"))){
-fail(issues, path+"/type", 'enum', "string, number, boolean, select");
-}
-}
-if(has(data, "label")){
-if(typeof data.label !== "string"){
-fail(issues, path+"/label", 'type', "string");
-}
-}
-if(has(data, "required")){
-if(typeof data.required !== "boolean"){
-fail(issues, path+"/required", 'type', "boolean");
-}
-}
-if(has(data, "multi")){
-if(typeof data.multi !== "boolean"){
-fail(issues, path+"/multi", 'type', "boolean");
-}
-}
-if(has(data, "other")){
-if(typeof data.other !== "boolean"){
-fail(issues, path+"/other", 'type', "boolean");
-}
-}
-if(has(data, "choices")){
-let data7 = data.choices;
-if(Array.isArray(data7)){
-const len0 = data7.length;
-for(let i0=0; i0<len0; i0++){
-validate44(data7[i0], issues, path+"/choices/" + i0);
-}
-}
-else {
-fail(issues, path+"/choices", 'type', "array");
-}
-}
-if(has(data, "min")){
-if(!(typeof data.min == "number")){
-fail(issues, path+"/min", 'type', "number");
-}
-}
-if(has(data, "max")){
-if(!(typeof data.max == "number")){
-fail(issues, path+"/max", 'type', "number");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const formats0 = formats["date-time"];
-
-function validate43(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "kind")){
-fail(issues, path, 'required', "kind");
-}
-if(!has(data, "prompt")){
-fail(issues, path, 'required', "prompt");
-}
-if(has(data, "kind")){
-let data0 = data.kind;
-if(!((((((data0 === "permission") || (data0 === "input")) || (data0 === "auth")) || (data0 === "review")) || (data0 === "form")) || (data0 === "other"))){
-fail(issues, path+"/kind", 'enum', "permission, input, auth, review, form, other");
-}
-}
-if(has(data, "prompt")){
-if(typeof data.prompt !== "string"){
-fail(issues, path+"/prompt", 'type', "string");
-}
-}
-if(has(data, "options")){
-let data2 = data.options;
-if(Array.isArray(data2)){
-const len0 = data2.length;
-for(let i0=0; i0<len0; i0++){
-validate44(data2[i0], issues, path+"/options/" + i0);
-}
-}
-else {
-fail(issues, path+"/options", 'type', "array");
-}
-}
-if(has(data, "fields")){
-let data4 = data.fields;
-if(Array.isArray(data4)){
-const len1 = data4.length;
-for(let i1=0; i1<len1; i1++){
-validate46(data4[i1], issues, path+"/fields/" + i1);
-}
-}
-else {
-fail(issues, path+"/fields", 'type', "array");
-}
-}
-if(has(data, "expires_at")){
-let data6 = data.expires_at;
-if(typeof data6 === "string"){
-if(!(formats0(data6))){
-fail(issues, path+"/expires_at", 'format', "date-time");
-}
-}
-else {
-fail(issues, path+"/expires_at", 'type', "string");
-}
-}
-if(has(data, "respond_via")){
-let data7 = data.respond_via;
-if(Array.isArray(data7)){
-const len2 = data7.length;
-for(let i2=0; i2<len2; i2++){
-let data8 = data7[i2];
-if(!((data8 === "control") || (data8 === "oob"))){
-fail(issues, path+"/respond_via/" + i2, 'enum', "control, oob");
-}
-}
-}
-else {
-fail(issues, path+"/respond_via", 'type', "array");
-}
-}
-if(has(data, "context")){
-let data9 = data.context;
-if(!(data9 && typeof data9 == "object" && !Array.isArray(data9))){
-fail(issues, path+"/context", 'type', "object");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload11 = validate49;
-
-function validate50(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "option")){
-if(typeof data.option !== "string"){
-fail(issues, path+"/option", 'type', "string");
-}
-}
-if(has(data, "text")){
-if(typeof data.text !== "string"){
-fail(issues, path+"/text", 'type', "string");
-}
-}
-if(has(data, "values")){
-let data2 = data.values;
-if(!(data2 && typeof data2 == "object" && !Array.isArray(data2))){
-fail(issues, path+"/values", 'type', "object");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-
-function validate49(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "answer")){
-fail(issues, path, 'required', "answer");
-}
-if(has(data, "answer")){
-validate50(data.answer, issues, path+"/answer");
-}
-if(has(data, "by")){
-if(typeof data.by !== "string"){
-fail(issues, path+"/by", 'type', "string");
-}
-}
-if(has(data, "via")){
-let data2 = data.via;
-if(!((data2 === "control") || (data2 === "oob"))){
-fail(issues, path+"/via", 'enum', "control, oob");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload12 = validate52;
-
-function validate52(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "resolution")){
-fail(issues, path, 'required', "resolution");
-}
-if(has(data, "resolution")){
-let data0 = data.resolution;
-if(!(((data0 === "answered") || (data0 === "auto")) || (data0 === "dismissed"))){
-fail(issues, path+"/resolution", 'enum', "answered, auto, dismissed");
-}
-}
-if(has(data, "latency_ms")){
-let data1 = data.latency_ms;
-if(!((typeof data1 == "number") && (!(data1 % 1) && !isNaN(data1)))){
-fail(issues, path+"/latency_ms", 'type', "integer");
-}
-if(typeof data1 == "number"){
-if(data1 < 0 || isNaN(data1)){
-fail(issues, path+"/latency_ms", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload13 = validate53;
-
-function validate53(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "after_ms")){
-let data0 = data.after_ms;
-if(!((typeof data0 == "number") && (!(data0 % 1) && !isNaN(data0)))){
-fail(issues, path+"/after_ms", 'type', "integer");
-}
-if(typeof data0 == "number"){
-if(data0 < 0 || isNaN(data0)){
-fail(issues, path+"/after_ms", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload14 = validate54;
-
-function validate54(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "trigger")){
-if(typeof data.trigger !== "string"){
-fail(issues, path+"/trigger", 'type', "string");
-}
-}
-if(has(data, "strategy")){
-if(typeof data.strategy !== "string"){
-fail(issues, path+"/strategy", 'type', "string");
-}
-}
-if(has(data, "estimated_token_count")){
-let data2 = data.estimated_token_count;
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/estimated_token_count", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/estimated_token_count", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "forgotten")){
-let data3 = data.forgotten;
-if(!((typeof data3 == "number") && (!(data3 % 1) && !isNaN(data3)))){
-fail(issues, path+"/forgotten", 'type', "integer");
-}
-if(typeof data3 == "number"){
-if(data3 < 0 || isNaN(data3)){
-fail(issues, path+"/forgotten", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "gen_ai.usage.input_tokens")){
-let data4 = data["gen_ai.usage.input_tokens"];
-if(!((typeof data4 == "number") && (!(data4 % 1) && !isNaN(data4)))){
-fail(issues, path+"/gen_ai.usage.input_tokens", 'type', "integer");
-}
-if(typeof data4 == "number"){
-if(data4 < 0 || isNaN(data4)){
-fail(issues, path+"/gen_ai.usage.input_tokens", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "gen_ai.usage.output_tokens")){
-let data5 = data["gen_ai.usage.output_tokens"];
-if(!((typeof data5 == "number") && (!(data5 % 1) && !isNaN(data5)))){
-fail(issues, path+"/gen_ai.usage.output_tokens", 'type', "integer");
-}
-if(typeof data5 == "number"){
-if(data5 < 0 || isNaN(data5)){
-fail(issues, path+"/gen_ai.usage.output_tokens", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload15 = validate55;
-
-function validate55(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "name")){
-if(typeof data.name !== "string"){
-fail(issues, path+"/name", 'type', "string");
-}
-}
-if(has(data, "initial_num_steps")){
-let data1 = data.initial_num_steps;
-if(!((typeof data1 == "number") && (!(data1 % 1) && !isNaN(data1)))){
-fail(issues, path+"/initial_num_steps", 'type', "integer");
-}
-if(typeof data1 == "number"){
-if(data1 < 0 || isNaN(data1)){
-fail(issues, path+"/initial_num_steps", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload16 = validate56;
-
-function validate56(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "status")){
-if(typeof data.status !== "string"){
-fail(issues, path+"/status", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload17 = validate57;
-
-function validate57(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "message")){
-if(typeof data.message !== "string"){
-fail(issues, path+"/message", 'type', "string");
-}
-}
-if(has(data, "phase")){
-if(typeof data.phase !== "string"){
-fail(issues, path+"/phase", 'type', "string");
-}
-}
-if(has(data, "percent")){
-let data2 = data.percent;
-if(typeof data2 == "number"){
-if(data2 > 100 || isNaN(data2)){
-fail(issues, path+"/percent", 'maximum', "<= 100");
-}
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/percent", 'minimum', ">= 0");
-}
-}
-else {
-fail(issues, path+"/percent", 'type', "number");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload18 = validate58;
-
-function validate58(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "task")){
-let data0 = data.task;
-if(data0 && typeof data0 == "object" && !Array.isArray(data0)){
-if(has(data0, "id")){
-if(typeof data0.id !== "string"){
-fail(issues, path+"/task/id", 'type', "string");
-}
-}
-if(has(data0, "title")){
-if(typeof data0.title !== "string"){
-fail(issues, path+"/task/title", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path+"/task", 'type', "object");
-}
-}
-if(has(data, "parent")){
-if(typeof data.parent !== "string"){
-fail(issues, path+"/parent", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload19 = validate59;
-
-function validate59(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "task")){
-let data0 = data.task;
-if(data0 && typeof data0 == "object" && !Array.isArray(data0)){
-if(has(data0, "id")){
-if(typeof data0.id !== "string"){
-fail(issues, path+"/task/id", 'type', "string");
-}
-}
-if(has(data0, "title")){
-if(typeof data0.title !== "string"){
-fail(issues, path+"/task/title", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path+"/task", 'type', "object");
-}
-}
-if(has(data, "status")){
-if(typeof data.status !== "string"){
-fail(issues, path+"/status", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload20 = validate60;
-
-function validate60(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "artifact")){
-let data0 = data.artifact;
-if(data0 && typeof data0 == "object" && !Array.isArray(data0)){
-if(has(data0, "id")){
-if(typeof data0.id !== "string"){
-fail(issues, path+"/artifact/id", 'type', "string");
-}
-}
-if(has(data0, "name")){
-if(typeof data0.name !== "string"){
-fail(issues, path+"/artifact/name", 'type', "string");
-}
-}
-if(has(data0, "mime")){
-if(typeof data0.mime !== "string"){
-fail(issues, path+"/artifact/mime", 'type', "string");
-}
-}
-if(has(data0, "bytes")){
-let data4 = data0.bytes;
-if(!((typeof data4 == "number") && (!(data4 % 1) && !isNaN(data4)))){
-fail(issues, path+"/artifact/bytes", 'type', "integer");
-}
-if(typeof data4 == "number"){
-if(data4 < 0 || isNaN(data4)){
-fail(issues, path+"/artifact/bytes", 'minimum', ">= 0");
-}
-}
-}
-if(has(data0, "uri")){
-if(typeof data0.uri !== "string"){
-fail(issues, path+"/artifact/uri", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path+"/artifact", 'type', "object");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload21 = validate61;
-
-function validate61(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "child")){
-let data0 = data.child;
-if(data0 && typeof data0 == "object" && !Array.isArray(data0)){
-if(has(data0, "session")){
-if(typeof data0.session !== "string"){
-fail(issues, path+"/child/session", 'type', "string");
-}
-}
-if(has(data0, "run")){
-if(typeof data0.run !== "string"){
-fail(issues, path+"/child/run", 'type', "string");
-}
-}
-if(has(data0, "agent")){
-if(typeof data0.agent !== "string"){
-fail(issues, path+"/child/agent", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path+"/child", 'type', "object");
-}
-}
-if(has(data, "agent_type")){
-if(typeof data.agent_type !== "string"){
-fail(issues, path+"/agent_type", 'type', "string");
-}
-}
-if(has(data, "role")){
-if(typeof data.role !== "string"){
-fail(issues, path+"/role", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload22 = validate62;
-
-function validate62(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "child")){
-let data0 = data.child;
-if(data0 && typeof data0 == "object" && !Array.isArray(data0)){
-if(has(data0, "session")){
-if(typeof data0.session !== "string"){
-fail(issues, path+"/child/session", 'type', "string");
-}
-}
-if(has(data0, "run")){
-if(typeof data0.run !== "string"){
-fail(issues, path+"/child/run", 'type', "string");
-}
-}
-if(has(data0, "agent")){
-if(typeof data0.agent !== "string"){
-fail(issues, path+"/child/agent", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path+"/child", 'type', "object");
-}
-}
-if(has(data, "agent_type")){
-if(typeof data.agent_type !== "string"){
-fail(issues, path+"/agent_type", 'type', "string");
-}
-}
-if(has(data, "status")){
-if(typeof data.status !== "string"){
-fail(issues, path+"/status", 'type', "string");
-}
-}
-if(has(data, "duration_ms")){
-let data6 = data.duration_ms;
-if(!((typeof data6 == "number") && (!(data6 % 1) && !isNaN(data6)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
-}
-if(typeof data6 == "number"){
-if(data6 < 0 || isNaN(data6)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload23 = validate63;
-
-function validate63(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "to")){
-if(typeof data.to !== "string"){
-fail(issues, path+"/to", 'type', "string");
-}
-}
-if(has(data, "via")){
-if(typeof data.via !== "string"){
-fail(issues, path+"/via", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload24 = validate64;
-
-function validate64(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "state")){
-fail(issues, path, 'required', "state");
-}
-if(has(data, "state")){
-let data0 = data.state;
-if(!(((data0 === "online") || (data0 === "offline")) || (data0 === "busy"))){
-fail(issues, path+"/state", 'enum', "online, offline, busy");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload25 = validate65;
-
-function validate65(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "since_ms")){
-let data0 = data.since_ms;
-if(!((typeof data0 == "number") && (!(data0 % 1) && !isNaN(data0)))){
-fail(issues, path+"/since_ms", 'type', "integer");
-}
-if(typeof data0 == "number"){
-if(data0 < 0 || isNaN(data0)){
-fail(issues, path+"/since_ms", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "reason")){
-if(typeof data.reason !== "string"){
-fail(issues, path+"/reason", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload26 = validate66;
-
-function validate66(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "status")){
-fail(issues, path, 'required', "status");
-}
-if(has(data, "status")){
-let data0 = data.status;
-if(!(((data0 === "ok") || (data0 === "degraded")) || (data0 === "failing"))){
-fail(issues, path+"/status", 'enum', "ok, degraded, failing");
-}
-}
-if(has(data, "detail")){
-if(typeof data.detail !== "string"){
-fail(issues, path+"/detail", 'type', "string");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload27 = validate67;
-
-function validate67(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "tick")){
-let data0 = data.tick;
-if(!((typeof data0 == "number") && (!(data0 % 1) && !isNaN(data0)))){
-fail(issues, path+"/tick", 'type', "integer");
-}
-if(typeof data0 == "number"){
-if(data0 < 0 || isNaN(data0)){
-fail(issues, path+"/tick", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "interval_ms")){
-let data1 = data.interval_ms;
-if(!((typeof data1 == "number") && (!(data1 % 1) && !isNaN(data1)))){
-fail(issues, path+"/interval_ms", 'type', "integer");
-}
-if(typeof data1 == "number"){
-if(data1 < 0 || isNaN(data1)){
-fail(issues, path+"/interval_ms", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload28 = validate68;
-
-function validate68(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "error")){
-validate29(data.error, issues, path+"/error");
-}
-if(has(data, "code")){
-if(typeof data.code !== "string"){
-fail(issues, path+"/code", 'type', "string");
-}
-}
-if(has(data, "fatal")){
-if(typeof data.fatal !== "boolean"){
-fail(issues, path+"/fatal", 'type', "boolean");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload29 = validate70;
-
-function validate70(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "state")){
-let data0 = data.state;
-if(!(data0 && typeof data0 == "object" && !Array.isArray(data0))){
-fail(issues, path+"/state", 'type', "object");
-}
-}
-if(has(data, "key")){
-if(typeof data.key !== "string"){
-fail(issues, path+"/key", 'type', "string");
-}
-}
-if(has(data, "rev")){
-let data2 = data.rev;
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/rev", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/rev", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload30 = validate71;
-
-function validate71(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "delta")){
-let data0 = data.delta;
-if(Array.isArray(data0)){
-const len0 = data0.length;
-for(let i0=0; i0<len0; i0++){
-let data1 = data0[i0];
-if(!(data1 && typeof data1 == "object" && !Array.isArray(data1))){
-fail(issues, path+"/delta/" + i0, 'type', "object");
-}
-}
-}
-else {
-fail(issues, path+"/delta", 'type', "array");
-}
-}
-if(has(data, "key")){
-if(typeof data.key !== "string"){
-fail(issues, path+"/key", 'type', "string");
-}
-}
-if(has(data, "rev")){
-let data3 = data.rev;
-if(!((typeof data3 == "number") && (!(data3 % 1) && !isNaN(data3)))){
-fail(issues, path+"/rev", 'type', "integer");
-}
-if(typeof data3 == "number"){
-if(data3 < 0 || isNaN(data3)){
-fail(issues, path+"/rev", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload31 = validate72;
-
-function validate72(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "query")){
-if(typeof data.query !== "string"){
-fail(issues, path+"/query", 'type', "string");
-}
-}
-if(has(data, "query_digest")){
-if(typeof data.query_digest !== "string"){
-fail(issues, path+"/query_digest", 'type', "string");
-}
-}
-if(has(data, "corpus")){
-if(typeof data.corpus !== "string"){
-fail(issues, path+"/corpus", 'type', "string");
-}
-}
-if(has(data, "top_k")){
-let data3 = data.top_k;
-if(!((typeof data3 == "number") && (!(data3 % 1) && !isNaN(data3)))){
-fail(issues, path+"/top_k", 'type', "integer");
-}
-if(typeof data3 == "number"){
-if(data3 < 0 || isNaN(data3)){
-fail(issues, path+"/top_k", 'minimum', ">= 0");
-}
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload32 = validate73;
-
-function validate74(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "id")){
-if(typeof data.id !== "string"){
-fail(issues, path+"/id", 'type', "string");
-}
-}
-if(has(data, "score")){
-if(!(typeof data.score == "number")){
-fail(issues, path+"/score", 'type', "number");
-}
-}
-if(has(data, "content_redacted")){
-if(typeof data.content_redacted !== "string"){
-fail(issues, path+"/content_redacted", 'type', "string");
-}
-}
-if(has(data, "content")){
-if(typeof data.content !== "string"){
-fail(issues, path+"/content", 'type', "string");
-}
-}
-if(has(data, "metadata")){
-let data4 = data.metadata;
-if(!(data4 && typeof data4 == "object" && !Array.isArray(data4))){
-fail(issues, path+"/metadata", 'type', "object");
-}
-}
-}
-else {
-fail(issues, path, 'type', "object");
-}
-}
-
-
-function validate73(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "documents")){
-let data0 = data.documents;
-if(Array.isArray(data0)){
-const len0 = data0.length;
-for(let i0=0; i0<len0; i0++){
-validate74(data0[i0], issues, path+"/documents/" + i0);
-}
-}
-else {
-fail(issues, path+"/documents", 'type', "array");
-}
-}
-if(has(data, "count")){
-let data2 = data.count;
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/count", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/count", 'minimum', ">= 0");
-}
-}
-}
-if(has(data, "corpus")){
-if(typeof data.corpus !== "string"){
-fail(issues, path+"/corpus", 'type', "string");
-}
-}
-if(has(data, "duration_ms")){
-let data4 = data.duration_ms;
-if(!((typeof data4 == "number") && (!(data4 % 1) && !isNaN(data4)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
-}
-if(typeof data4 == "number"){
-if(data4 < 0 || isNaN(data4)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-}
+const hasOwn = Object.hasOwn;
+const wrongType = (list, path, type) => report(list, 'wrong-type', path, 'must be of type ' + type);
+const checkCost = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload33 = validate76;
-
-function validate76(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "query")){
-if(typeof data.query !== "string"){
-fail(issues, path+"/query", 'type', "string");
-}
-}
-if(has(data, "query_digest")){
-if(typeof data.query_digest !== "string"){
-fail(issues, path+"/query_digest", 'type', "string");
+if (!(value["currency"] !== undefined && hasOwn(value, "currency"))) report(list, 'missing-member', `${path}.currency`, 'is required');
+if (value["currency"] !== undefined && hasOwn(value, "currency")) {
+const value_ = value["currency"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.currency`, 'string');
 }
+if (value["total"] !== undefined && hasOwn(value, "total")) {
+const value_ = value["total"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.total`, 'number');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.total`, 'must be >= 0');
 }
-if(has(data, "model")){
-if(typeof data.model !== "string"){
-fail(issues, path+"/model", 'type', "string");
+if (value["prompt"] !== undefined && hasOwn(value, "prompt")) {
+const value_ = value["prompt"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.prompt`, 'number');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.prompt`, 'must be >= 0');
 }
+if (value["completion"] !== undefined && hasOwn(value, "completion")) {
+const value_ = value["completion"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.completion`, 'number');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.completion`, 'must be >= 0');
 }
-if(has(data, "top_k")){
-let data3 = data.top_k;
-if(!((typeof data3 == "number") && (!(data3 % 1) && !isNaN(data3)))){
-fail(issues, path+"/top_k", 'type', "integer");
+if (value["cache"] !== undefined && hasOwn(value, "cache")) {
+const value_ = value["cache"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.cache`, 'number');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.cache`, 'must be >= 0');
 }
-if(typeof data3 == "number"){
-if(data3 < 0 || isNaN(data3)){
-fail(issues, path+"/top_k", 'minimum', ">= 0");
+if (value["reasoning"] !== undefined && hasOwn(value, "reasoning")) {
+const value_ = value["reasoning"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.reasoning`, 'number');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.reasoning`, 'must be >= 0');
 }
 }
-}
-if(has(data, "input_documents")){
-let data4 = data.input_documents;
-if(Array.isArray(data4)){
-const len0 = data4.length;
-for(let i0=0; i0<len0; i0++){
-validate74(data4[i0], issues, path+"/input_documents/" + i0);
-}
-}
+};
+const checkErrorInfo = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path+"/input_documents", 'type', "array");
-}
+if (value["type"] !== undefined && hasOwn(value, "type")) {
+const value_ = value["type"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.type`, 'string');
 }
-if(has(data, "output_documents")){
-let data6 = data.output_documents;
-if(Array.isArray(data6)){
-const len1 = data6.length;
-for(let i1=0; i1<len1; i1++){
-validate74(data6[i1], issues, path+"/output_documents/" + i1);
+if (value["message"] !== undefined && hasOwn(value, "message")) {
+const value_ = value["message"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.message`, 'string');
 }
 }
+};
+const checkToolRef = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path+"/output_documents", 'type', "array");
-}
-}
-if(has(data, "count")){
-let data8 = data.count;
-if(!((typeof data8 == "number") && (!(data8 % 1) && !isNaN(data8)))){
-fail(issues, path+"/count", 'type', "integer");
-}
-if(typeof data8 == "number"){
-if(data8 < 0 || isNaN(data8)){
-fail(issues, path+"/count", 'minimum', ">= 0");
-}
+if (!(value["name"] !== undefined && hasOwn(value, "name"))) report(list, 'missing-member', `${path}.name`, 'is required');
+if (value["name"] !== undefined && hasOwn(value, "name")) {
+const value_ = value["name"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.name`, 'string');
 }
+if (value["call_id"] !== undefined && hasOwn(value, "call_id")) {
+const value_ = value["call_id"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.call_id`, 'string');
 }
-if(has(data, "duration_ms")){
-let data9 = data.duration_ms;
-if(!((typeof data9 == "number") && (!(data9 % 1) && !isNaN(data9)))){
-fail(issues, path+"/duration_ms", 'type', "integer");
 }
-if(typeof data9 == "number"){
-if(data9 < 0 || isNaN(data9)){
-fail(issues, path+"/duration_ms", 'minimum', ">= 0");
-}
-}
-}
-}
+};
+const checkChoice = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload34 = validate79;
-
-function validate80(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "source")){
-let data0 = data.source;
-if(data0 && typeof data0 == "object" && !Array.isArray(data0)){
-if(has(data0, "id")){
-if(typeof data0.id !== "string"){
-fail(issues, path+"/source/id", 'type', "string");
+if (!(value["id"] !== undefined && hasOwn(value, "id"))) report(list, 'missing-member', `${path}.id`, 'is required');
+if (!(value["label"] !== undefined && hasOwn(value, "label"))) report(list, 'missing-member', `${path}.label`, 'is required');
+if (value["id"] !== undefined && hasOwn(value, "id")) {
+const value_ = value["id"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.id`, 'string');
 }
+if (value["label"] !== undefined && hasOwn(value, "label")) {
+const value_ = value["label"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.label`, 'string');
 }
-if(has(data0, "uri")){
-if(typeof data0.uri !== "string"){
-fail(issues, path+"/source/uri", 'type', "string");
 }
-}
-if(has(data0, "title")){
-if(typeof data0.title !== "string"){
-fail(issues, path+"/source/title", 'type', "string");
-}
-}
-}
+};
+const checkFieldSpec = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path+"/source", 'type', "object");
-}
-}
-if(has(data, "cited_text_redacted")){
-if(typeof data.cited_text_redacted !== "string"){
-fail(issues, path+"/cited_text_redacted", 'type', "string");
-}
-}
-if(has(data, "cited_text")){
-if(typeof data.cited_text !== "string"){
-fail(issues, path+"/cited_text", 'type', "string");
+if ((value["type"] !== undefined && hasOwn(value, "type")) && value["type"] === "select") {
+if (!(value["choices"] !== undefined && hasOwn(value, "choices"))) report(list, 'missing-member', `${path}.choices`, 'is required');
 }
+if (!(value["id"] !== undefined && hasOwn(value, "id"))) report(list, 'missing-member', `${path}.id`, 'is required');
+if (!(value["type"] !== undefined && hasOwn(value, "type"))) report(list, 'missing-member', `${path}.type`, 'is required');
+if (!(value["label"] !== undefined && hasOwn(value, "label"))) report(list, 'missing-member', `${path}.label`, 'is required');
+if (value["id"] !== undefined && hasOwn(value, "id")) {
+const value_ = value["id"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.id`, 'string');
 }
-if(has(data, "offset")){
-let data6 = data.offset;
-if(data6 && typeof data6 == "object" && !Array.isArray(data6)){
-if(has(data6, "char")){
-let data7 = data6.char;
-if(data7 && typeof data7 == "object" && !Array.isArray(data7)){
-if(has(data7, "start")){
-let data8 = data7.start;
-if(!((typeof data8 == "number") && (!(data8 % 1) && !isNaN(data8)))){
-fail(issues, path+"/offset/char/start", 'type', "integer");
+if (value["type"] !== undefined && hasOwn(value, "type")) {
+const value_ = value["type"];
+if (value_ !== 'string' && value_ !== 'number' && value_ !== 'boolean' && value_ !== 'select') report(list, 'unknown-value', `${path}.type`, 'must be one of string, number, boolean, select');
 }
+if (value["label"] !== undefined && hasOwn(value, "label")) {
+const value_ = value["label"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.label`, 'string');
 }
-if(has(data7, "end")){
-let data9 = data7.end;
-if(!((typeof data9 == "number") && (!(data9 % 1) && !isNaN(data9)))){
-fail(issues, path+"/offset/char/end", 'type', "integer");
+if (value["required"] !== undefined && hasOwn(value, "required")) {
+const value_ = value["required"];
+if (!(typeof value_ === 'boolean')) wrongType(list, `${path}.required`, 'boolean');
 }
+if (value["multi"] !== undefined && hasOwn(value, "multi")) {
+const value_ = value["multi"];
+if (!(typeof value_ === 'boolean')) wrongType(list, `${path}.multi`, 'boolean');
 }
+if (value["other"] !== undefined && hasOwn(value, "other")) {
+const value_ = value["other"];
+if (!(typeof value_ === 'boolean')) wrongType(list, `${path}.other`, 'boolean');
 }
-else {
-fail(issues, path+"/offset/char", 'type', "object");
-}
-}
-if(has(data6, "page")){
-let data10 = data6.page;
-if(data10 && typeof data10 == "object" && !Array.isArray(data10)){
-if(has(data10, "page")){
-let data11 = data10.page;
-if(!((typeof data11 == "number") && (!(data11 % 1) && !isNaN(data11)))){
-fail(issues, path+"/offset/page/page", 'type', "integer");
-}
+if (value["choices"] !== undefined && hasOwn(value, "choices")) {
+const value_ = value["choices"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.choices`, 'array');
+else value_.forEach((value__, value__at) => {
+checkChoice(value__, list, `${path}.choices[${value__at}]`);
+});
 }
-if(has(data10, "start")){
-let data12 = data10.start;
-if(!((typeof data12 == "number") && (!(data12 % 1) && !isNaN(data12)))){
-fail(issues, path+"/offset/page/start", 'type', "integer");
+if (value["min"] !== undefined && hasOwn(value, "min")) {
+const value_ = value["min"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.min`, 'number');
 }
+if (value["max"] !== undefined && hasOwn(value, "max")) {
+const value_ = value["max"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.max`, 'number');
 }
-if(has(data10, "end")){
-let data13 = data10.end;
-if(!((typeof data13 == "number") && (!(data13 % 1) && !isNaN(data13)))){
-fail(issues, path+"/offset/page/end", 'type', "integer");
 }
-}
-}
+};
+const checkAnswer = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path+"/offset/page", 'type', "object");
-}
-}
-if(has(data6, "block")){
-let data14 = data6.block;
-if(data14 && typeof data14 == "object" && !Array.isArray(data14)){
-if(has(data14, "block")){
-let data15 = data14.block;
-if(!((typeof data15 == "number") && (!(data15 % 1) && !isNaN(data15)))){
-fail(issues, path+"/offset/block/block", 'type', "integer");
+if (value["option"] !== undefined && hasOwn(value, "option")) {
+const value_ = value["option"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.option`, 'string');
 }
+if (value["text"] !== undefined && hasOwn(value, "text")) {
+const value_ = value["text"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.text`, 'string');
 }
-if(has(data14, "start")){
-let data16 = data14.start;
-if(!((typeof data16 == "number") && (!(data16 % 1) && !isNaN(data16)))){
-fail(issues, path+"/offset/block/start", 'type', "integer");
+if (value["values"] !== undefined && hasOwn(value, "values")) {
+const value_ = value["values"];
+if (!(isObject(value_))) wrongType(list, `${path}.values`, 'object');
 }
 }
-if(has(data14, "end")){
-let data17 = data14.end;
-if(!((typeof data17 == "number") && (!(data17 % 1) && !isNaN(data17)))){
-fail(issues, path+"/offset/block/end", 'type', "integer");
-}
-}
-}
-else {
-fail(issues, path+"/offset/block", 'type', "object");
-}
-}
-}
+};
+const checkSourceDocument = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path+"/offset", 'type', "object");
-}
+if (value["id"] !== undefined && hasOwn(value, "id")) {
+const value_ = value["id"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.id`, 'string');
 }
-if(has(data, "document_index")){
-let data18 = data.document_index;
-if(!((typeof data18 == "number") && (!(data18 % 1) && !isNaN(data18)))){
-fail(issues, path+"/document_index", 'type', "integer");
+if (value["score"] !== undefined && hasOwn(value, "score")) {
+const value_ = value["score"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.score`, 'number');
 }
-if(typeof data18 == "number"){
-if(data18 < 0 || isNaN(data18)){
-fail(issues, path+"/document_index", 'minimum', ">= 0");
+if (value["content_redacted"] !== undefined && hasOwn(value, "content_redacted")) {
+const value_ = value["content_redacted"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.content_redacted`, 'string');
 }
+if (value["content"] !== undefined && hasOwn(value, "content")) {
+const value_ = value["content"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.content`, 'string');
 }
+if (value["metadata"] !== undefined && hasOwn(value, "metadata")) {
+const value_ = value["metadata"];
+if (!(isObject(value_))) wrongType(list, `${path}.metadata`, 'object');
 }
 }
+};
+const checkCitation = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
-}
-
-
-function validate79(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "citations")){
-let data0 = data.citations;
-if(Array.isArray(data0)){
-const len0 = data0.length;
-for(let i0=0; i0<len0; i0++){
-validate80(data0[i0], issues, path+"/citations/" + i0);
-}
-}
-else {
-fail(issues, path+"/citations", 'type', "array");
-}
-}
-if(has(data, "count")){
-let data2 = data.count;
-if(!((typeof data2 == "number") && (!(data2 % 1) && !isNaN(data2)))){
-fail(issues, path+"/count", 'type', "integer");
-}
-if(typeof data2 == "number"){
-if(data2 < 0 || isNaN(data2)){
-fail(issues, path+"/count", 'minimum', ">= 0");
-}
-}
-}
-}
+if (value["source"] !== undefined && hasOwn(value, "source")) {
+const value_ = value["source"];
+if (!(isObject(value_))) wrongType(list, `${path}.source`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload35 = validate82;
-
-function validate82(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "gen_ai.evaluation.name")){
-if(typeof data["gen_ai.evaluation.name"] !== "string"){
-fail(issues, path+"/gen_ai.evaluation.name", 'type', "string");
-}
-}
-if(has(data, "gen_ai.evaluation.score.value")){
-if(!(typeof data["gen_ai.evaluation.score.value"] == "number")){
-fail(issues, path+"/gen_ai.evaluation.score.value", 'type', "number");
+if (value_["id"] !== undefined && hasOwn(value_, "id")) {
+const value__ = value_["id"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.source.id`, 'string');
 }
+if (value_["uri"] !== undefined && hasOwn(value_, "uri")) {
+const value__ = value_["uri"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.source.uri`, 'string');
 }
-if(has(data, "gen_ai.evaluation.score.label")){
-if(typeof data["gen_ai.evaluation.score.label"] !== "string"){
-fail(issues, path+"/gen_ai.evaluation.score.label", 'type', "string");
+if (value_["title"] !== undefined && hasOwn(value_, "title")) {
+const value__ = value_["title"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.source.title`, 'string');
 }
 }
-if(has(data, "gen_ai.evaluation.explanation")){
-if(typeof data["gen_ai.evaluation.explanation"] !== "string"){
-fail(issues, path+"/gen_ai.evaluation.explanation", 'type', "string");
 }
+if (value["cited_text_redacted"] !== undefined && hasOwn(value, "cited_text_redacted")) {
+const value_ = value["cited_text_redacted"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.cited_text_redacted`, 'string');
 }
-if(has(data, "evaluator")){
-if(typeof data.evaluator !== "string"){
-fail(issues, path+"/evaluator", 'type', "string");
+if (value["cited_text"] !== undefined && hasOwn(value, "cited_text")) {
+const value_ = value["cited_text"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.cited_text`, 'string');
 }
-}
-}
+if (value["offset"] !== undefined && hasOwn(value, "offset")) {
+const value_ = value["offset"];
+if (!(isObject(value_))) wrongType(list, `${path}.offset`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload36 = validate83;
-
-function validate83(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "rating")){
-if(!(typeof data.rating == "number")){
-fail(issues, path+"/rating", 'type', "number");
-}
-}
-if(has(data, "label")){
-if(typeof data.label !== "string"){
-fail(issues, path+"/label", 'type', "string");
-}
-}
-if(has(data, "comment")){
-if(typeof data.comment !== "string"){
-fail(issues, path+"/comment", 'type', "string");
-}
-}
-if(has(data, "correction")){
-if(typeof data.correction !== "string"){
-fail(issues, path+"/correction", 'type', "string");
-}
-}
-if(has(data, "source")){
-if(typeof data.source !== "string"){
-fail(issues, path+"/source", 'type', "string");
-}
-}
-}
+if (value_["char"] !== undefined && hasOwn(value_, "char")) {
+const value__ = value_["char"];
+if (!(isObject(value__))) wrongType(list, `${path}.offset.char`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload37 = validate84;
-
-function validate85(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "stage")){
-let data0 = data.stage;
-if(!((data0 === "input") || (data0 === "output"))){
-fail(issues, path+"/stage", 'enum', "input, output");
-}
-}
-if(has(data, "verdict")){
-let data1 = data.verdict;
-if(!((((data1 === "allowed") || (data1 === "flagged")) || (data1 === "blocked")) || (data1 === "modified"))){
-fail(issues, path+"/verdict", 'enum', "allowed, flagged, blocked, modified");
-}
-}
-if(has(data, "categories")){
-let data2 = data.categories;
-if(Array.isArray(data2)){
-const len0 = data2.length;
-for(let i0=0; i0<len0; i0++){
-let data3 = data2[i0];
-if(data3 && typeof data3 == "object" && !Array.isArray(data3)){
-if(has(data3, "name")){
-if(typeof data3.name !== "string"){
-fail(issues, path+"/categories/" + i0+"/name", 'type', "string");
-}
-}
-if(has(data3, "score")){
-if(!(typeof data3.score == "number")){
-fail(issues, path+"/categories/" + i0+"/score", 'type', "number");
-}
+if (value__["start"] !== undefined && hasOwn(value__, "start")) {
+const value___ = value__["start"];
+if (!((typeof value___ === 'number' && Math.trunc(value___) === value___))) wrongType(list, `${path}.offset.char.start`, 'integer');
 }
+if (value__["end"] !== undefined && hasOwn(value__, "end")) {
+const value___ = value__["end"];
+if (!((typeof value___ === 'number' && Math.trunc(value___) === value___))) wrongType(list, `${path}.offset.char.end`, 'integer');
 }
-else {
-fail(issues, path+"/categories/" + i0, 'type', "object");
-}
 }
 }
+if (value_["page"] !== undefined && hasOwn(value_, "page")) {
+const value__ = value_["page"];
+if (!(isObject(value__))) wrongType(list, `${path}.offset.page`, 'object');
 else {
-fail(issues, path+"/categories", 'type', "array");
-}
-}
-if(has(data, "detector")){
-let data6 = data.detector;
-if(data6 && typeof data6 == "object" && !Array.isArray(data6)){
-if(has(data6, "name")){
-if(typeof data6.name !== "string"){
-fail(issues, path+"/detector/name", 'type', "string");
+if (value__["page"] !== undefined && hasOwn(value__, "page")) {
+const value___ = value__["page"];
+if (!((typeof value___ === 'number' && Math.trunc(value___) === value___))) wrongType(list, `${path}.offset.page.page`, 'integer');
 }
+if (value__["start"] !== undefined && hasOwn(value__, "start")) {
+const value___ = value__["start"];
+if (!((typeof value___ === 'number' && Math.trunc(value___) === value___))) wrongType(list, `${path}.offset.page.start`, 'integer');
 }
-if(has(data6, "version")){
-if(typeof data6.version !== "string"){
-fail(issues, path+"/detector/version", 'type', "string");
+if (value__["end"] !== undefined && hasOwn(value__, "end")) {
+const value___ = value__["end"];
+if (!((typeof value___ === 'number' && Math.trunc(value___) === value___))) wrongType(list, `${path}.offset.page.end`, 'integer');
 }
 }
 }
+if (value_["block"] !== undefined && hasOwn(value_, "block")) {
+const value__ = value_["block"];
+if (!(isObject(value__))) wrongType(list, `${path}.offset.block`, 'object');
 else {
-fail(issues, path+"/detector", 'type', "object");
+if (value__["block"] !== undefined && hasOwn(value__, "block")) {
+const value___ = value__["block"];
+if (!((typeof value___ === 'number' && Math.trunc(value___) === value___))) wrongType(list, `${path}.offset.block.block`, 'integer');
 }
+if (value__["start"] !== undefined && hasOwn(value__, "start")) {
+const value___ = value__["start"];
+if (!((typeof value___ === 'number' && Math.trunc(value___) === value___))) wrongType(list, `${path}.offset.block.start`, 'integer');
 }
-if(has(data, "explanation")){
-if(typeof data.explanation !== "string"){
-fail(issues, path+"/explanation", 'type', "string");
+if (value__["end"] !== undefined && hasOwn(value__, "end")) {
+const value___ = value__["end"];
+if (!((typeof value___ === 'number' && Math.trunc(value___) === value___))) wrongType(list, `${path}.offset.block.end`, 'integer');
 }
 }
 }
-else {
-fail(issues, path, 'type', "object");
 }
 }
-
-
-function validate84(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(has(data, "guardrail")){
-validate85(data.guardrail, issues, path+"/guardrail");
+if (value["document_index"] !== undefined && hasOwn(value, "document_index")) {
+const value_ = value["document_index"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.document_index`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.document_index`, 'must be >= 0');
 }
 }
+};
+const checkGuardrail = (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
+if (value["stage"] !== undefined && hasOwn(value, "stage")) {
+const value_ = value["stage"];
+if (value_ !== 'input' && value_ !== 'output') report(list, 'unknown-value', `${path}.stage`, 'must be one of input, output');
 }
-
-const payload38 = validate87;
-
-function validate87(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "answer")){
-fail(issues, path, 'required', "answer");
-}
-if(has(data, "answer")){
-validate50(data.answer, issues, path+"/answer");
-}
+if (value["verdict"] !== undefined && hasOwn(value, "verdict")) {
+const value_ = value["verdict"];
+if (value_ !== 'allowed' && value_ !== 'flagged' && value_ !== 'blocked' && value_ !== 'modified') report(list, 'unknown-value', `${path}.verdict`, 'must be one of allowed, flagged, blocked, modified');
 }
+if (value["categories"] !== undefined && hasOwn(value, "categories")) {
+const value_ = value["categories"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.categories`, 'array');
+else value_.forEach((value__, value__at) => {
+if (!(isObject(value__))) wrongType(list, `${path}.categories[${value__at}]`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload39 = validate89;
-
-function validate89(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "scope")){
-fail(issues, path, 'required', "scope");
+if (value__["name"] !== undefined && hasOwn(value__, "name")) {
+const value___ = value__["name"];
+if (!(typeof value___ === 'string')) wrongType(list, `${path}.categories[${value__at}].name`, 'string');
 }
-if(has(data, "scope")){
-let data0 = data.scope;
-if(!((data0 === "run") || (data0 === "session"))){
-fail(issues, path+"/scope", 'enum', "run, session");
+if (value__["score"] !== undefined && hasOwn(value__, "score")) {
+const value___ = value__["score"];
+if (!(typeof value___ === 'number')) wrongType(list, `${path}.categories[${value__at}].score`, 'number');
 }
 }
-if(has(data, "reason")){
-if(typeof data.reason !== "string"){
-fail(issues, path+"/reason", 'type', "string");
+});
 }
-}
-}
+if (value["detector"] !== undefined && hasOwn(value, "detector")) {
+const value_ = value["detector"];
+if (!(isObject(value_))) wrongType(list, `${path}.detector`, 'object');
 else {
-fail(issues, path, 'type', "object");
-}
-}
-
-const payload40 = validate90;
-
-function validate90(data, issues, path = ''){
-if(data && typeof data == "object" && !Array.isArray(data)){
-if(!has(data, "reason")){
-fail(issues, path, 'required', "reason");
+if (value_["name"] !== undefined && hasOwn(value_, "name")) {
+const value__ = value_["name"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.detector.name`, 'string');
 }
-if(has(data, "reason")){
-let data0 = data.reason;
-if(!(((((data0 === "unsupported") || (data0 === "unauthorized")) || (data0 === "busy")) || (data0 === "refused")) || (data0 === "invalid"))){
-fail(issues, path+"/reason", 'enum', "unsupported, unauthorized, busy, refused, invalid");
+if (value_["version"] !== undefined && hasOwn(value_, "version")) {
+const value__ = value_["version"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.detector.version`, 'string');
 }
 }
-if(has(data, "detail")){
-if(typeof data.detail !== "string"){
-fail(issues, path+"/detail", 'type', "string");
 }
-}
-}
-else {
-fail(issues, path, 'type', "object");
+if (value["explanation"] !== undefined && hasOwn(value, "explanation")) {
+const value_ = value["explanation"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.explanation`, 'string');
 }
 }
+};
 
 /** Checks of payloads by type. Types without members of their own accept any object, and have no check. */
-export const validators: ReadonlyMap<string, (data: unknown, issues: import('../payload-failure.js').Failures) => void> = /* @__PURE__ */ new Map([
-  ['session.started', payload0],
-  ['session.ended', payload1],
-  ['run.started', payload2],
-  ['run.finished', payload3],
-  ['run.failed', payload4],
-  ['run.cancelled', payload5],
-  ['tool.requested', payload6],
-  ['tool.completed', payload7],
-  ['tool.failed', payload8],
-  ['tool.denied', payload9],
-  ['attention.requested', payload10],
-  ['attention.answered', payload11],
-  ['attention.resolved', payload12],
-  ['attention.timeout', payload13],
-  ['session.compacted', payload14],
-  ['run.step.started', payload15],
-  ['run.step.finished', payload16],
-  ['progress.status', payload17],
-  ['progress.task.planned', payload18],
-  ['progress.task.completed', payload19],
-  ['progress.artifact.produced', payload20],
-  ['delegation.subagent.started', payload21],
-  ['delegation.subagent.stopped', payload22],
-  ['attention.routed', payload23],
-  ['agent.presence', payload24],
-  ['agent.idle', payload25],
-  ['agent.health', payload26],
-  ['agent.heartbeat', payload27],
-  ['error.raised', payload28],
-  ['state.snapshot', payload29],
-  ['state.delta', payload30],
-  ['resource.retrieval.requested', payload31],
-  ['resource.retrieval.returned', payload32],
-  ['resource.retrieval.reranked', payload33],
-  ['resource.citation.recorded', payload34],
-  ['assessment.evaluation.recorded', payload35],
-  ['assessment.feedback.received', payload36],
-  ['assessment.guardrail.recorded', payload37],
-  ['control.attention.respond', payload38],
-  ['control.cancel', payload39],
-  ['control.rejected', payload40],
+export const validators: ReadonlyMap<string, (data: unknown, list: IssueList, path: string) => void> = /* @__PURE__ */ new Map([
+['session.started', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["label"] !== undefined && hasOwn(value, "label")) {
+const value_ = value["label"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.label`, 'string');
+}
+if (value["parent"] !== undefined && hasOwn(value, "parent")) {
+const value_ = value["parent"];
+if (!(isObject(value_))) wrongType(list, `${path}.parent`, 'object');
+else {
+if (!(value_["session"] !== undefined && hasOwn(value_, "session"))) report(list, 'missing-member', `${path}.parent.session`, 'is required');
+if (value_["session"] !== undefined && hasOwn(value_, "session")) {
+const value__ = value_["session"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.parent.session`, 'string');
+}
+if (value_["run"] !== undefined && hasOwn(value_, "run")) {
+const value__ = value_["run"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.parent.run`, 'string');
+}
+if (value_["agent"] !== undefined && hasOwn(value_, "agent")) {
+const value__ = value_["agent"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.parent.agent`, 'string');
+}
+}
+}
+if (value["client"] !== undefined && hasOwn(value, "client")) {
+const value_ = value["client"];
+if (!(isObject(value_))) wrongType(list, `${path}.client`, 'object');
+else {
+if (!(value_["name"] !== undefined && hasOwn(value_, "name"))) report(list, 'missing-member', `${path}.client.name`, 'is required');
+if (value_["name"] !== undefined && hasOwn(value_, "name")) {
+const value__ = value_["name"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.client.name`, 'string');
+}
+if (value_["version"] !== undefined && hasOwn(value_, "version")) {
+const value__ = value_["version"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.client.version`, 'string');
+}
+}
+}
+if (value["gen_ai.request.model"] !== undefined && hasOwn(value, "gen_ai.request.model")) {
+const value_ = value["gen_ai.request.model"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}["gen_ai.request.model"]`, 'string');
+}
+if (value["cwd"] !== undefined && hasOwn(value, "cwd")) {
+const value_ = value["cwd"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.cwd`, 'string');
+}
+}
+}],
+['session.ended', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["reason"] !== undefined && hasOwn(value, "reason")) {
+const value_ = value["reason"];
+if (value_ !== 'normal' && value_ !== 'error' && value_ !== 'timeout' && value_ !== 'killed' && value_ !== 'compaction') report(list, 'unknown-value', `${path}.reason`, 'must be one of normal, error, timeout, killed, compaction');
+}
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+if (value["runs"] !== undefined && hasOwn(value, "runs")) {
+const value_ = value["runs"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.runs`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.runs`, 'must be >= 0');
+}
+}
+}],
+['run.started', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["trigger"] !== undefined && hasOwn(value, "trigger")) {
+const value_ = value["trigger"];
+if (value_ !== 'user' && value_ !== 'schedule' && value_ !== 'agent' && value_ !== 'control' && value_ !== 'resume') report(list, 'unknown-value', `${path}.trigger`, 'must be one of user, schedule, agent, control, resume');
+}
+if (value["prompt"] !== undefined && hasOwn(value, "prompt")) {
+const value_ = value["prompt"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.prompt`, 'string');
+}
+if (value["gen_ai.usage.input_tokens"] !== undefined && hasOwn(value, "gen_ai.usage.input_tokens")) {
+const value_ = value["gen_ai.usage.input_tokens"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}["gen_ai.usage.input_tokens"]`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}["gen_ai.usage.input_tokens"]`, 'must be >= 0');
+}
+if (value["gen_ai.usage.output_tokens"] !== undefined && hasOwn(value, "gen_ai.usage.output_tokens")) {
+const value_ = value["gen_ai.usage.output_tokens"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}["gen_ai.usage.output_tokens"]`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}["gen_ai.usage.output_tokens"]`, 'must be >= 0');
+}
+if (value["cost"] !== undefined && hasOwn(value, "cost")) {
+const value_ = value["cost"];
+checkCost(value_, list, `${path}.cost`);
+}
+}
+}],
+['run.finished', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+if (value["summary"] !== undefined && hasOwn(value, "summary")) {
+const value_ = value["summary"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.summary`, 'string');
+}
+if (value["gen_ai.usage.input_tokens"] !== undefined && hasOwn(value, "gen_ai.usage.input_tokens")) {
+const value_ = value["gen_ai.usage.input_tokens"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}["gen_ai.usage.input_tokens"]`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}["gen_ai.usage.input_tokens"]`, 'must be >= 0');
+}
+if (value["gen_ai.usage.output_tokens"] !== undefined && hasOwn(value, "gen_ai.usage.output_tokens")) {
+const value_ = value["gen_ai.usage.output_tokens"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}["gen_ai.usage.output_tokens"]`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}["gen_ai.usage.output_tokens"]`, 'must be >= 0');
+}
+if (value["cost"] !== undefined && hasOwn(value, "cost")) {
+const value_ = value["cost"];
+checkCost(value_, list, `${path}.cost`);
+}
+}
+}],
+['run.failed', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["reason"] !== undefined && hasOwn(value, "reason"))) report(list, 'missing-member', `${path}.reason`, 'is required');
+if (value["reason"] !== undefined && hasOwn(value, "reason")) {
+const value_ = value["reason"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.reason`, 'string');
+}
+if (value["error"] !== undefined && hasOwn(value, "error")) {
+const value_ = value["error"];
+checkErrorInfo(value_, list, `${path}.error`);
+}
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+}
+}],
+['run.cancelled', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["by"] !== undefined && hasOwn(value, "by")) {
+const value_ = value["by"];
+if (value_ !== 'user' && value_ !== 'control' && value_ !== 'policy' && value_ !== 'shutdown') report(list, 'unknown-value', `${path}.by`, 'must be one of user, control, policy, shutdown');
+}
+if (value["reason"] !== undefined && hasOwn(value, "reason")) {
+const value_ = value["reason"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.reason`, 'string');
+}
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+}
+}],
+['tool.requested', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["tool"] !== undefined && hasOwn(value, "tool"))) report(list, 'missing-member', `${path}.tool`, 'is required');
+if (value["tool"] !== undefined && hasOwn(value, "tool")) {
+const value_ = value["tool"];
+checkToolRef(value_, list, `${path}.tool`);
+}
+if (value["args_digest"] !== undefined && hasOwn(value, "args_digest")) {
+const value_ = value["args_digest"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.args_digest`, 'string');
+}
+if (value["args_redacted"] !== undefined && hasOwn(value, "args_redacted")) {
+const value_ = value["args_redacted"];
+if (!(isObject(value_))) wrongType(list, `${path}.args_redacted`, 'object');
+}
+if (value["args"] !== undefined && hasOwn(value, "args")) {
+const value_ = value["args"];
+if (!(isObject(value_))) wrongType(list, `${path}.args`, 'object');
+}
+}
+}],
+['tool.completed', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["tool"] !== undefined && hasOwn(value, "tool"))) report(list, 'missing-member', `${path}.tool`, 'is required');
+if (value["tool"] !== undefined && hasOwn(value, "tool")) {
+const value_ = value["tool"];
+checkToolRef(value_, list, `${path}.tool`);
+}
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+if (value["status"] !== undefined && hasOwn(value, "status")) {
+const value_ = value["status"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.status`, 'string');
+}
+if (value["result_digest"] !== undefined && hasOwn(value, "result_digest")) {
+const value_ = value["result_digest"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.result_digest`, 'string');
+}
+if (value["result_redacted"] !== undefined && hasOwn(value, "result_redacted")) {
+const value_ = value["result_redacted"];
+if (!(isObject(value_) || typeof value_ === 'string')) wrongType(list, `${path}.result_redacted`, 'object or string');
+}
+if (value["result"] !== undefined && hasOwn(value, "result")) {
+const value_ = value["result"];
+if (!(isObject(value_) || typeof value_ === 'string')) wrongType(list, `${path}.result`, 'object or string');
+}
+if (value["gen_ai.usage.input_tokens"] !== undefined && hasOwn(value, "gen_ai.usage.input_tokens")) {
+const value_ = value["gen_ai.usage.input_tokens"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}["gen_ai.usage.input_tokens"]`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}["gen_ai.usage.input_tokens"]`, 'must be >= 0');
+}
+if (value["gen_ai.usage.output_tokens"] !== undefined && hasOwn(value, "gen_ai.usage.output_tokens")) {
+const value_ = value["gen_ai.usage.output_tokens"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}["gen_ai.usage.output_tokens"]`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}["gen_ai.usage.output_tokens"]`, 'must be >= 0');
+}
+if (value["cost"] !== undefined && hasOwn(value, "cost")) {
+const value_ = value["cost"];
+checkCost(value_, list, `${path}.cost`);
+}
+}
+}],
+['tool.failed', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["tool"] !== undefined && hasOwn(value, "tool"))) report(list, 'missing-member', `${path}.tool`, 'is required');
+if (!(value["error"] !== undefined && hasOwn(value, "error"))) report(list, 'missing-member', `${path}.error`, 'is required');
+if (value["tool"] !== undefined && hasOwn(value, "tool")) {
+const value_ = value["tool"];
+checkToolRef(value_, list, `${path}.tool`);
+}
+if (value["error"] !== undefined && hasOwn(value, "error")) {
+const value_ = value["error"];
+checkErrorInfo(value_, list, `${path}.error`);
+}
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+}
+}],
+['tool.denied', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["tool"] !== undefined && hasOwn(value, "tool"))) report(list, 'missing-member', `${path}.tool`, 'is required');
+if (!(value["by"] !== undefined && hasOwn(value, "by"))) report(list, 'missing-member', `${path}.by`, 'is required');
+if (value["tool"] !== undefined && hasOwn(value, "tool")) {
+const value_ = value["tool"];
+checkToolRef(value_, list, `${path}.tool`);
+}
+if (value["by"] !== undefined && hasOwn(value, "by")) {
+const value_ = value["by"];
+if (value_ !== 'policy' && value_ !== 'user_setting' && value_ !== 'runtime') report(list, 'unknown-value', `${path}.by`, 'must be one of policy, user_setting, runtime');
+}
+if (value["rule"] !== undefined && hasOwn(value, "rule")) {
+const value_ = value["rule"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.rule`, 'string');
+}
+}
+}],
+['attention.requested', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["kind"] !== undefined && hasOwn(value, "kind"))) report(list, 'missing-member', `${path}.kind`, 'is required');
+if (!(value["prompt"] !== undefined && hasOwn(value, "prompt"))) report(list, 'missing-member', `${path}.prompt`, 'is required');
+if (value["kind"] !== undefined && hasOwn(value, "kind")) {
+const value_ = value["kind"];
+if (value_ !== 'permission' && value_ !== 'input' && value_ !== 'auth' && value_ !== 'review' && value_ !== 'form' && value_ !== 'other') report(list, 'unknown-value', `${path}.kind`, 'must be one of permission, input, auth, review, form, other');
+}
+if (value["prompt"] !== undefined && hasOwn(value, "prompt")) {
+const value_ = value["prompt"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.prompt`, 'string');
+}
+if (value["options"] !== undefined && hasOwn(value, "options")) {
+const value_ = value["options"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.options`, 'array');
+else value_.forEach((value__, value__at) => {
+checkChoice(value__, list, `${path}.options[${value__at}]`);
+});
+}
+if (value["fields"] !== undefined && hasOwn(value, "fields")) {
+const value_ = value["fields"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.fields`, 'array');
+else value_.forEach((value__, value__at) => {
+checkFieldSpec(value__, list, `${path}.fields[${value__at}]`);
+});
+}
+if (value["expires_at"] !== undefined && hasOwn(value, "expires_at")) {
+const value_ = value["expires_at"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.expires_at`, 'string');
+else if (!isRfc3339(value_)) report(list, 'invalid-format', `${path}.expires_at`, 'is not a date-time');
+}
+if (value["respond_via"] !== undefined && hasOwn(value, "respond_via")) {
+const value_ = value["respond_via"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.respond_via`, 'array');
+else value_.forEach((value__, value__at) => {
+if (value__ !== 'control' && value__ !== 'oob') report(list, 'unknown-value', `${path}.respond_via[${value__at}]`, 'must be one of control, oob');
+});
+}
+if (value["context"] !== undefined && hasOwn(value, "context")) {
+const value_ = value["context"];
+if (!(isObject(value_))) wrongType(list, `${path}.context`, 'object');
+}
+}
+}],
+['attention.answered', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["answer"] !== undefined && hasOwn(value, "answer"))) report(list, 'missing-member', `${path}.answer`, 'is required');
+if (value["answer"] !== undefined && hasOwn(value, "answer")) {
+const value_ = value["answer"];
+checkAnswer(value_, list, `${path}.answer`);
+}
+if (value["by"] !== undefined && hasOwn(value, "by")) {
+const value_ = value["by"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.by`, 'string');
+}
+if (value["via"] !== undefined && hasOwn(value, "via")) {
+const value_ = value["via"];
+if (value_ !== 'control' && value_ !== 'oob') report(list, 'unknown-value', `${path}.via`, 'must be one of control, oob');
+}
+}
+}],
+['attention.resolved', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["resolution"] !== undefined && hasOwn(value, "resolution"))) report(list, 'missing-member', `${path}.resolution`, 'is required');
+if (value["resolution"] !== undefined && hasOwn(value, "resolution")) {
+const value_ = value["resolution"];
+if (value_ !== 'answered' && value_ !== 'auto' && value_ !== 'dismissed') report(list, 'unknown-value', `${path}.resolution`, 'must be one of answered, auto, dismissed');
+}
+if (value["latency_ms"] !== undefined && hasOwn(value, "latency_ms")) {
+const value_ = value["latency_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.latency_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.latency_ms`, 'must be >= 0');
+}
+}
+}],
+['attention.timeout', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["after_ms"] !== undefined && hasOwn(value, "after_ms")) {
+const value_ = value["after_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.after_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.after_ms`, 'must be >= 0');
+}
+}
+}],
+['session.compacted', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["trigger"] !== undefined && hasOwn(value, "trigger")) {
+const value_ = value["trigger"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.trigger`, 'string');
+}
+if (value["strategy"] !== undefined && hasOwn(value, "strategy")) {
+const value_ = value["strategy"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.strategy`, 'string');
+}
+if (value["estimated_token_count"] !== undefined && hasOwn(value, "estimated_token_count")) {
+const value_ = value["estimated_token_count"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.estimated_token_count`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.estimated_token_count`, 'must be >= 0');
+}
+if (value["forgotten"] !== undefined && hasOwn(value, "forgotten")) {
+const value_ = value["forgotten"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.forgotten`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.forgotten`, 'must be >= 0');
+}
+if (value["gen_ai.usage.input_tokens"] !== undefined && hasOwn(value, "gen_ai.usage.input_tokens")) {
+const value_ = value["gen_ai.usage.input_tokens"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}["gen_ai.usage.input_tokens"]`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}["gen_ai.usage.input_tokens"]`, 'must be >= 0');
+}
+if (value["gen_ai.usage.output_tokens"] !== undefined && hasOwn(value, "gen_ai.usage.output_tokens")) {
+const value_ = value["gen_ai.usage.output_tokens"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}["gen_ai.usage.output_tokens"]`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}["gen_ai.usage.output_tokens"]`, 'must be >= 0');
+}
+}
+}],
+['run.step.started', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["name"] !== undefined && hasOwn(value, "name")) {
+const value_ = value["name"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.name`, 'string');
+}
+if (value["initial_num_steps"] !== undefined && hasOwn(value, "initial_num_steps")) {
+const value_ = value["initial_num_steps"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.initial_num_steps`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.initial_num_steps`, 'must be >= 0');
+}
+}
+}],
+['run.step.finished', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["status"] !== undefined && hasOwn(value, "status")) {
+const value_ = value["status"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.status`, 'string');
+}
+}
+}],
+['progress.status', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["message"] !== undefined && hasOwn(value, "message")) {
+const value_ = value["message"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.message`, 'string');
+}
+if (value["phase"] !== undefined && hasOwn(value, "phase")) {
+const value_ = value["phase"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.phase`, 'string');
+}
+if (value["percent"] !== undefined && hasOwn(value, "percent")) {
+const value_ = value["percent"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.percent`, 'number');
+if (typeof value_ === 'number' && !(value_ <= 100)) report(list, 'out-of-range', `${path}.percent`, 'must be <= 100');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.percent`, 'must be >= 0');
+}
+}
+}],
+['progress.task.planned', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["task"] !== undefined && hasOwn(value, "task")) {
+const value_ = value["task"];
+if (!(isObject(value_))) wrongType(list, `${path}.task`, 'object');
+else {
+if (value_["id"] !== undefined && hasOwn(value_, "id")) {
+const value__ = value_["id"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.task.id`, 'string');
+}
+if (value_["title"] !== undefined && hasOwn(value_, "title")) {
+const value__ = value_["title"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.task.title`, 'string');
+}
+}
+}
+if (value["parent"] !== undefined && hasOwn(value, "parent")) {
+const value_ = value["parent"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.parent`, 'string');
+}
+}
+}],
+['progress.task.completed', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["task"] !== undefined && hasOwn(value, "task")) {
+const value_ = value["task"];
+if (!(isObject(value_))) wrongType(list, `${path}.task`, 'object');
+else {
+if (value_["id"] !== undefined && hasOwn(value_, "id")) {
+const value__ = value_["id"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.task.id`, 'string');
+}
+if (value_["title"] !== undefined && hasOwn(value_, "title")) {
+const value__ = value_["title"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.task.title`, 'string');
+}
+}
+}
+if (value["status"] !== undefined && hasOwn(value, "status")) {
+const value_ = value["status"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.status`, 'string');
+}
+}
+}],
+['progress.artifact.produced', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["artifact"] !== undefined && hasOwn(value, "artifact")) {
+const value_ = value["artifact"];
+if (!(isObject(value_))) wrongType(list, `${path}.artifact`, 'object');
+else {
+if (value_["id"] !== undefined && hasOwn(value_, "id")) {
+const value__ = value_["id"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.artifact.id`, 'string');
+}
+if (value_["name"] !== undefined && hasOwn(value_, "name")) {
+const value__ = value_["name"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.artifact.name`, 'string');
+}
+if (value_["mime"] !== undefined && hasOwn(value_, "mime")) {
+const value__ = value_["mime"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.artifact.mime`, 'string');
+}
+if (value_["bytes"] !== undefined && hasOwn(value_, "bytes")) {
+const value__ = value_["bytes"];
+if (!((typeof value__ === 'number' && Math.trunc(value__) === value__))) wrongType(list, `${path}.artifact.bytes`, 'integer');
+if (typeof value__ === 'number' && !(value__ >= 0)) report(list, 'out-of-range', `${path}.artifact.bytes`, 'must be >= 0');
+}
+if (value_["uri"] !== undefined && hasOwn(value_, "uri")) {
+const value__ = value_["uri"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.artifact.uri`, 'string');
+}
+}
+}
+}
+}],
+['delegation.subagent.started', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["child"] !== undefined && hasOwn(value, "child")) {
+const value_ = value["child"];
+if (!(isObject(value_))) wrongType(list, `${path}.child`, 'object');
+else {
+if (value_["session"] !== undefined && hasOwn(value_, "session")) {
+const value__ = value_["session"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.child.session`, 'string');
+}
+if (value_["run"] !== undefined && hasOwn(value_, "run")) {
+const value__ = value_["run"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.child.run`, 'string');
+}
+if (value_["agent"] !== undefined && hasOwn(value_, "agent")) {
+const value__ = value_["agent"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.child.agent`, 'string');
+}
+}
+}
+if (value["agent_type"] !== undefined && hasOwn(value, "agent_type")) {
+const value_ = value["agent_type"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.agent_type`, 'string');
+}
+if (value["role"] !== undefined && hasOwn(value, "role")) {
+const value_ = value["role"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.role`, 'string');
+}
+}
+}],
+['delegation.subagent.stopped', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["child"] !== undefined && hasOwn(value, "child")) {
+const value_ = value["child"];
+if (!(isObject(value_))) wrongType(list, `${path}.child`, 'object');
+else {
+if (value_["session"] !== undefined && hasOwn(value_, "session")) {
+const value__ = value_["session"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.child.session`, 'string');
+}
+if (value_["run"] !== undefined && hasOwn(value_, "run")) {
+const value__ = value_["run"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.child.run`, 'string');
+}
+if (value_["agent"] !== undefined && hasOwn(value_, "agent")) {
+const value__ = value_["agent"];
+if (!(typeof value__ === 'string')) wrongType(list, `${path}.child.agent`, 'string');
+}
+}
+}
+if (value["agent_type"] !== undefined && hasOwn(value, "agent_type")) {
+const value_ = value["agent_type"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.agent_type`, 'string');
+}
+if (value["status"] !== undefined && hasOwn(value, "status")) {
+const value_ = value["status"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.status`, 'string');
+}
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+}
+}],
+['attention.routed', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["to"] !== undefined && hasOwn(value, "to")) {
+const value_ = value["to"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.to`, 'string');
+}
+if (value["via"] !== undefined && hasOwn(value, "via")) {
+const value_ = value["via"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.via`, 'string');
+}
+}
+}],
+['agent.presence', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["state"] !== undefined && hasOwn(value, "state"))) report(list, 'missing-member', `${path}.state`, 'is required');
+if (value["state"] !== undefined && hasOwn(value, "state")) {
+const value_ = value["state"];
+if (value_ !== 'online' && value_ !== 'offline' && value_ !== 'busy') report(list, 'unknown-value', `${path}.state`, 'must be one of online, offline, busy');
+}
+}
+}],
+['agent.idle', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["since_ms"] !== undefined && hasOwn(value, "since_ms")) {
+const value_ = value["since_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.since_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.since_ms`, 'must be >= 0');
+}
+if (value["reason"] !== undefined && hasOwn(value, "reason")) {
+const value_ = value["reason"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.reason`, 'string');
+}
+}
+}],
+['agent.health', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["status"] !== undefined && hasOwn(value, "status"))) report(list, 'missing-member', `${path}.status`, 'is required');
+if (value["status"] !== undefined && hasOwn(value, "status")) {
+const value_ = value["status"];
+if (value_ !== 'ok' && value_ !== 'degraded' && value_ !== 'failing') report(list, 'unknown-value', `${path}.status`, 'must be one of ok, degraded, failing');
+}
+if (value["detail"] !== undefined && hasOwn(value, "detail")) {
+const value_ = value["detail"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.detail`, 'string');
+}
+}
+}],
+['agent.heartbeat', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["tick"] !== undefined && hasOwn(value, "tick")) {
+const value_ = value["tick"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.tick`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.tick`, 'must be >= 0');
+}
+if (value["interval_ms"] !== undefined && hasOwn(value, "interval_ms")) {
+const value_ = value["interval_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.interval_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.interval_ms`, 'must be >= 0');
+}
+}
+}],
+['error.raised', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["error"] !== undefined && hasOwn(value, "error")) {
+const value_ = value["error"];
+checkErrorInfo(value_, list, `${path}.error`);
+}
+if (value["code"] !== undefined && hasOwn(value, "code")) {
+const value_ = value["code"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.code`, 'string');
+}
+if (value["fatal"] !== undefined && hasOwn(value, "fatal")) {
+const value_ = value["fatal"];
+if (!(typeof value_ === 'boolean')) wrongType(list, `${path}.fatal`, 'boolean');
+}
+}
+}],
+['state.snapshot', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["state"] !== undefined && hasOwn(value, "state")) {
+const value_ = value["state"];
+if (!(isObject(value_))) wrongType(list, `${path}.state`, 'object');
+}
+if (value["key"] !== undefined && hasOwn(value, "key")) {
+const value_ = value["key"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.key`, 'string');
+}
+if (value["rev"] !== undefined && hasOwn(value, "rev")) {
+const value_ = value["rev"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.rev`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.rev`, 'must be >= 0');
+}
+}
+}],
+['state.delta', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["delta"] !== undefined && hasOwn(value, "delta")) {
+const value_ = value["delta"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.delta`, 'array');
+else value_.forEach((value__, value__at) => {
+if (!(isObject(value__))) wrongType(list, `${path}.delta[${value__at}]`, 'object');
+});
+}
+if (value["key"] !== undefined && hasOwn(value, "key")) {
+const value_ = value["key"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.key`, 'string');
+}
+if (value["rev"] !== undefined && hasOwn(value, "rev")) {
+const value_ = value["rev"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.rev`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.rev`, 'must be >= 0');
+}
+}
+}],
+['resource.retrieval.requested', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["query"] !== undefined && hasOwn(value, "query")) {
+const value_ = value["query"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.query`, 'string');
+}
+if (value["query_digest"] !== undefined && hasOwn(value, "query_digest")) {
+const value_ = value["query_digest"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.query_digest`, 'string');
+}
+if (value["corpus"] !== undefined && hasOwn(value, "corpus")) {
+const value_ = value["corpus"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.corpus`, 'string');
+}
+if (value["top_k"] !== undefined && hasOwn(value, "top_k")) {
+const value_ = value["top_k"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.top_k`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.top_k`, 'must be >= 0');
+}
+}
+}],
+['resource.retrieval.returned', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["documents"] !== undefined && hasOwn(value, "documents")) {
+const value_ = value["documents"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.documents`, 'array');
+else value_.forEach((value__, value__at) => {
+checkSourceDocument(value__, list, `${path}.documents[${value__at}]`);
+});
+}
+if (value["count"] !== undefined && hasOwn(value, "count")) {
+const value_ = value["count"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.count`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.count`, 'must be >= 0');
+}
+if (value["corpus"] !== undefined && hasOwn(value, "corpus")) {
+const value_ = value["corpus"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.corpus`, 'string');
+}
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+}
+}],
+['resource.retrieval.reranked', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["query"] !== undefined && hasOwn(value, "query")) {
+const value_ = value["query"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.query`, 'string');
+}
+if (value["query_digest"] !== undefined && hasOwn(value, "query_digest")) {
+const value_ = value["query_digest"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.query_digest`, 'string');
+}
+if (value["model"] !== undefined && hasOwn(value, "model")) {
+const value_ = value["model"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.model`, 'string');
+}
+if (value["top_k"] !== undefined && hasOwn(value, "top_k")) {
+const value_ = value["top_k"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.top_k`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.top_k`, 'must be >= 0');
+}
+if (value["input_documents"] !== undefined && hasOwn(value, "input_documents")) {
+const value_ = value["input_documents"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.input_documents`, 'array');
+else value_.forEach((value__, value__at) => {
+checkSourceDocument(value__, list, `${path}.input_documents[${value__at}]`);
+});
+}
+if (value["output_documents"] !== undefined && hasOwn(value, "output_documents")) {
+const value_ = value["output_documents"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.output_documents`, 'array');
+else value_.forEach((value__, value__at) => {
+checkSourceDocument(value__, list, `${path}.output_documents[${value__at}]`);
+});
+}
+if (value["count"] !== undefined && hasOwn(value, "count")) {
+const value_ = value["count"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.count`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.count`, 'must be >= 0');
+}
+if (value["duration_ms"] !== undefined && hasOwn(value, "duration_ms")) {
+const value_ = value["duration_ms"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.duration_ms`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.duration_ms`, 'must be >= 0');
+}
+}
+}],
+['resource.citation.recorded', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["citations"] !== undefined && hasOwn(value, "citations")) {
+const value_ = value["citations"];
+if (!(Array.isArray(value_))) wrongType(list, `${path}.citations`, 'array');
+else value_.forEach((value__, value__at) => {
+checkCitation(value__, list, `${path}.citations[${value__at}]`);
+});
+}
+if (value["count"] !== undefined && hasOwn(value, "count")) {
+const value_ = value["count"];
+if (!((typeof value_ === 'number' && Math.trunc(value_) === value_))) wrongType(list, `${path}.count`, 'integer');
+if (typeof value_ === 'number' && !(value_ >= 0)) report(list, 'out-of-range', `${path}.count`, 'must be >= 0');
+}
+}
+}],
+['assessment.evaluation.recorded', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["gen_ai.evaluation.name"] !== undefined && hasOwn(value, "gen_ai.evaluation.name")) {
+const value_ = value["gen_ai.evaluation.name"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}["gen_ai.evaluation.name"]`, 'string');
+}
+if (value["gen_ai.evaluation.score.value"] !== undefined && hasOwn(value, "gen_ai.evaluation.score.value")) {
+const value_ = value["gen_ai.evaluation.score.value"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}["gen_ai.evaluation.score.value"]`, 'number');
+}
+if (value["gen_ai.evaluation.score.label"] !== undefined && hasOwn(value, "gen_ai.evaluation.score.label")) {
+const value_ = value["gen_ai.evaluation.score.label"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}["gen_ai.evaluation.score.label"]`, 'string');
+}
+if (value["gen_ai.evaluation.explanation"] !== undefined && hasOwn(value, "gen_ai.evaluation.explanation")) {
+const value_ = value["gen_ai.evaluation.explanation"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}["gen_ai.evaluation.explanation"]`, 'string');
+}
+if (value["evaluator"] !== undefined && hasOwn(value, "evaluator")) {
+const value_ = value["evaluator"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.evaluator`, 'string');
+}
+}
+}],
+['assessment.feedback.received', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["rating"] !== undefined && hasOwn(value, "rating")) {
+const value_ = value["rating"];
+if (!(typeof value_ === 'number')) wrongType(list, `${path}.rating`, 'number');
+}
+if (value["label"] !== undefined && hasOwn(value, "label")) {
+const value_ = value["label"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.label`, 'string');
+}
+if (value["comment"] !== undefined && hasOwn(value, "comment")) {
+const value_ = value["comment"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.comment`, 'string');
+}
+if (value["correction"] !== undefined && hasOwn(value, "correction")) {
+const value_ = value["correction"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.correction`, 'string');
+}
+if (value["source"] !== undefined && hasOwn(value, "source")) {
+const value_ = value["source"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.source`, 'string');
+}
+}
+}],
+['assessment.guardrail.recorded', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (value["guardrail"] !== undefined && hasOwn(value, "guardrail")) {
+const value_ = value["guardrail"];
+checkGuardrail(value_, list, `${path}.guardrail`);
+}
+}
+}],
+['control.attention.respond', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["answer"] !== undefined && hasOwn(value, "answer"))) report(list, 'missing-member', `${path}.answer`, 'is required');
+if (value["answer"] !== undefined && hasOwn(value, "answer")) {
+const value_ = value["answer"];
+checkAnswer(value_, list, `${path}.answer`);
+}
+}
+}],
+['control.cancel', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["scope"] !== undefined && hasOwn(value, "scope"))) report(list, 'missing-member', `${path}.scope`, 'is required');
+if (value["scope"] !== undefined && hasOwn(value, "scope")) {
+const value_ = value["scope"];
+if (value_ !== 'run' && value_ !== 'session') report(list, 'unknown-value', `${path}.scope`, 'must be one of run, session');
+}
+if (value["reason"] !== undefined && hasOwn(value, "reason")) {
+const value_ = value["reason"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.reason`, 'string');
+}
+}
+}],
+['control.rejected', (value, list, path) => {
+if (!(isObject(value))) wrongType(list, `${path}`, 'object');
+else {
+if (!(value["reason"] !== undefined && hasOwn(value, "reason"))) report(list, 'missing-member', `${path}.reason`, 'is required');
+if (value["reason"] !== undefined && hasOwn(value, "reason")) {
+const value_ = value["reason"];
+if (value_ !== 'unsupported' && value_ !== 'unauthorized' && value_ !== 'busy' && value_ !== 'refused' && value_ !== 'invalid') report(list, 'unknown-value', `${path}.reason`, 'must be one of unsupported, unauthorized, busy, refused, invalid');
+}
+if (value["detail"] !== undefined && hasOwn(value, "detail")) {
+const value_ = value["detail"];
+if (!(typeof value_ === 'string')) wrongType(list, `${path}.detail`, 'string');
+}
+}
+}],
 ]);
