@@ -1,11 +1,10 @@
 import { type EnvelopeIssue, issueAt } from './errors.js';
-import { isAgentScoped, isEventType, isForeignEmitter } from './event-type.js';
+import { AEP_VERSION, isAgentScoped, isEventType, isForeignEmitter } from './event.js';
 import { CORE_ATTRIBUTES, extensionIssue } from './extensions.js';
 import { isObject, memberPath } from './json.js';
 import { isCapture, isSeverity } from './levels.js';
 import { compactLength } from './proof.js';
 import { isRfc3339 } from './time.js';
-import { AEP_VERSION } from './version.js';
 
 const SECTION = 'AEP-0001 §5.1';
 const SCOPE = 'AEP-0001 §5.2';

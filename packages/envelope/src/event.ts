@@ -1,5 +1,38 @@
-import type { JsonObject } from './json.js';
+import { type JsonObject, own } from './json.js';
 import type { Capture, Severity } from './levels.js';
+
+/** Envelope version that this package reads and writes. */
+export const AEP_VERSION = '0.1' as const;
+
+/** All versions that this package reads. While the major version is 0, minor versions are incompatible (AEP-0001 §11). */
+export const SUPPORTED_VERSIONS: readonly string[] = Object.freeze([AEP_VERSION]);
+
+/** Whether this package reads a version, from `aep`, `AEP-Version` or `hello.versions`. */
+export function isSupportedVersion(text: unknown): text is typeof AEP_VERSION {
+  return text === AEP_VERSION;
+}
+
+/** Result of {@link classify}. */
+export type Classification = 'event' | 'other-minor' | 'other-major' | 'not-an-event';
+
+const VERSION = /^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)$/;
+
+/**
+ * Returns what a parsed value is, judged only by its `aep` member. Use it for streams that contain other lines besides Events.
+ *
+ * - `event`: version `0.1`. `validateEvent` checks whether the Event is valid.
+ * - `other-minor`: another version of major 0, which this package cannot read (AEP-0001 §11).
+ * - `other-major`: a version with another major number.
+ * - `not-an-event`: not an object, or without a version in its own `aep` member.
+ */
+export function classify(value: unknown): Classification {
+  const aep = own(value, 'aep');
+  if (aep === AEP_VERSION) return 'event';
+  if (typeof aep !== 'string') return 'not-an-event';
+  const version = VERSION.exec(aep);
+  if (version === null) return 'not-an-event';
+  return version[1] === '0' ? 'other-minor' : 'other-major';
+}
 
 /** Value of an extension attribute (AEP-0001 §5.4). Numbers are integers. Integers beyond ±(2^53−1) are exact `bigint`s. */
 export type ExtensionValue = string | number | boolean | bigint;
@@ -77,4 +110,54 @@ export interface EventHead {
   readonly epoch: number;
   /** Absent on Events without a place in the order of their session (AEP-0001 §5.2). */
   readonly seq: number | undefined;
+}
+
+/** The thirteen categories of core types (AEP-0001 §6). */
+export const CATEGORIES: readonly string[] = Object.freeze([
+  'agent',
+  'session',
+  'run',
+  'progress',
+  'tool',
+  'delegation',
+  'attention',
+  'resource',
+  'error',
+  'state',
+  'assessment',
+  'message',
+  'control',
+]);
+
+const CORE = new RegExp(`^(?:${CATEGORIES.join('|')})(?:\\.[a-z0-9_]+)+$`);
+const VENDOR = /^x\.[a-z0-9_-]+\.[a-z0-9_]+(?:\.[a-z0-9_]+)+$/;
+const VENDOR_COMMAND = /^x\.[a-z0-9_-]+\.control(?:\.[a-z0-9_]+)+$/;
+
+/** Whether a type follows the grammar of AEP-0001 §6. It need not be registered. */
+export function isEventType(type: string): boolean {
+  return type.charCodeAt(0) === 0x78 ? VENDOR.test(type) : CORE.test(type);
+}
+
+/** Whether a type is a valid vendor type, `x.{vendor}.{category}.{rest}` (AEP-0001 §6). */
+export function isVendorType(type: string): boolean {
+  return VENDOR.test(type);
+}
+
+/** Whether Events of this type belong to an agent, not to a session. They have no `session`, `run`, `step` or `seq` (AEP-0001 §5.2). */
+export function isAgentScoped(type: string): boolean {
+  return type.startsWith('agent.');
+}
+
+/**
+ * Whether Events of this type come from another emitter than the owner of the session: commands and `attention.routed`. They have a
+ * `session` but no `seq` (AEP-0001 §5.2). The acks `control.accepted` and `control.rejected` come from the owner.
+ */
+export function isForeignEmitter(type: string): boolean {
+  return type === 'attention.routed' || isCommand(type);
+}
+
+/** Whether a type is a command: one of the four core commands, or `x.{vendor}.control.…` (AEP-0001 §5.2, AEP-0004 §2). */
+export function isCommand(type: string): boolean {
+  if (type.charCodeAt(0) === 0x78) return VENDOR_COMMAND.test(type);
+  return type === 'control.attention.respond' || type === 'control.cancel' || type === 'control.pause' || type === 'control.resume';
 }

@@ -1,6 +1,6 @@
 import { encodeTime, incrementBase32, TIME_MAX } from 'ulid';
 
-import { ULID_ALPHABET } from './internal/text.js';
+import { ULID_ALPHABET } from './internal/values.js';
 
 const RANDOM_CHARS = 16;
 const LAST_RANDOM = 'Z'.repeat(RANDOM_CHARS);

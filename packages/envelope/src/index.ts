@@ -1,7 +1,7 @@
 export { canonicalJson, digest } from './digest.js';
 export { ENVELOPE_ERROR_CODES, EnvelopeError } from './errors.js';
 export { eventSchema } from './event-schema.js';
-export { CATEGORIES, isAgentScoped, isCommand, isEventType, isForeignEmitter, isVendorType } from './event-type.js';
+export { AEP_VERSION, CATEGORIES, classify, isAgentScoped, isCommand, isEventType, isForeignEmitter, isSupportedVersion, isVendorType, SUPPORTED_VERSIONS } from './event.js';
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
 export { createId, createIdFactory } from './id.js';
 export { dedupeKey, sessionKey, sourceUri } from './keys.js';
@@ -11,14 +11,12 @@ export { decodeUtf8, DEFAULT_MAX_BYTES, DEFAULT_MAX_DEPTH, parseJson } from './p
 export { comparePositions, DEFAULT_EPOCH, epochOf, headOf, positionOf } from './position.js';
 export { sessionView } from './session-view.js';
 export { isRfc3339 } from './time.js';
-export { AEP_VERSION, classify, isSupportedVersion, SUPPORTED_VERSIONS } from './version.js';
 
 export type { EnvelopeErrorCode, EnvelopeIssue } from './errors.js';
-export type { AepEvent, EventHead, ExtensionValue, WireEvent } from './event.js';
+export type { AepEvent, Classification, EventHead, ExtensionValue, WireEvent } from './event.js';
 export type { IdFactoryOptions } from './id.js';
 export type { ExactJsonObject, ExactJsonValue, JsonObject, JsonValue } from './json.js';
 export type { SourceParts } from './keys.js';
 export type { Capture, Severity } from './levels.js';
 export type { ParseJsonOptions, ParseOptions } from './parse-json.js';
 export type { Position } from './position.js';
-export type { Classification } from './version.js';

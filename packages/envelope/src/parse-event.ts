@@ -1,7 +1,6 @@
 import { checkEnvelope } from './check-envelope.js';
 import { EnvelopeError, type EnvelopeIssue, issueAt } from './errors.js';
-import { isCommand } from './event-type.js';
-import type { AepEvent, WireEvent } from './event.js';
+import { type AepEvent, isCommand, type WireEvent } from './event.js';
 import { unsafeIntegers } from './inspect-text.js';
 import { jsonIssue, walkDepth } from './json-issue.js';
 import { formatPath } from './json.js';

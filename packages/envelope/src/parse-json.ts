@@ -1,7 +1,7 @@
 import { EnvelopeError, type EnvelopeErrorCode, issueAt } from './errors.js';
 import { inspectText, opensDeeperThan, type TextFinding, unsafeIntegers } from './inspect-text.js';
 import { resolveLimits } from './internal/options.js';
-import { utf8Length } from './internal/text.js';
+import { utf8Length } from './internal/values.js';
 import { walkDepth } from './json-issue.js';
 import { type ExactJsonValue, formatPath, type JsonValue, type PathSegment } from './json.js';
 import { compactLength, isCompact, isProven } from './proof.js';
