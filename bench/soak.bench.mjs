@@ -111,7 +111,8 @@ async function sample(perSecond) {
   const files = `/proc/${collector.pid}/fd`;
   return {
     'Events/s': rate,
-    'memory MB': metrics.process_resident_memory_bytes / 2 ** 20,
+    'memory MB': metrics.aep_memory_bytes / 2 ** 20,
+    'RSS MB': metrics.process_resident_memory_bytes / 2 ** 20,
     'heap MB': metrics.nodejs_heap_size_used_bytes / 2 ** 20,
     handles: metrics.nodejs_active_resources + (existsSync(files) ? readdirSync(files).length : 0),
     'median ms': median(latencies),

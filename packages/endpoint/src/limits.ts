@@ -1,4 +1,4 @@
-import { statfs } from 'node:fs/promises';
+import { readFile, statfs } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 
 import { MAX_TOKENS, type Principal } from '@aepkit/access';
@@ -73,6 +73,8 @@ export class Watermarks {
   problem: string | undefined;
   /** Free space on the disk of the store. */
   freeBytes: number | undefined;
+  /** Memory of the process, on Linux without mapped files. */
+  memoryBytes = 0;
   readonly #values: WatermarkValues;
   readonly #log: EndpointLog;
   readonly #defaultMemoryBytes = MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
@@ -88,22 +90,21 @@ export class Watermarks {
     const disk = data === undefined ? undefined : await statfs(data).catch(() => undefined);
     // Some network file systems report no size.
     this.freeBytes = disk === undefined || disk.blocks === 0 ? undefined : disk.bavail * disk.bsize;
-    const memoryBytes = residentBytes();
+    // It fails if no file descriptor is left.
+    this.memoryBytes = await ownMemoryBytes().catch(() => this.memoryBytes);
     let problem: string | undefined;
-    if (memoryBytes > (maxMemoryMb * MB || this.#defaultMemoryBytes)) problem = 'memory is almost used up. Raise max-memory-mb, or lower max-connections and queue-bytes';
+    if (this.memoryBytes > (maxMemoryMb * MB || this.#defaultMemoryBytes)) problem = 'memory is almost used up. Raise max-memory-mb, or lower max-connections and queue-bytes';
     if ((this.freeBytes ?? Infinity) < minFreeMb * MB) problem = 'the disk is almost full. Free some space, or lower min-free-mb';
     if (problem === this.problem) return;
     this.problem = problem;
     if (problem === undefined) this.#log.warn({}, 'accepting Events again');
-    else this.#log.error({ freeBytes: this.freeBytes, memoryBytes }, `rejecting new Events: ${problem}`);
+    else this.#log.error({ freeBytes: this.freeBytes, memoryBytes: this.memoryBytes }, `rejecting new Events: ${problem}`);
   }
 }
 
-function residentBytes(): number {
-  try {
-    return process.memoryUsage.rss();
-  } catch {
-    // On Linux it opens a file, which fails if no descriptor is left.
-    return 0;
-  }
+/** The resident size includes up to gigabytes of the mapped history. Linux takes those pages back when it needs them, so they do not count. */
+async function ownMemoryBytes(): Promise<number> {
+  const status = process.platform === 'linux' ? await readFile('/proc/self/status', 'utf8') : '';
+  const kilobytes = /^RssAnon:\s+(\d+)/m.exec(status)?.[1];
+  return kilobytes === undefined ? process.memoryUsage.rss() : Number(kilobytes) * 1024;
 }

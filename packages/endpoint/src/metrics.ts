@@ -43,7 +43,8 @@ async function readRows({ hub, watermarks, rejections, upstreams, storeBytes }: 
     // The other numbers matter most when the store fails.
     ['aep_store_bytes', 'Size of the history on disk.', await storeBytes?.().catch(() => undefined)],
     ['aep_disk_free_bytes', 'Free space on the disk of the history.', watermarks.freeBytes],
-    ['process_resident_memory_bytes', 'Memory of the process.', rss],
+    ['aep_memory_bytes', 'Memory that counts for max-memory-mb.', watermarks.memoryBytes],
+    ['process_resident_memory_bytes', 'Memory of the process, mapped files included.', rss],
     ['process_cpu_seconds_total', 'Processor time of the process.', (user + system) / 1e6],
     ['process_start_time_seconds', 'Start of the process, since 1970.', Math.round(performance.timeOrigin / 1000)],
     ['nodejs_heap_size_used_bytes', 'JavaScript objects of the main thread.', heapUsed],
