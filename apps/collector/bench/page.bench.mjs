@@ -1,5 +1,6 @@
-// How quickly the page opens, scrolls and follows, with one very long session. Needs Chromium; without it there are no rows but sizes.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+// How quickly the page opens, scrolls and follows, with a million Events in 500 sessions. Without Chromium there are no rows but sizes.
+// Storing the Events takes minutes. With a folder as argument, the first run only fills it, and later runs measure with it.
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -9,7 +10,7 @@ import { consoleFolder } from '@aepkit/console';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { chromium } from 'playwright-core';
 
-import { median, openBench, size } from '../../../bench/lib/bench.mjs';
+import { args, median, openBench, size } from '../../../bench/lib/bench.mjs';
 import { findChromium } from '../../../packaging/dist/chromium.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
@@ -17,8 +18,11 @@ import { pageAddress } from '../dist/page-address.js';
 
 const { row, say, done } = openBench('page');
 const LONG = size(100_000, 200);
-const OTHERS = size(200, 10);
-const SECONDS = size(20, 1);
+const PAST = size(480, 1);
+const PAST_EVENTS = size(1875, 100);
+const RECENT = size(19, 8);
+const ROUNDS = size(5, 1);
+const SECONDS = size(30, 1);
 const PER_SECOND = size(2000, 20);
 
 const assets = join(consoleFolder(), 'assets');
@@ -34,10 +38,12 @@ if (path === undefined) {
   process.exit(0);
 }
 
-const data = mkdtempSync(join(tmpdir(), 'aepkit-page-'));
+const [kept] = args;
+const isEmpty = kept === undefined || !existsSync(kept);
+const data = kept ?? mkdtempSync(join(tmpdir(), 'aepkit-page-'));
 const collector = await startCollector({ port: 0, data, spool: 'off', 'shutdown-ms': 100 });
 const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
-const start = Date.now() - 1_800_000;
+const start = Date.now() - 1_600_000;
 
 /** Events of a session: prompts, and calls with their ends. */
 function events(session, from, count, time) {
@@ -58,10 +64,37 @@ async function send(lines) {
   }
 }
 
-for (let other = 0; other < OTHERS; other += 1) await send(events(`s${other}`, 0, 100, (seq) => start + other * 1000 + seq * 100));
-for (let from = 0; from < LONG; from += 10_000) await send(events('long', from, Math.min(10_000, LONG - from), (seq) => start + seq * 15));
-
 const owner = await readOwnerToken(ownerTokenFile(data));
+const get = async (route) => (await fetch(`${collector.url}/api/${route}`, { headers: { authorization: `Bearer ${owner.token}` } })).json();
+
+if (isEmpty) {
+  for (let past = PAST; past > 0; past -= 1) await send(events(`past${past}`, 0, PAST_EVENTS, (seq) => start - past * 3_600_000 + seq * 100));
+  for (let from = 0; from < LONG; from += 10_000) await send(events('long', from, Math.min(10_000, LONG - from), (seq) => start + seq * 15));
+  // The index of words is the last thing that catches up.
+  while ((await get(`find?text=part-${LONG - 1}`)).hits.length === 0) await pause(size(5000, 50));
+  if (kept !== undefined) {
+    await collector.close();
+    process.exit(0);
+  }
+}
+let nextSeq = 2 * (await get('sessions?id=long')).sessions[0].calls;
+
+async function extendLong(count) {
+  await send(events('long', nextSeq, count, () => Date.now()));
+  nextSeq += count;
+}
+
+/** Sends Events to the long session until some work is done. */
+async function underLoad(work) {
+  let isDone = false;
+  const finished = work.finally(() => (isDone = true));
+  while (!isDone) await Promise.all([extendLong(PER_SECOND / 4), pause(250)]);
+  await finished;
+}
+
+await extendLong(2);
+for (let other = 0; other < RECENT; other += 1) await send(events(`${other}-${start}`, 0, 100, (seq) => start + other * 1000 + seq * 100));
+
 const browser = await chromium.launch({ executablePath: path, args: ['--no-sandbox', '--js-flags=--expose-gc'] });
 try {
   // The browser has its key already, as on every day but the first.
@@ -74,7 +107,7 @@ try {
   const firsts = [];
   const paints = [];
   const blanks = [];
-  for (let round = 0; round < size(5, 1); round += 1) {
+  for (let round = 0; round < ROUNDS; round += 1) {
     const blank = await browser.newPage();
     await blank.goto(`${collector.url}/assets/icon.svg`);
     blanks.push(await blank.evaluate('performance.getEntriesByType("navigation")[0].loadEventEnd'));
@@ -91,16 +124,18 @@ try {
   row('page: first eight strips', median(firsts), { unit: 'ms', atMost: 600, note: `${(median(firsts) / median(blanks)).toFixed(1)} times that picture` });
 
   const page = await context.newPage();
-  await page.goto(`${collector.url}/`);
-  const long = page.locator('.strip', { hasText: 'Step 0 of long' });
-  await long.waitFor();
-  const opened = await page.evaluate(`(async () => {
-    const from = performance.now();
-    [...document.querySelectorAll('.strip')].find((strip) => strip.textContent.includes('Step 0 of long')).click();
-    while (document.querySelectorAll('a.row').length < 5) await new Promise(requestAnimationFrame);
-    return performance.now() - from;
-  })()`);
-  row(`page: open a session of ${LONG.toLocaleString('en')} Events`, opened, { unit: 'ms', atMost: 500 });
+  const opens = [];
+  for (let round = 0; round < ROUNDS; round += 1) {
+    await page.goto(`${collector.url}/`);
+    await page.getByText('Step 0 of long').waitFor();
+    opens.push(await page.evaluate(`(async () => {
+      const from = performance.now();
+      [...document.querySelectorAll('.strip')].find((strip) => strip.textContent.includes('Step 0 of long')).click();
+      while (document.querySelectorAll('a.row').length < 5) await new Promise(requestAnimationFrame);
+      return performance.now() - from;
+    })()`));
+  }
+  row(`page: open a session of ${LONG.toLocaleString('en')} Events`, median(opens), { unit: 'ms', atMost: 500, note: `the first time ${opens[0].toFixed(0)} ms` });
   const jumps = await page.evaluate(`(async () => {
     const flow = document.querySelector('.flow');
     const times = [];
@@ -115,6 +150,14 @@ try {
   })()`);
   row('page: jump by the scrollbar, p95', jumps[18], { unit: 'ms', atMost: 150, note: `median ${jumps[10].toFixed(0)} ms` });
 
+  await page.evaluate(`(async () => {
+    const flow = document.querySelector('.flow');
+    // One step for each window of 200 rows.
+    for (let top = 0; top < flow.scrollHeight; top += 6000) {
+      flow.scrollTop = top;
+      do await new Promise(requestAnimationFrame); while (document.elementFromPoint(700, 500)?.closest('.row:not([aria-busy])') == null);
+    }
+  })()`);
   const cdp = await page.context().newCDPSession(page);
   // Time of the processor, also on a busy machine.
   await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
@@ -123,36 +166,38 @@ try {
   row('page: memory after scrolling', (await metric('JSHeapUsedSize')) / 1024 ** 2, { unit: 'MB', atMost: 60 });
   row('page: nodes', await page.evaluate('document.querySelectorAll("*").length'), { unit: 'nodes', atMost: 2500 });
 
-  const busy = async (seconds, during) => {
+  const busy = async (work) => {
     const [from, before] = [performance.now(), await metric('TaskDuration')];
-    await during(seconds);
+    await work;
     return (100 * ((await metric('TaskDuration')) - before)) / ((performance.now() - from) / 1000);
   };
-  row('page: idle', await busy(SECONDS, (seconds) => pause(seconds * 1000)), { unit: '% of a core', atMost: 1 });
-  let seq = LONG;
-  const live = await busy(SECONDS, async (seconds) => {
-    const until = performance.now() + seconds * 1000;
-    while (performance.now() < until) {
-      const next = performance.now() + 250;
-      await send(events('long', seq, PER_SECOND / 4, () => Date.now()));
-      seq += PER_SECOND / 4;
-      await pause(Math.max(0, next - performance.now()));
-    }
-  });
-  row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, live, { unit: '% of a core', atMost: 20 });
-  const keys = await page.evaluate(`new Promise((resolve) => {
-    const times = [];
-    new PerformanceObserver((list) => times.push(...list.getEntries().map(({ duration }) => duration))).observe({ type: 'event', durationThreshold: 16 });
-    globalThis.keyTimes = () => times.sort((a, b) => a - b);
-    resolve();
-  })`).then(async () => {
-    for (let press = 0; press < size(200, 5); press += 1) await page.keyboard.press('j');
-    return page.evaluate('keyTimes()');
-  });
-  row('page: key to paint, p95', keys[Math.floor(keys.length * 0.95)] ?? 16, { unit: 'ms', atMost: 100 });
+  row('page: idle', await busy(pause(SECONDS * 1000)), { unit: '% of a core', atMost: 1 });
+  await page.keyboard.press('f');
+  row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(underLoad(pause(SECONDS * 1000))), { unit: '% of a core', atMost: 20 });
+
+  await page.mouse.move(700, 500);
+  await page.mouse.wheel(0, -100);
+  await pause(1000);
+  const rowInSight = () => page.evaluate(`Number(document.elementFromPoint(700, 300).closest('li')?.ariaPosInSet ?? 0)`);
+  const before = await rowInSight();
+  // Counts, bars and the overview grow, as they should. Rows must stay.
+  await page.evaluate(`globalThis.shifts = 0; new PerformanceObserver((list) => {
+    shifts += list.getEntries().filter(({ sources }) => sources.some(({ node }) => node?.matches?.('.session, .flow, .rows, .rows li, .row'))).length;
+  }).observe({ type: 'layout-shift' })`);
+  await underLoad(pause(size(5000, 250)));
+  row('page: rows that move under that load, one notch up', (await page.evaluate('shifts')) + Math.abs((await rowInSight()) - before), { unit: 'rows', atMost: 0 });
+
+  // The browser reports only keys that take 16 ms or more.
+  await page.evaluate(`globalThis.slowKeys = []; new PerformanceObserver((list) => {
+    slowKeys.push(...list.getEntriesByName('keydown').map(({ duration }) => duration));
+  }).observe({ type: 'event', durationThreshold: 16 })`);
+  const presses = size(200, 5);
+  await underLoad(page.keyboard.type('j'.repeat(presses), { delay: 30 }));
+  const slowKeys = await page.evaluate('slowKeys.sort((a, b) => b - a)');
+  row('page: key to paint under that load, p95', slowKeys[Math.floor(presses * 0.05)] ?? 16, { unit: 'ms', atMost: 100 });
 } finally {
   await browser.close();
   await collector.close();
-  rmSync(data, { recursive: true });
+  if (kept === undefined) rmSync(data, { recursive: true });
 }
 done();

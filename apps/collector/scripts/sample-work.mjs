@@ -39,12 +39,12 @@ function session(agent, id, folder, minutes) {
       add(error === undefined ? 'tool.completed' : 'tool.failed', data, { subject: name, cause });
       return script;
     },
-    calls(count, every = 16) {
+    calls(count, every = 16, requests = count) {
       for (let n = 0; n < count; n += 1) {
         const path = `src/refunds/${FILES[(n * 5 + turn) % FILES.length]}`;
         script.call(TOOLS[n % TOOLS.length], TOOLS[n % TOOLS.length] === 'Edit' ? { file_path: path, old_string: `step ${n}`, new_string: `step ${n + 1}` } : { file_path: path }, 0.2 + (n % 4)).wait(((n * 7) % 5) * (every / 2));
       }
-      add(`x.${agent}.run.usage`, { models: [{ model: MODELS[agent], requests: count, input: count * 21_000, output: count * 240, cache_read: count * 19_600, cache_write: count * 900 }] });
+      add(`x.${agent}.run.usage`, { models: [{ model: MODELS[agent], requests, input: requests * 21_000, output: requests * 240, cache_read: requests * 19_600, cache_write: requests * 900 }] });
       return script;
     },
     answer(summary) {
@@ -55,9 +55,19 @@ function session(agent, id, folder, minutes) {
       add('run.failed', { reason: 'error', error: { message } });
       return script;
     },
-    ask(tool, prompt) {
-      add('attention.requested', { kind: 'permission', prompt, options: [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'Deny' }], respond_via: ['control'] }, { subject: tool, severity: 'notice' });
+    /** With `seconds`, a person answers after that time. */
+    ask(command, why, seconds, option = 'allow') {
+      const options = [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'Deny' }];
+      const prompt = `Permission requested: Bash — ${why}\n${command}`;
+      const subject = add('attention.requested', { kind: 'permission', prompt, options, respond_via: ['control'] }, { subject: 'Bash', severity: 'notice' });
+      if (seconds === undefined) return script;
+      script.wait(seconds);
+      add('attention.answered', { answer: { option }, via: 'control' }, { subject });
       return script;
+    },
+    choose(prompt, labels) {
+      const field = { id: 'choice', label: prompt, type: 'choice', required: true, other: true, choices: labels.map((label) => ({ id: label, label })) };
+      add('attention.requested', { kind: 'form', prompt, fields: [field], respond_via: ['control'] }, { severity: 'notice' });
     },
   };
   add('session.started', { cwd: folder, client: { name: agent } });
@@ -66,27 +76,45 @@ function session(agent, id, folder, minutes) {
 
 const locked = 'Exit code 1\n> node scripts/migrate.js --env test\n\nApplying 0042_refund_reason.sql\nerror: lock timeout on table "refunds"\nRolled back.';
 session('claude-code', 'a1', '~/code/payments-api', 56)
-  .prompt('Read the refund code and explain it to me').calls(26, 10).answer('Three files take part. The worker writes refunds, the route checks the amount.')
-  .wait(200).prompt('Which tests cover partial refunds?').calls(14, 14).answer('Four tests in test/refund.test.ts.')
-  .wait(1260).prompt('Add a reason to refunds, with a migration').calls(12, 12)
+  .prompt('Read the refund code and explain it to me').calls(40, 3).answer('Three files take part. The worker writes refunds, the route checks the amount.')
+  .wait(100).prompt('A wrong currency gives 500. It should be 422').calls(50, 4).ask('npm install --save-exact ajv', 'To check the body', 140).calls(30, 4).answer('It is 422 now.')
+  .wait(140).prompt('refunds.ts is too long. Split it, and keep the tests green').calls(90, 4).ask('git push --force origin main', 'To publish it', 200, 'deny').answer('It is three files now.')
+  .wait(160).prompt('Let support see who gave a refund').calls(70, 5)
+  .answer('Support now sees who gave a refund, and when.\n\n- The list has a new column.\n- One test was wrong about the time zone. I corrected the test, not the code.')
+  .wait(330).prompt('Add a reason to refunds, with a migration').calls(8, 12)
   .call('Bash', { command: 'npm run migrate' }, 41, locked).wait(9).call('Bash', { command: 'npm run migrate' }, 39, locked)
   .call('Task', { description: 'Who keeps a lock on the refunds table?' }, 52).call('Bash', { command: 'npm run migrate' }, 40, locked)
-  .ask('Bash', 'rm -rf build && npm run migrate');
-session('codex', 'b2', '~/code/docs-site', 30).prompt('Rewrite the webhooks guide for version 2').calls(86, 16).call('Edit', { file_path: 'guides/webhooks/verify-signatures.md' });
-session('gemini-cli', 'c3', '~/code/mobile-app', 12).prompt('Find out why the first start takes four seconds').calls(22, 10).call('Shell', { command: './gradlew :benchmark:check' });
-session('codex', 'd4', '~/code/crawler', 40).prompt('Fetch the partner catalogue again, slowly this time').calls(44, 14).fail('Usage limit reached. It ends at 15:00.');
+  .ask('rm -rf build && npm run migrate', 'The old build keeps a lock on the refunds table.');
+session('claude-code', 'i9', '~/code/infra', 11).prompt('Move the staging cluster to the new region').calls(56, 9).choose('Which region should it move to?', ['north-2', 'west-1']);
+session('claude-code', 'j10', '~/code/shop', 27).prompt('Review how the webhook sender retries').calls(64, 11).answer('Two problems: retries ignore Retry-After, and they never end.');
+session('codex', 'b2', '~/code/docs-site', 25.3).prompt('Rewrite the webhooks guide for version 2').calls(86, 16).call('Edit', { file_path: 'guides/webhooks/verify-signatures.md' });
+session('gemini-cli', 'c3', '~/code/mobile-app', 8).prompt('Find out why the first start takes four seconds').calls(22, 10).call('Shell', { command: './gradlew :benchmark:check' });
+session('codex', 'd4', '~/code/crawler', 33).prompt('Fetch the partner catalogue again, slowly this time').calls(44, 14).fail('Usage limit reached. It ends at 15:00.');
 session('claude-code', 'e5', '~/notes', 51).prompt('Sort the meeting notes of October by project').calls(12, 10).answer('Done. 41 notes in 6 folders; 3 fit nowhere and stayed.');
 for (const [agent, id, folder, prompt, minutes] of [
   ['codex', 'f6', '~/code/docs-site', 'Check every link in the guides', 190],
   ['codex', 'g7', '~/code/crawler', 'Why do some pages come back empty?', 260],
-  ['claude-code', 'h8', '~/code/payments-api', 'Explain the settlement job, then draw it', 320],
+  ['claude-code', 'h8', '~/code/payments-api', 'Can we migrate the settlement job without a pause?', 320],
 ]) session(agent, id, folder, minutes).prompt(prompt).calls(30, 30).answer('Done.');
 
 // Work of the last days.
-const PAST = [[11, 'Split the settlement job'], [0, ''], [3, 'Collect what is still open from last week'], [14, 'Move the search to the new cluster'], [8, 'Why does the nightly export miss refunds?'], [19, 'refunds.ts is too long. Split it, and keep the tests green']];
-for (const [day, [size, prompt]] of PAST.entries()) {
-  const minutes = (PAST.length - day) * 1440 + 120;
-  for (const [agent, part] of [['claude-code', 5], ['codex', 3], ['gemini-cli', 1]]) {
-    if (size > 0) session(agent, `${agent}-${day}`, '~/code/payments-api', minutes - part * 60).prompt(prompt).calls(size * part, 8).call('WebFetch', { url: 'https://example.com/prices' }, 2.4, part === 1 ? 'login needed' : undefined).ask('Bash', 'make release').wait(size * part * 4).answer('Done.');
+const PAST = [[11, 'the settlement job'], [0, ''], [3, 'the mail queue'], [14, 'the search cluster'], [8, 'the nightly export'], [17, 'the audit log']];
+const TASKS = [['claude-code', 'payments-api', 'Simplify', 5], ['codex', 'infra', 'Add alerts for', 3], ['gemini-cli', 'docs-site', 'Describe', 1]];
+for (const [day, [size, subject]] of PAST.entries()) {
+  for (const [agent, folder, task, part] of size === 0 ? [] : TASKS) {
+    session(agent, `${agent}-${day}`, `~/code/${folder}`, (PAST.length - day) * 1440 + 120 - part * 60)
+      .prompt(`${task} ${subject}`).calls(size, 40, size * part * 4).call('Bash', { command: 'npm test' }, size * part * 5)
+      .call('WebFetch', { url: 'https://example.com/prices' }, 2.4, part === 1 ? 'login needed' : undefined)
+      .ask('make release', 'To publish it', size * part * 4).answer(part === 3 && day > 3 ? `Done. Before you migrate ${subject}, turn the alerts off.` : 'Done.');
   }
+}
+
+/** Returns a copy of a session as the default level stores it: names, numbers, folder and questions. Its id begins with `bare-`. */
+export function withoutText(id) {
+  return events.filter((event) => event.session === id).map((event) => {
+    const copy = { ...event, session: `bare-${id}`, source: `${event.source}/bare` };
+    if (/^(?:session|attention)\./.test(event.type)) return copy;
+    const data = { ...event.data, prompt: undefined, summary: undefined, args_redacted: undefined, result_redacted: undefined, error: event.data.error && { type: 'exit' } };
+    return { ...copy, capture: 'metadata', data };
+  });
 }

@@ -1,9 +1,9 @@
 // Takes the pictures of the documentation: a collector, an hour of made-up work, and the page in a browser.
 // Run it after a build: node apps/collector/scripts/screenshots.mjs
-import { mkdtempSync, rmSync } from 'node:fs';
+// With a folder as argument, it also writes every view there: light and dark, wide and for a phone.
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { chromium } from 'playwright-core';
@@ -12,55 +12,82 @@ import { findChromium } from '../../../packaging/dist/chromium.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
 import { pageAddress } from '../dist/page-address.js';
-import { events } from './sample-work.mjs';
+import { events, withoutText } from './sample-work.mjs';
 
-const data = mkdtempSync(join(tmpdir(), 'aepkit-pictures-'));
-const collector = await startCollector({ port: 0, data, 'shutdown-ms': 100 });
-const browser = await chromium.launch({ executablePath: findChromium(), args: ['--no-sandbox'] });
-try {
-  for (let at = 0; at < events.length; at += 100) {
-    const body = events.slice(at, at + 100).map((event) => `${JSON.stringify(event)}\n`).join('');
-    const response = await fetch(`${collector.url}/api/import/events`, { method: 'POST', body, headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' } });
+/** Names of the pictures in docs/images. */
+const IN_DOCS = { 'now-light-wide': 'now', 'now-dark-wide': 'now-dark', 'now-light-phone': 'phone', 'session-light-wide': 'session', 'find-light-wide': 'find', 'trends-light-wide': 'trends' };
+const SCREENS = { phone: { width: 390, height: 844 }, wide: { width: 1440, height: 860 } };
+const [folder] = process.argv.slice(2);
+
+const browser = await chromium.launch({ executablePath: findChromium() });
+const data = mkdtempSync(join(tmpdir(), 'aepkit-'));
+// Set-up must show made-up agents, not those of this machine.
+for (const name of Object.keys(process.env)) if (/^(?:AEP|XDG|CLAUDE|CODEX|GEMINI)_/.test(name)) delete process.env[name];
+process.env.HOME = data;
+for (const agent of ['.claude', '.codex', '.gemini']) mkdirSync(join(data, agent));
+const program = { sources: { userConfig: join(data, 'config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
+const collector = await startCollector({ port: 0, data, spool: 'off', 'shutdown-ms': 100 }, undefined, program);
+const owner = await readOwnerToken(ownerTokenFile(data));
+// It is always 14:03 in the pictures.
+const page = await browser.newPage({ viewport: SCREENS.wide, timezoneId: `GMT-${new Date(Date.now() - 843 * 60_000).toISOString().slice(11, 16)}` });
+
+async function send(method, path, lines) {
+  const headers = { authorization: `Bearer ${owner.token}`, 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
+  for (let at = 0; at < lines.length; at += 100) {
+    const response = await fetch(`${collector.url}/api/${path}`, { method, headers, body: lines.slice(at, at + 100).map((line) => `${JSON.stringify(line)}\n`).join('') });
     if (!response.ok) throw new Error(await response.text());
   }
-  const owner = await readOwnerToken(ownerTokenFile(data));
-  // An hour of work with a look in between.
-  await fetch(`${collector.url}/api/seen`, { method: 'PUT', body: JSON.stringify({ at: Date.now() - 1_500_000 }), headers: { authorization: `Bearer ${owner.token}` } });
-  const take = async (name, { width = 1440, height = 860, colorScheme = 'light', open } = {}) => {
-    const page = await browser.newPage({ viewport: { width, height }, colorScheme });
-    await page.goto(await pageAddress(owner));
-    await page.getByRole('button', { name: 'Allow' }).waitFor();
-    await page.locator('.ribbon .new[d^="M"]').first().waitFor({ state: 'attached' });
-    await open?.(page);
-    await page.evaluate('document.fonts.ready');
-    await page.screenshot({ path: fileURLToPath(new URL(`../../../docs/images/${name}.png`, import.meta.url)) });
-    await page.close();
-  };
-  const openSession = async (page) => {
-    await page.locator('.strip', { hasText: 'Add a reason' }).click();
-    await page.getByRole('link', { name: /migrate.*same as/ }).first().click();
-    await page.getByText('Rolled back').waitFor();
-  };
-  await take('now', { height: 580 });
-  await take('now-dark', { height: 580, colorScheme: 'dark' });
-  await take('session', { open: openSession });
-  await take('find', {
-    height: 700,
-    open: async (page) => {
-      await page.keyboard.press('/');
-      await page.getByLabel('Words').fill('migrate');
-      await page.locator('.hit mark').first().waitFor();
-      await page.locator('.facets button').first().waitFor();
-    },
-  });
-  await take('trends', {
-    open: async (page) => {
-      await page.keyboard.press('3');
-      await page.locator('.fails .lines li').first().waitFor();
-      await page.locator('.by td').first().waitFor();
-    },
-  });
-  await take('phone', { width: 390, height: 844 });
+}
+
+/** Takes the pictures of a view when all of these elements are there. */
+async function take(view, ...selectors) {
+  for (const selector of selectors) await page.locator(selector).first().waitFor({ state: 'attached' });
+  await page.mouse.move(0, 0);
+  for (const [screen, size] of Object.entries(SCREENS)) {
+    await page.setViewportSize(size);
+    for (const colorScheme of ['dark', 'light']) {
+      const name = `${view}-${colorScheme}-${screen}`;
+      await page.emulateMedia({ colorScheme });
+      if (folder !== undefined) await page.screenshot({ path: join(folder, `${name}.png`) });
+      if (name in IN_DOCS) await page.screenshot({ path: join(import.meta.dirname, `../../../docs/images/${IN_DOCS[name]}.png`) });
+    }
+  }
+}
+
+const open = (path) => page.goto(`${collector.url}${path}`);
+const click = (role, name) => page.getByRole(role, { name }).first().click();
+
+try {
+  await page.goto(await pageAddress(owner));
+  await take('setup', '.founds', 'text=No earlier sessions');
+  await send('POST', 'import/events', events);
+  await send('PUT', 'seen', [{ at: Date.now() - 1_500_000 }]);
+  await open('/find?text=migrate');
+  await take('find', '.hit mark', '.facets button');
+  await open('/');
+  await take('now', '.card', '.ribbon .new[d^="M"]', '.since h1', '.earlier >> text=$');
+  await click('link', /Add a reason/);
+  await take('turn', 'a.row', '.overview svg', '.turns .cost');
+  await click('link', /migrate.*same as/);
+  await take('session', 'text=Rolled back');
+  await open('/trends');
+  await take('trends', '.fails .lines li', '.by td', '.dear', '.waits .answer');
+  await open('/find?text=zebra');
+  await click('button', 'ask you');
+  await take('drawer', '.drawer', 'text=Nothing found');
+  await send('POST', 'import/events', ['a1', 'b2', 'd4'].flatMap(withoutText));
+  await open('/');
+  await take('now-without-text', 'text=Turn 5', '.since h1');
+  await click('link', /Turn 5/);
+  await click('link', /same as/);
+  await take('session-without-text', '.echo');
+  await open('/');
+  await click('button', 'Settings and keys');
+  await click('button', 'Compact');
+  await take('settings', '.card', '.ribbon .new[d^="M"]');
+  await click('button', 'Close');
+  await collector.close();
+  await take('not-connected', 'text=Not connected since');
 } finally {
   await browser.close();
   await collector.close();

@@ -1,24 +1,34 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
-import { chromiumPath, type OpenPage, PageTest } from './page-support.js';
-
-type Sample = Readonly<Record<'session' | 'source' | 'id' | 'cause', string>> & { readonly data: Readonly<Record<string, unknown>> };
+import { accessibilityIssues, chromiumPath, type OpenPage, PageTest, press } from './page-support.js';
 
 /** Sessions of several agents in the last hours, with a failure that repeats. */
-async function sampleEvents(): Promise<readonly Sample[]> {
+async function sampleWork() {
   const file = '../scripts/sample-work.mjs';
-  return ((await import(file)) as { events: Sample[] }).events;
+  return (await import(file)) as { events: object[]; withoutText: (session: string) => object[] };
 }
 
-describe.skipIf(chromiumPath === undefined)('the page', () => {
+/** Buttons of a view that open something, and what they open. */
+const OVERLAYS: Readonly<Record<string, readonly (readonly [name: string, selector: string])[]>> = {
+  session: [['Delete', 'dialog']],
+  find: [['Settings and keys', 'dialog'], ['ask you', '.drawer']],
+  trends: [['Table', '.cost .scroll']],
+};
+
+describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, () => {
   let test: PageTest;
 
   beforeAll(async () => {
     test = await PageTest.start();
+  });
+
+  afterEach(async () => {
+    vi.useRealTimers();
+    await test.closePages();
   });
 
   afterAll(() => test.close());
@@ -75,62 +85,6 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     await page.getByText('Forget this').waitFor({ state: 'detached' });
     const answer = await fetch(`${test.collector.url}/api/sessions?id=obsolete`);
     expect(await answer.json()).toMatchObject({ sessions: [] });
-    await page.close();
-  });
-
-  it('answers a permission prompt, and ignores a click in the first half second', async () => {
-    const { page } = await test.open();
-    await page.getByRole('heading', { name: 'Asks you' }).waitFor();
-    // A click that was meant for something else, where the button appears, in the moment in which it does.
-    await page.evaluate(`new MutationObserver((_, observer) => {
-      const deny = [...document.querySelectorAll('button')].find((button) => button.textContent === 'Deny');
-      if (deny) { observer.disconnect(); deny.click(); }
-    }).observe(document.body, { childList: true, subtree: true })`);
-    const agent = test.ask('ask', 'rm -r build');
-    const allow = page.getByRole('button', { name: 'Allow' });
-    await allow.waitFor();
-    await expect.poll(() => allow.click({ timeout: 500 }).then(() => page.getByText('Allowed here').count(), () => page.getByText('Allowed here').count()), { timeout: 20_000 }).toBe(1);
-    expect(await agent).toContain('allow');
-    // The card keeps its place while the pointer is there.
-    await page.mouse.move(300, 700);
-    await page.getByText('Nobody waits for you').waitFor();
-  });
-
-  it('gives a double click to one question only', async () => {
-    const agents = [test.ask('one', 'make one')];
-    await test.keyOf('one');
-    const { page } = await test.open();
-    await page.getByText('make one').first().waitFor();
-    agents.push(test.ask('two', 'make two'));
-    await page.getByRole('button', { name: 'Allow' }).nth(1).waitFor();
-    const first = page.locator('.requests .card', { hasText: 'make one' }).getByRole('button', { name: 'Allow' });
-    const allowed = (): Promise<number> => page.getByText('Allowed here').count();
-    await expect.poll(() => first.dblclick({ timeout: 500 }).then(allowed, allowed), { timeout: 20_000 }).toBe(1);
-    expect(await agents[0]).toContain('allow');
-    expect(await page.getByRole('button', { name: 'Allow' }).count()).toBe(1);
-    // The other one is answered by keyboard: a brings the card, Tab its first button.
-    await page.mouse.move(300, 700);
-    let isAnswered = false;
-    void agents[1]?.then(() => (isAnswered = true));
-    const allowByKeys = async (): Promise<boolean> => {
-      for (const key of isAnswered ? [] : ['a', 'Tab', 'Enter']) await page.keyboard.press(key);
-      return isAnswered;
-    };
-    await expect.poll(allowByKeys, { timeout: 20_000 }).toBe(true);
-    expect(await agents[1]).toContain('allow');
-  });
-
-  it('says that a question was answered elsewhere, if the click comes too late', async () => {
-    const { page } = await test.open();
-    await page.route('**/answer', async (route) => {
-      await route.fetch();
-      await route.continue();
-    });
-    const agent = test.ask('late', 'make late');
-    const deny = page.getByRole('button', { name: 'Deny', exact: true });
-    await deny.waitFor();
-    await expect.poll(() => deny.click({ timeout: 500 }).then(() => page.getByText(/Already answered|Denied here/).count(), () => page.getByText(/Already answered|Denied here/).count()), { timeout: 20_000 }).toBeGreaterThan(0);
-    expect(await agent).toContain('deny');
   });
 
   it('does not count an agent that waits for a prompt as one that asks', async () => {
@@ -143,18 +97,24 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
   });
 
   it('shows hostile text as text', async () => {
-    await test.tell('hostile', 'run.started', { prompt: `<img src=x onerror=alert(1)> \u202etxt.exe \u0000 ${'x'.repeat(200_000)}` });
+    await test.tell('hostile', 'run.started', { prompt: `<img src=x onerror=alert(1)> \u202etxt.exe \u0000 ${'x'.repeat(1_000_000)}` });
     const { page, problems } = await test.open();
-    await page.getByText('<img src=x onerror=alert(1)> \\u202etxt.exe \\u0000').click();
+    const hostile = page.getByText('<img src=x onerror=alert(1)> \\u202etxt.exe \\u0000');
+    await hostile.waitFor();
+    const sizes = await page.evaluate<string[]>(`[...document.querySelectorAll('a.strip')].map((strip) => strip.scrollWidth + ' ' + strip.scrollHeight)`);
+    expect([new Set(sizes).size, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([1, 1440]);
+    await hostile.click();
     await page.getByRole('button', { name: 'Show all of it' }).click();
-    await expect.poll(() => page.evaluate(`document.querySelector('.talk').textContent.length`), { timeout: 20_000 }).toBeGreaterThan(200_000);
+    await expect.poll(() => page.evaluate(`document.querySelector('.talk').textContent.length`), { timeout: 20_000 }).toBeGreaterThan(1_000_000);
     expect(problems).toEqual([]);
   });
 
-  it('fits a phone without scrolling sideways', async () => {
-    const { page } = await test.open('/', { viewport: { width: 320, height: 700 } });
-    await page.getByText('Say hello').waitFor();
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(320);
+  it('says that an address was used before, and shows names and numbers only', async () => {
+    const page = await test.browser.newPage();
+    await page.goto(`${test.collector.url}/#code=used`);
+    await page.getByText('This address was used before').waitFor();
+    await page.getByRole('heading', { name: 'first' }).waitFor();
+    expect(await page.getByText('Say hello').count()).toBe(0);
   });
 
   it('lets go of its stream when nobody looks, and shows the latest state afterwards', async () => {
@@ -182,7 +142,7 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     /** Views with an element that is there when all is loaded. */
     const views = (): Readonly<Record<string, readonly [path: string, loaded: string]>> => ({
       now: ['/', '.strip .ribbon :is(.old, .new)[d^=M]'],
-      session: [`/s/${key}?turn=3&call=54`, '.details .echo'],
+      session: [`/s/${key}?turn=5&call=290`, '.details .echo'],
       find: ['/find?text=migrate', '.facets button'],
       trends: ['/trends', '.fails .lines li'],
       setup: ['/setup', '.founds'],
@@ -195,45 +155,32 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     };
 
     beforeAll(async () => {
-      await test.import(await sampleEvents());
+      await test.import((await sampleWork()).events);
       key = await test.keyOf('a1');
     });
 
-    it.each(['now', 'session', 'find', 'trends', 'setup'])('%s meets WCAG 2.2 AA, fits 320 px, keeps to its policy and animates nothing', { timeout: 120_000 }, async (name) => {
+    it.each(['now', 'session', 'find', 'trends', 'setup'])('%s meets WCAG 2.2 AA, fits 320 px, keeps to its policy and animates nothing', async (name) => {
       const { page, problems } = await openView(name);
-      await page.evaluate(await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
-      const violations = async (): Promise<unknown> => {
-        const found = await page.evaluate<{ readonly violations: readonly { id: string; nodes: { html: string; failureSummary: string }[] }[] }>(`axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'] })`);
-        return found.violations.map(({ id, nodes }) => [id, ...nodes.slice(0, 3).map(({ html, failureSummary }) => `${html.slice(0, 200)} ${failureSummary}`)]);
-      };
-      expect(await violations()).toEqual([]);
-      if (name === 'find') {
-        await page.getByRole('button', { name: /asks? you/ }).click();
-        await page.getByRole('complementary', { name: 'Questions' }).waitFor();
-        expect(await violations()).toEqual([]);
-        await page.getByRole('button', { name: 'Settings and keys' }).click();
-        expect(await violations()).toEqual([]);
-        await page.keyboard.press('Escape');
+      expect(await accessibilityIssues(page)).toEqual([]);
+      for (const [opener, selector] of OVERLAYS[name] ?? []) {
+        await page.getByRole('button', { name: opener }).first().click();
+        await page.locator(selector).waitFor();
+        expect(await accessibilityIssues(page, selector)).toEqual([]);
+        if (selector === 'dialog') await page.keyboard.press('Escape');
       }
-      await page.emulateMedia({ colorScheme: 'dark' });
-      await page.setViewportSize({ width: 390, height: 844 });
-      expect(await violations()).toEqual([]);
-      await page.setViewportSize({ width: 320, height: 700 });
-      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(320);
       expect([problems, await page.evaluate('document.getAnimations().length')]).toEqual([[], 0]);
-      await page.close();
     });
 
     it('leads to a failure and its output by keyboard alone', async () => {
-      const { page } = await test.open(`/s/${key}`);
+      const { page } = await openView('now');
+      while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) await press(page, 'j', '[data-row]');
+      await page.keyboard.press('Enter');
       await page.getByRole('button', { name: 'Failed 3', exact: true }).waitFor();
       await page.keyboard.press('e');
       await page.getByRole('complementary', { name: 'Call' }).getByText('lock timeout').waitFor();
       await page.keyboard.press('Escape');
       await page.getByText('Choose a call').waitFor();
-      await page.keyboard.press('j');
-      expect(await page.evaluate(`document.activeElement.matches('[data-row]:focus-visible')`)).toBe(true);
-      await page.close();
+      await press(page, 'j', '[data-row]');
     });
 
     it('finds words, narrows by a click, and opens the session at the row', async () => {
@@ -244,7 +191,6 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
       expect(new URL(page.url()).search).toBe('?text=migrate&place=command');
       await page.getByRole('link', { name: /npm run migrate/ }).first().press('Enter');
       await page.getByText('Same input, same error, 3 times').waitFor();
-      await page.close();
     });
 
     it('keeps the name that a person gives to a session', async () => {
@@ -255,19 +201,15 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
       await page.getByRole('heading', { name: 'Webhooks' }).waitFor();
       await page.getByRole('link', { name: 'Now' }).click();
       await page.getByRole('link', { name: /Webhooks/ }).waitFor();
-      await page.close();
     });
 
     it('says what calls were, how long they took and which repeat, where only names and numbers were stored', async () => {
-      const events = (await sampleEvents()).map(({ data, ...event }) => {
-        const { prompt: _prompt, summary: _summary, args_redacted: _input, result_redacted: _output, cwd: _folder, error, ...kept } = data;
-        return { ...event, session: `bare-${event.session}`, source: `${event.source}/bare`, capture: 'metadata', data: { ...kept, ...(error === undefined ? {} : { error: { type: 'exit' } }) } };
-      });
-      await test.import(events.filter(({ session }) => session === 'bare-a1'));
+      await test.import((await sampleWork()).withoutText('a1'));
       const { page } = await test.open(`/s/${await test.keyOf('bare-a1')}`);
       await page.getByRole('link', { name: /Bash.*same as.*failed.*40 s/ }).waitFor();
+      const rows = await page.locator('.row[data-row]').allInnerTexts();
+      expect(rows.filter((row) => !/^\d\d:\d\d:\d\d\s+[A-Z]\w+\s.*\d s$/s.test(row.trim()))).toEqual([]);
       expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);
-      await page.close();
     });
 
     it('does not move rows in sight when others arrive', async () => {
@@ -288,12 +230,51 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
       await send(40);
       await page.getByRole('button', { name: '40 new rows' }).waitFor();
       expect([await place(), await page.evaluate('shift')]).toEqual([before, 0]);
-      await page.close();
     });
 
-    it('needs one stream for eight tabs', { timeout: 120_000 }, async () => {
+    it('reaches the last of two million rows by the scrollbar', async () => {
+      const total = 2_000_000;
+      const { page } = await test.open(`/s/${key}?turn=1`, {}, (opened) => opened.route('**/rows?*', (route) => {
+        const from = Number(new URL(route.request().url()).searchParams.get('from'));
+        const rows = Array.from({ length: 200 }, (_, index) => ({ kind: 'gap', at: 0, until: 0, events: from + index + 1 }));
+        return route.fulfill({ json: { total, from, rows, counts: {} } });
+      }));
+      await page.getByText('1 event missing').waitFor();
+      await page.evaluate(`document.querySelector('.flow').scrollTop = 1e9`);
+      expect((await page.getByText(/^2,?000,?000 events missing/).boundingBox())?.y).toBeLessThan(900);
+    });
+
+    it('asks for each sum of Trends once, and lets a person try a failed one again', async () => {
+      const asked: string[] = [];
+      const { page } = await test.open('/trends', {}, async (opened) => {
+        opened.on('request', (request) => asked.push(.../api\/(?:usage\?by=\w+|tools)/.exec(request.url()) ?? []));
+        await opened.route('**/waits?*', (route) => route.fulfill({ status: 503, json: { detail: 'the disk is slow' } }));
+      });
+      for (const text of ['The disk is slow', 'in 7 days', 'calls failed', 'Live']) await page.getByText(text).first().waitFor();
+      await page.unrouteAll();
+      await page.getByRole('button', { name: 'Try again' }).click();
+      await page.getByText('Half of your answers').waitFor();
+      expect(asked).toEqual([...new Set(asked)]);
+    });
+
+    it('keeps "since you looked" up to date while an agent is busy', async () => {
+      const { page } = await test.open('/', {}, (opened) => opened.clock.install());
+      await page.getByText('Since you looked').waitFor();
+      await test.tell('busy', 'run.started');
+      await test.tell('busy', 'run.failed', { reason: 'error' }, 1);
+      for (let seq = 2; !(await page.locator('.since').innerText()).includes('1 failed'); seq += 1) {
+        await test.tell('busy', 'run.started', { prompt: `Busy ${seq}` }, seq, { run: `r${seq}` });
+        await page.getByText(`Busy ${seq}`).waitFor();
+        await page.clock.fastForward(2500);
+      }
+    });
+
+    it('needs one stream for eight tabs', async () => {
       const { page: first } = await openView('now');
       const context = first.context();
+      // This change shows that the stream of the first tab is open.
+      await test.tell('tab', 'run.started', { prompt: 'First tab' });
+      await first.getByText('First tab').waitFor();
       const streams: string[] = [];
       context.on('request', (request) => request.url().includes('/api/changes') && streams.push(request.url()));
       const tabs = await Promise.all(Array.from({ length: 7 }, () => context.newPage()));
@@ -302,19 +283,42 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
       const agents = Number.parseInt(await first.getByRole('link', { name: /agents$/ }).innerText(), 10);
       await test.tell('tabs', 'run.started', {}, 0, { agent: 'another' });
       for (const tab of [first, ...tabs]) await tab.getByRole('link', { name: `${agents + 1} agents` }).waitFor();
-      expect(streams.length).toBeLessThanOrEqual(1);
-      await context.close();
+      expect(streams).toEqual([]);
     });
   });
 
-  it('says when the collector is away, and continues when it is back', async () => {
-    const { page } = await test.open();
+  it('shows the same sessions as a fresh page after a restart of the collector, and after an hour of sleep', async () => {
+    const { page } = await test.open('/', {}, (opened) => opened.clock.install());
     await page.getByText('Live', { exact: true }).waitFor();
-    await test.restart(() => page.getByText('Not connected since').waitFor());
-    await page.getByText('Live', { exact: true }).waitFor();
+    page.on('load', () => expect.fail('the page was loaded again'));
+    // The first sign-in after the restart has a nonce that the collector does not know. The browser must keep its key.
+    await page.route('**/nonces', (route) => route.fulfill({ json: { nonce: 'old' } }), { times: 1 });
+    await test.restart(async () => {
+      await page.getByText('Not connected since').waitFor();
+      expect(await page.getByRole('button', { name: 'Allow' }).first().evaluate((button: { matches: (selector: string) => boolean }) => button.matches(':disabled'))).toBe(true);
+      await page.clock.fastForward(60_000);
+    });
     await test.tell('later', 'run.started', { prompt: 'After the break' });
-    await page.getByRole('heading', { name: 'later' }).waitFor();
-    // The key of the browser outlasts the collector that gave it.
-    await page.getByText('After the break').waitFor();
+    const strip = page.locator('.strip', { hasText: 'After the break' });
+    await expect.poll(() => page.clock.fastForward(10_000).then(() => strip.count()), { timeout: 60_000, interval: 500 }).toBe(1);
+
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000 });
+    // Timers stand still during sleep.
+    await page.clock.setSystemTime(Date.now());
+    await strip.waitFor({ state: 'detached' });
+    const rows = (of: Page): Promise<string[]> => of.locator('[data-row] :is(h3, .state b)').allTextContents();
+    const { page: fresh } = await test.open();
+    await fresh.getByText('After the break').waitFor();
+    expect(await rows(page)).toEqual(await rows(fresh));
+  });
+
+  it('lists older sessions on request, however many there are', async () => {
+    const start = (index: number): object => ({ aep: '0.1', id: `old-${index}`, type: 'session.started', source: 'aep://laptop/old', agent: 'codex', session: `old-${index}`, seq: 0, time: new Date(1e12 + index).toISOString() });
+    await test.import(Array.from({ length: 201 }, (_, index) => start(index)));
+    await test.keyOf('old-200');
+    const { page } = await test.open();
+    await page.getByRole('button', { name: 'Show more' }).click();
+    await page.getByRole('button', { name: 'Show older ones' }).click();
+    await page.getByText('old-0', { exact: true }).waitFor();
   });
 });

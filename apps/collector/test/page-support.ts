@@ -1,3 +1,6 @@
+import { readFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
@@ -81,6 +84,11 @@ export class PageTest {
     return { page, problems };
   }
 
+  /** Closes all pages. */
+  async closePages(): Promise<void> {
+    for (const context of this.browser.contexts()) await context.close();
+  }
+
   /** Imports Events. */
   async import(events: readonly object[]): Promise<void> {
     for (let at = 0; at < events.length; at += 100) {
@@ -107,7 +115,57 @@ export class PageTest {
   /** Asks for permission as Claude Code does, and waits for the answer. */
   async ask(session: string, command: string): Promise<string> {
     const question = { session_id: session, prompt_id: 'p', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command } };
-    const response = await fetch(`${this.collector.url}/hooks/claude-code`, { method: 'POST', body: JSON.stringify(question), headers: { 'content-type': 'application/json', 'aep-hold': '20000' } });
+    const response = await fetch(`${this.collector.url}/hooks/claude-code`, { method: 'POST', body: JSON.stringify(question), headers: { 'content-type': 'application/json', 'aep-hold': '120000' } });
     return response.text();
   }
+}
+
+/** Presses a key, and waits until an element has the focus and shows it. */
+export async function press(page: Page, key: string, selector: string): Promise<void> {
+  await page.keyboard.press(key);
+  await page.locator(`${selector}:focus-visible`).waitFor();
+  const isSeen = await page.evaluate(`(() => {
+    const { outlineStyle, boxShadow } = getComputedStyle(document.activeElement);
+    const { x, y, width, height } = document.activeElement.getBoundingClientRect();
+    return (outlineStyle !== 'none' || boxShadow.includes('inset')) && document.activeElement.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  })()`);
+  if (isSeen !== true) throw new Error(`the focus on ${selector} cannot be seen`);
+}
+
+interface Violation {
+  readonly id: string;
+  readonly nodes: readonly { readonly html: string; readonly failureSummary: string }[];
+}
+
+/** Finds text that leaves the window or is cut off. Text may end in an ellipsis, or scroll in a panel. */
+const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr, .sr *, svg *)')].filter((element) => {
+  if (element.textContent === '' || !element.checkVisibility({ visibilityProperty: true })) return false;
+  const { overflowX, textOverflow } = getComputedStyle(element);
+  if (overflowX === 'hidden' && textOverflow !== 'ellipsis' && element.scrollWidth > element.clientWidth + 1) return true;
+  for (let outer = element.parentElement; outer !== null; outer = outer.parentElement) if (getComputedStyle(outer).overflowX !== 'visible') return false;
+  return element.getBoundingClientRect().right > innerWidth + 1;
+}).map((element) => element.outerHTML.slice(0, 100))`;
+
+/** Returns violations of WCAG 2.2 AA in a part of the page: in both themes, on a wide screen and on a phone, at 200 % and at 320 px. */
+export async function accessibilityIssues(page: Page, selector = 'html'): Promise<string[]> {
+  const issues: string[] = [];
+  if (await page.evaluate<boolean>('globalThis.axe === undefined')) await page.evaluate(await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
+  // A window of 1440 × 900 has half as many pixels at 200 %.
+  for (const [width, height] of [[320, 700], [720, 450]] as const) {
+    await page.setViewportSize({ width, height });
+    if (await page.evaluate<boolean>('document.documentElement.scrollWidth > innerWidth')) issues.push(`${width} px: scrolls sideways`);
+    issues.push(...(await page.evaluate<string[]>(CUT_TEXTS)).map((html) => `${width} px: cuts ${html}`));
+  }
+  // A theme changes only colours.
+  const rules = { dark: ['color-contrast', 'link-in-text-block'], light: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'] };
+  for (const width of [390, 1440]) {
+    await page.setViewportSize({ width, height: 900 });
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme });
+      const options = JSON.stringify({ runOnly: rules[colorScheme], resultTypes: ['violations'], preload: false });
+      const violations = await page.evaluate<Violation[]>(`axe.run('${selector}', ${options}).then(({ violations }) => violations)`);
+      issues.push(...violations.map(({ id, nodes: [node] }) => `${width} px, ${colorScheme}: ${id} ${node?.html.slice(0, 200)} ${node?.failureSummary}`));
+    }
+  }
+  return issues;
 }

@@ -1,4 +1,4 @@
-import type { Call, Request, SessionOverview, Turn } from '@aepkit/activity';
+import type { Request, SessionOverview, Turn } from '@aepkit/activity';
 
 import { accessToken, forgetToken } from './browser-key.js';
 import { sentence } from './format.js';
@@ -34,6 +34,8 @@ export interface Sessions {
   /** Keys of sessions that were deleted, in an update. */
   readonly deleted?: readonly number[];
   readonly sessions: readonly Session[];
+  /** Where older sessions continue, in a list. */
+  readonly next?: string;
 }
 
 export interface SessionDetails {
@@ -41,10 +43,6 @@ export interface SessionDetails {
   readonly session: Session;
   /** Latest first. */
   readonly turns: readonly Turn[];
-}
-
-export interface Calls {
-  readonly rows: readonly Call[];
 }
 
 /** An error response of the collector. */
@@ -85,7 +83,7 @@ export async function send<T>(method: 'POST' | 'PUT' | 'DELETE', path: string, b
 
 /** Returns what went wrong, as a sentence. */
 export function errorText(error: unknown): string {
-  return error instanceof ApiError ? sentence(error.message) : 'The collector does not answer. Try again.';
+  return error instanceof ApiError ? sentence(error.message) : 'aepkit does not answer. Check that it runs.';
 }
 
 /** Answers a question. Throws {@link ApiError}. */

@@ -1,5 +1,7 @@
 import { signal } from '@preact/signals';
 
+import { sentence } from './format.js';
+
 /** Key of this browser. Scripts can use its private part, but not read it. */
 interface StoredKey {
   readonly id: string;
@@ -9,6 +11,8 @@ interface StoredKey {
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 
 const key = signal<StoredKey | undefined>(undefined);
+/** Why the code in the address gave this browser no key, as a sentence. */
+export const codeError = signal<string | undefined>(undefined);
 /** Ends with the collector that gave it, so it is kept in memory only. */
 let token: string | undefined;
 let signingIn: Promise<string | undefined> | undefined;
@@ -30,7 +34,7 @@ async function loadKey(): Promise<void> {
   firstNonce.catch(() => undefined);
   try {
     const code = new URLSearchParams(location.hash.slice(1)).get('code');
-    if (code !== null) await tradeCode(code);
+    if (code !== null) await tradeCode(code).catch((error: unknown) => (codeError.value = sentence((error as Error).message)));
     key.value = (await inStore('readonly', (store) => store.get('key'))) as StoredKey | undefined;
   } catch {
     // A browser that stores nothing has no key.
@@ -42,10 +46,11 @@ async function tradeCode(code: string): Promise<void> {
   url.searchParams.delete('new');
   url.hash = '';
   history.replaceState(null, '', url);
+  if (!isSecureContext) throw new Error('A browser can keep a key only for an address with https. Start aepkit with TLS.');
   const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
   const added = await post<{ id: string }>('keys', { code, publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)), name: browserName() });
-  // A code that was used before does not end the key that it gave.
-  if (added !== undefined) await inStore('readwrite', (store) => store.put({ id: added.id, privateKey }, 'key'));
+  if (added === undefined) throw new Error('This address was used before, or it has expired.');
+  await inStore('readwrite', (store) => store.put({ id: added.id, privateKey }, 'key'));
 }
 
 /** Returns the token for requests. Undefined if this browser has no key. Rejects if the collector cannot be reached. */
@@ -83,10 +88,10 @@ async function createNonce(): Promise<string> {
 /** Sends a request without a token. Returns undefined if the collector does not know the key or the code. */
 async function post<T>(path: string, body: object): Promise<T | undefined> {
   const response = await fetch(`/api/${path}`, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });
-  const answer = (await response.json()) as T & { readonly error?: string };
+  const answer = (await response.json()) as T & { readonly error?: string; readonly detail?: string };
   if (response.ok) return answer;
   if (answer.error === 'unknown-key' || answer.error === 'invalid-code') return undefined;
-  throw new Error(`the collector answered ${response.status}`);
+  throw new Error(answer.detail ?? `the collector answered ${response.status}`);
 }
 
 function inStore<T>(mode: IDBTransactionMode, use: (store: IDBObjectStore) => IDBRequest<T>): Promise<T> {

@@ -9,9 +9,13 @@ const DAY_MS = 86_400_000;
 
 /** Returns a time: `13:02` today, `Wed 13:02` this week, `3 Nov` before. */
 export function time(at: number, now: number): string {
-  const clock = timeWithSeconds(at).slice(0, 5);
-  if (isSameDay(at, now)) return clock;
-  return now - at < 6 * DAY_MS ? `${weekday(at)} ${clock}` : date(at);
+  if (isSameDay(at, now)) return clock(at);
+  return now - at < 6 * DAY_MS ? `${weekday(at)} ${clock(at)}` : date(at);
+}
+
+/** Returns the time of day: `13:02`. */
+export function clock(at: number): string {
+  return timeWithSeconds(at).slice(0, 5);
 }
 
 /** Returns a day of the week: `Wed`. It is English, as the page is. The first use of `Intl` would delay the page by 30 ms. */
@@ -37,7 +41,7 @@ export function isSameDay(a: number, b: number): boolean {
  * Shows control characters and characters that change the direction of text, which could hide what a command does. Line feeds and tabs stay.
  */
 export function visible(text: string): string {
-  return text.replace(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202f\u2060-\u206f\ufeff]/g, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return text.replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => `\\u${(found.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
 }
 
 /** Returns a message of the collector as a sentence. They start in lower case. */

@@ -1,10 +1,10 @@
 import { formatCount } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
-import { hasKey } from './api.js';
+import { codeError, hasKey } from './browser-key.js';
 import { time } from './format.js';
 import { Icon } from './icons.js';
-import { connection, isOutdated, loaded, now, ordered, questions } from './live.js';
+import { connection, isOutdated, loaded, needsKey, now, ordered, questions } from './live.js';
 import { spoken } from './notify.js';
 import { isDrawerOpen } from './requests.js';
 import { address } from './route.js';
@@ -41,6 +41,7 @@ export function Header(): VNode {
           <button type="button" class="help" aria-label="Settings and keys" onClick={openSettings}>?</button>
         </div>
       </header>
+      {codeError.value !== undefined && !hasKey() && <p class="line" role="alert">{codeError.value}</p>}
       {!mayRead && <p class="line">Names and numbers only. To read prompts and to answer, open the address that <code>npx --no aep console</code> prints.</p>}
       {isOutdated.value && <p class="line">The page was updated. <button type="button" class="say" onClick={() => location.reload()}>Reload</button></p>}
       <p class="sr" aria-live="polite">{spoken.value}</p>
@@ -57,8 +58,9 @@ function agentCount(): string {
 function Connection(): VNode {
   const { live, since, retryAt = 0 } = connection.value;
   if (live) return <span><i class="dot" /> Live</span>;
+  if (needsKey.value) return <span>No key</span>;
   if (!loaded.value) return <span>Connecting …</span>;
   // The time of the collector moves on each second, and this with it.
   const seconds = now.value === 0 ? 0 : Math.max(0, Math.ceil((retryAt - Date.now()) / 1000));
-  return <span role="status">Not connected since {time(since, Date.now())}, trying again{seconds > 0 ? ` in ${seconds} s` : ''}</span>;
+  return <span class="fail" role="status">Not connected since {time(since, Date.now())}<span class="wide" aria-hidden="true">, trying again{seconds > 0 ? ` in ${seconds} s` : ''}</span></span>;
 }

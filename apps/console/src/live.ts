@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 
-import { get, hasKey, type Question, type Session, type Sessions } from './api.js';
+import { ApiError, get, hasKey, type Question, type Session, type Sessions } from './api.js';
 import { settings } from './settings.js';
 import { changes } from './stream.js';
 
@@ -22,12 +22,18 @@ export const settled = signal<readonly Question[]>([]);
 export const connection = signal<Connection>({ live: false, since: Date.now() });
 /** Names of the agents that aepkit knows, by their ids. */
 export const agents = signal<ReadonlyMap<string, string>>(new Map());
+/** Agents whose permission prompts can be answered here only if their hooks were installed with `--hold`. */
+export const holdAgents = signal<ReadonlySet<string>>(new Set());
 /** Whether the sessions were loaded once. */
 export const loaded = signal(false);
 /** Time of the collector, in milliseconds since 1970. */
 export const now = signal(Date.now());
 /** When each session changed last, for those that did while the page was open. Views that show one load it again. */
 export const changed = signal<ReadonlyMap<number, number>>(new Map());
+/** The collector has sessions that are older than those in {@link sessions}. */
+export const hasOlder = signal(false);
+/** The collector shows nothing to a browser without a key. */
+export const needsKey = signal(false);
 /** The collector serves another version of this page. */
 export const isOutdated = signal(false);
 
@@ -43,12 +49,17 @@ const MIN_RETRY_MS = 500;
 const MAX_RETRY_MS = 10_000;
 /** A page that nobody sees lets go of the stream after this time, unless it may notify. */
 const HIDDEN_MS = 60_000;
+/** Sessions also change without an Event: they become quiet. So the page loads them this often, and right after the machine slept. */
+const REFRESH_MS = 60_000;
+const PAGE_SESSIONS = 200;
 
 /** Sent by the tab that reads the stream to the others. Browsers allow six connections to one address, and each tab needs some. */
 type Message = { readonly update: Sessions } | { readonly connection: Connection } | { readonly reload: true };
 
 let ahead = 0;
 let revision = 0;
+let loadedAt = 0;
+let pages = 1;
 
 function takeTime(time: number): void {
   ahead = time - Date.now();
@@ -58,7 +69,9 @@ function takeTime(time: number): void {
 /** Keeps the signals of this module up to date while the page is open. */
 export function follow(): void {
   setInterval(() => {
-    if (!document.hidden) now.value = Date.now() + ahead;
+    if (document.hidden) return;
+    now.value = Date.now() + ahead;
+    if (connection.value.live && Date.now() - loadedAt > REFRESH_MS) void load().catch(() => undefined);
   }, 1000);
   // Tabs with and without a key see different texts.
   const name = `aepkit ${hasKey() ? 'key' : 'open'}`;
@@ -127,11 +140,36 @@ async function lead(stop: AbortSignal, first: Promise<void>, send: (message: Mes
 /** Updates that arrived while a list was loading. The list can be older. */
 const missed = new Set<Sessions[]>();
 
+/** Adds older sessions to {@link sessions}. */
+export function loadOlder(): void {
+  pages += 1;
+  load().catch(() => undefined);
+}
+
+async function loadSessions(): Promise<Sessions> {
+  const path = `sessions?limit=${PAGE_SESSIONS}`;
+  const first = await get<Sessions>(path).catch((error: unknown) => {
+    needsKey.value = error instanceof ApiError && error.status === 401;
+    throw error;
+  });
+  const all = [...first.sessions];
+  let last = first;
+  for (let page = 1; page < pages && last.next !== undefined; page += 1) {
+    last = await get<Sessions>(`${path}&before=${encodeURIComponent(last.next)}`);
+    all.push(...last.sessions);
+  }
+  needsKey.value = false;
+  hasOlder.value = last.next !== undefined;
+  return { ...first, sessions: all };
+}
+
 async function load(): Promise<void> {
+  loadedAt = Date.now();
   const updates: Sessions[] = [];
   missed.add(updates);
-  const [known, page] = await Promise.all([get<{ agents: { agent: string; title: string }[] }>('agents'), get<Sessions>('sessions?limit=200'), loadQuestions()]).finally(() => missed.delete(updates));
+  const [known, page] = await Promise.all([get<{ agents: { agent: string; title: string; needsHold: boolean }[] }>('agents'), loadSessions(), loadQuestions()]).finally(() => missed.delete(updates));
   agents.value = new Map(known.agents.map(({ agent, title }) => [agent, title]));
+  holdAgents.value = new Set(known.agents.filter(({ needsHold }) => needsHold).map(({ agent }) => agent));
   takeTime(page.now);
   sessions.value = new Map(page.sessions.map((session) => [session.key, session]));
   revision = page.revision;
@@ -150,7 +188,7 @@ async function takeUpdate(update: Sessions): Promise<void> {
   const before = sessions.value;
   const asked = ({ key, openRequests }: Session): boolean => openRequests > 0 || (before.get(key)?.openRequests ?? 0) > 0;
   sessions.value = new Map([...sessions.value, ...update.sessions.map((session) => [session.key, session] as const)].filter(([key]) => !deleted.has(key)));
-  changed.value = new Map([...changed.value, ...update.sessions.map(({ key }) => [key, update.revision] as const)]);
+  changed.value = new Map([...changed.value, ...[...update.sessions.map(({ key }) => key), ...deleted].map((key) => [key, update.revision] as const)]);
   if (deleted.size > 0 || update.sessions.some(asked)) await loadQuestions().catch(() => undefined);
 }
 

@@ -5,11 +5,10 @@ import { keyLoaded } from './browser-key.js';
 import { Find } from './find/find.js';
 import { Header } from './header.js';
 import { listenToKeys, moveFocus } from './keys.js';
-import { follow, loaded, ordered } from './live.js';
+import { follow, loaded, needsKey, ordered } from './live.js';
 import { announceQuestions } from './notify.js';
 import { Now } from './now.js';
 import { Drawer, focusOldest, isDrawerOpen } from './requests.js';
-import { followHour } from './ribbon.js';
 import { address, followLinks, go } from './route.js';
 import { SessionPage } from './session/session.js';
 import { Setup } from './setup/setup.js';
@@ -22,6 +21,7 @@ function App(): VNode {
 }
 
 function View({ path }: { readonly path: string }): VNode {
+  if (needsKey.value) return <main class="nothing"><p>This browser needs a key. Open the address that <code>npx --no aep console</code> prints.</p></main>;
   const session = /^\/s\/(\d+)$/.exec(path)?.[1];
   if (session !== undefined) return <SessionPage key={session} id={Number(session)} />;
   if (path === '/find') return <Find />;
@@ -58,4 +58,3 @@ effect(() => {
 render(<App />, document.body);
 await keyLoaded;
 follow();
-followHour();

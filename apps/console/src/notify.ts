@@ -1,6 +1,7 @@
 import { effect, signal } from '@preact/signals';
 
 import type { Question } from './api.js';
+import { visible } from './format.js';
 import { asking } from './header.js';
 import { loaded, questions } from './live.js';
 import { go } from './route.js';
@@ -38,7 +39,7 @@ export function announceQuestions(): void {
 function notify({ name, text, tool, event }: Question): void {
   try {
     // All tabs use the same tag, so it appears once.
-    const notification = new Notification(`${name} asks you`, { body: text ?? tool ?? '', tag: event, icon: '/assets/icon.svg' });
+    const notification = new Notification(`${visible(name)} asks you`, { body: visible(text ?? tool ?? ''), tag: event, icon: '/assets/icon.svg' });
     notification.onclick = () => {
       focus();
       go('/');

@@ -1,13 +1,15 @@
-import { formatDuration, readPermission } from '@aepkit/activity';
+import { formatCount, formatDuration, readPermission } from '@aepkit/activity';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { VNode } from 'preact';
 
-import { answer, ApiError, hasKey, type Payload, type Question } from './api.js';
+import { errorText, hasKey, type Payload, type Question } from './api.js';
+import { CopyButton } from './copy.js';
 import { visible } from './format.js';
-import { now } from './live.js';
+import { connection, holdAgents, now, sessions, settled } from './live.js';
 
-/** Buttons do nothing for this long after a card has appeared: a click meant for something else must not allow anything. */
-const ARMED_AFTER_MS = 500;
+/** A card shows this much of a command, until a person asks for the rest. */
+const FIRST_LINES = 12;
+const FIRST_CHARS = 600;
 
 interface Option {
   readonly id: string;
@@ -23,87 +25,102 @@ interface Field extends Option {
   readonly choices: readonly Option[];
 }
 
-/** One question of an agent, answered in place. */
-export function RequestCard({ question }: { readonly question: Question }): VNode {
-  const [state, setState] = useState<{ readonly busy?: boolean; readonly error?: string }>({});
-  const [reason, setReason] = useState<string>();
-  const armed = useRef(false);
-  useEffect(() => {
-    armed.current = false;
-    const timer = setTimeout(() => (armed.current = true), ARMED_AFTER_MS);
-    return () => clearTimeout(timer);
-  }, [question.event]);
+interface RequestCardProps {
+  readonly question: Question;
+  /** Sends an answer. Rejects if it does not count. */
+  readonly onAnswer: (given: Payload) => Promise<void>;
+}
 
-  const give = async (given: Payload): Promise<void> => {
-    if (!armed.current || state.busy === true) return;
+/** One question of an agent, answered in place. */
+export function RequestCard({ question, onAnswer }: RequestCardProps): VNode {
+  const [state, setState] = useState<{ readonly busy?: boolean; readonly error?: string }>({});
+  const [isOpen, setOpen] = useState(false);
+  const give = (given: Payload): void => {
+    if (state.busy === true) return;
     setState({ busy: true });
-    try {
-      await answer(question, given);
-    } catch (error) {
-      setState({ error: errorText(error) });
-    }
+    onAnswer(given).catch((error: unknown) => setState({ error: errorText(error) }));
   };
   const options = optionsOf(question.question?.options);
   const fields = fieldsOf(question.question?.fields);
-  const isPermission = question.kind === 'permission';
   // Nobody can allow what they cannot read.
   const isReadable = question.text !== null || fields.length > 0 || typeof question.question?.prompt === 'string';
   const mayAnswer = question.respondVia === 'control' && hasKey() && isReadable;
+  const isPermission = question.kind === 'permission';
+  const { what, why } = readPermission(textOf(question));
+  const shown = isOpen ? what : what.slice(0, FIRST_CHARS).split('\n', FIRST_LINES).join('\n');
+  const rest = what.slice(shown.length);
+  const failedCalls = sessions.value.get(question.session)?.turn?.failedCalls ?? 0;
   return (
-    <article class="card" aria-busy={state.busy === true}>
+    <article class={`card${isOpen ? ' whole' : ''}`} aria-busy={state.busy === true}>
       <header>
-        <h3 class="cut">{visible(question.name)}</h3>
+        <h3 class="cut"><a href={`/s/${question.session}`} tabIndex={-1}>{visible(question.name)}</a></h3>
         <span class="quiet cut">{isPermission ? `wants to use ${visible(question.tool ?? 'a tool')}` : 'asks'}</span>
         <time>{formatDuration(now.value - question.askedAt)}</time>
       </header>
-      <QuestionText text={textOf(question)} isCommand={isPermission && isReadable} />
-      {mayAnswer && fields.length > 0 && <Form fields={fields} onAnswer={(values) => void give({ values })} />}
-      {mayAnswer && options.length > 0 && reason === undefined && (
-        <div class="acts">
-          {options.map(({ id, label }) => (
-            <button key={id} type="button" class={`btn${id === 'allow' ? ' main' : ''}`} onClick={() => void give({ option: id })}>{visible(label)}</button>
-          ))}
-          {options.some(({ id }) => id === 'deny') && <button type="button" class="btn" onClick={() => setReason('')}>Deny, and say why</button>}
-        </div>
+      {isPermission && isReadable ? <pre class="well">{visible(shown)}</pre> : !(mayAnswer && what === fields[0]?.label) && <p class="question">{visible(shown)}</p>}
+      {rest !== '' && <button type="button" class="more" onClick={() => setOpen(true)}>{sizeOf(rest)}</button>}
+      {why !== null && <p class="question">{visible(why)}</p>}
+      {failedCalls > 0 && <p class="ends before">Before this, {formatCount(failedCalls, 'call')} of the turn failed.</p>}
+      {mayAnswer && (
+        <fieldset disabled={!connection.value.live}>
+          {fields.length > 0 && <Form fields={fields} onAnswer={(values) => give({ values })} />}
+          {options.length > 0 && <Options options={options} onAnswer={give} onShowRest={rest === '' ? undefined : () => setOpen(true)} />}
+        </fieldset>
       )}
-      {mayAnswer && reason !== undefined && (
-        <form class="reason" onSubmit={(event) => { event.preventDefault(); void give({ option: 'deny', text: reason }); }}>
-          <input aria-label="Reason for the agent" placeholder="Tell the agent why, or what to do instead" value={reason} onInput={(event) => setReason(event.currentTarget.value)} ref={(input) => input?.focus()} />
-          <div class="acts"><button type="submit" class="btn main">Deny</button><button type="button" class="btn" onClick={() => setReason(undefined)}>Back</button></div>
-        </form>
-      )}
-      {state.error !== undefined && <p class="fail" role="alert">{state.error}</p>}
-      <p class="ends">{isReadable ? howToAnswer(question) : "Answer it in the agent's terminal, which shows the question."}</p>
+      {state.error !== undefined && <p class="ends fail" role="alert">{state.error}</p>}
+      <p class="ends">{howToAnswer(question, isReadable)}</p>
     </article>
   );
 }
 
-function errorText(error: unknown): string {
-  if (error instanceof ApiError) return error.code === 'settled' ? 'Already answered elsewhere' : error.message;
-  return 'The collector cannot be reached. Nothing was sent';
+/** Returns how much of a text is not shown: `36 more lines`. */
+function sizeOf(rest: string): string {
+  const lines = rest.split('\n').length - 1;
+  return lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character');
 }
 
-function howToAnswer({ respondVia, expiresAt }: Question): VNode | string {
-  if (respondVia !== 'control') return "Answer it in the agent's terminal.";
-  if (!hasKey()) return <>This page may look, not answer. Open it with the address that <code>npx --no aep console</code> prints.</>;
-  return expiresAt === null ? 'You can answer in the terminal, too.' : `The terminal asks in ${formatDuration(expiresAt - now.value)}.`;
+function howToAnswer({ respondVia, expiresAt, agent }: Question, isReadable: boolean): VNode | string {
+  if (!hasKey()) return 'This browser may look, not answer.';
+  const command = `npx --no aep hooks install ${agent} --hold 60`;
+  // After a wait that has run out, the person knows this command already.
+  const hasWaited = settled.value.some((question) => question.agent === agent && question.respondVia === 'control');
+  if (respondVia !== 'control' && holdAgents.value.has(agent) && !hasWaited) return <>Answer it in its terminal. To answer such questions here, run <code>{command}</code> <CopyButton text={command} /></>;
+  if (respondVia !== 'control' || !isReadable) return 'Answer it in its terminal.';
+  if (!connection.value.live) return 'Not connected. Answer it in its terminal.';
+  return expiresAt === null ? 'Also asked in its terminal.' : `Its terminal asks in ${formatDuration(expiresAt - now.value)}.`;
 }
 
-const FIRST_LINES = 12;
+interface OptionsProps {
+  readonly options: readonly Option[];
+  readonly onAnswer: (given: Payload) => void;
+  /** Given while a part of the question is not shown. Until then, a person can only deny. */
+  readonly onShowRest: (() => void) | undefined;
+}
 
-/** The whole question. A long command has to be opened before its end is in sight. */
-function QuestionText({ text, isCommand }: { readonly text: string; readonly isCommand: boolean }): VNode {
-  const [open, setOpen] = useState(false);
-  if (!isCommand) return <p class="question">{visible(text)}</p>;
-  const { what, why } = readPermission(text);
-  const lines = visible(what).split('\n');
-  const more = lines.length - FIRST_LINES;
+function Options({ options, onAnswer, onShowRest }: OptionsProps): VNode {
+  const [reason, setReason] = useState<string>();
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => input.current?.focus(), [reason === undefined]);
+  const deny = (event: SubmitEvent): void => {
+    event.preventDefault();
+    onAnswer({ option: 'deny', ...(reason === '' ? {} : { text: reason }) });
+  };
+  if (reason !== undefined) {
+    return (
+      <form class="reason" onSubmit={deny}>
+        <input ref={input} aria-label="Reason for the agent" placeholder="Tell the agent why, or what to do instead" value={reason} onInput={(event) => setReason(event.currentTarget.value)} />
+        <div class="acts"><button type="submit" class="btn main">Deny</button><button type="button" class="btn" onClick={() => setReason(undefined)}>Back</button></div>
+      </form>
+    );
+  }
   return (
-    <>
-      <pre class="well">{open ? lines.join('\n') : lines.slice(0, FIRST_LINES).join('\n')}</pre>
-      {more > 0 && !open && <button type="button" class="more" onClick={() => setOpen(true)}>Show {more} more lines</button>}
-      {why !== null && <p class="question">{visible(why)}</p>}
-    </>
+    <div class="acts">
+      {onShowRest !== undefined && <button type="button" class="btn main" onClick={onShowRest}>Show the rest</button>}
+      {options.filter(({ id }) => onShowRest === undefined || id === 'deny').map(({ id, label }) => (
+        <button key={id} type="button" class={`btn${id === 'allow' ? ' main' : ''}`} onClick={() => onAnswer({ option: id })}>{visible(label)}</button>
+      ))}
+      {options.some(({ id }) => id === 'deny') && <button type="button" class="btn" onClick={() => setReason('')}>Deny, and say why</button>}
+    </div>
   );
 }
 
@@ -113,7 +130,7 @@ function Form({ fields, onAnswer }: { readonly fields: readonly Field[]; readonl
     const form = new FormData(event.currentTarget as HTMLFormElement);
     onAnswer(Object.fromEntries(fields.flatMap((field) => {
       const given = form.getAll(field.id).filter((value) => value !== '');
-      return given.length === 0 ? [] : [[field.id, valueOf(field, given as string[])]];
+      return given.length === 0 && field.type !== 'boolean' ? [] : [[field.id, valueOf(field, given as string[])]];
     })));
   };
   return (
@@ -149,7 +166,7 @@ function valueOf({ type, multi }: Field, given: readonly string[]): unknown {
 
 /** Text of a question: the whole one if it was stored. */
 function textOf({ question, text }: Question): string {
-  return typeof question?.prompt === 'string' ? question.prompt : (text ?? 'The question was not stored');
+  return typeof question?.prompt === 'string' ? question.prompt : (text ?? (hasKey() ? 'The question was not stored.' : ''));
 }
 
 function optionsOf(value: unknown): Option[] {

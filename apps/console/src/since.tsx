@@ -3,9 +3,10 @@ import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 
-import { get, hasKey, send } from './api.js';
+import { hasKey, send } from './api.js';
 import { time } from './format.js';
-import { changed, connection, now } from './live.js';
+import { changed, now } from './live.js';
+import { useLoad } from './load.js';
 
 interface Seen {
   readonly seenAt: number;
@@ -19,32 +20,24 @@ const RELOAD_MS = 5000;
 /** News since a person looked. The collector keeps the time, so it is the same in every browser. */
 export const seen = signal<Seen | undefined>(undefined);
 
-async function load(): Promise<void> {
-  if (document.hidden) return;
-  seen.value = await get<Seen>('seen').catch(() => seen.value);
-}
-
 /** News since you looked. The line is always there, so that nothing below it moves. */
 export function SinceYouLooked(): VNode {
-  const news = changed.value;
-  useEffect(() => {
-    const timer = setTimeout(() => void load(), seen.value === undefined ? 0 : RELOAD_MS);
-    return () => clearTimeout(timer);
-  }, [news, connection.value.live]);
+  const { data } = useLoad<Seen>('seen', changed.value, RELOAD_MS);
+  useEffect(() => void (seen.value = data ?? seen.value), [data]);
   const { seenAt = 0, finished = 0, failed = 0, waitedMs = 0 } = seen.value ?? {};
   const facts = [
     ...(finished === 0 ? [] : [`${formatCount(finished, 'turn')} finished${failed === 0 ? '' : `, ${failed} failed`}.`]),
     ...(waitedMs < 1000 ? [] : [`Agents waited ${formatDuration(waitedMs)} for you.`]),
   ];
   const mark = async (): Promise<void> => {
-    await send('PUT', 'seen', { at: now.value }).catch(() => undefined);
-    await load();
+    const marked = await send<Pick<Seen, 'seenAt'>>('PUT', 'seen', { at: now.value });
+    seen.value = { ...marked, finished: 0, failed: 0, waitedMs: 0 };
   };
   return (
     <div class="since">
       {seen.value !== undefined && <h1>Since you looked at {time(seenAt, now.value)}</h1>}
       <p>{seen.value === undefined ? '' : facts.length === 0 ? 'Nothing new.' : facts.join(' ')}</p>
-      {facts.length > 0 && hasKey() && <button type="button" class="say" onClick={() => void mark()}>Mark as seen</button>}
+      {facts.length > 0 && hasKey() && <button type="button" class="say" onClick={() => void mark().catch(() => undefined)}>Mark as seen</button>}
     </div>
   );
 }

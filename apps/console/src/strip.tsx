@@ -39,15 +39,15 @@ export function Strip({ session }: { readonly session: Session }): VNode {
   );
 }
 
-function titleWithoutPrompt({ turns, calls }: Session): string {
-  return turns === 0 ? 'No prompt yet' : `Turn ${turns}, ${formatCount(calls, 'call')}`;
+function titleWithoutPrompt({ turns, turn }: Session): string {
+  return turns === 0 ? 'No prompt yet' : `Turn ${turns}, ${formatCount(turn?.calls ?? 0, 'call')}`;
 }
 
 function Doing({ session: { state, asks, doing, turn, lastAt, inferred } }: { readonly session: Session }): VNode {
   const shown = state === 'asks-you' ? asks : state === 'working' ? doing : null;
   if (shown !== null) {
     return (
-      <p class="mono cut">
+      <p class={shown.tool === null ? 'last cut' : 'mono cut'}>
         {shown.tool !== null && <span class="tool">{visible(shown.tool)}</span>}
         {shown.text === null && state === 'working' && doing !== null ? <small>for {formatDuration(now.value - doing.startedAt)}</small> : visible(shown.text ?? '')}
       </p>

@@ -14,12 +14,12 @@ export function hourRoute(history: History): ApiPlugin {
     api('GET /api/hour', { summary: 'calls per minute of the last hour, by session: minute, calls, failures', scope: 'observe', answer }, async () => {
       const from = Date.now() - HOUR_MS;
       const minutes: Record<number, [minute: number, calls: number, failed: number][]> = {};
-      for (const { session, startedAt, outcome } of await history.rows('calls', { since: from, limit: MAX_CALLS })) {
+      for (const { session, startedAt, outcome } of await history.rows('calls', { since: from, order: 'descending', limit: MAX_CALLS, columns: ['session', 'startedAt', 'outcome'] })) {
         const minute = Math.min(59, Math.floor((startedAt - from) / MINUTE_MS));
         const list = (minutes[session] ??= []);
-        let bucket = list.at(-1);
-        // Calls come by time.
-        if (bucket?.[0] !== minute) list.push((bucket = [minute, 0, 0]));
+        let bucket = list[0];
+        // The latest call comes first, so that the limit drops the oldest ones.
+        if (bucket?.[0] !== minute) list.unshift((bucket = [minute, 0, 0]));
         bucket[1] += 1;
         if (outcome === 'failed') bucket[2] += 1;
       }

@@ -68,6 +68,8 @@ export function keyRoutes(keys: BrowserKeys, publicUrls: readonly string[]): Api
       const origin = originOf(c);
       const { nonce, signature } = await readStrings(c, 'nonce', 'signature');
       const token = await keys.signIn({ id, nonce, origin, signature });
+      // A browser deletes a key that is not known. It must keep one whose nonce has only expired, as after a restart.
+      if (token === undefined && keys.list().some((key) => key.id === id)) throw new RouteError(403, 'invalid-signature', 'the nonce has expired, or the signature is wrong. Sign a new nonce');
       if (token === undefined) throw new RouteError(403, 'unknown-key', 'the collector does not know this key. Get a new address with: aep console');
       return { token };
     });

@@ -43,12 +43,12 @@ export function requestRoutes(history: History): ApiPlugin {
       const request = summary && (await history.event(summary.source, event))?.event;
       if (request?.type !== 'attention.requested' || request.session !== summary?.session) throw new RouteError(404, 'unknown-request', 'the session has no such request');
       const open = summary?.activity?.openRequests.some(({ event }) => event === request.id);
-      if (open !== true) throw new RouteError(409, 'settled', 'the request was answered or has ended');
+      if (open !== true) throw new RouteError(409, 'settled', 'this question was answered in the terminal or elsewhere, or it has ended');
       const verdict = checkAnswer(request, answer);
       if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
       if (await hasLookalike(history, request)) throw new RouteError(409, 'ambiguous', 'two programs sent this question, so one copy may be forged. Answer in the terminal of the agent');
       const outcome = await sendAnswer({ hub, principal, request, answer });
-      if (outcome.type !== 'accepted') throw new RouteError(409, 'not-accepted', 'the agent did not accept the answer', {}, { outcome });
+      if (outcome.type !== 'accepted') throw new RouteError(409, 'not-accepted', 'the agent did not accept the answer. The question may have been answered in the terminal or elsewhere', {}, { outcome });
       return { outcome };
     });
   };

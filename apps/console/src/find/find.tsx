@@ -3,11 +3,11 @@ import { useSignal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
-import { ApiError } from '../api.js';
 import { CopyButton, save } from '../copy.js';
 import { time, visible } from '../format.js';
 import { Icon } from '../icons.js';
 import { agentName, agents, now, sessions } from '../live.js';
+import { LoadError } from '../load.js';
 import { address, go } from '../route.js';
 import { type Condition, CONDITIONS, commandOf, ENDS, PLACES, TIMES, withCondition } from './conditions.js';
 import { Facets } from './facets.js';
@@ -37,7 +37,7 @@ export function Find(): VNode {
             {found !== undefined && found.hits.length > 0 && <button type="button" class="say" onClick={() => void allHits(search).then((lines) => save('found.jsonl', lines), () => undefined)}>Save</button>}
           </span>
         </div>
-        {found?.error !== undefined && <Trouble error={found.error} retry={retry} />}
+        <LoadError error={found?.error} reload={retry} />
         {found?.counts !== undefined && found.counts.hits > 0 && <Histogram counts={found.counts} />}
         {found !== undefined && byTurn(found.hits).map(([key, hits]) => (
           <HitGroup key={key} hits={hits} session={found.sessions.get(hits[0]?.session ?? -1)} count={found.counts?.by.turn[turnKey(hits[0]?.session, hits[0]?.turn?.number)]} />
@@ -51,14 +51,11 @@ export function Find(): VNode {
   );
 }
 
-function sumOf({ counts, hits }: Found): string {
+function sumOf({ counts, hits, error }: Found): string {
+  if (error !== undefined) return 'The search failed';
   if (counts === undefined) return hits.length === 0 ? 'Searching …' : 'Counting …';
   const turns = Object.keys(counts.by.turn).length;
   return counts.hits === 0 ? 'Nothing found' : `${formatCount(counts.hits, 'place')} in ${formatCount(turns, 'turn')}`;
-}
-
-function Trouble({ error, retry }: { readonly error: unknown; readonly retry: () => void }): VNode {
-  return <p class="trouble" role="alert">{error instanceof ApiError ? visible(error.message) : 'The collector cannot be reached.'} <button type="button" class="say" onClick={retry}>Try again</button></p>;
 }
 
 function Conditions({ named }: { readonly named: Counts['sessions'] }): VNode {

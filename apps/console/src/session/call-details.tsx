@@ -98,15 +98,13 @@ function Texts({ call, start, end }: Pick<Loaded, 'call' | 'start' | 'end'>): VN
   const inputText = isEdit ? call.text : textOf(input);
   // The Event has the whole error.
   const error = ((end.data?.error as Payload | undefined)?.message as string | undefined) ?? call.error;
-  if (inputText === null && output === null && error === null) {
-    return <p class="quiet">Input and output were not stored. <a href="/setup">Choose what to keep from now on</a></p>;
-  }
   return (
     <>
       {inputText !== null && <CallText title={typeof command === 'string' ? 'Command' : isEdit ? 'File' : 'Input'} text={inputText} />}
       {isEdit && <EditText before={before} after={after} />}
       {error !== null && <CallText title={exit === null ? 'Error' : 'Output'} {...(exit === null ? {} : { note: `exit code ${exit[1]}` })} text={error.slice(exit?.[0].length ?? 0)} />}
       {output !== null && <CallText title="Output" text={output} />}
+      {inputText === null && output === null && <p class="quiet">Input and output were not stored. <a href="/setup">Choose what to keep from now on</a></p>}
     </>
   );
 }

@@ -1,10 +1,10 @@
 import { formatDuration, type Turn } from '@aepkit/activity';
 import type { VNode } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
 
-import { get, type Session } from '../api.js';
+import type { Session } from '../api.js';
 import { time } from '../format.js';
 import { now } from '../live.js';
+import { useLoad } from '../load.js';
 
 interface Data {
   readonly axis: readonly (readonly [time: number, x: number])[];
@@ -25,17 +25,12 @@ interface OverviewProps {
 const RELOAD_MS = 5000;
 const PITCH = 4;
 const HEIGHT = 24;
-/** Labels of turns that are closer than this would overlap. Part of the width. */
-const LABEL_PART = 0.045;
+/** Width of the longest label of a turn, such as `Wed 13:02`, in pixels. */
+const LABEL_PX = 76;
 
 /** The whole session: calls as bars, failures below the line, waiting as blocks. The window shows which rows are in sight; drag it to move. */
 export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps): VNode {
-  const [data, setData] = useState<Data>();
-  useEffect(() => {
-    const load = (): void => void get<Data>(`sessions/${session.key}/overview`).then(setData, () => undefined);
-    const timer = setTimeout(load, data === undefined ? 0 : RELOAD_MS);
-    return () => clearTimeout(timer);
-  }, [session.lastAt, session.state]);
+  const { data } = useLoad<Data>(`sessions/${session.key}/overview`, `${session.lastAt} ${session.state}`, RELOAD_MS);
   if (data === undefined || data.axis.length < 2) return <div class="overview" />;
   const { axis, bars, calls, waits } = data;
   const width = bars * PITCH;
@@ -46,7 +41,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   const labels: { readonly x: number; readonly turn: Turn }[] = [];
   for (const turn of [...turns].reverse()) {
     const x = placeOf(axis, turn.startedAt);
-    if (x - (labels.at(-1)?.x ?? -1) >= LABEL_PART) labels.push({ x, turn });
+    if (Math.min(x - (labels.at(-1)?.x ?? -1), 1 - x) * innerWidth >= LABEL_PX) labels.push({ x, turn });
   }
   const [from, to] = sight === undefined ? [0, 0] : [at(sight[0]), Math.max(at(sight[0]) + 8, at(sight[1]))];
   const seek = (event: PointerEvent): void => {
@@ -70,7 +65,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
         {sight !== undefined && <rect class="window" x={from} y="0" width={to - from} height="68" />}
         <path class="base" d={`M0 52.5h${width}`} />
         <path class="turn" d={turns.map(({ startedAt }) => `M${at(startedAt).toFixed(1)} 0v52`).join('')} />
-        <path class="new" d={calls.map(([bar, count]) => bar_(bar, Math.max(3, Math.round((count / most) * HEIGHT)))).join('')} />
+        <path class="new" d={calls.map(([bar, count]) => barPath(bar, Math.max(3, Math.round((count / most) * HEIGHT)))).join('')} />
         <path class="past" d={block(false)} />
         <path class="ask" d={block(true)} />
         <path class="bad" d={calls.filter(([, , failed]) => failed > 0).map(([bar]) => `M${bar * PITCH - 0.5} 58l4 4m0-4l-4 4`).join('')} />
@@ -81,7 +76,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   );
 }
 
-function bar_(bar: number, height: number): string {
+function barPath(bar: number, height: number): string {
   return `M${bar * PITCH} 52v-${height}h3v${height}z`;
 }
 

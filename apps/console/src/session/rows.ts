@@ -41,7 +41,8 @@ const MAX_PAGES = 10;
 export function useRows(path: string, revision: unknown): Rows {
   const [state, setState] = useState<{ readonly path: string; readonly total?: number; readonly counts?: Page['counts']; readonly failed: boolean }>({ path, failed: false });
   const pages = useRef(new Map<number, readonly Row[]>());
-  const busy = useRef(new Map<number, unknown>());
+  const busy = useRef(new Map<number, number>());
+  const loads = useRef({ started: 0, shown: new Map<number, number>() });
   const sight = useRef<readonly [number, number]>([0, 0]);
   const latest = useRef(path);
   if (latest.current !== path) {
@@ -57,11 +58,13 @@ export function useRows(path: string, revision: unknown): Rows {
     return rows === undefined || rows.length < PAGE || rows.some((row) => row.kind === 'call' && row.call.endedAt === null);
   };
   const load = async (page: number, count = PAGE): Promise<void> => {
-    const loading = {};
+    const loading = ++loads.current.started;
     busy.current.set(page, loading);
     try {
       const { total, rows, counts } = await get<Page>(`${path}&from=${page * PAGE}&count=${count}`);
-      if (latest.current !== path || busy.current.get(page) !== loading) return;
+      // A slow answer counts although a later request is in flight. Otherwise a busy session would never show its rows.
+      if (latest.current !== path || loading < (loads.current.shown.get(page) ?? 0)) return;
+      loads.current.shown.set(page, loading);
       if (count === PAGE) {
         pages.current.delete(page);
         pages.current.set(page, rows);

@@ -2,37 +2,29 @@ import { formatCount, type Turn } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
-import { ApiError, get, hasKey, send, type SessionDetails } from '../api.js';
+import { ApiError, hasKey, send, type SessionDetails } from '../api.js';
+import { useCosts } from '../costs.js';
 import { time, visible } from '../format.js';
 import { useKeys } from '../keys.js';
 import { changed, now } from '../live.js';
+import { LoadError, useLoad } from '../load.js';
 import { address, go } from '../route.js';
 import { money } from '../trends/numbers.js';
 import { CallDetails } from './call-details.js';
-import { useCosts } from './costs.js';
 import { Overview } from './overview.js';
-import { useThrottled } from './throttle.js';
 import { Title } from './title.js';
 import { type HrefOf, TurnFlow } from './turn-flow.js';
 
 /** A busy session changes four times a second. Its turns and rows are loaded less often. */
 const RELOAD_MS = 500;
 
-type Loaded = SessionDetails | { readonly error: string } | undefined;
-
 /** One session: all of it at a glance, its turns, the rows of one turn, and one call in full. The address says which turn and call. */
 export function SessionPage({ id }: { readonly id: number }): VNode {
-  const [loaded, setLoaded] = useState<Loaded>();
   const [sight, setSight] = useState<readonly [number, number]>();
   const [seek, setSeek] = useState<number>();
-  const revision = useThrottled(changed.value.get(id), RELOAD_MS);
-  const [attempt, setAttempt] = useState(0);
+  // Rows and the chosen call are loaded again with each new answer.
+  const { data: details, error, reload } = useLoad<SessionDetails>(`sessions/${id}`, changed.value.get(id), RELOAD_MS);
   const { searchParams } = address.value;
-  useEffect(() => {
-    get<SessionDetails>(`sessions/${id}`).then(setLoaded, (error: unknown) => {
-      setLoaded((known) => known ?? { error: error instanceof ApiError && error.status === 404 ? 'This collector has no such session.' : 'The session cannot be loaded. The page tries again when the collector is back.' });
-    });
-  }, [id, revision, attempt]);
   const mayMark = hasKey();
   useEffect(() => {
     if (!mayMark) return;
@@ -40,7 +32,6 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
     look();
     return look;
   }, [id, mayMark]);
-  const details = loaded !== undefined && !('error' in loaded) ? loaded : undefined;
   const index = Math.max(0, details?.turns.findIndex(({ number }) => String(number) === searchParams.get('turn')) ?? 0);
   const call = Number(searchParams.get('call') ?? 0) || undefined;
   const hrefOf: HrefOf = (place) =>
@@ -49,15 +40,16 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
     setSeek(undefined);
     if (turn !== undefined) go(hrefOf({ turn: turn.number }), { replace: true });
   };
-  const costs = useCosts(details?.session);
+  const tokens = details === undefined ? 0 : details.session.inputTokens + details.session.outputTokens;
+  const costs = useCosts('turn', tokens === 0 ? undefined : `session=${id}`, tokens);
   useKeys({
     '[': () => show(details?.turns[index + 1]),
     ']': () => show(details?.turns[index - 1]),
     ...(call === undefined ? {} : { Escape: () => show(details?.turns[index]) }),
   });
-  if (loaded === undefined) return <main />;
-  if ('error' in loaded) return <main class="nothing"><p>{loaded.error}</p></main>;
-  const { session, turns } = loaded;
+  if (error instanceof ApiError && error.status === 404) return <main class="nothing"><p>This session does not exist, or it was deleted. <a href="/">See all sessions</a></p></main>;
+  if (details === undefined) return <main class="nothing"><LoadError error={error} reload={reload} /></main>;
+  const { session, turns } = details;
   const turn = turns[index];
   const seekTo = (moment: number): void => {
     const there = turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1);
@@ -66,20 +58,20 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
   };
   return (
     <main class="session-view">
-      <Title session={session} cost={costs.size === 0 ? undefined : [...costs.values()].reduce((sum, cost) => sum + cost, 0)} onChange={() => setAttempt(attempt + 1)} />
+      <Title session={session} cost={costs.size === 0 ? undefined : [...costs.values()].reduce((sum, cost) => sum + cost, 0)} onChange={reload} />
       <Overview session={session} turns={turns} sight={sight} onSeek={seekTo} onStep={(step) => show(turns[index - step])} />
       <div class={`session${call === undefined ? '' : ' has-call'}`}>
         <Turns turns={turns} costs={costs} total={session.turns} chosen={turn} onChoose={show} />
         <section class="flow" aria-label="Calls">
           {turn === undefined ? <p class="nothing">No prompt yet.</p> : (
             <TurnFlow
-              key={turn.number} session={id} turn={turn} before={turns[index + 1]} revision={revision} picked={call} seek={seek} hrefOf={hrefOf}
+              key={turn.number} session={id} turn={turn} before={turns[index + 1]} revision={details} picked={call} seek={seek} hrefOf={hrefOf}
               onSight={(from, to) => setSight((known) => (known?.[0] === from && known[1] === to ? known : [from, to]))}
             />
           )}
         </section>
         {call === undefined ? <aside class="details empty"><p class="nothing">Choose a call to see its input and output.</p></aside> : (
-          <CallDetails key={call} session={id} number={call} turn={turn} cost={costs.get(turn?.number ?? 0)} revision={revision} hrefOf={hrefOf} onClose={() => show(turn)} />
+          <CallDetails key={call} session={id} number={call} turn={turn} cost={costs.get(turn?.number ?? 0)} revision={details} hrefOf={hrefOf} onClose={() => show(turn)} />
         )}
       </div>
     </main>
@@ -87,7 +79,7 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
 }
 
 interface TurnsProps {
-  readonly costs: ReadonlyMap<number, number>;
+  readonly costs: ReturnType<typeof useCosts>;
   readonly turns: readonly Turn[];
   readonly total: number;
   readonly chosen: Turn | undefined;

@@ -20,7 +20,7 @@ const STORED_CHARS = 1000;
 /** A prompt of this length reads well in bold. */
 const SHORT_CHARS = 160;
 /** The page counts as scrolled to its end if it is this close, in pixels. */
-const END_PX = 40;
+const END_PX = 8;
 /** An agent that works usually uses a tool earlier. */
 const NO_CALLS_MS = 180_000;
 /** Here the rows scroll by themselves, and following them hides nothing else. */

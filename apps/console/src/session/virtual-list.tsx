@@ -3,6 +3,8 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 /** Rows beyond those in sight, so that a short way needs no new ones. */
 const EXTRA = 16;
+/** Browsers cannot lay out much higher elements. In a longer list, the rows move faster than the scrollbar. */
+const MAX_PX = 8_000_000;
 
 interface VirtualListProps {
   readonly total: number;
@@ -19,12 +21,19 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
   const list = useRef<HTMLOListElement>(null);
   const [[first, last], setRange] = useState<readonly [number, number]>([0, 2 * EXTRA]);
   const [focused, setFocused] = useState<number>();
+  const [skippedPx, setSkippedPx] = useState(0);
   const height = rowHeight();
+  const excessPx = Math.max(0, total * height - MAX_PX);
+  /** Pixels of rows that are skipped for each pixel of scrolling. */
+  const skipRate = excessPx / (MAX_PX - innerHeight);
 
   const measure = (): void => {
     if (list.current === null) return;
-    const { top } = list.current.getBoundingClientRect();
+    const listTop = list.current.getBoundingClientRect().top;
     const sight = sightOf(scrollerOf(list.current));
+    const skipped = Math.min(excessPx, Math.round(Math.max(0, sight.top - listTop) * skipRate));
+    const top = listTop - skipped;
+    setSkippedPx(skipped);
     const from = Math.max(0, Math.min(total - 1, Math.floor((sight.top - top) / height)));
     const to = Math.max(from, Math.min(total - 1, Math.floor((sight.bottom - top) / height)));
     onSight(from, to);
@@ -43,8 +52,8 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
     if (target === undefined || list.current === null) return;
     const scroller = scrollerOf(list.current);
     const sight = sightOf(scroller);
-    const top = list.current.getBoundingClientRect().top + target * height;
-    if (top < sight.top || top > sight.bottom - height) scroller.scrollBy(0, top - (sight.top + sight.bottom) / 2);
+    const top = list.current.getBoundingClientRect().top + target * height - skippedPx;
+    if (top < sight.top || top > sight.bottom - height) scroller.scrollBy(0, (top - (sight.top + sight.bottom) / 2) / (1 + skipRate));
   }, [target]);
 
   const shown = new Set<number>();
@@ -52,9 +61,9 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
   // The keyboard must not lose its place when the page scrolls.
   if (focused !== undefined && focused < total) shown.add(focused);
   return (
-    <ol class="rows" ref={list} style={{ height: `${total * height}px` }} onFocusOut={() => setFocused(undefined)}>
+    <ol class="rows" ref={list} style={{ height: `${total * height - excessPx}px`, overflowY: excessPx > 0 ? 'clip' : '' }} onFocusOut={() => setFocused(undefined)}>
       {[...shown].map((index) => (
-        <li key={index} aria-setsize={total} aria-posinset={index + 1} style={{ top: `${index * height}px` }} onFocusIn={() => setFocused(index)}>{row(index)}</li>
+        <li key={index} aria-setsize={total} aria-posinset={index + 1} style={{ top: `${index * height - skippedPx}px` }} onFocusIn={() => setFocused(index)}>{row(index)}</li>
       ))}
     </ol>
   );

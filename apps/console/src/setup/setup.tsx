@@ -5,6 +5,7 @@ import { ApiError, errorText, get } from '../api.js';
 import { time } from '../format.js';
 import { Icon } from '../icons.js';
 import { agentName, connection, now, ordered } from '../live.js';
+import { useHour } from '../ribbon.js';
 import { Strip } from '../strip.js';
 import { type Agent, Agents } from './agents.js';
 import { Command, Step } from './parts.js';
@@ -66,6 +67,7 @@ function NotAllowed({ error }: { readonly error: unknown }): VNode {
 
 /** Waits for the first session, and shows it. */
 function FirstSession(): VNode {
+  useHour();
   const latest = ordered.value[0];
   if (latest === undefined) {
     return (

@@ -1,9 +1,8 @@
 import type { VNode } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
 
-import { get } from '../api.js';
 import { visible } from '../format.js';
 import { now } from '../live.js';
+import { type Loaded, useLoad } from '../load.js';
 import { Columns, type Look } from './charts.js';
 import { dayName, money, tokens } from './numbers.js';
 import { Panel } from './panel.js';
@@ -28,7 +27,8 @@ interface Group extends Amount {
   readonly key: string | null;
 }
 
-interface Usage {
+/** Tokens and costs of a period, by day or model. */
+export interface Usage {
   readonly total: Amount;
   readonly rows: readonly (Group & { readonly since: number; readonly models?: readonly Group[] })[];
 }
@@ -42,21 +42,24 @@ interface DearTurn {
   readonly cost: Price;
 }
 
+interface CostProps {
+  readonly usage: Loaded<Usage>;
+  readonly query: string;
+  readonly revision: unknown;
+  readonly days: number;
+}
+
 const LOOKS: readonly Look[] = ['a', 'b', 'c'];
 const MODELS = 5;
 
-/** Costs by day and model, and the dearest turns. */
-export function Cost({ query, days }: { readonly query: string; readonly days: number }): VNode {
-  const [models, setModels] = useState<readonly Group[]>([]);
-  const [turns, setTurns] = useState<readonly DearTurn[]>([]);
-  useEffect(() => {
-    get<Usage>(`usage?by=model&${query}`).then(({ rows }) => setModels(rows), () => setModels([]));
-    get<{ rows: DearTurn[] }>(`usage?by=turn&limit=3&${query}`).then(({ rows }) => setTurns(rows.filter(({ cost }) => cost.usd !== null)), () => setTurns([]));
-  }, [query]);
+/** Costs by day and model, and the most expensive turns. */
+export function Cost({ usage, query, revision, days }: CostProps): VNode {
+  const models = useLoad<Usage>(`usage?by=model&${query}`, revision).data?.rows ?? [];
+  const turns = useLoad<{ rows: DearTurn[] }>(`usage?by=turn&limit=3&${query}`, revision).data?.rows.filter(({ cost }) => cost.usd !== null) ?? [];
   const lookOf = (key: string | null): Look => LOOKS[Math.min(LOOKS.length - 1, Math.max(0, models.findIndex((model) => model.key === key)))] ?? 'c';
   return (
     <Panel<Usage>
-      title="What did it cost?" name="cost" path={`usage?by=day&${query}`}
+      title="What did it cost?" name="cost" loaded={usage}
       show={({ total: { cost, inputTokens }, rows }) => ({
         answer: cost.usd === null ? (inputTokens === 0 ? 'No tokens were reported' : 'No known prices') : `${cost.unpricedTokens > 0 ? 'At least ' : ''}${money(cost.usd)} ${days === 1 ? 'today' : `in ${days} days`}`,
         note: cost.usd === null ? (inputTokens === 0 ? 'Agents write them into their transcripts. aepkit reads these from the set-up page.' : undefined) : (cost.estimatedUsd ?? 0) > 0 ? 'An estimate at list prices. A flat-rate plan is not billed so.' : 'As the agents reported it.',
@@ -74,7 +77,7 @@ export function Cost({ query, days }: { readonly query: string; readonly days: n
               </table>
               {turns.length > 0 && (
                 <table class="dear">
-                  <caption>Dearest turns</caption>
+                  <caption>Most expensive turns</caption>
                   <tbody>{turns.map(({ key, turn, name, prompt, cost: { usd } }) => <tr key={`${key} ${turn}`}><th scope="row"><a class="cut" href={`/s/${key}?turn=${turn}`}>{visible(prompt ?? `${name}, turn ${turn}`)}</a></th><td>{usd === null ? '–' : money(usd)}</td></tr>)}</tbody>
                 </table>
               )}
@@ -88,10 +91,10 @@ export function Cost({ query, days }: { readonly query: string; readonly days: n
 }
 
 /** How many tokens models read and wrote, and how many came from the cache. */
-export function Tokens({ query }: { readonly query: string }): VNode {
+export function Tokens({ usage }: Pick<CostProps, 'usage'>): VNode {
   return (
     <Panel<Usage>
-      title="How many tokens?" name="tokens" path={`usage?by=day&${query}`}
+      title="How many tokens?" name="tokens" loaded={usage}
       show={({ total, rows }) => {
         const all = total.inputTokens + total.outputTokens;
         const cached = total.inputTokens === 0 ? 0 : Math.round((100 * total.cacheReadTokens) / total.inputTokens);

@@ -1,10 +1,10 @@
 import { formatDuration } from '@aepkit/activity';
 
-import { date, weekday } from '../format.js';
+import { date, isSameDay, weekday } from '../format.js';
 
 /** Returns the name of a day on an axis with `days` days. */
 export function dayName(since: number, now: number, days: number): string {
-  if (now - since < 86_400_000) return 'today';
+  if (isSameDay(since, now)) return 'today';
   return (days > 7 ? date : weekday)(since);
 }
 

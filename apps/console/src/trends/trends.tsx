@@ -1,17 +1,17 @@
 import { formatCount, formatDuration } from '@aepkit/activity';
 import type { VNode } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
 
-import { get } from '../api.js';
 import { visible } from '../format.js';
 import { agents, now } from '../live.js';
+import { useLoad } from '../load.js';
 import { address, go } from '../route.js';
-import { Cost, Tokens } from './cost.js';
+import { Cost, Tokens, type Usage } from './cost.js';
 import { Columns, Lines } from './charts.js';
 import { dayName, shortDuration } from './numbers.js';
 import { Panel } from './panel.js';
 
 const RANGES = [[1, 'Today'], [7, '7 days'], [30, '30 days']] as const;
+const RELOAD_MS = 300_000;
 const LINES = 6;
 /** A tool with fewer calls says little about how often it fails. */
 const MIN_CALLS = 5;
@@ -39,6 +39,10 @@ export function Trends(): VNode {
     go(`/trends?${next.toString()}`, { replace: true });
   };
   const given = query.toString();
+  const revision = Math.round((now.value - performance.timeOrigin) / RELOAD_MS);
+  const usage = useLoad<Usage>(`usage?by=day&${given}`, revision);
+  const waits = useLoad<Waits>(`waits?${given}`, revision);
+  const tools = useLoad<Tools>(`tools?${given}&limit=200`, revision);
   return (
     <main>
       <h1 class="sr">Trends</h1>
@@ -51,10 +55,10 @@ export function Trends(): VNode {
         <Folders value={searchParams.get('folder') ?? ''} onChoose={(folder) => change('folder', folder)} />
       </div>
       <div class="trends">
-        <Cost query={given} days={days} />
-        <Tokens query={given} />
+        <Cost usage={usage} query={given} revision={revision} days={days} />
+        <Tokens usage={usage} />
         <Panel<Waits>
-          title="How long did agents wait for you?" name="waits" path={`waits?${given}`}
+          title="How long did agents wait for you?" name="waits" loaded={waits}
           show={({ total, rows }) => ({
             answer: total.requests === 0 ? 'Nobody asked you' : formatDuration(total.waitedMs),
             note: total.medianMs === null ? undefined : `Half of your answers came within ${formatDuration(total.medianMs)}.`,
@@ -63,7 +67,7 @@ export function Trends(): VNode {
           })}
         />
         <Panel<Tools>
-          title="Where does the time go?" name="time" path={`tools?${given}`}
+          title="Where does the time go?" name="time" loaded={tools}
           show={({ total, rows }) => ({
             answer: total.toolMs === 0 || rows[0] === undefined ? 'No calls in this time' : `${Math.round((100 * rows[0].toolMs) / total.toolMs)} % is ${visible(rows[0].key)}`,
             note: total.toolMs === 0 ? undefined : `Of ${formatDuration(total.toolMs)} in tools.`,
@@ -72,7 +76,7 @@ export function Trends(): VNode {
           })}
         />
         <Panel<Tools>
-          title="What fails?" name="fails" path={`tools?${given}&limit=200`}
+          title="What fails?" name="fails" loaded={tools}
           show={({ total, rows }) => {
             const isTelling = ({ calls }: Tools['rows'][number]): boolean => calls >= MIN_CALLS;
             const failing = rows.filter(({ failed }) => failed > 0).sort((a, b) => Number(isTelling(b)) - Number(isTelling(a)) || rate(b) - rate(a));
@@ -106,10 +110,7 @@ function midnight(daysAgo: number): number {
 }
 
 function Folders({ value, onChoose }: { readonly value: string; readonly onChoose: (folder: string) => void }): VNode | null {
-  const [folders, setFolders] = useState<readonly string[]>([]);
-  useEffect(() => {
-    get<{ rows: { key: string | null }[] }>(`usage?by=folder&since=${midnight(30)}`).then(({ rows }) => setFolders(rows.flatMap(({ key }) => key ?? [])), () => undefined);
-  }, []);
+  const folders = useLoad<Usage>(`usage?by=folder&since=${midnight(30)}`).data?.rows.flatMap(({ key }) => key ?? []) ?? [];
   if (folders.length === 0 && value === '') return null;
   return (
     <select aria-label="Folder" value={value} onChange={(event) => onChoose(event.currentTarget.value)}>

@@ -1,0 +1,126 @@
+import type { Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+
+import { chromiumPath, PageTest, press } from './page-support.js';
+
+describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 120_000 }, () => {
+  let test: PageTest;
+  let page: Page;
+  /** Answers that the page has sent. */
+  const sent: unknown[] = [];
+  const button = (name: string) => page.getByRole('button', { name, exact: true });
+
+  /** Clicks a button in the first frame in which a text is there, as a person does who aimed at something else. */
+  const clickOnSight = (text: string, name: string): Promise<unknown> => page.evaluate(`new MutationObserver((_, observer) => {
+    const list = document.querySelector('.requests');
+    if (!list.textContent.includes(${JSON.stringify(text)})) return;
+    observer.disconnect();
+    const frame = new ResizeObserver(() => {
+      frame.disconnect();
+      [...list.querySelectorAll('button')].find((button) => button.textContent === ${JSON.stringify(name)}).click();
+    });
+    frame.observe(list);
+  }).observe(document.body, { childList: true, characterData: true, subtree: true })`);
+
+  beforeAll(async () => {
+    test = await PageTest.start();
+    await test.tell('first', 'run.started');
+    await test.keyOf('first');
+    ({ page } = await test.open());
+    page.on('request', (request) => request.url().endsWith('/answer') && sent.push(request.postDataJSON()));
+    await page.getByText('Nobody waits for you').waitFor();
+  });
+
+  afterEach(async () => {
+    // A card keeps its place while the pointer or the focus is there.
+    await page.mouse.click(5, 800);
+    await expect.poll(() => page.locator('.card').count(), { timeout: 20_000 }).toBe(0);
+    sent.length = 0;
+  });
+
+  afterAll(() => test.close());
+
+  it('a click on a card that has just arrived sends nothing, and a later one lets the agent continue', async () => {
+    await clickOnSight('rm -r build', 'Deny');
+    const agent = test.ask('ask', 'rm -r build');
+    await page.getByText('Also asked in its terminal').waitFor();
+    await button('Allow').click();
+    await page.getByText('Allowed here').waitFor();
+    expect(await agent).toContain('allow');
+    expect(sent).toEqual([{ answer: { option: 'allow' } }]);
+  });
+
+  it('a double click answers one question, the next one stays in its place, and the keyboard alone answers it', async () => {
+    const first = test.ask('one', 'make one');
+    await button('Allow').waitFor();
+    const second = test.ask('two', 'make two');
+    const place = await button('Allow').nth(1).boundingBox();
+    await button('Allow').first().dblclick();
+    await page.getByText('Allowed here').waitFor();
+    expect(await first).toContain('allow');
+    expect([sent.length, await button('Allow').boundingBox()]).toEqual([1, place]);
+    await press(page, 'a', '.card:not(.settled)');
+    await press(page, 'Tab', '.btn.main');
+    await button('Allow').click({ trial: true });
+    await press(page, 'Enter', '.card.settled');
+    expect(await second).toContain('allow');
+  });
+
+  it.each([
+    ['many lines', `${'echo fine\n'.repeat(20)}rm -r work`, '9 more lines'],
+    ['one long line', `echo ${'fine '.repeat(200)}; rm -r work`, '417 more characters'],
+  ])('a command of %s can be allowed only after its end was shown', async (_name, command, rest) => {
+    const agent = test.ask('long', command);
+    await button(rest).waitFor();
+    expect(await button('Allow').count()).toBe(0);
+    await clickOnSight('rm -r work', 'Allow');
+    await button('Show the rest').click();
+    await button('Deny').click();
+    expect(await agent).toContain('deny');
+  });
+
+  it('a click that comes after an answer from elsewhere changes nothing, and the card says so', async () => {
+    const agent = test.ask('late', 'make late');
+    await button('Deny').waitFor();
+    const shown = Promise.withResolvers<undefined>();
+    await page.route('**/api/requests', (route) => shown.promise.then(() => route.continue()));
+    await page.route('**/answer', async (route) => {
+      await route.fetch({ postData: { answer: { option: 'allow' } } });
+      await route.continue();
+    });
+    await button('Deny').click();
+    await page.getByRole('alert').getByText('answered in the terminal or elsewhere').waitFor();
+    shown.resolve(undefined);
+    await page.getByText('Allowed elsewhere').waitFor();
+    expect(await agent).toContain('allow');
+    await page.unrouteAll({ behavior: 'wait' });
+  });
+
+  it('a question that aepkit cannot answer has no buttons, and names the command that changes this', async () => {
+    await test.tell('codex', 'attention.requested', { kind: 'permission', prompt: 'make', options: [{ id: 'allow', label: 'Allow' }], respond_via: ['oob'] }, 0, { agent: 'codex', id: 'asked' });
+    await page.getByText('aep hooks install codex --hold 60').hover();
+    expect(await button('Allow').count()).toBe(0);
+    await test.tell('codex', 'attention.answered', { answer: {}, via: 'oob' }, 1, { agent: 'codex', subject: 'asked' });
+    await page.getByText('Answered in the terminal').waitFor();
+  });
+
+  it('title and icon of the tab count questions, and the browser notifies a person who has allowed it', async () => {
+    await page.evaluate(`document.hasFocus = () => false;
+      globalThis.Notification = class {
+        static shown = [];
+        static requestPermission = async () => 'granted';
+        constructor(title, { body }) { Notification.shown.push([title, body]); }
+      }; undefined`);
+    await page.keyboard.press('?');
+    await page.getByLabel('Notify me').click();
+    await page.keyboard.press('Escape');
+    const agent = test.ask('shop', 'make news');
+    await button('Deny').waitFor();
+    expect([await page.title(), await page.locator('link[rel=icon]').getAttribute('href')]).toEqual(['1 asks you · aepkit', '/assets/icon-1.svg']);
+    expect(await page.evaluate('Notification.shown')).toEqual([['shop asks you', 'make news']]);
+    await button('Deny, and say why').click();
+    await page.getByLabel('Reason').fill('Not today');
+    await button('Deny').click();
+    expect(await agent).toContain('Not today');
+  });
+});

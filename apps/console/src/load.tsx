@@ -1,0 +1,52 @@
+import type { VNode } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+
+import { errorText, get } from './api.js';
+import { connection } from './live.js';
+
+/** Answer of a route. After an error, `data` is the answer before. */
+export interface Loaded<T> {
+  readonly data?: T | undefined;
+  readonly error?: unknown;
+  readonly reload: () => void;
+}
+
+/**
+ * Loads a route, and again when `revision` changes or the collector is back. Changes neither delay a load nor add to it, however fast they come.
+ *
+ * @param path undefined loads nothing
+ * @param pauseMs time between an answer and the next request
+ */
+export function useLoad<T>(path: string | undefined, revision?: unknown, pauseMs = 0): Loaded<T> {
+  const [state, setState] = useState<Omit<Loaded<T>, 'reload'>>({});
+  const reload = useRef<() => Promise<void>>(undefined);
+  const { live } = connection.value;
+  useEffect(() => {
+    if (path === undefined) return;
+    const load = { isCurrent: true, isRunning: false, isDue: false };
+    reload.current = async () => {
+      load.isDue = true;
+      if (load.isRunning) return;
+      load.isRunning = true;
+      while (load.isDue && load.isCurrent) {
+        load.isDue = false;
+        const result = await get<T>(path).then((data) => ({ data }), (error: unknown) => ({ error }));
+        setState((known) => (load.isCurrent ? { data: known.data, ...result } : known));
+        await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      }
+      load.isRunning = false;
+    };
+    return () => void (load.isCurrent = false);
+  }, [path]);
+  useEffect(() => void reload.current?.(), [path, revision]);
+  useEffect(() => {
+    if (live && state.error !== undefined) void reload.current?.();
+  }, [live]);
+  return { ...state, reload: () => void reload.current?.() };
+}
+
+/** Says why something could not be loaded, and offers to try again. */
+export function LoadError({ error, reload }: Loaded<unknown>): VNode | null {
+  if (error === undefined) return null;
+  return <p class="trouble" role="alert">{errorText(error)} <button type="button" class="say" onClick={reload}>Try again</button></p>;
+}
