@@ -131,10 +131,12 @@ export interface EndpointFlags {
 export async function findEndpoint({ url, tokenFile }: EndpointFlags, env: Readonly<Record<string, string | undefined>> = process.env): Promise<Endpoint> {
   const endpoint = endpointOf(url, env);
   if (tokenFile !== undefined) return { url: endpoint.url, token: await readToken(tokenFile) };
-  const owner = await readOwnerToken(ownerTokenFile(usersCollector(env).data), { url: endpoint.url });
+  // Unless an address is named, it is the collector that runs, also if a flag gave it another port.
+  const isNamed = url !== undefined || Boolean(env.AEP_URL) || Boolean(env.AEP_PORT);
+  const owner = await readOwnerToken(ownerTokenFile(usersCollector(env).data), isNamed ? { url: endpoint.url } : {});
   if (owner === undefined) return endpoint;
   // A certificate may be for the name that was given.
-  return { url: owner.url.startsWith('https:') ? endpoint.url : new URL(owner.url).href, token: owner.token };
+  return { url: isNamed && owner.url.startsWith('https:') ? endpoint.url : new URL(owner.url).href, token: owner.token };
 }
 
 async function readToken(path: string): Promise<string> {
