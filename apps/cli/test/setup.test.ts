@@ -1,4 +1,4 @@
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -23,6 +23,12 @@ it.runIf(process.platform === 'linux')('aep setup connects agents, saves the ans
     expect(stdout).toMatch(new RegExp(`http://127.0.0.1:${port}/\\S*#code=\\S+\\n$`));
     expect(await readFile(home.file('.config/aepkit/config.toml'), 'utf8')).toBe('capture = "redacted"\nautostart = true\n');
     await expect(readFile(home.file('.gemini/settings.json'))).rejects.toThrow('ENOENT');
+    await mkdir(home.file('.claude/projects/shop'), { recursive: true });
+    const prompt = { type: 'user', uuid: 'u', sessionId: 'past', promptId: 'p', timestamp: new Date(Date.now() - 86_400_000).toISOString(), message: { role: 'user', content: 'Hello' } };
+    const reply = { ...prompt, type: 'assistant', uuid: 'a', requestId: 'r', message: { id: 'm', role: 'assistant', content: [{ type: 'text', text: 'Hi' }], stop_reason: 'end_turn' } };
+    await writeFile(home.file('.claude/projects/shop/past.jsonl'), `${JSON.stringify(prompt)}\n${JSON.stringify(reply)}\n`);
+    // The default answers, and no port: the command finds the collector that runs.
+    expect((await aep.run(['setup'], { input: '\n'.repeat(10), env: { PATH: '' } })).stdout).toContain('Imported 1 session');
     // Another start finds the one that runs.
     expect(await aep.run(['collector'], { env })).toMatchObject({ code: 0, stderr: expect.stringContaining('aepkit runs already') as string });
   } finally {

@@ -149,17 +149,18 @@ const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr, .sr *, svg *)'
 /** Returns violations of WCAG 2.2 AA in a part of the page: in both themes, on a wide screen and on a phone, at 200 % and at 320 px. */
 export async function accessibilityIssues(page: Page, selector = 'html'): Promise<string[]> {
   const issues: string[] = [];
+  const resize = (width: number, height: number): Promise<unknown> => page.setViewportSize({ width, height }).then(() => page.evaluate('new Promise(requestAnimationFrame)'));
   if (await page.evaluate<boolean>('globalThis.axe === undefined')) await page.evaluate(await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
   // A window of 1440 × 900 has half as many pixels at 200 %.
   for (const [width, height] of [[320, 700], [720, 450]] as const) {
-    await page.setViewportSize({ width, height });
+    await resize(width, height);
     if (await page.evaluate<boolean>('document.documentElement.scrollWidth > innerWidth')) issues.push(`${width} px: scrolls sideways`);
     issues.push(...(await page.evaluate<string[]>(CUT_TEXTS)).map((html) => `${width} px: cuts ${html}`));
   }
   // A theme changes only colours.
   const rules = { dark: ['color-contrast', 'link-in-text-block'], light: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'] };
   for (const width of [390, 1440]) {
-    await page.setViewportSize({ width, height: 900 });
+    await resize(width, 900);
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
       const options = JSON.stringify({ runOnly: rules[colorScheme], resultTypes: ['violations'], preload: false });

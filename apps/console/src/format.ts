@@ -1,4 +1,6 @@
-import { formatDuration } from '@aepkit/activity';
+import { formatDuration, visibleText as visible } from '@aepkit/activity';
+
+export { visible };
 
 /** Returns the length of a call: `0.4 s`, `39 s`. */
 export function callLength(ms: number): string {
@@ -35,13 +37,6 @@ export function timeWithSeconds(at: number): string {
 
 export function isSameDay(a: number, b: number): boolean {
   return new Date(a).toDateString() === new Date(b).toDateString();
-}
-
-/**
- * Shows control characters and characters that change the direction of text, which could hide what a command does. Line feeds and tabs stay.
- */
-export function visible(text: string): string {
-  return text.replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => `\\u${(found.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
 }
 
 /** Returns a message of the collector as a sentence. They start in lower case. */

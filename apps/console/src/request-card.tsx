@@ -73,7 +73,7 @@ export function RequestCard({ question, onAnswer }: RequestCardProps): VNode {
   );
 }
 
-/** Returns how much of a text is not shown: `36 more lines`. */
+/** Returns how much of a question is not shown: `36 more lines`. */
 function sizeOf(rest: string): string {
   const lines = rest.split('\n').length - 1;
   return lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character');

@@ -10,6 +10,7 @@ import { seen } from './since.js';
 
 /** An agent that works reports something more often. It may still run one long call. */
 const SILENT_MS = 300_000;
+const LONG_CALL_MS = 10_000;
 const MINUTE_MS = 60_000;
 
 /** One session in the list: state, name, what it does, and the last hour. Each field always has the same place. */
@@ -46,10 +47,12 @@ function titleWithoutPrompt({ turns, turn }: Session): string {
 function Doing({ session: { state, asks, doing, turn, lastAt, inferred } }: { readonly session: Session }): VNode {
   const shown = state === 'asks-you' ? asks : state === 'working' ? doing : null;
   if (shown !== null) {
+    const usualMs = state === 'working' ? (doing?.usualMs ?? 0) : 0;
     return (
       <p class={shown.tool === null ? 'last cut' : 'mono cut'}>
         {shown.tool !== null && <span class="tool">{visible(shown.tool)}</span>}
         {shown.text === null && state === 'working' && doing !== null ? <small>for {formatDuration(now.value - doing.startedAt)}</small> : visible(shown.text ?? '')}
+        {usualMs >= LONG_CALL_MS && <small> · last time {formatDuration(usualMs)}</small>}
       </p>
     );
   }

@@ -1,7 +1,7 @@
 export { activityOf, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
 export { overviewOf } from './session-overview.js';
-export { formatCount, formatDuration, STATE_NAMES } from './words.js';
+export { formatCount, formatDuration, STATE_NAMES, visibleText } from './words.js';
 export { readPermission } from './requests.js';
 export { QUIET_AFTER_MS, statusOf } from './status.js';
 export { textOfEvent } from './texts.js';

@@ -26,3 +26,8 @@ export function formatDuration(ms: number): string {
 export function formatCount(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
+
+/** Returns a string with codes such as `\u202e` for control and format characters, which could hide what a command does. Line feeds and tabs stay. */
+export function visibleText(text: string): string {
+  return text.replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => `\\u${(found.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
+}

@@ -8,11 +8,13 @@ import { settingsFile } from '@aepkit/config/folders';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError } from '../command.js';
+import { fetchJson, findEndpoint } from '../endpoint.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
 import { collectorLog, launchCollector } from '../start-collector.js';
 import { escapeText, painter, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
 import { paintedDiff } from './hooks.js';
+import { importPast } from './import-past.js';
 
 /** `aep setup`. */
 export const setupCommand = new Command('setup')
@@ -22,7 +24,7 @@ export const setupCommand = new Command('setup')
 /** Asks a question. Returns the answer in lower case. */
 type Ask = (question: string) => Promise<string>;
 
-/** `aep setup`: asks which agents to connect, what to store, and whether agents start the collector. Each answer applies immediately. */
+/** `aep setup`: asks which agents to connect, what to store, whether agents start the collector, and which past to import. Each answer applies immediately. */
 async function setup(): Promise<void> {
   const { saveSettings } = await import('@aepkit/collector');
   const sources = { env: process.env, userConfig: settingsFile() };
@@ -51,15 +53,17 @@ async function setup(): Promise<void> {
     if ((await findCollector(values.data)) === undefined) {
       if (!autostart) {
         await print('Now start aepkit: npm start in its folder, or aep collector. To start it whenever you log in: aep service install');
+        await print('Then bring in your past sessions: aep import --from all');
         return;
       }
       await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], process.env);
       if (!(await waitForCollector(values.data))) throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
     }
+    await offerImport(ask);
   } finally {
     reader.close();
   }
-  await print('aepkit runs. Open this address to see your agents, and to bring in past sessions:');
+  await print('aepkit runs. Open this address to see your agents:');
   await printConsoleAddress({});
 }
 
@@ -85,6 +89,14 @@ async function connectAgents(ask: Ask, data: string): Promise<void> {
   }
 }
 
+async function offerImport(ask: Ask): Promise<void> {
+  const { agents } = (await fetchJson(await findEndpoint({}), 'api/transcripts')) as { readonly agents: readonly { readonly newFiles: number }[] };
+  if (agents.every(({ newFiles }) => newFiles === 0)) return;
+  await print('\nWhich past sessions should aepkit bring in?\n  1  those of the last 30 days\n  2  all\n  3  none');
+  const period = await choose(ask, 'Choose 1, 2 or 3 [1]:', { '': { since: '30d' }, 1: { since: '30d' }, 2: {}, 3: null });
+  if (period !== null) await importPast({ from: 'all', ...period });
+}
+
 async function showProblems({ title, problems, notes }: HookStatus): Promise<void> {
   await print(problems.length === 0 ? `${title} is connected` : `${title} is connected, but:`);
   for (const text of [...problems, ...notes]) await print(`  ${escapeText(text)}`);
@@ -95,9 +107,9 @@ async function yes(ask: Ask, question: string, byDefault: boolean): Promise<bool
 }
 
 /** Asks until the answer is one of these words. */
-async function choose(ask: Ask, question: string, answers: Readonly<Record<string, boolean>>): Promise<boolean> {
+async function choose<T>(ask: Ask, question: string, answers: Readonly<Record<string, T>>): Promise<T> {
   for (;;) {
     const answer = await ask(question);
-    if (Object.hasOwn(answers, answer)) return answers[answer] === true;
+    if (Object.hasOwn(answers, answer)) return answers[answer] as T;
   }
 }

@@ -103,7 +103,7 @@ function Texts({ call, start, end }: Pick<Loaded, 'call' | 'start' | 'end'>): VN
       {inputText !== null && <CallText title={typeof command === 'string' ? 'Command' : isEdit ? 'File' : 'Input'} text={inputText} />}
       {isEdit && <EditText before={before} after={after} />}
       {error !== null && <CallText title={exit === null ? 'Error' : 'Output'} {...(exit === null ? {} : { note: `exit code ${exit[1]}` })} text={error.slice(exit?.[0].length ?? 0)} />}
-      {output !== null && <CallText title="Output" text={output} />}
+      {output === '' ? <p class="quiet">No output.</p> : output !== null && <CallText title="Output" text={output} />}
       {inputText === null && output === null && <p class="quiet">Input and output were not stored. <a href="/setup">Choose what to keep from now on</a></p>}
     </>
   );
@@ -141,5 +141,5 @@ function textOf(value: unknown): string | null {
   if (typeof command === 'string') return command;
   if (typeof path === 'string' && Object.keys(others).length === 0) return path;
   const printed = [stdout, stderr, output].filter((text): text is string => typeof text === 'string' && text !== '');
-  return printed.length > 0 ? printed.join('\n') : JSON.stringify(value, null, 2);
+  return printed.length > 0 || stdout === '' ? printed.join('\n') : JSON.stringify(value, null, 2);
 }

@@ -5,6 +5,7 @@ import type { Session } from '../api.js';
 import { time } from '../format.js';
 import { now } from '../live.js';
 import { useLoad } from '../load.js';
+import { windowSize } from './virtual-list.js';
 
 interface Data {
   readonly axis: readonly (readonly [time: number, x: number])[];
@@ -41,7 +42,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   const labels: { readonly x: number; readonly turn: Turn }[] = [];
   for (const turn of [...turns].reverse()) {
     const x = placeOf(axis, turn.startedAt);
-    if (Math.min(x - (labels.at(-1)?.x ?? -1), 1 - x) * innerWidth >= LABEL_PX) labels.push({ x, turn });
+    if (Math.min(x - (labels.at(-1)?.x ?? -1), 1 - x) * windowSize.value.width >= LABEL_PX) labels.push({ x, turn });
   }
   const [from, to] = sight === undefined ? [0, 0] : [at(sight[0]), Math.max(at(sight[0]) + 8, at(sight[1]))];
   const seek = (event: PointerEvent): void => {

@@ -39,7 +39,7 @@ export function TurnRow({ row, span, picked, isOpen, hrefOf, onFold }: RowProps)
     );
   }
   const { call, sameAs } = row;
-  const { startedAt, endedAt, outcome, tool, text, helper, ms } = call;
+  const { startedAt, endedAt, outcome, tool, text, helper, ms, linesAdded, linesRemoved } = call;
   return (
     <a data-row data-replace class={`row is-${outcome}${helper === null ? '' : ' in'}${picked ? ' picked' : ''}`} aria-current={picked ? 'true' : undefined} href={hrefOf(call)}>
       <time>{timeWithSeconds(startedAt)}</time>
@@ -47,6 +47,7 @@ export function TurnRow({ row, span, picked, isOpen, hrefOf, onFold }: RowProps)
       <span class="mono cut">{visible(tool)}</span>
       <span class="what">
         {text !== null && <span class="mono cut">{visible(text)}</span>}
+        {linesAdded !== null && <small>+{linesAdded} −{linesRemoved}</small>}
         {sameAs !== undefined && <small>same as {timeWithSeconds(sameAs)}</small>}
         {text === null && outcome === 'failed' && <small class="fail">failed</small>}
         {outcome === 'denied' && <small>denied</small>}

@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks';
 import { errorText, hasKey, send, type Session } from '../api.js';
 import { time, visible } from '../format.js';
 import { Icon } from '../icons.js';
-import { agentName, now, sessions } from '../live.js';
+import { agentName, now } from '../live.js';
 import { money } from '../trends/numbers.js';
 import { DeleteDialog } from './delete.js';
 
@@ -14,14 +14,11 @@ export function Title({ session, cost, onChange }: { readonly session: Session; 
   const [editing, setEditing] = useState(false);
   const [deleting, setDeleting] = useState(false);
   const [error, setError] = useState<string>();
-  const { key, name, agent, startedAt, model, turns, calls, failedCalls, waitedMs, inputTokens, outputTokens, pinned } = session;
+  const { key, name, agent, startedAt, model, branch, turns, calls, failedCalls, waitedMs, inputTokens, outputTokens, pinned } = session;
   const mark = async (marks: { readonly name: string | null } | { readonly pinned: boolean }): Promise<void> => {
     setEditing(false);
     try {
       await send('PUT', `sessions/${key}/marks`, marks);
-      const known = sessions.value.get(key);
-      // The list shows it now, not with the next Event of the session.
-      if (known !== undefined) sessions.value = new Map([...sessions.value, [key, { ...known, ...marks, name: ('name' in marks ? marks.name : undefined) ?? known.name }]]);
       setError(undefined);
       onChange();
     } catch (thrown) {
@@ -38,7 +35,7 @@ export function Title({ session, cost, onChange }: { readonly session: Session; 
       ) : (
         <h1 class="cut">{visible(name)}</h1>
       )}
-      <span class="quiet cut">{agentName(agent)} since {time(startedAt, now.value)}{model === null ? '' : `, ${visible(model)}`}</span>
+      <span class="quiet cut">{agentName(agent)} since {time(startedAt, now.value)}{model === null ? '' : `, ${visible(model)}`}{branch === null ? '' : `, on ${visible(branch)}`}</span>
       {hasKey() && !editing && <button type="button" class="say" onClick={() => setEditing(true)}>Rename</button>}
       {hasKey() && !editing && <button type="button" class="say" aria-pressed={pinned === true} onClick={() => void mark({ pinned: pinned !== true })}>{pinned === true ? 'Unpin' : 'Pin'}</button>}
       {hasKey() && !editing && <button type="button" class="say" onClick={() => setDeleting(true)}>Delete</button>}

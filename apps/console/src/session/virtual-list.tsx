@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
@@ -5,6 +6,10 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 const EXTRA = 16;
 /** Browsers cannot lay out much higher elements. In a longer list, the rows move faster than the scrollbar. */
 const MAX_PX = 8_000_000;
+
+/** Size of the window in pixels. Components that read it are drawn again when it changes. */
+export const windowSize = signal({ width: innerWidth, height: innerHeight });
+addEventListener('resize', () => (windowSize.value = { width: innerWidth, height: innerHeight }));
 
 interface VirtualListProps {
   readonly total: number;
@@ -25,7 +30,7 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
   const height = rowHeight();
   const excessPx = Math.max(0, total * height - MAX_PX);
   /** Pixels of rows that are skipped for each pixel of scrolling. */
-  const skipRate = excessPx / (MAX_PX - innerHeight);
+  const skipRate = excessPx / (MAX_PX - windowSize.value.height);
 
   const measure = (): void => {
     if (list.current === null) return;
@@ -42,11 +47,7 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
   useEffect(() => {
     measure();
     addEventListener('scroll', measure, ANY_SCROLL);
-    addEventListener('resize', measure);
-    return () => {
-      removeEventListener('scroll', measure, ANY_SCROLL);
-      removeEventListener('resize', measure);
-    };
+    return () => removeEventListener('scroll', measure, ANY_SCROLL);
   });
   useLayoutEffect(() => {
     if (target === undefined || list.current === null) return;
