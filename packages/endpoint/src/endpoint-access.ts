@@ -1,17 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { Access, type AdmitOptions, parseTokenFile, type Principal, type RequestInfo, singleToken, type TokenEntry } from '@aepkit/access';
+import { Access, type AdmitOptions, parseTokenFile, type Principal, type RequestInfo, type Scope, singleToken, type TokenEntry } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
+import { RouteError } from '@aepkit/envelope/internal';
 import { errorCode, readPrivateFile } from '@aepkit/spool/files';
 
 import { EndpointError, reason } from './errors.js';
-import { RateLimits } from './limits.js';
+import { RateLimits, type Watermarks } from './limits.js';
 
 /** Options of {@link EndpointAccess}. */
 export interface EndpointAccessOptions {
   /** Settings in force. */
   readonly values: EndpointValues;
   readonly tokens: readonly TokenEntry[];
+  readonly watermarks: Watermarks;
   /** Key with all rights, that of the owner included. */
   readonly ownerKey?: string | undefined;
 }
@@ -25,10 +27,11 @@ interface Admitted {
 /** The access rules of an endpoint. All routes and bindings ask them, so rate limits and revocation need no code there. */
 export class EndpointAccess extends Access {
   readonly rates: RateLimits;
+  readonly #watermarks: Watermarks;
   readonly #admitted = new WeakMap<object, Admitted>();
 
   /** @throws AccessConfigError */
-  constructor({ values, tokens, ownerKey }: EndpointAccessOptions) {
+  constructor({ values, tokens, watermarks, ownerKey }: EndpointAccessOptions) {
     super({
       host: values.host,
       // Error messages name the port, and 0 is none.
@@ -44,6 +47,7 @@ export class EndpointAccess extends Access {
       queryTokens: values['query-tokens'],
       publicDiscovery: !values['private-discovery'],
     });
+    this.#watermarks = watermarks;
     this.rates = new RateLimits((tokenId) => this.principalOf(tokenId)?.rate ?? values['rate-limit']);
   }
 
@@ -52,6 +56,14 @@ export class EndpointAccess extends Access {
     const principal = super.authenticate(request, options);
     this.rates.countRequest(principal);
     if (request.incoming !== undefined) this.#admitted.set(request.incoming, { request, options, principal });
+    return principal;
+  }
+
+  /** Also throws RouteError `overloaded`. The hub would reject the Events as well, but only after they have taken memory. */
+  override admit(request: RequestInfo, scope: Scope, options?: AdmitOptions): Principal {
+    const principal = super.admit(request, scope, options);
+    const { problem } = this.#watermarks;
+    if (scope === 'emit' && problem !== undefined) throw new RouteError(503, 'overloaded', problem, { 'retry-after': '1' });
     return principal;
   }
 

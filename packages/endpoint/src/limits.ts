@@ -12,6 +12,8 @@ const BURST_SECONDS = 10;
 const MB = 1024 ** 2;
 /** Share of the available memory that an endpoint uses by default. */
 const MEMORY_SHARE = 0.9;
+/** Shortest time between two forced garbage collections, in milliseconds. */
+const COLLECT_MS = 10_000;
 
 /**
  * Limits how fast each configured token can send. A request counts as one, or as the number of its Events. A large batch is accepted whole, and
@@ -78,6 +80,7 @@ export class Watermarks {
   readonly #values: WatermarkValues;
   readonly #log: EndpointLog;
   readonly #defaultMemoryBytes = MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  #collectedAt = -Infinity;
 
   constructor(values: WatermarkValues, log: EndpointLog) {
     this.#values = values;
@@ -86,20 +89,40 @@ export class Watermarks {
 
   /** Updates {@link Watermarks.problem}, and logs a change. Never rejects. */
   async measure(): Promise<void> {
-    const { data, 'min-free-mb': minFreeMb = 0, 'max-memory-mb': maxMemoryMb } = this.#values;
+    const { data, 'min-free-mb': minFreeMb = 0 } = this.#values;
     const disk = data === undefined ? undefined : await statfs(data).catch(() => undefined);
     // Some network file systems report no size.
     this.freeBytes = disk === undefined || disk.blocks === 0 ? undefined : disk.bavail * disk.bsize;
-    // It fails if no file descriptor is left.
-    this.memoryBytes = await ownMemoryBytes().catch(() => this.memoryBytes);
     let problem: string | undefined;
-    if (this.memoryBytes > (maxMemoryMb * MB || this.#defaultMemoryBytes)) problem = 'memory is almost used up. Raise max-memory-mb, or lower max-connections and queue-bytes';
+    if (await this.#exceedsMemory()) problem = 'memory is almost used up. Raise max-memory-mb, or lower max-connections and queue-bytes';
     if ((this.freeBytes ?? Infinity) < minFreeMb * MB) problem = 'the disk is almost full. Free some space, or lower min-free-mb';
     if (problem === this.problem) return;
     this.problem = problem;
     if (problem === undefined) this.#log.warn({}, 'accepting Events again');
     else this.#log.error({ freeBytes: this.freeBytes, memoryBytes: this.memoryBytes }, `rejecting new Events: ${problem}`);
   }
+
+  async #exceedsMemory(): Promise<boolean> {
+    // It fails if no file descriptor is left.
+    this.memoryBytes = await ownMemoryBytes().catch(() => this.memoryBytes);
+    if (this.memoryBytes <= (this.#values['max-memory-mb'] * MB || this.#defaultMemoryBytes)) return false;
+    if (performance.now() - this.#collectedAt >= COLLECT_MS) {
+      this.#collectedAt = performance.now();
+      // Node can be built without the inspector.
+      collectGarbage().catch(() => undefined);
+    }
+    return true;
+  }
+}
+
+/** Without new Events, V8 would keep its garbage for minutes, and the endpoint would reject Events for that long. The session opens no port. */
+async function collectGarbage(): Promise<void> {
+  const { Session } = await import('node:inspector/promises');
+  const session = new Session();
+  session.connect();
+  await session.post('HeapProfiler.collectGarbage');
+  // V8 holds a lock during the answer, which `disconnect` needs.
+  setImmediate(() => session.disconnect());
 }
 
 /** The resident size includes up to gigabytes of the mapped history. Linux takes those pages back when it needs them, so they do not count. */

@@ -124,7 +124,8 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   const tokenFile = values['token-file'] ?? options.tokenFile;
   const tokenText = await readTokenFile(tokenFile, values['token-file'] === undefined);
   const ownerKey = ownerTokenFile === undefined ? undefined : createOwnerToken();
-  const access = new EndpointAccess({ values, tokens: parseTokens(tokenText, values.token), ownerKey });
+  const watermarks = new Watermarks(values, log);
+  const access = new EndpointAccess({ values, tokens: parseTokens(tokenText, values.token), watermarks, ownerKey });
   const store = await options.open();
   const { id, events, check } = store;
   const started: Lifecycle[] = [];
@@ -164,7 +165,6 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   };
   try {
     const chain = new OwnChain(id);
-    const watermarks = new Watermarks(values, log);
     await watermarks.measure();
     const authenticates = (values.token ?? tokenFile ?? ownerKey) !== undefined;
     const hub = (serving = new EndpointHub({ chain, role, events, access, authenticates, watermarks, values, log, onRejected }));

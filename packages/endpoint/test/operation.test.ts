@@ -52,7 +52,8 @@ it.each([
 ])('beyond %s an endpoint rejects Events with 503, is alive but not ready, and recovers', async (key, value) => {
   await using server = await serve([], { [key]: value });
   const statuses = () => Promise.all(['/livez', '/readyz', '/stream?live=0'].map(async (path) => (await server.get(path)).status));
-  const rejected = await server.post();
+  // If the body were read, this would be a 400.
+  const rejected = await server.post(undefined, []);
   expect([rejected.status, rejected.headers.get('retry-after'), await rejected.text()]).toEqual([503, '1', expect.stringContaining(key)]);
   expect([await statuses(), server.stats().ingested]).toEqual([[200, 503, 200], 0]);
   await server.reload({ [key]: 0 });
