@@ -1,14 +1,13 @@
 import { Command } from '@commander-js/extra-typings';
 
 import { EXIT, type FlagsOf, withExitCode } from '../command.js';
-import { AGENT } from '../conformance/probe.js';
-import { type CheckResult, runChecks } from '../conformance/run-checks.js';
+import type { CheckResult } from '../conformance/run-checks.js';
 import { endpointOf, findEndpoint } from '../endpoint.js';
 import { positive, TOKEN_FLAG } from '../flags.js';
 import { clip, escapeText, painter, print, say } from '../terminal.js';
 
 const AFTER_HELP = `
-The checks store Events of the agent ${AGENT}, so prefer an endpoint that you can throw away.
+The checks store Events of the agent aep-conformance, so prefer an endpoint that you can throw away.
 The token needs the scopes emit, observe and control. Exit code 1 means that a check failed.
 
 Example: aep conformance http://127.0.0.1:8787`;
@@ -28,6 +27,7 @@ conformanceCommand.action(withExitCode(checkEndpoint));
 async function checkEndpoint(url: string, { token, json, exhaust, timeout, ...flags }: FlagsOf<typeof conformanceCommand>): Promise<number> {
   if (token !== undefined) say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
   const endpoint = token === undefined ? await findEndpoint({ ...flags, url }) : endpointOf(url, { AEP_TOKEN: token });
+  const { runChecks } = await import('../conformance/run-checks.js');
   const checks: CheckResult[] = [];
   const counts = { passed: 0, failed: 0, skipped: 0 };
   const paint = painter(process.stdout);
