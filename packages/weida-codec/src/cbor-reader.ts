@@ -1,7 +1,6 @@
+import { invalidUtf8At, readText } from './bytes.js';
 import { WeidaError, type WeidaErrorCode } from './errors.js';
-import { readText } from './read-text.js';
-import { joinUint, type Uint } from './uint.js';
-import { invalidUtf8At } from './utf8.js';
+import { joinUint, type Uint } from './integers.js';
 
 /** Maximum nesting of containers with content in a skipped value (weida §5 D3). */
 const MAX_DEPTH = 8;

@@ -1,5 +1,5 @@
-import { type Uint } from './uint.js';
-import { utf8Length, writeUtf8 } from './utf8.js';
+import { utf8Length, writeUtf8 } from './bytes.js';
+import { type Uint } from './integers.js';
 
 /**
  * Larger than any header, because all texts and lists are limited. Three lists of 64 integers and two guarantee sets take less than 2 KiB,

@@ -1,7 +1,6 @@
-import { APPLICATION_CODE, type ApplicationCode } from './application-code.js';
-import { type DataFrame } from './data-frame.js';
-import { ERROR_CODE, type ErrorFrame } from './error-frame.js';
-import { LEVEL } from './level.js';
+import { APPLICATION_CODE, type ApplicationCode, ERROR_CODE, LEVEL } from './codes.js';
+import { type DataFrame, type ErrorFrame, type Frame } from './frames.js';
+import { type Uint } from './integers.js';
 
 /** What is registered at a path, or `undefined` for nothing. */
 export type Registration = 'puller' | 'subscriber' | 'acceptor' | 'queue' | 'replier' | 'publisher' | undefined;
@@ -74,4 +73,42 @@ function refuse(transfer: TransferKind, registration: Registration, refusal: Ref
   // Local connections have no code for stopping a transfer, and one-way paths cannot answer (OPEN-27).
   if (transfer === 'local') return registration !== undefined && SERVES[registration].exchange ? { action: 'refuse', code, reply } : { action: 'refuse', code };
   return refusal === 'rejected' ? { action: 'refuse', code, reply } : { action: 'refuse', code, stop: code, reply };
+}
+
+/** State of an exchange, as seen by the requester. */
+export type ExchangeOutcome =
+  /** `received` means that the transport of the peer has the whole request. The application may still reject it. */
+  | { readonly state: 'open'; readonly received: boolean }
+  | { readonly state: 'replied'; readonly reply: DataFrame }
+  /** `error` is a name of {@link ERROR_CODE}, or `unknown`. */
+  | { readonly state: 'failed'; readonly error: keyof typeof ERROR_CODE | 'unknown'; readonly frame: ErrorFrame };
+
+/**
+ * Returns the state of an exchange (weida §6.3, §9.1, §9.2). Every ERROR means failure, even after a receipt. The message of an ERROR is only for
+ * people.
+ *
+ * @param frame the frame on the reply half, if there is one
+ * @param receipt whether the whole request was acknowledged
+ */
+export function exchangeOutcome(frame: Frame | undefined, receipt = false): ExchangeOutcome {
+  if (frame?.kind === 'DATA') return { state: 'replied', reply: frame };
+  if (frame?.kind !== 'ERROR') return { state: 'open', received: receipt };
+  const name = (Object.keys(ERROR_CODE) as (keyof typeof ERROR_CODE)[]).find((key) => ERROR_CODE[key] === frame.code);
+  return { state: 'failed', error: name ?? 'unknown', frame };
+}
+
+/** The reply for an exchange that was accepted but dropped without an answer, followed by FIN (weida §9.4). */
+export const NO_REPLY: ErrorFrame = Object.freeze({ kind: 'ERROR', code: ERROR_CODE.noReply });
+
+/** What is known about a one-way transfer. Both can be true, because the receipt can arrive before a rejection (weida §9.2). */
+export interface TransferOutcome {
+  /** Whether the transport of the peer has received all bytes. Says nothing about its application. */
+  readonly received: boolean;
+  /** The code of `STOP_SENDING`, if one arrived. The rejection of a small transfer can go unnoticed. */
+  readonly refused: Uint | undefined;
+}
+
+/** Combines the receipt and the rejection of a one-way transfer. */
+export function transferOutcome(receipt: boolean, stop?: Uint): TransferOutcome {
+  return { received: receipt, refused: stop };
 }

@@ -1,18 +1,11 @@
 import { CborWriter } from './cbor-writer.js';
-import { writeCredit } from './credit-frame.js';
-import { writeCursor } from './cursor-frame.js';
-import { writeData, type DataFrame } from './data-frame.js';
-import { writeError } from './error-frame.js';
-import { WeidaEncodeError } from './errors.js';
-import { FRAME_KINDS } from './frame-kind.js';
-import { type Frame } from './frame.js';
-import { type GuaranteeSet } from './guarantee-set.js';
-import { invalidField } from './header-fields.js';
-import { writeHello } from './hello-frame.js';
+import { writeData } from './data-header.js';
+import { invalidField, WeidaEncodeError } from './errors.js';
+import { type DataFrame, type Frame, FRAME_KINDS, openersOf, type StreamRole } from './frames.js';
+import { type GuaranteeSet } from './guarantees.js';
+import { writeCredit, writeCursor, writeError, writeHello, writeSubscription } from './headers.js';
 import { DEFAULT_MAX_HEADER_BYTES } from './limits.js';
-import { type Agreed } from './negotiate.js';
-import { openersOf, type StreamRole } from './stream-guard.js';
-import { writeSubscription } from './subscription-frame.js';
+import { type Agreed } from './negotiation.js';
 
 /** Options of {@link encodeFrame}. */
 export interface EncodeOptions {

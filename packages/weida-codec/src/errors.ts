@@ -116,3 +116,8 @@ export class WeidaEncodeError extends Error {
     this.clause = clause;
   }
 }
+
+/** Creates an error for a member that cannot be encoded. */
+export function invalidField(field: string, clause: string, detail: string): WeidaEncodeError {
+  return new WeidaEncodeError('invalid-field', field, clause, detail);
+}

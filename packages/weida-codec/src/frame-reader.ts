@@ -1,14 +1,11 @@
-import { type CursorRecord } from './cursor-record.js';
-import { readHeader } from './decode-header.js';
+import { checkOctets } from './bytes.js';
+import { isLevel } from './codes.js';
 import { WeidaError } from './errors.js';
-import { FRAME_KINDS, isHeaderOnly, type FrameKind } from './frame-kind.js';
-import { type Frame } from './frame.js';
-import { isLevel } from './level.js';
+import { type Frame, FRAME_KINDS, type FrameKind, isHeaderOnly, StreamGuard, type StreamRole } from './frames.js';
+import { readHeader } from './headers.js';
+import { type Uint, VarintReader } from './integers.js';
 import { resolveHeaderLimit } from './limits.js';
-import { checkOctets } from './octets.js';
-import { StreamGuard, type StreamRole } from './stream-guard.js';
-import { type Uint } from './uint.js';
-import { VarintReader } from './varint.js';
+import { type CursorRecord } from './reports.js';
 
 const MAGIC = 0x57;
 const NONE: readonly FrameEvent[] = Object.freeze([]);
@@ -252,4 +249,49 @@ export class FrameReader {
     this.#state = 'offset';
     return undefined;
   }
+}
+
+/** A decoded stream. */
+export interface DecodedFrame {
+  readonly frame: Frame;
+  /** Payload of DATA, as a view. Empty for all other kinds. */
+  readonly payload: Uint8Array;
+  /** Records of CURSOR. Empty for all other kinds. */
+  readonly records: readonly CursorRecord[];
+}
+
+/**
+ * Decodes a complete stream.
+ *
+ * @throws {@link WeidaError} like {@link FrameReader}; `TypeError` if the argument is not a `Uint8Array`
+ */
+export function decodeFrame(stream: Uint8Array, options?: Omit<FrameReaderOptions, 'hold'>): DecodedFrame {
+  checkOctets(stream);
+  const reader = new FrameReader({ ...options, hold: false });
+  let frame: Frame | undefined;
+  let payload = stream.subarray(0, 0);
+  const records: CursorRecord[] = [];
+  for (const event of reader.push(stream)) {
+    if (event.type === 'frame') frame = event.frame;
+    else if (event.type === 'payload') payload = event.bytes;
+    else records.push(event.record);
+  }
+  reader.end();
+  // Cannot happen: a stream without a complete header has thrown an error above.
+  if (frame === undefined) throw new WeidaError('truncated-header', stream.length, 'OPEN-14', 'the header is missing');
+  return { frame, payload, records };
+}
+
+/**
+ * Reads a stream of chunks with a {@link FrameReader} and yields its events. Leaving the loop closes the source.
+ *
+ * @throws {@link WeidaError} like {@link FrameReader.push} and {@link FrameReader.end}
+ */
+export async function* readFrame(source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, options?: FrameReaderOptions): AsyncGenerator<FrameEvent, void, undefined> {
+  const reader = new FrameReader(options);
+  for await (const chunk of source) {
+    yield* reader.push(chunk);
+    if (reader.finished) return;
+  }
+  reader.end();
 }

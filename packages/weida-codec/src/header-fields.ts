@@ -1,9 +1,10 @@
+import { utf8Length } from './bytes.js';
+import { type CborReader } from './cbor-reader.js';
 import { type CborWriter } from './cbor-writer.js';
-import { WeidaEncodeError } from './errors.js';
-import { isUint, type Uint } from './uint.js';
-
-/** Maximum length of texts in bytes (weida §6). */
-export const CAP = { endpoint: 512, contentType: 256, traceparent: 128, tracestate: 512, topic: 256, filter: 256, message: 1024 } as const;
+import { invalidField, WeidaEncodeError } from './errors.js';
+import { isUint, type Uint } from './integers.js';
+import { CAP } from './limits.js';
+import { filterIssue } from './topic-filter.js';
 
 type TextField = keyof typeof CAP;
 
@@ -52,13 +53,26 @@ export function writeUints(writer: CborWriter, key: number, field: string, value
   return length;
 }
 
-/** Creates an error for a member that cannot be encoded. */
-export function invalidField(field: string, clause: string, detail: string): WeidaEncodeError {
-  return new WeidaEncodeError('invalid-field', field, clause, detail);
-}
-
 /** Returns the first missing key. `seen` has a bit for each key that was read. */
 export function missingKey(seen: number, required: number): number {
   for (let key = 0; key < required; key++) if ((seen & (1 << key)) === 0) return key;
   return -1;
+}
+
+/** Reads a topic filter and checks its syntax (weida §6.4). */
+export function readFilter(reader: CborReader): string {
+  const filter = reader.text(CAP.filter);
+  const issue = filterIssue(filter);
+  if (issue !== undefined) {
+    const at = reader.at - utf8Length(filter.slice(issue.index));
+    return reader.failAt(at, issue.code, issue.clause, issue.detail);
+  }
+  return filter;
+}
+
+/** Writes a topic filter with key 1. Throws if it is invalid. */
+export function writeFilter(writer: CborWriter, filter: unknown): void {
+  writeText(writer, 1, 'filter', filter);
+  const issue = filterIssue(String(filter));
+  if (issue !== undefined) throw invalidField('filter', issue.clause, issue.detail);
 }

@@ -100,3 +100,6 @@ export function resolveHeaderLimit(value: number | undefined): number {
   if (!(Number.isSafeInteger(limit) && limit > 0 && limit <= 0x4000_0000)) throw new RangeError('maxHeaderBytes must be an integer from 1 to 2^30');
   return limit;
 }
+
+/** Maximum length of texts in bytes (weida §6). */
+export const CAP = { endpoint: 512, contentType: 256, traceparent: 128, tracestate: 512, topic: 256, filter: 256, message: 1024 } as const;

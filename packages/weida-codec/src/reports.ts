@@ -1,10 +1,56 @@
-import { APPLICATION_CODE } from './application-code.js';
-import { Cursor } from './cursor.js';
-import { MAX_REPORT } from './data-frame.js';
-import { WeidaEncodeError } from './errors.js';
-import { invalidField } from './header-fields.js';
-import { isLevel } from './level.js';
-import { isUint, plainUint, type Uint } from './uint.js';
+import { APPLICATION_CODE, isLevel } from './codes.js';
+import { MAX_REPORT } from './data-header.js';
+import { invalidField, WeidaEncodeError } from './errors.js';
+import { isUint, MAX_VARINT, plainUint, type Uint, writeVarint } from './integers.js';
+
+/** A record of a CURSOR stream: a level, and how much of the payload has reached it (weida §6.7). */
+export interface CursorRecord {
+  /** 0 to 5, or 16 and above. */
+  readonly level: Uint;
+  /** Number of payload bytes, counted from its start. */
+  readonly offset: Uint;
+}
+
+/**
+ * Encodes a record as two QUIC varints, at most 16 bytes.
+ *
+ * @throws {@link WeidaEncodeError} `invalid-field` for a level from 6 to 15 and for values above 2^62−1
+ */
+export function encodeRecord(record: CursorRecord): Uint8Array {
+  const { level, offset } = record;
+  if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) throw invalidField('level', 'W-343', 'a record cannot have this level');
+  if (!isUint(offset) || offset > MAX_VARINT) throw invalidField('offset', 'W-333', 'the offset must be an integer up to 2^62-1');
+  const bytes = new Uint8Array(16);
+  return bytes.slice(0, writeVarint(offset, bytes, writeVarint(level, bytes, 0)));
+}
+
+/**
+ * The progress of a payload as reported by its receiver (weida §6.7): the largest offset of each requested level. Repeated or smaller
+ * offsets and other levels are ignored. A level may never be reported.
+ */
+export class Cursor {
+  readonly #offsets = new Map<Uint, Uint | undefined>();
+
+  /** @param ordered the `report` of the DATA header */
+  constructor(ordered: readonly Uint[]) {
+    for (const level of ordered) this.#offsets.set(plainUint(level), undefined);
+  }
+
+  /** Handles a record. Returns whether its level has progressed. */
+  record(record: CursorRecord): boolean {
+    const level = plainUint(record.level);
+    if (!this.#offsets.has(level)) return false;
+    const offset = this.#offsets.get(level);
+    if (offset !== undefined && record.offset <= offset) return false;
+    this.#offsets.set(level, plainUint(record.offset));
+    return true;
+  }
+
+  /** Returns the number of bytes that have reached a level, or `undefined` if nothing was reported. */
+  at(level: Uint): Uint | undefined {
+    return this.#offsets.get(plainUint(level));
+  }
+}
 
 /** A requested report: the members for the DATA header, and the cursor that collects its records. */
 export interface ReportOrder {

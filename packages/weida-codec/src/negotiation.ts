@@ -1,8 +1,54 @@
-import { APPLICATION_CODE } from './application-code.js';
-import { beyondCore, type GuaranteeDimension, type GuaranteeSet } from './guarantee-set.js';
-import { type HelloFrame } from './hello-frame.js';
-import { shortfall } from './shortfall.js';
-import { plainUint, type Uint } from './uint.js';
+import { APPLICATION_CODE } from './codes.js';
+import { type FrameKind, type HelloFrame } from './frames.js';
+import { beyondCore, type GuaranteeDimension, type GuaranteeSet, shortfall } from './guarantees.js';
+import { plainUint, type Uint } from './integers.js';
+import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
+
+/** The wire version. */
+export const WIRE_VERSION = 0;
+
+/** The ALPN token of weida over QUIC. */
+export const ALPN = 'weida/0';
+
+/** Options of {@link hello}. */
+export interface HelloOptions {
+  /** Maximum size of an accepted header in bytes. Default: {@link DEFAULT_MAX_HEADER_BYTES}. */
+  readonly maxHeaderBytes?: Uint | undefined;
+  /** Suggested number of simultaneous incoming transfers. Default: 1024. */
+  readonly maxTransfers?: Uint | undefined;
+  readonly offered?: GuaranteeSet | undefined;
+  /**
+   * Guarantees that the peer must reach. A missing set requires core levels. So by default, offered values of `backpressure` and
+   * `producerNaming` outside core, and `acknowledgement` 0, are also required (OPEN-11).
+   */
+  readonly required?: GuaranteeSet | undefined;
+}
+
+/** Creates the HELLO of a peer that supports weida 0 and no capabilities. */
+export function hello(options: HelloOptions = {}): HelloFrame {
+  const { offered } = options;
+  const least = leastRequired(offered ?? {});
+  const required: GuaranteeSet | undefined = options.required === undefined && Object.keys(least).length === 0 ? undefined : { ...least, ...options.required };
+  return {
+    kind: 'HELLO',
+    versions: [WIRE_VERSION],
+    maxHeaderBytes: options.maxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES,
+    maxTransfers: options.maxTransfers ?? DEFAULT_CONNECTION_LIMITS.maxConcurrentBidiStreams,
+    capabilities: [],
+    requiredCapabilities: [],
+    ...(offered && { guaranteesOffered: offered }),
+    ...(required && { guaranteesRequired: required }),
+  };
+}
+
+/** Returns the minimum that a peer with this offer must require. An empty set would require core levels, which it does not offer (OPEN-11). */
+function leastRequired({ acknowledgement, backpressure, producerNaming }: GuaranteeSet): GuaranteeSet {
+  return {
+    ...(acknowledgement === 0 && { acknowledgement }),
+    ...((backpressure ?? 0) !== 0 && { backpressure }),
+    ...((producerNaming ?? 0) !== 0 && { producerNaming }),
+  };
+}
 
 /** The negotiated properties of a connection. */
 export interface Agreed {
@@ -113,4 +159,44 @@ function weaker<V extends number>(ours: V, theirs: V): V {
 function shorter(ours: Uint | undefined, theirs: Uint | undefined): Uint | undefined {
   if (ours === undefined || theirs === undefined) return ours ?? theirs;
   return ours < theirs ? ours : theirs;
+}
+
+/** What to do with a stream of a known kind: read it, keep it waiting after its preamble, or ignore it. */
+export type Arrival = 'process' | 'park' | 'ignore';
+
+/**
+ * Tracks whether the HELLO of the peer has arrived (weida §2.2). Streams that arrive earlier must wait. Sockets and timers belong to the
+ * transport.
+ */
+export class HelloGate {
+  readonly #ours: HelloFrame;
+  #outcome: Negotiation | undefined;
+
+  constructor(ours: HelloFrame) {
+    this.#ours = ours;
+  }
+
+  /** The result, after the HELLO of the peer was processed. */
+  get outcome(): Negotiation | undefined {
+    return this.#outcome;
+  }
+
+  /**
+   * Returns what to do with a stream of this kind. A second HELLO is read, because invalid data must still be detected, but has no other
+   * effect (OPEN-12). After a failed negotiation, all streams are ignored.
+   */
+  arrival(kind: FrameKind): Arrival {
+    if (this.#outcome === undefined) return kind === 'HELLO' ? 'process' : 'park';
+    return this.#outcome.ok ? 'process' : 'ignore';
+  }
+
+  /** Processes the HELLO of the peer. If the result is `ok`, continue with the waiting streams. A second HELLO has no effect. */
+  hello(theirs: HelloFrame): Negotiation {
+    return (this.#outcome ??= negotiate(this.#ours, theirs));
+  }
+
+  /** Call this after `helloTimeoutMs`. Returns the code for closing the connection, or `undefined` if HELLO has arrived. */
+  timeout(): typeof APPLICATION_CODE.negotiationFailed | undefined {
+    return this.#outcome === undefined ? APPLICATION_CODE.negotiationFailed : undefined;
+  }
 }

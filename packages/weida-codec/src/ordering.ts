@@ -1,5 +1,69 @@
+import { isUint, plainUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
-import { plainUint, type Uint } from './uint.js';
+import { type Agreed } from './negotiation.js';
+
+/** Numbers the messages of a scope from 0 (OPEN-15). All copies of a message have the same number (weida §6.2). */
+export class SequenceCounter {
+  #next = 0;
+
+  /** Returns the number of the next message. */
+  next(): number {
+    return this.#next++;
+  }
+}
+
+/** What a sequence number means. */
+export type SequenceVerdict =
+  /** The next number, or the first one of its scope. */
+  | { readonly type: 'next' }
+  /** `missing` numbers were skipped. They may still arrive. */
+  | { readonly type: 'gap'; readonly missing: Uint }
+  /** Not above an earlier number: late, or a copy. */
+  | { readonly type: 'late' }
+  /** There is no number, or no order per producer was negotiated. */
+  | { readonly type: 'ignored' }
+  /** The scope is not tracked, because there are too many. */
+  | { readonly type: 'untracked' };
+
+/** Options of {@link SequenceTracker}. */
+export interface SequenceTrackerOptions {
+  /** Maximum number of scopes per connection. `Infinity` turns the limit off. Default: 1024. */
+  readonly maxScopes?: number | undefined;
+}
+
+/**
+ * Finds gaps in the numbers of each scope, which is a path or topic (weida §6.2, `ordering` 1). A gap is not an error, because messages can
+ * arrive in any order.
+ */
+export class SequenceTracker {
+  readonly #numbered: boolean;
+  readonly #maxScopes: number;
+  readonly #highest = new Map<string, Uint>();
+
+  constructor(agreed: Agreed, options: SequenceTrackerOptions = {}) {
+    const { ordering } = agreed.guarantees;
+    this.#numbered = ordering === 1 || ordering === 2;
+    this.#maxScopes = resolveLimit('maxScopes', options.maxScopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes);
+  }
+
+  /** Number of tracked scopes. */
+  get scopes(): number {
+    return this.#highest.size;
+  }
+
+  /** Returns what the number of a received message means. */
+  observe(scope: string, sequence: Uint | undefined): SequenceVerdict {
+    if (!this.#numbered || sequence === undefined || !isUint(sequence)) return { type: 'ignored' };
+    const highest = this.#highest.get(scope);
+    if (highest === undefined && this.#highest.size >= this.#maxScopes) return { type: 'untracked' };
+    if (highest !== undefined && sequence <= highest) return { type: 'late' };
+    this.#highest.set(scope, sequence);
+    if (highest === undefined) return { type: 'next' };
+    const missing = BigInt(sequence) - BigInt(highest) - 1n;
+    if (missing === 0n) return { type: 'next' };
+    return { type: 'gap', missing: plainUint(missing) };
+  }
+}
 
 /** A message in its order, or after missing ones. */
 export interface Released<T> {
@@ -125,4 +189,49 @@ export class ReorderBuffer<T> {
 
 function descending(numbers: Iterable<bigint>): bigint[] {
   return [...numbers].sort((a, b) => (a > b ? -1 : 1));
+}
+
+/** Options of {@link DedupWindow}. */
+export interface DedupWindowOptions {
+  /** How long an identity is remembered, in milliseconds: the negotiated `dedupWindowMs`. */
+  readonly windowMs: number;
+  /** Maximum number of identities. The oldest is dropped first. `Infinity` turns the limit off. Default: 4096. */
+  readonly maxEntries?: number | undefined;
+  /** Monotonic clock in milliseconds. Default: `performance.now`. */
+  readonly now?: (() => number) | undefined;
+}
+
+/** Remembers the identities of recent messages, for `deduplication` 1 (weida §10). */
+export class DedupWindow {
+  readonly #windowMs: number;
+  readonly #maxEntries: number;
+  readonly #now: () => number;
+  /** Time at which each identity was first seen, oldest first. */
+  readonly #seen = new Map<string, number>();
+
+  constructor(options: DedupWindowOptions) {
+    if (!(options.windowMs >= 0)) throw new RangeError('windowMs must not be negative');
+    this.#windowMs = options.windowMs;
+    this.#maxEntries = resolveLimit('maxEntries', options.maxEntries, DEFAULT_CONNECTION_LIMITS.maxDedupEntries);
+    this.#now = options.now ?? (() => performance.now());
+  }
+
+  /** Number of remembered identities. */
+  get size(): number {
+    return this.#seen.size;
+  }
+
+  /** Returns whether the identity is new, and remembers it. */
+  admit(identity: string): boolean {
+    const now = this.#now();
+    for (const [old, since] of this.#seen) {
+      if (now - since < this.#windowMs) break;
+      this.#seen.delete(old);
+    }
+    if (this.#seen.has(identity)) return false;
+    this.#seen.set(identity, now);
+    const [oldest] = this.#seen.keys();
+    if (this.#seen.size > this.#maxEntries && oldest !== undefined) this.#seen.delete(oldest);
+    return true;
+  }
 }

@@ -1,6 +1,6 @@
 import { type CborReader } from './cbor-reader.js';
 import { type CborWriter } from './cbor-writer.js';
-import { isUint, plainUint, type Uint } from './uint.js';
+import { isUint, plainUint, type Uint } from './integers.js';
 
 /** Levels of `delivery`, weakest first (weida §6.5). */
 export const DELIVERY: { readonly bestEffort: 0; readonly atMostOnce: 1; readonly atLeastOnce: 2 } = Object.freeze({ bestEffort: 0, atMostOnce: 1, atLeastOnce: 2 });
@@ -46,7 +46,7 @@ interface Dimension {
 }
 
 /** Dimensions by their keys. */
-export const DIMENSIONS: readonly Dimension[] = [
+const DIMENSIONS: readonly Dimension[] = [
   { name: 'delivery', most: 2, core: 0, clause: 'W-288' },
   { name: 'acknowledgement', most: 5, core: 1, clause: 'W-289' },
   { name: 'durability', most: 1, core: undefined, clause: 'W-290' },
@@ -141,4 +141,23 @@ export function writeGuarantees(writer: CborWriter, set: GuaranteeSet): void {
     writer.uint(value);
   }
   writer.endMap(start);
+}
+
+/**
+ * Returns the first dimension in which `effective` does not reach `required` (weida §2.3 step 6). A missing dimension has its core level.
+ * Do not pass durability or replicas that only one side declared.
+ */
+export function shortfall(effective: GuaranteeSet, required: GuaranteeSet): GuaranteeDimension | undefined {
+  if ((effective.delivery ?? 0) < (required.delivery ?? 0)) return 'delivery';
+  if ((effective.acknowledgement ?? 1) < (required.acknowledgement ?? 1)) return 'acknowledgement';
+  if (required.durability !== undefined && (effective.durability ?? -1) < required.durability) return 'durability';
+  if (required.replicas !== undefined && (effective.replicas ?? 0) < required.replicas) return 'replicas';
+  if ((effective.ordering ?? 0) < (required.ordering ?? 0)) return 'ordering';
+  if ((effective.deduplication ?? 0) < (required.deduplication ?? 0)) return 'deduplication';
+  // Durable deduplication has no window, which is better than any window.
+  if (required.dedupWindowMs !== undefined && (effective.dedupWindowMs ?? Infinity) < required.dedupWindowMs) return 'dedupWindowMs';
+  if ((effective.backpressure ?? 0) !== (required.backpressure ?? 0)) return 'backpressure';
+  if ((effective.producerNaming ?? 0) !== (required.producerNaming ?? 0)) return 'producerNaming';
+  if ((effective.controlIsolated ?? 0) < (required.controlIsolated ?? 0)) return 'controlIsolated';
+  return undefined;
 }

@@ -1,48 +1,16 @@
+import { isOctets } from './bytes.js';
 import { type CborReader } from './cbor-reader.js';
 import { type CborWriter } from './cbor-writer.js';
-import { WeidaEncodeError } from './errors.js';
-import { CAP, invalidField, writeText, writeUint, writeUints } from './header-fields.js';
-import { isCompletionLevel, isLevel, type CompletionLevel } from './level.js';
-import { isOctets } from './octets.js';
-import { type Uint } from './uint.js';
+import { type CompletionLevel, isCompletionLevel, isLevel } from './codes.js';
+import { invalidField, WeidaEncodeError } from './errors.js';
+import { type DataFrame } from './frames.js';
+import { writeText, writeUint, writeUints } from './header-fields.js';
+import { type Uint } from './integers.js';
+import { CAP } from './limits.js';
 
 /** Maximum number of levels in `report` (weida §6.2 R3). */
 export const MAX_REPORT = 16;
 const PRODUCER_BYTES = 32;
-
-/**
- * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but a stream that starts a transfer needs `endpoint`;
- * {@link StreamGuard} checks that. Decoded frames only have the members that were sent.
- */
-export interface DataFrame {
-  readonly kind: 'DATA';
-  /** Path of the receiver, at most 512 bytes. */
-  readonly endpoint?: string | undefined;
-  /** Announced size of the payload in bytes. It can be wrong, so do not allocate memory for it. */
-  readonly contentLen?: Uint | undefined;
-  /** At most 256 bytes. */
-  readonly contentType?: string | undefined;
-  /** At most 128 bytes. Can be invalid; use {@link traceContext}. */
-  readonly traceparent?: string | undefined;
-  /** At most 512 bytes. */
-  readonly tracestate?: string | undefined;
-  /** At most 256 bytes. Has no special characters. */
-  readonly topic?: string | undefined;
-  /** Number of the message, if the connection negotiated an order per producer. */
-  readonly sequence?: Uint | undefined;
-  /** Digest of the producer, exactly 32 bytes, if it is not the peer. */
-  readonly producer?: Uint8Array | undefined;
-  /** Level reached for the answered message. If it is missing, nothing is known, which differs from 0. */
-  readonly achieved?: CompletionLevel | undefined;
-  /** Id of the cursor stream that will report, from 1. Requires `report`. */
-  readonly reportId?: Uint | undefined;
-  /** Levels to report, ascending, at most 16. */
-  readonly report?: readonly Uint[] | undefined;
-  /** 0 reports progress, 1 only the end. 0 is the default and never written. */
-  readonly reportMode?: 0 | 1 | undefined;
-  /** How often a queue has delivered the message, including this time. 1 is the default and never written. */
-  readonly deliveryAttempt?: Uint | undefined;
-}
 
 /** Reads the header of a DATA. */
 export function readData(reader: CborReader): DataFrame {
@@ -188,4 +156,33 @@ function writeDeliveryAttempt(writer: CborWriter, attempt: Uint): void {
   if (attempt === 0 || attempt === 0n) throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
   if (attempt === 1 || attempt === 1n) return;
   writeUint(writer, 12, 'deliveryAttempt', attempt);
+}
+
+/** W3C Trace Context of a transfer. Pass it on unchanged. */
+export interface TraceContext {
+  readonly traceparent: string;
+  /** The received value, unchanged. */
+  readonly tracestate?: string;
+}
+
+const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:$|-)/;
+
+/**
+ * Returns the trace context of a frame, or `undefined` if it is missing or invalid (weida §6.2). This package never creates one. To send a
+ * context, set the members of the DATA frame.
+ */
+export function traceContext(frame: Pick<DataFrame, 'traceparent' | 'tracestate'>): TraceContext | undefined {
+  const { traceparent, tracestate } = frame;
+  if (traceparent === undefined || !TRACEPARENT.test(traceparent)) return undefined;
+  // Version 00 has exactly four fields.
+  if (traceparent.startsWith('00') && traceparent.length !== 55) return undefined;
+  return tracestate === undefined ? { traceparent } : { traceparent, tracestate };
+}
+
+/**
+ * Returns whether a queue has delivered the message before, so that it may be a duplicate (weida §6.2). This does not mean that an earlier
+ * delivery failed.
+ */
+export function mayBeDuplicate(frame: Pick<DataFrame, 'deliveryAttempt'>): boolean {
+  return (frame.deliveryAttempt ?? 1) > 1;
 }

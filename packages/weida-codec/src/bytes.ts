@@ -1,0 +1,126 @@
+/**
+ * Throws `TypeError` if a value is not a `Uint8Array`. Otherwise, an `ArrayBuffer` would look empty, and a string like invalid data of the peer.
+ * Arrays of other realms are accepted.
+ */
+export function checkOctets(value: unknown): asserts value is Uint8Array {
+  if (!isOctets(value)) throw new TypeError('the data must be a Uint8Array');
+}
+
+/** Returns whether a value is a `Uint8Array` of any realm. */
+export function isOctets(value: unknown): value is Uint8Array {
+  return value instanceof Uint8Array || (ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === '[object Uint8Array]');
+}
+
+/** Returns the index of the first byte in `bytes[from..to)` that is not valid UTF-8 (RFC 3629), or -1. */
+export function invalidUtf8At(bytes: Uint8Array, from: number, to: number): number {
+  let at = from;
+  while (at < to) {
+    const lead = bytes[at] ?? 0;
+    if (lead < 0x80) {
+      at++;
+      continue;
+    }
+    const more = lead < 0xc2 ? 0 : lead < 0xe0 ? 1 : lead < 0xf0 ? 2 : lead < 0xf5 ? 3 : 0;
+    if (more === 0 || at + more >= to) return at;
+    const second = bytes[at + 1] ?? 0;
+    const least = lead === 0xe0 ? 0xa0 : lead === 0xf0 ? 0x90 : 0x80;
+    const most = lead === 0xed ? 0x9f : lead === 0xf4 ? 0x8f : 0xbf;
+    if (second < least || second > most) return at;
+    for (let i = 2; i <= more; i++) if (((bytes[at + i] ?? 0) & 0xc0) !== 0x80) return at;
+    at += more + 1;
+  }
+  return -1;
+}
+
+/** Returns the length of a text in UTF-8 bytes, or -1 if it contains half of a surrogate pair. */
+export function utf8Length(text: string): number {
+  let octets = 0;
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit < 0x80) octets += 1;
+    else if (unit < 0x800) octets += 2;
+    else if (unit < 0xd800 || unit > 0xdfff) octets += 3;
+    else {
+      const next = text.charCodeAt(i + 1);
+      // After the end of the text, `next` is NaN and all comparisons are false.
+      if (unit > 0xdbff || !(next >= 0xdc00 && next <= 0xdfff)) return -1;
+      octets += 4;
+      i++;
+    }
+  }
+  return octets;
+}
+
+/** Writes a valid text at `at` and returns the index after it. */
+export function writeUtf8(text: string, bytes: Uint8Array, at: number): number {
+  for (let i = 0; i < text.length; i++) {
+    const point = text.codePointAt(i) ?? 0;
+    if (point < 0x80) bytes[at++] = point;
+    else if (point < 0x800) {
+      bytes[at++] = 0xc0 | (point >> 6);
+      bytes[at++] = 0x80 | (point & 0x3f);
+    } else {
+      if (point < 0x1_0000) bytes[at++] = 0xe0 | (point >> 12);
+      else {
+        i++;
+        bytes[at++] = 0xf0 | (point >> 18);
+        bytes[at++] = 0x80 | ((point >> 12) & 0x3f);
+      }
+      bytes[at++] = 0x80 | ((point >> 6) & 0x3f);
+      bytes[at++] = 0x80 | (point & 0x3f);
+    }
+  }
+  return at;
+}
+
+/** Up to this length, building the string directly is faster than the decoder. */
+const SHORT = 24;
+
+let decoder: { decode(bytes: Uint8Array): string } | undefined;
+
+/** Returns the text in `bytes[from..to)`, or `undefined` if it is not valid UTF-8. */
+export function readText(bytes: Uint8Array, from: number, to: number): string | undefined {
+  if (to - from <= SHORT) {
+    const text = shortAscii(bytes, from, to);
+    if (text !== undefined) return text;
+  }
+  // Keep a byte-order mark, because topics are compared exactly.
+  decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+  try {
+    return decoder.decode(bytes.subarray(from, to));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns a short ASCII text, or `undefined`. Handles eight bytes per call. */
+function shortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
+  let text = '';
+  for (let at = from; at < to; at += 8) {
+    const part = asciiPart(bytes, at, to - at);
+    if (part === undefined) return undefined;
+    text = at === from ? part : text + part;
+  }
+  return text;
+}
+
+/** Returns the text of up to eight bytes. */
+function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {
+  const a = bytes[at] ?? 0;
+  if (left === 1) return a > 0x7f ? undefined : String.fromCharCode(a);
+  const b = bytes[at + 1] ?? 0;
+  if (left === 2) return (a | b) > 0x7f ? undefined : String.fromCharCode(a, b);
+  const c = bytes[at + 2] ?? 0;
+  if (left === 3) return (a | b | c) > 0x7f ? undefined : String.fromCharCode(a, b, c);
+  const d = bytes[at + 3] ?? 0;
+  if (left === 4) return (a | b | c | d) > 0x7f ? undefined : String.fromCharCode(a, b, c, d);
+  const e = bytes[at + 4] ?? 0;
+  const high = a | b | c | d | e;
+  if (left === 5) return high > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e);
+  const f = bytes[at + 5] ?? 0;
+  if (left === 6) return (high | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
+  const g = bytes[at + 6] ?? 0;
+  if (left === 7) return (high | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);
+  const h = bytes[at + 7] ?? 0;
+  return (high | f | g | h) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g, h);
+}

@@ -1,0 +1,166 @@
+import { type CompletionLevel } from './codes.js';
+import { WeidaError } from './errors.js';
+import { type GuaranteeSet } from './guarantees.js';
+import { type Uint } from './integers.js';
+
+/** Frame kinds by their names in the specification. */
+export type FrameKind = 'HELLO' | 'DATA' | 'ERROR' | 'SUBSCRIBE' | 'UNSUBSCRIBE' | 'CREDIT' | 'CURSOR';
+
+/** Frame kinds by number. All other numbers are invalid (weida §4). */
+export const FRAME_KINDS: readonly FrameKind[] = Object.freeze(['HELLO', 'DATA', 'ERROR', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR']);
+
+/** Returns whether the stream ends after the header, which is true for all kinds except DATA and CURSOR (weida §4). */
+export function isHeaderOnly(kind: FrameKind): boolean {
+  return kind !== 'DATA' && kind !== 'CURSOR';
+}
+
+/** HELLO, kind 0: what a side supports, accepts, offers and requires (weida §6.1). */
+export interface HelloFrame {
+  readonly kind: 'HELLO';
+  /** Supported wire versions in any order, at most 64. */
+  readonly versions: readonly Uint[];
+  /** Maximum size in bytes of a header that the sender accepts. */
+  readonly maxHeaderBytes: Uint;
+  /** Suggested number of simultaneous incoming transfers. Not enforced. */
+  readonly maxTransfers: Uint;
+  /** Offered capability codes, at most 64. None is defined yet. */
+  readonly capabilities: readonly Uint[];
+  /** Capability codes that the peer must support, at most 64. */
+  readonly requiredCapabilities: readonly Uint[];
+  /** A missing or empty set means core levels. */
+  readonly guaranteesOffered?: GuaranteeSet | undefined;
+  /** Must not exceed `guaranteesOffered` in any dimension. */
+  readonly guaranteesRequired?: GuaranteeSet | undefined;
+}
+
+/**
+ * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but a stream that starts a transfer needs `endpoint`;
+ * {@link StreamGuard} checks that. Decoded frames only have the members that were sent.
+ */
+export interface DataFrame {
+  readonly kind: 'DATA';
+  /** Path of the receiver, at most 512 bytes. */
+  readonly endpoint?: string | undefined;
+  /** Announced size of the payload in bytes. It can be wrong, so do not allocate memory for it. */
+  readonly contentLen?: Uint | undefined;
+  /** At most 256 bytes. */
+  readonly contentType?: string | undefined;
+  /** At most 128 bytes. Can be invalid; use {@link traceContext}. */
+  readonly traceparent?: string | undefined;
+  /** At most 512 bytes. */
+  readonly tracestate?: string | undefined;
+  /** At most 256 bytes. Has no special characters. */
+  readonly topic?: string | undefined;
+  /** Number of the message, if the connection negotiated an order per producer. */
+  readonly sequence?: Uint | undefined;
+  /** Digest of the producer, exactly 32 bytes, if it is not the peer. */
+  readonly producer?: Uint8Array | undefined;
+  /** Level reached for the answered message. If it is missing, nothing is known, which differs from 0. */
+  readonly achieved?: CompletionLevel | undefined;
+  /** Id of the cursor stream that will report, from 1. Requires `report`. */
+  readonly reportId?: Uint | undefined;
+  /** Levels to report, ascending, at most 16. */
+  readonly report?: readonly Uint[] | undefined;
+  /** 0 reports progress, 1 only the end. 0 is the default and never written. */
+  readonly reportMode?: 0 | 1 | undefined;
+  /** How often a queue has delivered the message, including this time. 1 is the default and never written. */
+  readonly deliveryAttempt?: Uint | undefined;
+}
+
+/** ERROR, kind 2: sent instead of a reply (weida §6.3). */
+export interface ErrorFrame {
+  readonly kind: 'ERROR';
+  /** One of {@link ERROR_CODE}. Unknown codes are errors too. */
+  readonly code: Uint;
+  /** Explanation for people, at most 1024 bytes. */
+  readonly message?: string | undefined;
+}
+
+/** SUBSCRIBE, kind 3, and UNSUBSCRIBE, kind 4. Both have the same header (weida §6.4). */
+export interface SubscriptionFrame<K extends 'SUBSCRIBE' | 'UNSUBSCRIBE' = 'SUBSCRIBE' | 'UNSUBSCRIBE'> {
+  readonly kind: K;
+  /** Path of the publisher or queue, at most 512 bytes. */
+  readonly endpoint: string;
+  /** A topic filter, at most 256 bytes. Its syntax is checked. An empty one matches all topics. */
+  readonly filter: string;
+}
+
+/** CREDIT, kind 5: the total number of messages that a subscription accepts (weida §6.6). */
+export interface CreditFrame {
+  readonly kind: 'CREDIT';
+  /** Path of the queue, at most 512 bytes. */
+  readonly endpoint: string;
+  /** Filter of the subscription, at most 256 bytes. Empty for the whole queue. */
+  readonly filter: string;
+  /** Total since the subscription started, not an increment. 2^64−1 means no limit. */
+  readonly limit: Uint;
+}
+
+/** CURSOR, kind 6: the start of a stream with {@link CursorRecord}s about one payload (weida §6.7). */
+export interface CursorFrame {
+  readonly kind: 'CURSOR';
+  /** The id from the DATA header. */
+  readonly reportId: Uint;
+}
+
+/** A frame of weida 0. */
+export type Frame = HelloFrame | DataFrame | ErrorFrame | SubscriptionFrame<'SUBSCRIBE'> | SubscriptionFrame<'UNSUBSCRIBE'> | CreditFrame | CursorFrame;
+
+/**
+ * Where a frame arrives. On QUIC: a `uni` stream, or the `initiating` or `reply` half of a bidirectional stream. On a local transport: a
+ * `control`, `transfer` or `reverse` connection, and the `reply` direction of the last two.
+ */
+export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer' | 'reverse';
+
+const UNI: readonly FrameKind[] = ['HELLO', 'DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR'];
+
+/** Frame kinds that can start each stream, with the clause. */
+const OPENERS: Readonly<Record<StreamRole, { readonly kinds: readonly FrameKind[]; readonly clause: string }>> = {
+  uni: { kinds: UNI, clause: 'W-143' },
+  initiating: { kinds: ['DATA'], clause: 'W-144' },
+  reply: { kinds: ['DATA', 'ERROR'], clause: 'W-145' },
+  control: { kinds: ['HELLO'], clause: 'W-030' },
+  transfer: { kinds: UNI.filter((kind) => kind !== 'HELLO'), clause: 'W-032' },
+  reverse: { kinds: ['DATA'], clause: 'W-044' },
+};
+
+/** Returns the frame kinds that can start a stream of this role. Throws `TypeError` for an unknown role. */
+export function openersOf(role: StreamRole): { readonly kinds: readonly FrameKind[]; readonly clause: string } {
+  if (!Object.hasOwn(OPENERS, role)) throw new TypeError(`unknown stream role: ${role}`);
+  return OPENERS[role];
+}
+
+/** Checks which frames a stream carries (weida §4.1). A {@link FrameReader} with the option `stream` uses it automatically. */
+export class StreamGuard {
+  readonly role: StreamRole;
+  #opened = false;
+
+  constructor(role: StreamRole) {
+    openersOf(role);
+    this.role = role;
+  }
+
+  /**
+   * Checks the frame kind.
+   *
+   * @throws {@link WeidaError} `frame-not-allowed` if this kind cannot start the stream, and for a second frame
+   */
+  open(kind: FrameKind): void {
+    const { kinds, clause } = openersOf(this.role);
+    if (this.#opened) throw new WeidaError('frame-not-allowed', 1, 'W-145', 'the stream has a second frame');
+    if (!kinds.includes(kind)) throw new WeidaError('frame-not-allowed', 1, clause, `${kind} is not allowed on a stream of kind ${this.role}`);
+    this.#opened = true;
+  }
+
+  /**
+   * Checks that a DATA which starts a transfer has an endpoint.
+   *
+   * @param at position of the header in the stream. Default: 3
+   * @throws {@link WeidaError} `missing-endpoint`
+   */
+  header(frame: Frame, at = 3): void {
+    if (frame.kind !== 'DATA' || this.role === 'reply' || frame.endpoint !== undefined) return;
+    const clause = this.role === 'initiating' ? 'W-208' : 'W-207';
+    throw new WeidaError('missing-endpoint', at, clause, 'DATA has no endpoint');
+  }
+}

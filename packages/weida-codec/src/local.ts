@@ -1,0 +1,201 @@
+import { checkOctets } from './bytes.js';
+import { WeidaError } from './errors.js';
+import { joinUint, MAX_UINT, type Uint } from './integers.js';
+
+/** Size of a group token in bytes. */
+export const GROUP_TOKEN_BYTES = 16;
+
+/**
+ * Start of a connection over a local socket or named pipe (weida §2.1). The answer to `control` is the group token, followed by HELLO in
+ * both directions. `transfer` carries one stream. `reverse` waits until the acceptor uses it.
+ */
+export type LocalPreamble = { readonly role: 'control' } | { readonly role: 'transfer' | 'reverse'; readonly token: Uint8Array };
+
+const ROLES: ReadonlyMap<string, number> = new Map([['transfer', 2], ['reverse', 3]]);
+
+/**
+ * Encodes a local preamble: `0x01`, or `0x02` or `0x03` and the token.
+ *
+ * @throws `RangeError` for a token that does not have 16 bytes; `TypeError` for an unknown role
+ */
+export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
+  if (preamble.role === 'control') return Uint8Array.of(1);
+  if (preamble.token.length !== GROUP_TOKEN_BYTES) throw new RangeError(`a group token must have ${GROUP_TOKEN_BYTES} bytes`);
+  const octet = ROLES.get(preamble.role);
+  if (octet === undefined) throw new TypeError('unknown role of a local connection');
+  return Uint8Array.of(octet, ...preamble.token);
+}
+
+/** Reads a local preamble from chunks of any size. */
+export class LocalPreambleReader {
+  readonly #token = new Uint8Array(GROUP_TOKEN_BYTES);
+  #role: 'transfer' | 'reverse' | undefined;
+  #filled = 0;
+  #done = false;
+  #failure: WeidaError | undefined;
+
+  /**
+   * Reads the next bytes. Returns the preamble and the bytes after it when it is complete, and `undefined` before.
+   *
+   * @throws {@link WeidaError} `local-preamble` for an unknown first byte, and at every later call. Close the connection and ignore its data.
+   */
+  push(chunk: Uint8Array): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } | undefined {
+    if (this.#failure !== undefined) throw this.#failure;
+    checkOctets(chunk);
+    if (this.#done) throw new TypeError('the preamble is already complete');
+    let at = 0;
+    if (this.#role === undefined) {
+      if (chunk.length === 0) return undefined;
+      const octet = chunk[at++] ?? 0;
+      if (octet < 1 || octet > 3) {
+        throw (this.#failure = new WeidaError('local-preamble', 0, 'W-028', `a local connection starts with the unknown byte ${octet}`));
+      }
+      if (octet === 1) return this.#complete({ role: 'control' }, chunk.subarray(at));
+      this.#role = octet === 2 ? 'transfer' : 'reverse';
+    }
+    const taken = chunk.subarray(at, at + GROUP_TOKEN_BYTES - this.#filled);
+    this.#token.set(taken, this.#filled);
+    this.#filled += taken.length;
+    if (this.#filled < GROUP_TOKEN_BYTES) return undefined;
+    return this.#complete({ role: this.#role, token: this.#token }, chunk.subarray(at + taken.length));
+  }
+
+  #complete(preamble: LocalPreamble, rest: Uint8Array): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } {
+    this.#done = true;
+    return { preamble, rest };
+  }
+}
+
+/** Information of the operating system about the peer of a local connection. Not available for peers in the same process. */
+export interface LocalCredentials {
+  /** User id or SID. */
+  readonly user: string | number;
+  /** Process id, if the platform reports it. Never used for authorization. */
+  readonly pid?: number | undefined;
+}
+
+/** A control connection, for checking further connections of the same peer. */
+export interface LocalGroup {
+  readonly token: Uint8Array;
+  readonly credentials: LocalCredentials;
+  /** False after the control connection has closed. The end of its stream after HELLO does not close it (OPEN-20). */
+  readonly live: boolean;
+}
+
+/**
+ * Returns whether a transfer or reverse connection belongs to a group (weida §2.1). It must have the token of an open control connection,
+ * and the same user. Otherwise, ignore everything it sends. Compares tokens in constant time.
+ */
+export function belongsToGroup(token: Uint8Array, credentials: LocalCredentials, group: LocalGroup | undefined): boolean {
+  if (token.length !== GROUP_TOKEN_BYTES || group?.token.length !== GROUP_TOKEN_BYTES) return false;
+  // Two peers without a known user are not the same.
+  const user: unknown = credentials.user;
+  if (user === undefined) return false;
+  let difference = 0;
+  for (let i = 0; i < token.length; i++) difference |= (token[i] ?? 0) ^ (group.token[i] ?? 0);
+  return difference === 0 && group.live && user === group.credentials.user && credentials.pid === group.credentials.pid;
+}
+
+const NONE: readonly PipeEvent[] = Object.freeze([]);
+
+/** A chunk of a named pipe (weida §2.1). */
+export type PipeEvent =
+  /** Bytes of the stream, as a view of the pushed data. Chunk boundaries have no meaning. */
+  | { readonly type: 'payload'; readonly bytes: Uint8Array }
+  /** The stream is complete. */
+  | { readonly type: 'fin' }
+  /** The stream was aborted. `code` is an {@link ApplicationCode} or a code of a later version. */
+  | { readonly type: 'reset'; readonly code: Uint };
+
+/**
+ * Encodes a complete chunk. FIN and RESET are only possible between payload chunks.
+ *
+ * @throws `RangeError` for a payload of 2^32 bytes or more, and for a code above 2^64−1; `TypeError` for an unknown chunk
+ */
+export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
+  if (chunk.type === 'fin') return Uint8Array.of(1);
+  if (chunk.type === 'reset') {
+    const bytes = new Uint8Array(9);
+    const code = BigInt(chunk.code);
+    if (code < 0n || code > MAX_UINT) throw new RangeError('the code must be an unsigned 64-bit integer');
+    bytes[0] = 2;
+    new DataView(bytes.buffer).setBigUint64(1, code, true);
+    return bytes;
+  }
+  checkOctets(chunk.bytes);
+  const { length } = chunk.bytes;
+  if (length > 0xffff_ffff) throw new RangeError('a chunk must be shorter than 2^32 bytes');
+  const bytes = new Uint8Array(5 + length);
+  new DataView(bytes.buffer).setUint32(1, length, true);
+  bytes.set(chunk.bytes, 5);
+  return bytes;
+}
+
+/** Reads one direction of a named pipe from chunks of any size. Allocates no memory for announced lengths. */
+export class PipeReader {
+  #state: 'kind' | 'length' | 'payload' | 'code' | 'ended' = 'kind';
+  #high = 0;
+  #low = 0;
+  #count = 0;
+  #left = 0;
+  #position = 0;
+  #end: 'fin' | 'reset' | undefined;
+  #failure: WeidaError | undefined;
+
+  /** How the stream has ended, or `undefined`. If the pipe closes before that, the stream was aborted (OPEN-21). */
+  get ended(): 'fin' | 'reset' | undefined {
+    return this.#end;
+  }
+
+  /**
+   * Reads the next bytes. Ignores everything after a FIN or RESET.
+   *
+   * @throws {@link WeidaError} `pipe-chunk` for an unknown kind of chunk, and at every later call, because the next chunk cannot be found
+   */
+  push(input: Uint8Array): readonly PipeEvent[] {
+    if (this.#failure !== undefined) throw this.#failure;
+    checkOctets(input);
+    let events: PipeEvent[] | undefined;
+    let i = 0;
+    while (i < input.length && this.#state !== 'ended') {
+      if (this.#state === 'payload') {
+        const bytes = input.subarray(i, i + this.#left);
+        (events ??= []).push({ type: 'payload', bytes });
+        i += bytes.length;
+        this.#left -= bytes.length;
+        if (this.#left === 0) this.#state = 'kind';
+        continue;
+      }
+      const event = this.#octet(input[i] ?? 0, this.#position + i);
+      i++;
+      if (event !== undefined) (events ??= []).push(event);
+    }
+    this.#position += input.length;
+    return events ?? NONE;
+  }
+
+  #octet(octet: number, at: number): PipeEvent | undefined {
+    if (this.#state === 'kind') {
+      if (octet > 2) throw (this.#failure = new WeidaError('pipe-chunk', at, 'W-054', `unknown chunk kind ${octet}`));
+      this.#high = this.#low = this.#count = 0;
+      this.#state = octet === 0 ? 'length' : octet === 1 ? 'ended' : 'code';
+      if (octet !== 1) return undefined;
+      this.#end = 'fin';
+      return { type: 'fin' };
+    }
+    // Little-endian: each byte is more significant than the previous one.
+    if (this.#count < 4) this.#low = (this.#low | (octet << (8 * this.#count))) >>> 0;
+    else this.#high = (this.#high | (octet << (8 * (this.#count - 4)))) >>> 0;
+    this.#count++;
+    if (this.#state === 'length') {
+      if (this.#count < 4) return undefined;
+      this.#left = this.#low;
+      this.#state = this.#left === 0 ? 'kind' : 'payload';
+      return undefined;
+    }
+    if (this.#count < 8) return undefined;
+    this.#state = 'ended';
+    this.#end = 'reset';
+    return { type: 'reset', code: joinUint(this.#high, this.#low) };
+  }
+}
