@@ -32,45 +32,9 @@ export function invalidUtf8At(bytes: Uint8Array, from: number, to: number): numb
   return -1;
 }
 
-/** Returns the length of a text in UTF-8 bytes, or -1 if it contains half of a surrogate pair. */
+/** Returns the length of a well-formed string in UTF-8, in bytes. */
 export function utf8Length(text: string): number {
-  let octets = 0;
-  for (let i = 0; i < text.length; i++) {
-    const unit = text.charCodeAt(i);
-    if (unit < 0x80) octets += 1;
-    else if (unit < 0x800) octets += 2;
-    else if (unit < 0xd800 || unit > 0xdfff) octets += 3;
-    else {
-      const next = text.charCodeAt(i + 1);
-      // After the end of the text, `next` is NaN and all comparisons are false.
-      if (unit > 0xdbff || !(next >= 0xdc00 && next <= 0xdfff)) return -1;
-      octets += 4;
-      i++;
-    }
-  }
-  return octets;
-}
-
-/** Writes a valid text at `at` and returns the index after it. */
-export function writeUtf8(text: string, bytes: Uint8Array, at: number): number {
-  for (let i = 0; i < text.length; i++) {
-    const point = text.codePointAt(i) ?? 0;
-    if (point < 0x80) bytes[at++] = point;
-    else if (point < 0x800) {
-      bytes[at++] = 0xc0 | (point >> 6);
-      bytes[at++] = 0x80 | (point & 0x3f);
-    } else {
-      if (point < 0x1_0000) bytes[at++] = 0xe0 | (point >> 12);
-      else {
-        i++;
-        bytes[at++] = 0xf0 | (point >> 18);
-        bytes[at++] = 0x80 | ((point >> 12) & 0x3f);
-      }
-      bytes[at++] = 0x80 | ((point >> 6) & 0x3f);
-      bytes[at++] = 0x80 | (point & 0x3f);
-    }
-  }
-  return at;
+  return /^[ -~]*$/.test(text) ? text.length : new TextEncoder().encode(text).length;
 }
 
 /** Up to this length, building the string directly is faster than the decoder. */
@@ -80,10 +44,8 @@ let decoder: { decode(bytes: Uint8Array): string } | undefined;
 
 /** Returns the text in `bytes[from..to)`, or `undefined` if it is not valid UTF-8. */
 export function readText(bytes: Uint8Array, from: number, to: number): string | undefined {
-  if (to - from <= SHORT) {
-    const text = shortAscii(bytes, from, to);
-    if (text !== undefined) return text;
-  }
+  const text = to - from <= SHORT ? shortAscii(bytes, from, to) : undefined;
+  if (text !== undefined) return text;
   // Keep a byte-order mark, because topics are compared exactly.
   decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {

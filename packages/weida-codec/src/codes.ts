@@ -33,8 +33,3 @@ export const APPLICATION_LEVEL_FLOOR = 16;
 export function isLevel(level: Uint): boolean {
   return level <= LEVEL.processed || level >= APPLICATION_LEVEL_FLOOR;
 }
-
-/** Returns whether this is a valid value of `achieved`: 0 to 5. */
-export function isCompletionLevel(level: Uint): level is CompletionLevel {
-  return level <= LEVEL.processed;
-}

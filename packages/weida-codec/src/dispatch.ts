@@ -1,6 +1,5 @@
 import { APPLICATION_CODE, type ApplicationCode, ERROR_CODE, LEVEL } from './codes.js';
 import { type DataFrame, type ErrorFrame, type Frame } from './frames.js';
-import { type Uint } from './integers.js';
 
 /** What is registered at a path, or `undefined` for nothing. */
 export type Registration = 'puller' | 'subscriber' | 'acceptor' | 'queue' | 'replier' | 'publisher' | undefined;
@@ -99,16 +98,3 @@ export function exchangeOutcome(frame: Frame | undefined, receipt = false): Exch
 
 /** The reply for an exchange that was accepted but dropped without an answer, followed by FIN (weida §9.4). */
 export const NO_REPLY: ErrorFrame = Object.freeze({ kind: 'ERROR', code: ERROR_CODE.noReply });
-
-/** What is known about a one-way transfer. Both can be true, because the receipt can arrive before a rejection (weida §9.2). */
-export interface TransferOutcome {
-  /** Whether the transport of the peer has received all bytes. Says nothing about its application. */
-  readonly received: boolean;
-  /** The code of `STOP_SENDING`, if one arrived. The rejection of a small transfer can go unnoticed. */
-  readonly refused: Uint | undefined;
-}
-
-/** Combines the receipt and the rejection of a one-way transfer. */
-export function transferOutcome(receipt: boolean, stop?: Uint): TransferOutcome {
-  return { received: receipt, refused: stop };
-}

@@ -1,11 +1,13 @@
+import { isOctets } from './bytes.js';
 import { CborWriter } from './cbor-writer.js';
-import { writeData } from './data-header.js';
+import { isLevel, LEVEL } from './codes.js';
 import { invalidField, WeidaEncodeError } from './errors.js';
-import { type DataFrame, type Frame, FRAME_KINDS, openersOf, type StreamRole } from './frames.js';
-import { type GuaranteeSet } from './guarantees.js';
-import { writeCredit, writeCursor, writeError, writeHello, writeSubscription } from './headers.js';
-import { DEFAULT_MAX_HEADER_BYTES } from './limits.js';
+import { type CreditFrame, type DataFrame, type Frame, FRAME_KINDS, type HelloFrame, openersOf, type StreamRole, type SubscriptionFrame } from './frames.js';
+import { beyondCore, DIMENSIONS, guaranteeIssue, type GuaranteeSet, shortfall } from './guarantees.js';
+import { plainUint, type Uint } from './integers.js';
+import { DEFAULT_MAX_HEADER_BYTES, MAX_REPORT, PRODUCER_BYTES } from './limits.js';
 import { type Agreed } from './negotiation.js';
+import { filterIssue } from './topic-filter.js';
 
 /** Options of {@link encodeFrame}. */
 export interface EncodeOptions {
@@ -32,58 +34,106 @@ let idle: CborWriter | undefined = new CborWriter();
  * ```
  */
 export function encodeFrame(frame: Frame, options?: EncodeOptions): Uint8Array {
-  const writer = idle ?? new CborWriter();
-  idle = undefined;
-  try {
-    writeHeader(writer, frame, options);
-    return writer.frame(FRAME_KINDS.indexOf(frame.kind));
-  } finally {
-    idle = writer;
-  }
+  return encode(frame, options, FRAME_KINDS.indexOf(frame.kind));
 }
 
 /** Encodes only the header, for {@link decodeHeader}. */
 export function encodeHeader(frame: Frame, options?: EncodeOptions): Uint8Array {
+  return encode(frame, options);
+}
+
+function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number): Uint8Array {
   const writer = idle ?? new CborWriter();
   idle = undefined;
-  try {
-    writeHeader(writer, frame, options);
-    return writer.header();
-  } finally {
-    idle = writer;
+  writer.open();
+  writeFields(writer, frame);
+  if (options?.stream !== undefined) checkStream(options.stream, frame);
+  const agreed = options?.agreed;
+  const max = agreed?.sendMaxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES;
+  if (writer.length > max) throw new WeidaEncodeError('too-long', 'header', 'W-090', `the header has ${writer.length} bytes, but the peer accepts at most ${max}`);
+  if (agreed !== undefined && frame.kind === 'DATA') checkAgreed(agreed.guarantees, frame);
+  idle = writer;
+  return writer.finish(kind);
+}
+
+function writeFields(writer: CborWriter, frame: Frame): void {
+  if (frame.kind === 'DATA') writeData(writer, frame);
+  else if (frame.kind === 'HELLO') writeHello(writer, frame);
+  else if (frame.kind === 'CURSOR') writeReportId(writer, 0, frame.reportId);
+  else if (frame.kind === 'ERROR') {
+    writer.uint(0, 'code', frame.code);
+    if (frame.message !== undefined) writer.text(1, 'message', frame.message);
+  } else if (FRAME_KINDS.includes(frame.kind)) writeSubscription(writer, frame);
+  else throw invalidField('kind', 'W-141', 'unknown frame kind');
+}
+
+function writeSubscription(writer: CborWriter, frame: SubscriptionFrame | CreditFrame): void {
+  const { endpoint, filter } = frame;
+  writer.text(0, 'endpoint', endpoint);
+  writer.text(1, 'filter', filter);
+  const issue = filterIssue(filter);
+  if (issue !== undefined) throw invalidField('filter', issue.clause, issue.detail);
+  if (frame.kind === 'CREDIT') writer.uint(2, 'limit', frame.limit);
+}
+
+function writeHello(writer: CborWriter, frame: HelloFrame): void {
+  writer.uints(0, 'versions', frame.versions);
+  writer.uint(1, 'maxHeaderBytes', frame.maxHeaderBytes);
+  writer.uint(2, 'maxTransfers', frame.maxTransfers);
+  writer.uints(3, 'capabilities', frame.capabilities);
+  writer.uints(4, 'requiredCapabilities', frame.requiredCapabilities);
+  const offered = writeGuarantees(writer, 5, 'guaranteesOffered', frame.guaranteesOffered);
+  const required = writeGuarantees(writer, 6, 'guaranteesRequired', frame.guaranteesRequired);
+  const excess = shortfall(offered, required);
+  if (excess !== undefined) throw new WeidaEncodeError('forbidden-combination', `guaranteesRequired.${excess}`, 'W-190', 'more is required than offered');
+}
+
+/** Writes and returns the dimensions that differ from their core level. So a missing set and a core set have the same encoding. */
+function writeGuarantees(writer: CborWriter, key: number, field: string, set: GuaranteeSet = {}): GuaranteeSet {
+  const issue = guaranteeIssue(set);
+  if (issue !== undefined) {
+    throw new WeidaEncodeError(issue.combination ? 'forbidden-combination' : 'invalid-field', `${field}.${issue.dimension}`, issue.clause, issue.detail);
+  }
+  const written = beyondCore(set);
+  writer.map(key, DIMENSIONS.flatMap(({ name }, index) => (written[name] === undefined ? [] : [[index, written[name]] as const])));
+  return written;
+}
+
+function writeData(writer: CborWriter, frame: DataFrame): void {
+  const { producer, achieved, reportMode, deliveryAttempt = 1 } = frame;
+  if (producer !== undefined && !(isOctets(producer) && producer.length === PRODUCER_BYTES)) throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
+  if (achieved !== undefined && !Object.values(LEVEL).includes(achieved)) throw invalidField('achieved', 'W-202', 'the level must be from 0 to 5');
+  if (reportMode !== undefined && ![0, 1].includes(reportMode)) throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
+  if (plainUint(deliveryAttempt) === 0) throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
+  if (frame.endpoint !== undefined) writer.text(0, 'endpoint', frame.endpoint);
+  if (frame.contentLen !== undefined) writer.uint(1, 'contentLen', frame.contentLen);
+  if (frame.contentType !== undefined) writer.text(2, 'contentType', frame.contentType);
+  if (frame.traceparent !== undefined) writer.text(3, 'traceparent', frame.traceparent);
+  if (frame.tracestate !== undefined) writer.text(4, 'tracestate', frame.tracestate);
+  if (frame.topic !== undefined) writer.text(5, 'topic', frame.topic);
+  if (frame.sequence !== undefined) writer.uint(6, 'sequence', frame.sequence);
+  if (producer !== undefined) writer.bytes(7, producer);
+  if (achieved !== undefined) writer.uint(8, 'achieved', achieved);
+  if (frame.reportId !== undefined || frame.report !== undefined) writeReport(writer, frame);
+  if (reportMode === 1) writer.uint(11, 'reportMode', reportMode);
+  if (plainUint(deliveryAttempt) !== 1) writer.uint(12, 'deliveryAttempt', deliveryAttempt);
+}
+
+function writeReport(writer: CborWriter, { reportId, report }: DataFrame): void {
+  if (report === undefined) throw new WeidaEncodeError('forbidden-combination', 'reportId', 'W-234', 'set report too');
+  if (reportId === undefined) throw new WeidaEncodeError('forbidden-combination', 'report', 'W-233', 'set reportId too');
+  writeReportId(writer, 9, reportId);
+  const levels = writer.uints(10, 'report', report, MAX_REPORT, 'W-236');
+  if (levels.length === 0) throw invalidField('report', 'OPEN-4', 'no level');
+  for (const [i, level] of levels.entries()) {
+    if (!isLevel(level)) throw invalidField(`report[${i}]`, 'W-237', 'levels from 6 to 15 are not defined');
+    if (level <= (levels[i - 1] ?? -1)) throw invalidField(`report[${i}]`, 'W-235', 'the levels must ascend');
   }
 }
 
-function writeHeader(writer: CborWriter, frame: Frame, options: EncodeOptions | undefined): void {
-  writer.open();
-  switch (frame.kind) {
-    case 'DATA':
-      writeData(writer, frame);
-      break;
-    case 'SUBSCRIBE':
-    case 'UNSUBSCRIBE':
-      writeSubscription(writer, frame);
-      break;
-    case 'CREDIT':
-      writeCredit(writer, frame);
-      break;
-    case 'CURSOR':
-      writeCursor(writer, frame);
-      break;
-    case 'ERROR':
-      writeError(writer, frame);
-      break;
-    case 'HELLO':
-      writeHello(writer, frame);
-      break;
-    default:
-      throw invalidField('kind', 'W-141', 'unknown frame kind');
-  }
-  if (options?.stream !== undefined) checkStream(options.stream, frame);
-  const agreed = options?.agreed;
-  const most = agreed?.sendMaxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES;
-  if (writer.length > most) throw new WeidaEncodeError('too-long', 'header', 'W-090', `the header has ${writer.length} bytes, but the peer accepts at most ${most}`);
-  if (agreed !== undefined && frame.kind === 'DATA') checkAgreed(agreed.guarantees, frame);
+function writeReportId(writer: CborWriter, key: number, id: Uint): void {
+  if (plainUint(id) === 0) throw invalidField('reportId', 'W-242', 'the id must not be 0');
+  writer.uint(key, 'reportId', id);
 }
 
 /** Rejects members that were not negotiated (weida §6.2). */

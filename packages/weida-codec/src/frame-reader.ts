@@ -1,14 +1,13 @@
 import { checkOctets } from './bytes.js';
 import { isLevel } from './codes.js';
+import { readHeader } from './decode-header.js';
 import { WeidaError } from './errors.js';
-import { type Frame, FRAME_KINDS, type FrameKind, isHeaderOnly, StreamGuard, type StreamRole } from './frames.js';
-import { readHeader } from './headers.js';
+import { type Frame, FRAME_KINDS, type FrameKind, isHeaderOnly, openersOf, type StreamRole } from './frames.js';
 import { type Uint, VarintReader } from './integers.js';
 import { resolveHeaderLimit } from './limits.js';
 import { type CursorRecord } from './reports.js';
 
 const MAGIC = 0x57;
-const NONE: readonly FrameEvent[] = Object.freeze([]);
 
 /** Result of a {@link FrameReader}. `at` is its position in the stream in bytes. */
 export type FrameEvent =
@@ -25,11 +24,6 @@ export interface FrameReaderOptions {
   readonly stream?: StreamRole | undefined;
   /** Maximum size of a header in bytes, up to 2^30. It cannot be turned off. Default: {@link DEFAULT_MAX_HEADER_BYTES}. */
   readonly maxHeaderBytes?: number | undefined;
-  /**
-   * Stops after the preamble until {@link FrameReader.release}, for streams that arrive before HELLO. The reader keeps views of the pushed
-   * chunks until then, so do not reuse their memory. Default: false.
-   */
-  readonly hold?: boolean | undefined;
   /** Allocates memory for a header that arrives in several chunks. Default: `new Uint8Array(length)`. */
   readonly allocate?: ((length: number) => Uint8Array) | undefined;
 }
@@ -48,7 +42,7 @@ export interface FrameReaderOptions {
  * ```
  */
 export class FrameReader {
-  readonly #guard: StreamGuard | undefined;
+  readonly #role: StreamRole | undefined;
   readonly #maxHeaderBytes: number;
   readonly #allocate: (length: number) => Uint8Array;
   readonly #varint = new VarintReader();
@@ -61,14 +55,12 @@ export class FrameReader {
   #filled = 0;
   #recordAt = 0;
   #level: Uint = 0;
-  #hold: boolean;
-  #held: Uint8Array | undefined;
   #failure: Error | undefined;
 
   constructor(options: FrameReaderOptions = {}) {
-    this.#guard = options.stream === undefined ? undefined : new StreamGuard(options.stream);
+    if (options.stream !== undefined) openersOf(options.stream);
+    this.#role = options.stream;
     this.#maxHeaderBytes = resolveHeaderLimit(options.maxHeaderBytes);
-    this.#hold = options.hold ?? false;
     this.#allocate = options.allocate ?? ((length) => new Uint8Array(length));
   }
 
@@ -87,19 +79,13 @@ export class FrameReader {
     return this.#position;
   }
 
-  /** Whether the preamble is complete and the reader waits for {@link release}. */
-  get held(): boolean {
-    return this.#hold && this.#state === 'header';
-  }
-
   /**
    * Reads the next bytes.
    *
-   * @throws {@link WeidaError} for invalid data; `TypeError` while the reader is held, and if the chunk is not a `Uint8Array`
+   * @throws {@link WeidaError} for invalid data; `TypeError` if the chunk is not a `Uint8Array`
    */
   push(chunk: Uint8Array): readonly FrameEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.held) throw new TypeError('call release() before you push more data');
     checkOctets(chunk);
     try {
       return this.#read(chunk);
@@ -109,94 +95,57 @@ export class FrameReader {
     }
   }
 
-  /** Continues after the preamble with the data that was already pushed. */
-  release(): readonly FrameEvent[] {
-    const rest = this.#held;
-    this.#hold = false;
-    this.#held = undefined;
-    return rest === undefined ? NONE : this.push(rest);
-  }
-
   /**
    * Call this at the end of the stream, but not after a reset.
    *
    * @throws {@link WeidaError} `truncated-preamble`, `truncated-header` or `truncated-record` if data is missing
    */
   end(): void {
+    this.#failure ??= this.#truncation();
     if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  #truncation(): WeidaError | undefined {
     const at = this.#position;
-    switch (this.#state) {
-      case 'magic':
-      case 'kind':
-      case 'length':
-        throw (this.#failure = new WeidaError('truncated-preamble', at, 'OPEN-14', 'the stream ends inside its preamble'));
-      case 'header':
-        throw (this.#failure = new WeidaError('truncated-header', at, 'OPEN-14', 'the stream ends inside its header'));
-      case 'level':
-      case 'offset':
-        if (this.#state === 'offset' || this.#varint.partial) {
-          throw (this.#failure = new WeidaError('truncated-record', at, 'W-341', 'the stream ends inside a record'));
-        }
-        return;
-      case 'payload':
-      case 'surplus':
-    }
+    if (this.#headerAt === 0) return new WeidaError('truncated-preamble', at, 'OPEN-14', 'the stream ends inside its preamble');
+    if (this.#state === 'header') return new WeidaError('truncated-header', at, 'OPEN-14', 'the stream ends inside its header');
+    if (this.#state === 'offset' || this.#varint.partial) return new WeidaError('truncated-record', at, 'W-341', 'the stream ends inside a record');
+    return undefined;
   }
 
   #read(chunk: Uint8Array): readonly FrameEvent[] {
-    const { length } = chunk;
+    const events: FrameEvent[] = [];
     let i = 0;
-    let events: FrameEvent[] | undefined;
-    while (i < length) {
-      switch (this.#state) {
-        case 'magic':
-          if (chunk[i] !== MAGIC) throw new WeidaError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
-          this.#state = 'kind';
-          i++;
-          break;
-        case 'kind':
-          this.#readKind(chunk[i] ?? 0);
-          i++;
-          break;
-        case 'length':
-          this.#readLength(chunk[i] ?? 0, i);
-          i++;
-          if (this.held) {
-            this.#held = chunk.subarray(i);
-            this.#position += i;
-            return NONE;
-          }
-          break;
-        case 'header': {
-          const taken = Math.min(this.#headerLength - this.#filled, length - i);
-          const frame = this.#readHeader(chunk, i, taken);
-          i += taken;
-          if (frame !== undefined) (events ??= []).push({ type: 'frame', frame, at: this.#headerAt, length: this.#headerLength });
-          break;
-        }
-        case 'payload':
-          (events ??= []).push({ type: 'payload', bytes: i === 0 ? chunk : chunk.subarray(i), at: this.#position + i });
-          i = length;
-          break;
-        case 'level':
-        case 'offset': {
-          const event = this.#readRecord(chunk[i] ?? 0, this.#position + i);
-          i++;
-          if (event !== undefined) (events ??= []).push(event);
-          break;
-        }
-        case 'surplus':
-          i = length;
-      }
+    for (; i < chunk.length && this.#headerAt === 0; i++) this.#readPreamble(chunk[i] ?? 0, i);
+    if (i < chunk.length && this.#state === 'header') {
+      const taken = Math.min(this.#headerLength - this.#filled, chunk.length - i);
+      const frame = this.#readHeader(chunk, i, taken);
+      i += taken;
+      if (frame !== undefined) events.push({ type: 'frame', frame, at: this.#headerAt, length: this.#headerLength });
     }
-    this.#position += length;
-    return events ?? NONE;
+    if (i < chunk.length && this.#state === 'payload') events.push({ type: 'payload', bytes: i === 0 ? chunk : chunk.subarray(i), at: this.#position + i });
+    for (; i < chunk.length && this.#kind === 'CURSOR'; i++) {
+      const event = this.#readRecord(chunk[i] ?? 0, this.#position + i);
+      if (event !== undefined) events.push(event);
+    }
+    this.#position += chunk.length;
+    return events;
+  }
+
+  #readPreamble(octet: number, i: number): void {
+    if (this.#state === 'length') this.#readLength(octet, i);
+    else if (this.#state === 'kind') this.#readKind(octet);
+    else if (octet === MAGIC) this.#state = 'kind';
+    else throw new WeidaError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
   }
 
   #readKind(octet: number): void {
     const kind = FRAME_KINDS[octet];
     if (kind === undefined) throw new WeidaError('unknown-kind', 1, 'W-120', `unknown frame kind ${octet}`);
-    this.#guard?.open(kind);
+    if (this.#role !== undefined) {
+      const { kinds, clause } = openersOf(this.#role);
+      if (!kinds.includes(kind)) throw new WeidaError('frame-not-allowed', 1, clause, `${kind} is not allowed on a stream of kind ${this.#role}`);
+    }
     this.#kind = kind;
     this.#state = 'length';
   }
@@ -230,7 +179,9 @@ export class FrameReader {
       this.#header = undefined;
       frame = readHeader(kind, header, 0, length, this.#headerAt);
     }
-    this.#guard?.header(frame, this.#headerAt);
+    if (frame.kind === 'DATA' && frame.endpoint === undefined && this.#role !== undefined && this.#role !== 'reply') {
+      throw new WeidaError('missing-endpoint', this.#headerAt, this.#role === 'initiating' ? 'W-208' : 'W-207', 'DATA has no endpoint');
+    }
     this.#state = isHeaderOnly(kind) ? 'surplus' : kind === 'DATA' ? 'payload' : 'level';
     return frame;
   }
@@ -265,9 +216,9 @@ export interface DecodedFrame {
  *
  * @throws {@link WeidaError} like {@link FrameReader}; `TypeError` if the argument is not a `Uint8Array`
  */
-export function decodeFrame(stream: Uint8Array, options?: Omit<FrameReaderOptions, 'hold'>): DecodedFrame {
+export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): DecodedFrame {
   checkOctets(stream);
-  const reader = new FrameReader({ ...options, hold: false });
+  const reader = new FrameReader(options);
   let frame: Frame | undefined;
   let payload = stream.subarray(0, 0);
   const records: CursorRecord[] = [];

@@ -1,5 +1,4 @@
 import { type CompletionLevel } from './codes.js';
-import { WeidaError } from './errors.js';
 import { type GuaranteeSet } from './guarantees.js';
 import { type Uint } from './integers.js';
 
@@ -35,7 +34,7 @@ export interface HelloFrame {
 
 /**
  * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but a stream that starts a transfer needs `endpoint`;
- * {@link StreamGuard} checks that. Decoded frames only have the members that were sent.
+ * {@link FrameReader} checks that. Decoded frames only have the members that were sent.
  */
 export interface DataFrame {
   readonly kind: 'DATA';
@@ -130,37 +129,31 @@ export function openersOf(role: StreamRole): { readonly kinds: readonly FrameKin
   return OPENERS[role];
 }
 
-/** Checks which frames a stream carries (weida §4.1). A {@link FrameReader} with the option `stream` uses it automatically. */
-export class StreamGuard {
-  readonly role: StreamRole;
-  #opened = false;
+/** W3C Trace Context of a transfer. Pass it on unchanged. */
+export interface TraceContext {
+  readonly traceparent: string;
+  /** The received value, unchanged. */
+  readonly tracestate?: string;
+}
 
-  constructor(role: StreamRole) {
-    openersOf(role);
-    this.role = role;
-  }
+const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:$|-)/;
 
-  /**
-   * Checks the frame kind.
-   *
-   * @throws {@link WeidaError} `frame-not-allowed` if this kind cannot start the stream, and for a second frame
-   */
-  open(kind: FrameKind): void {
-    const { kinds, clause } = openersOf(this.role);
-    if (this.#opened) throw new WeidaError('frame-not-allowed', 1, 'W-145', 'the stream has a second frame');
-    if (!kinds.includes(kind)) throw new WeidaError('frame-not-allowed', 1, clause, `${kind} is not allowed on a stream of kind ${this.role}`);
-    this.#opened = true;
-  }
+/**
+ * Returns the trace context of a frame, or `undefined` if it is missing or invalid (weida §6.2). This package never creates one. To send a
+ * context, set the members of the DATA frame.
+ */
+export function traceContext(frame: Pick<DataFrame, 'traceparent' | 'tracestate'>): TraceContext | undefined {
+  const { traceparent, tracestate } = frame;
+  if (traceparent === undefined || !TRACEPARENT.test(traceparent)) return undefined;
+  // Version 00 has exactly four fields.
+  if (traceparent.startsWith('00') && traceparent.length !== 55) return undefined;
+  return tracestate === undefined ? { traceparent } : { traceparent, tracestate };
+}
 
-  /**
-   * Checks that a DATA which starts a transfer has an endpoint.
-   *
-   * @param at position of the header in the stream. Default: 3
-   * @throws {@link WeidaError} `missing-endpoint`
-   */
-  header(frame: Frame, at = 3): void {
-    if (frame.kind !== 'DATA' || this.role === 'reply' || frame.endpoint !== undefined) return;
-    const clause = this.role === 'initiating' ? 'W-208' : 'W-207';
-    throw new WeidaError('missing-endpoint', at, clause, 'DATA has no endpoint');
-  }
+/**
+ * Returns whether a queue has delivered the message before, so that it may be a duplicate (weida §6.2). This does not mean that an earlier
+ * delivery failed.
+ */
+export function mayBeDuplicate(frame: Pick<DataFrame, 'deliveryAttempt'>): boolean {
+  return (frame.deliveryAttempt ?? 1) > 1;
 }

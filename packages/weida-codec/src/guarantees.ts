@@ -1,5 +1,3 @@
-import { type CborReader } from './cbor-reader.js';
-import { type CborWriter } from './cbor-writer.js';
 import { isUint, plainUint, type Uint } from './integers.js';
 
 /** Levels of `delivery`, weakest first (weida §6.5). */
@@ -46,7 +44,7 @@ interface Dimension {
 }
 
 /** Dimensions by their keys. */
-const DIMENSIONS: readonly Dimension[] = [
+export const DIMENSIONS: readonly Dimension[] = [
   { name: 'delivery', most: 2, core: 0, clause: 'W-288' },
   { name: 'acknowledgement', most: 5, core: 1, clause: 'W-289' },
   { name: 'durability', most: 1, core: undefined, clause: 'W-290' },
@@ -102,45 +100,6 @@ export function beyondCore(set: GuaranteeSet): GuaranteeSet {
     if (plain !== core) kept[name] = plain;
   }
   return kept;
-}
-
-/** Reads and validates a set. Skips unknown keys. */
-export function readGuarantees(reader: CborReader): GuaranteeSet {
-  const start = reader.at;
-  const set: Record<string, Uint> = {};
-  const places: number[] = [];
-  let key: Uint = -1;
-  for (let left = reader.map(false); left > 0; left--) {
-    key = reader.key(key);
-    const dimension = DIMENSIONS[Number(key)];
-    if (dimension === undefined) {
-      reader.skip();
-      continue;
-    }
-    const at = reader.at;
-    places[Number(key)] = at;
-    const value = reader.uint();
-    if (value > dimension.most) reader.failAt(at, 'undefined-value', dimension.clause, `${dimension.name} ${value}`);
-    set[dimension.name] = value;
-  }
-  const issue = guaranteeIssue(set);
-  if (issue !== undefined) {
-    const at = places[DIMENSIONS.findIndex(({ name }) => name === issue.dimension)] ?? start;
-    reader.failAt(at, 'guarantee-combination', issue.clause, `${issue.dimension} ${issue.detail}`);
-  }
-  return set;
-}
-
-/** Writes a validated set without core levels. */
-export function writeGuarantees(writer: CborWriter, set: GuaranteeSet): void {
-  const start = writer.map();
-  for (const [key, { name, core }] of DIMENSIONS.entries()) {
-    const value = set[name];
-    if (value === undefined || value === core) continue;
-    writer.key(key);
-    writer.uint(value);
-  }
-  writer.endMap(start);
 }
 
 /**

@@ -15,6 +15,9 @@ export function plainUint(value: Uint): Uint {
   return typeof value === 'bigint' && value <= 0x1f_ffff_ffff_ffffn ? Number(value) : value;
 }
 
+/** Compares two integers, for `sort`. */
+export const ascending = (a: Uint, b: Uint): number => (a < b ? -1 : Number(a > b));
+
 /** Combines two 32-bit halves. */
 export function joinUint(high: number, low: number): Uint {
   return high <= 0x1f_ffff ? high * 0x1_0000_0000 + low : (BigInt(high) << 32n) | BigInt(low);

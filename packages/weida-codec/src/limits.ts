@@ -102,4 +102,10 @@ export function resolveHeaderLimit(value: number | undefined): number {
 }
 
 /** Maximum length of texts in bytes (weida §6). */
-export const CAP = { endpoint: 512, contentType: 256, traceparent: 128, tracestate: 512, topic: 256, filter: 256, message: 1024 } as const;
+export const MAX_TEXT_BYTES = { endpoint: 512, contentType: 256, traceparent: 128, tracestate: 512, topic: 256, filter: 256, message: 1024 } as const;
+
+/** Maximum number of levels in `report` (weida §6.2 R3). */
+export const MAX_REPORT = 16;
+
+/** Size of `producer` in bytes (weida §6.2). */
+export const PRODUCER_BYTES = 32;

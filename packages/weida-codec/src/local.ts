@@ -11,7 +11,8 @@ export const GROUP_TOKEN_BYTES = 16;
  */
 export type LocalPreamble = { readonly role: 'control' } | { readonly role: 'transfer' | 'reverse'; readonly token: Uint8Array };
 
-const ROLES: ReadonlyMap<string, number> = new Map([['transfer', 2], ['reverse', 3]]);
+/** Roles by their first byte, from 1. */
+const ROLES = ['control', 'transfer', 'reverse'] as const;
 
 /**
  * Encodes a local preamble: `0x01`, or `0x02` or `0x03` and the token.
@@ -21,15 +22,14 @@ const ROLES: ReadonlyMap<string, number> = new Map([['transfer', 2], ['reverse',
 export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
   if (preamble.role === 'control') return Uint8Array.of(1);
   if (preamble.token.length !== GROUP_TOKEN_BYTES) throw new RangeError(`a group token must have ${GROUP_TOKEN_BYTES} bytes`);
-  const octet = ROLES.get(preamble.role);
-  if (octet === undefined) throw new TypeError('unknown role of a local connection');
+  const octet = ROLES.indexOf(preamble.role) + 1;
+  if (octet === 0) throw new TypeError('unknown role of a local connection');
   return Uint8Array.of(octet, ...preamble.token);
 }
 
 /** Reads a local preamble from chunks of any size. */
 export class LocalPreambleReader {
-  readonly #token = new Uint8Array(GROUP_TOKEN_BYTES);
-  #role: 'transfer' | 'reverse' | undefined;
+  readonly #bytes = new Uint8Array(1 + GROUP_TOKEN_BYTES);
   #filled = 0;
   #done = false;
   #failure: WeidaError | undefined;
@@ -43,26 +43,17 @@ export class LocalPreambleReader {
     if (this.#failure !== undefined) throw this.#failure;
     checkOctets(chunk);
     if (this.#done) throw new TypeError('the preamble is already complete');
-    let at = 0;
-    if (this.#role === undefined) {
-      if (chunk.length === 0) return undefined;
-      const octet = chunk[at++] ?? 0;
-      if (octet < 1 || octet > 3) {
-        throw (this.#failure = new WeidaError('local-preamble', 0, 'W-028', `a local connection starts with the unknown byte ${octet}`));
-      }
-      if (octet === 1) return this.#complete({ role: 'control' }, chunk.subarray(at));
-      this.#role = octet === 2 ? 'transfer' : 'reverse';
-    }
-    const taken = chunk.subarray(at, at + GROUP_TOKEN_BYTES - this.#filled);
-    this.#token.set(taken, this.#filled);
+    if (chunk.length === 0) return undefined;
+    const first = (this.#filled === 0 ? chunk[0] : this.#bytes[0]) ?? 0;
+    const role = ROLES[first - 1];
+    if (role === undefined) throw (this.#failure = new WeidaError('local-preamble', 0, 'W-028', `a local connection starts with the unknown byte ${first}`));
+    const length = role === 'control' ? 1 : this.#bytes.length;
+    const taken = chunk.subarray(0, length - this.#filled);
+    this.#bytes.set(taken, this.#filled);
     this.#filled += taken.length;
-    if (this.#filled < GROUP_TOKEN_BYTES) return undefined;
-    return this.#complete({ role: this.#role, token: this.#token }, chunk.subarray(at + taken.length));
-  }
-
-  #complete(preamble: LocalPreamble, rest: Uint8Array): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } {
-    this.#done = true;
-    return { preamble, rest };
+    this.#done = this.#filled === length;
+    if (!this.#done) return undefined;
+    return { preamble: role === 'control' ? { role } : { role, token: this.#bytes.slice(1) }, rest: chunk.subarray(taken.length) };
   }
 }
 
@@ -95,8 +86,6 @@ export function belongsToGroup(token: Uint8Array, credentials: LocalCredentials,
   for (let i = 0; i < token.length; i++) difference |= (token[i] ?? 0) ^ (group.token[i] ?? 0);
   return difference === 0 && group.live && user === group.credentials.user && credentials.pid === group.credentials.pid;
 }
-
-const NONE: readonly PipeEvent[] = Object.freeze([]);
 
 /** A chunk of a named pipe (weida §2.1). */
 export type PipeEvent =
@@ -133,10 +122,9 @@ export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
 
 /** Reads one direction of a named pipe from chunks of any size. Allocates no memory for announced lengths. */
 export class PipeReader {
-  #state: 'kind' | 'length' | 'payload' | 'code' | 'ended' = 'kind';
-  #high = 0;
-  #low = 0;
-  #count = 0;
+  /** The start of the current chunk: its kind, then its length or code. */
+  #head: number[] = [];
+  /** Remaining bytes of the current payload chunk. */
   #left = 0;
   #position = 0;
   #end: 'fin' | 'reset' | undefined;
@@ -155,47 +143,37 @@ export class PipeReader {
   push(input: Uint8Array): readonly PipeEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
     checkOctets(input);
-    let events: PipeEvent[] | undefined;
-    let i = 0;
-    while (i < input.length && this.#state !== 'ended') {
-      if (this.#state === 'payload') {
+    const events: PipeEvent[] = [];
+    for (let i = 0; i < input.length && this.#end === undefined; ) {
+      if (this.#left > 0) {
         const bytes = input.subarray(i, i + this.#left);
-        (events ??= []).push({ type: 'payload', bytes });
+        events.push({ type: 'payload', bytes });
         i += bytes.length;
         this.#left -= bytes.length;
-        if (this.#left === 0) this.#state = 'kind';
         continue;
       }
-      const event = this.#octet(input[i] ?? 0, this.#position + i);
-      i++;
-      if (event !== undefined) (events ??= []).push(event);
+      const end = this.#readHead(input[i] ?? 0, this.#position + i++);
+      if (end !== undefined) events.push(end);
+      this.#end = end?.type;
     }
     this.#position += input.length;
-    return events ?? NONE;
+    return events;
   }
 
-  #octet(octet: number, at: number): PipeEvent | undefined {
-    if (this.#state === 'kind') {
-      if (octet > 2) throw (this.#failure = new WeidaError('pipe-chunk', at, 'W-054', `unknown chunk kind ${octet}`));
-      this.#high = this.#low = this.#count = 0;
-      this.#state = octet === 0 ? 'length' : octet === 1 ? 'ended' : 'code';
-      if (octet !== 1) return undefined;
-      this.#end = 'fin';
-      return { type: 'fin' };
+  #readHead(byte: number, at: number): Exclude<PipeEvent, { type: 'payload' }> | undefined {
+    const length = this.#head.push(byte);
+    const kind = this.#head[0] ?? 0;
+    if (kind > 2) throw (this.#failure = new WeidaError('pipe-chunk', at, 'W-054', `unknown chunk kind ${kind}`));
+    if (kind === 1) return { type: 'fin' };
+    if (kind === 2 && length === 9) return { type: 'reset', code: joinUint(this.#littleEndian(5), this.#littleEndian(1)) };
+    if (kind === 0 && length === 5) {
+      this.#left = this.#littleEndian(1);
+      this.#head = [];
     }
-    // Little-endian: each byte is more significant than the previous one.
-    if (this.#count < 4) this.#low = (this.#low | (octet << (8 * this.#count))) >>> 0;
-    else this.#high = (this.#high | (octet << (8 * (this.#count - 4)))) >>> 0;
-    this.#count++;
-    if (this.#state === 'length') {
-      if (this.#count < 4) return undefined;
-      this.#left = this.#low;
-      this.#state = this.#left === 0 ? 'kind' : 'payload';
-      return undefined;
-    }
-    if (this.#count < 8) return undefined;
-    this.#state = 'ended';
-    this.#end = 'reset';
-    return { type: 'reset', code: joinUint(this.#high, this.#low) };
+    return undefined;
+  }
+
+  #littleEndian(start: number): number {
+    return this.#head.slice(start, start + 4).reduceRight((value, byte) => value * 256 + byte);
   }
 }

@@ -1,7 +1,7 @@
 import { APPLICATION_CODE } from './codes.js';
 import { type FrameKind, type HelloFrame } from './frames.js';
 import { beyondCore, type GuaranteeDimension, type GuaranteeSet, shortfall } from './guarantees.js';
-import { plainUint, type Uint } from './integers.js';
+import { ascending, plainUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
 
 /** The wire version. */
@@ -77,7 +77,8 @@ export type Negotiation =
  * of `theirs` must be met; the peer checks ours.
  */
 export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
-  const version = highestCommon(ours.versions, theirs.versions);
+  const known = new Set(ours.versions.map(plainUint));
+  const version = theirs.versions.map(plainUint).filter((each) => known.has(each)).sort(ascending).at(-1);
   if (version === undefined) return failure('no-common-version');
   // No capabilities are defined, so none can be supported.
   const [capability] = theirs.requiredCapabilities;
@@ -91,15 +92,6 @@ export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
 
 function failure(reason: Extract<Negotiation, { ok: false }>['reason']): Extract<Negotiation, { ok: false }> {
   return { ok: false, applicationCode: APPLICATION_CODE.negotiationFailed, reason };
-}
-
-function highestCommon(ours: readonly Uint[], theirs: readonly Uint[]): Uint | undefined {
-  const known = new Set(ours.map(plainUint));
-  let highest: Uint | undefined;
-  for (const version of theirs.map(plainUint)) {
-    if (known.has(version) && (highest === undefined || version > highest)) highest = version;
-  }
-  return highest;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { isUint, plainUint, type Uint } from './integers.js';
+import { ascending, isUint, MAX_UINT, plainUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 import { type Agreed } from './negotiation.js';
 
@@ -126,69 +126,39 @@ export class ReorderBuffer<T> {
       if (this.#scopes.size >= this.#maxScopes) return [{ value, scope, sequence: plainUint(sequence), gap: false }];
       this.#scopes.set(scope, (at = { name: scope, next: number, waiting: new Map() }));
     }
-    if (number <= at.next) {
-      const released: Released<T>[] = [{ value, scope, sequence: plainUint(sequence), gap: false }];
-      if (number === at.next) at.next++;
-      this.#drain(at, released);
-      return released;
-    }
+    if (number === at.next) at.next++;
+    if (number < at.next) return [{ value, scope, sequence: plainUint(sequence), gap: false }, ...this.#releaseFrom(at, at.next)];
     const held: Held<T> = { value, scope: at, sequence: number };
     this.#held.add(held);
-    const same = at.waiting.get(number);
-    if (same === undefined) at.waiting.set(number, [held]);
-    else same.push(held);
-    return this.#held.size > this.#maxHold ? this.#overflow() : [];
+    at.waiting.set(number, [...(at.waiting.get(number) ?? []), held]);
+    const [oldest = held] = this.#held;
+    return this.#held.size > this.#maxHold ? this.#skipGaps(oldest.scope, oldest.sequence) : [];
   }
 
-  /** Returns all waiting messages, longest waiting first. */
+  /** Returns all waiting messages, in order within each scope. */
   flush(): Released<T>[] {
+    return [...this.#scopes.values()].flatMap((scope) => this.#skipGaps(scope, MAX_UINT));
+  }
+
+  /** Releases the messages of a scope up to a number, and those that follow directly. */
+  #skipGaps(scope: Scope<T>, last: bigint): Released<T>[] {
+    const numbers = [...scope.waiting.keys()].filter((number) => number <= last);
+    return numbers.sort(ascending).flatMap((number) => this.#releaseFrom(scope, number));
+  }
+
+  /** Releases the waiting messages from a number up to the next gap. */
+  #releaseFrom(scope: Scope<T>, first: bigint): Released<T>[] {
     const released: Released<T>[] = [];
-    const left = new Map<Scope<T>, bigint[]>();
-    for (const held of this.#held) {
-      let numbers = left.get(held.scope);
-      if (numbers === undefined) left.set(held.scope, (numbers = descending(held.scope.waiting.keys())));
-      this.#releaseUpTo(held, numbers, released);
+    for (let number = first; scope.waiting.has(number); number++) {
+      for (const held of scope.waiting.get(number) ?? []) {
+        this.#held.delete(held);
+        released.push({ value: held.value, scope: scope.name, sequence: plainUint(number), gap: number > scope.next });
+      }
+      scope.waiting.delete(number);
+      scope.next = number + 1n;
     }
     return released;
   }
-
-  /** Returns the longest waiting message, with earlier and directly following ones of its scope. */
-  #overflow(): Released<T>[] {
-    const released: Released<T>[] = [];
-    const [oldest] = this.#held;
-    if (oldest === undefined) return released;
-    const { scope, sequence } = oldest;
-    this.#releaseUpTo(oldest, descending([...scope.waiting.keys()].filter((number) => number <= sequence)), released);
-    return released;
-  }
-
-  /** Removes the numbers up to that of `held` from the end of `numbers` and releases them. */
-  #releaseUpTo({ scope, sequence }: Held<T>, numbers: bigint[], released: Released<T>[]): void {
-    for (let number = numbers.at(-1); number !== undefined && number <= sequence; number = numbers.at(-1)) {
-      numbers.pop();
-      // An earlier number has already released this one.
-      if (number < scope.next) continue;
-      this.#release(scope, number, number > scope.next, released);
-      this.#drain(scope, released);
-    }
-  }
-
-  #drain(scope: Scope<T>, released: Released<T>[]): void {
-    while (scope.waiting.has(scope.next)) this.#release(scope, scope.next, false, released);
-  }
-
-  #release(scope: Scope<T>, number: bigint, gap: boolean, released: Released<T>[]): void {
-    for (const held of scope.waiting.get(number) ?? []) {
-      this.#held.delete(held);
-      released.push({ value: held.value, scope: scope.name, sequence: plainUint(number), gap });
-    }
-    scope.waiting.delete(number);
-    scope.next = number + 1n;
-  }
-}
-
-function descending(numbers: Iterable<bigint>): bigint[] {
-  return [...numbers].sort((a, b) => (a > b ? -1 : 1));
 }
 
 /** Options of {@link DedupWindow}. */

@@ -1,7 +1,7 @@
 import { APPLICATION_CODE, isLevel } from './codes.js';
-import { MAX_REPORT } from './data-header.js';
 import { invalidField, WeidaEncodeError } from './errors.js';
-import { isUint, MAX_VARINT, plainUint, type Uint, writeVarint } from './integers.js';
+import { ascending, isUint, MAX_VARINT, plainUint, type Uint, writeVarint } from './integers.js';
+import { MAX_REPORT } from './limits.js';
 
 /** A record of a CURSOR stream: a level, and how much of the payload has reached it (weida §6.7). */
 export interface CursorRecord {
@@ -78,7 +78,7 @@ export class Reports {
    * @throws {@link WeidaEncodeError} if a DATA header cannot contain the request
    */
   order(levels: readonly Uint[]): ReportOrder {
-    const report = [...new Set(levels.map(plainUint))].sort((a, b) => (a < b ? -1 : 1));
+    const report = [...new Set(levels.map(plainUint))].sort(ascending);
     if (report.length === 0) throw invalidField('report', 'OPEN-4', 'no level');
     if (report.length > MAX_REPORT) throw new WeidaEncodeError('too-long', 'report', 'W-236', `more than ${MAX_REPORT} levels`);
     for (const level of report) if (!isUint(level) || !isLevel(level)) throw invalidField('report', 'W-237', `${String(level)} is not a valid level`);

@@ -1,6 +1,6 @@
 import { utf8Length } from './bytes.js';
 import { WeidaError, type WeidaErrorCode } from './errors.js';
-import { CAP } from './limits.js';
+import { MAX_TEXT_BYTES } from './limits.js';
 
 const DOT = 0x2e;
 const STAR = 0x2a;
@@ -48,15 +48,15 @@ export class TopicFilter {
   readonly text: string;
   /** Characters before a final `#`, without the dot. Without a `*`, every matching topic starts with them. */
   readonly #stem: string;
-  readonly #way: 'all' | 'exact' | 'stem' | 'walk';
+  readonly #method: 'all' | 'exact' | 'stem' | 'walk';
 
   private constructor(text: string) {
     this.text = text;
     const rest = text === '#' || text.endsWith('.#');
     this.#stem = rest ? text.slice(0, -2) : text;
-    if (text === '' || text === '#') this.#way = 'all';
-    else if (text.includes('*')) this.#way = 'walk';
-    else this.#way = rest ? 'stem' : 'exact';
+    if (text === '' || text === '#') this.#method = 'all';
+    else if (text.includes('*')) this.#method = 'walk';
+    else this.#method = rest ? 'stem' : 'exact';
   }
 
   /**
@@ -65,9 +65,9 @@ export class TopicFilter {
    * @throws {@link WeidaError} `filter-wildcard`, `filter-rest`, `too-long` (more than 256 bytes) or `invalid-utf8`
    */
   static parse(text: string): TopicFilter {
+    if (!text.isWellFormed()) throw new WeidaError('invalid-utf8', 0, 'OPEN-1', 'the filter contains half of a surrogate pair');
     const octets = utf8Length(text);
-    if (octets < 0) throw new WeidaError('invalid-utf8', 0, 'OPEN-1', 'the filter contains half of a surrogate pair');
-    if (octets > CAP.filter) throw new WeidaError('too-long', CAP.filter, 'W-258', `the filter has ${octets} bytes, but at most ${CAP.filter} are allowed`);
+    if (octets > MAX_TEXT_BYTES.filter) throw new WeidaError('too-long', MAX_TEXT_BYTES.filter, 'W-258', `the filter has ${octets} bytes, but at most ${MAX_TEXT_BYTES.filter} are allowed`);
     const issue = filterIssue(text);
     if (issue !== undefined) throw new WeidaError(issue.code, utf8Length(text.slice(0, issue.index)), issue.clause, issue.detail);
     return new TopicFilter(text);
@@ -75,7 +75,7 @@ export class TopicFilter {
 
   /** Returns whether the filter matches a topic. Reads the topic once and allocates no memory. */
   matches(topic: string): boolean {
-    switch (this.#way) {
+    switch (this.#method) {
       case 'all':
         return true;
       case 'exact':
@@ -123,7 +123,7 @@ export class TopicFilter {
 }
 
 interface Node<T> {
-  readonly above: Node<T> | undefined;
+  readonly parent: Node<T> | undefined;
   /** The segment between the parent and this node, or `undefined` for `*`. */
   readonly segment: string | undefined;
   readonly literal: Map<string, Node<T>>;
@@ -146,11 +146,11 @@ export interface TopicFilterEntry<T> {
  */
 export class TopicFilterIndex<T> {
   readonly #root: Node<T> = node(undefined, undefined);
-  readonly #places = new Map<TopicFilterEntry<T>, { readonly node: Node<T>; readonly set: Set<TopicFilterEntry<T>> }>();
+  readonly #locations = new Map<TopicFilterEntry<T>, { readonly node: Node<T>; readonly set: Set<TopicFilterEntry<T>> }>();
 
   /** Number of entries. */
   get size(): number {
-    return this.#places.size;
+    return this.#locations.size;
   }
 
   /** Adds a filter with a value. The same pair can be added several times. */
@@ -167,19 +167,19 @@ export class TopicFilterIndex<T> {
     }
     const set = rest ? at.rest : at.here;
     set.add(entry);
-    this.#places.set(entry, { node: at, set });
+    this.#locations.set(entry, { node: at, set });
     return entry;
   }
 
   /** Removes an entry. Returns false if it was already removed. */
   delete(entry: TopicFilterEntry<T>): boolean {
-    const place = this.#places.get(entry);
-    if (place === undefined) return false;
-    this.#places.delete(entry);
-    place.set.delete(entry);
-    for (let at = place.node; at.above !== undefined && isBare(at); at = at.above) {
-      if (at.segment === undefined) at.above.star = undefined;
-      else at.above.literal.delete(at.segment);
+    const location = this.#locations.get(entry);
+    if (location === undefined) return false;
+    this.#locations.delete(entry);
+    location.set.delete(entry);
+    for (let at = location.node; at.parent !== undefined && isEmpty(at); at = at.parent) {
+      if (at.segment === undefined) at.parent.star = undefined;
+      else at.parent.literal.delete(at.segment);
     }
     return true;
   }
@@ -209,15 +209,10 @@ export class TopicFilterIndex<T> {
     }
     return found;
   }
-
-  /** Calls a function for each value of {@link match}. It may add and delete entries. */
-  forEachMatch(topic: string, callback: (value: T) => void): void {
-    for (const value of this.match(topic)) callback(value);
-  }
 }
 
-function node<T>(above: Node<T> | undefined, segment: string | undefined): Node<T> {
-  return { above, segment, literal: new Map(), star: undefined, here: new Set(), rest: new Set() };
+function node<T>(parent: Node<T> | undefined, segment: string | undefined): Node<T> {
+  return { parent, segment, literal: new Map(), star: undefined, here: new Set(), rest: new Set() };
 }
 
 function child<T>(at: Node<T>, segment: string): Node<T> {
@@ -226,6 +221,6 @@ function child<T>(at: Node<T>, segment: string): Node<T> {
   return found;
 }
 
-function isBare(at: Node<unknown>): boolean {
+function isEmpty(at: Node<unknown>): boolean {
   return at.here.size === 0 && at.rest.size === 0 && at.literal.size === 0 && at.star === undefined;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { APPLICATION_CODE, dispatch, encodeFrame, ERROR_CODE, exchangeOutcome, NO_REPLY, transferOutcome, type Dispatch, type Registration, type TransferKind } from '../src/index.js';
+import { APPLICATION_CODE, dispatch, encodeFrame, ERROR_CODE, exchangeOutcome, NO_REPLY, type Dispatch, type Registration, type TransferKind } from '../src/index.js';
 import { toHex } from './support.js';
 
 const REGISTRATIONS: Registration[] = ['puller', 'subscriber', 'acceptor', 'queue', 'replier', 'publisher', undefined];
@@ -147,10 +147,4 @@ describe('the outcome of an exchange', () => {
     expect(toHex(encodeFrame(NO_REPLY))).toBe('570203a10005');
     expect(exchangeOutcome(NO_REPLY)).toMatchObject({ state: 'failed', error: 'noReply' });
   });
-});
-
-it('one-way transfer can be received and then rejected [W-357, W-361]', () => {
-  expect(transferOutcome(true, APPLICATION_CODE.rejected)).toEqual({ received: true, refused: 7 });
-  expect(transferOutcome(true)).toEqual({ received: true, refused: undefined });
-  expect(transferOutcome(false, 8)).toEqual({ received: false, refused: 8 });
 });

@@ -213,35 +213,6 @@ it('frames are the same over local transports and QUIC [W-010, W-011]', () => {
   }
 });
 
-describe('a stream that is held', () => {
-  it('held reader stops after the preamble and continues after release [W-064]', () => {
-    for (const pieces of feedings(hex('570105a100622f74abcd'))) {
-      const reader = new FrameReader({ hold: true });
-      const events: FrameEvent[] = [];
-      let waiting: Uint8Array[] = [];
-      for (const piece of pieces) {
-        if (reader.held) waiting.push(piece);
-        else events.push(...reader.push(piece));
-      }
-      expect([events, reader.held, reader.kind, reader.position]).toEqual([[], true, 'DATA', 3]);
-      expect(() => reader.push(hex('00'))).toThrow(TypeError);
-      events.push(...reader.release());
-      for (const piece of waiting) events.push(...reader.push(piece));
-      waiting = [];
-      reader.end();
-      expect(events[0]).toEqual({ type: 'frame', frame: { kind: 'DATA', endpoint: '/t' }, at: 3, length: 5 });
-      expect(events.slice(1).map((event) => (event.type === 'payload' ? toHex(event.bytes) : '')).join('')).toBe('abcd');
-      expect(reader.position).toBe(10);
-    }
-  });
-
-  it('held reader immediately reports an invalid preamble (OPEN-22)', () => {
-    expect(errorOf(() => new FrameReader({ hold: true }).push(hex('5707'))).code).toBe('unknown-kind');
-    expect(errorOf(() => new FrameReader({ hold: true }).push(hex('570180004001'))).code).toBe('header-too-long');
-    expect(errorOf(() => new FrameReader({ hold: true, stream: 'uni' }).push(hex('5702'))).code).toBe('frame-not-allowed');
-  });
-});
-
 describe('readFrame', () => {
   async function collect(chunks: Iterable<Uint8Array>): Promise<FrameEvent[]> {
     const events: FrameEvent[] = [];

@@ -19,7 +19,6 @@ import {
   QueueAccount,
   ReorderBuffer,
   Reports,
-  StreamGuard,
   TopicFilter,
   TopicFilterIndex,
   WeidaEncodeError,
@@ -300,7 +299,7 @@ describe('a mistake of the caller', () => {
   it('unknown kinds, roles, transfers and authorizations throw TypeError', () => {
     for (const name of ['', 'constructor', '__proto__', 'denied', null] as unknown as never[]) {
       expect(refused(() => decodeHeader(name, frame.subarray(3)))).toBe('TypeError');
-      expect(refused(() => new StreamGuard(name))).toBe('TypeError');
+      expect(refused(() => new FrameReader({ stream: name }))).toBe('TypeError');
       expect(refused(() => encodeFrame({ kind: 'DATA' }, { stream: name }))).toBe('TypeError');
       expect(refused(() => encodeLocalPreamble({ role: name, token: new Uint8Array(16) }))).toBe('TypeError');
       expect(refused(() => dispatch(name, 'puller'))).toBe('TypeError');

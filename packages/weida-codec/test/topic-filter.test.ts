@@ -208,17 +208,4 @@ describe('an index of topic filters', () => {
     index.add(TopicFilter.parse('a.b.c'), 9);
     expect(index.match('a.b.c')).toEqual([9]);
   });
-
-  it('filter index allows adding and deleting in a callback', () => {
-    const index = new TopicFilterIndex<number>();
-    const entries = [1, 2].map((value) => index.add(TopicFilter.parse('a'), value));
-    const seen: number[] = [];
-    index.forEachMatch('a', (value) => {
-      seen.push(value);
-      for (const entry of entries) index.delete(entry);
-      index.add(TopicFilter.parse('a'), 3);
-    });
-    expect(seen.sort()).toEqual([1, 2]);
-    expect(index.match('a')).toEqual([3, 3]);
-  });
 });

@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
 
-import { encodeFrame, FRAME_KINDS, FrameReader, StreamGuard, type FrameKind, type StreamRole } from '../src/index.js';
-import { errorOf, header, hex, readPieces, VECTORS } from './support.js';
+import { encodeFrame, FRAME_KINDS, FrameReader, type FrameKind, type StreamRole } from '../src/index.js';
+import { errorOf, hex, readPieces, VECTORS } from './support.js';
+
+const open = (stream: StreamRole, kind: FrameKind): unknown => new FrameReader({ stream }).push(Uint8Array.of(0x57, FRAME_KINDS.indexOf(kind)));
 
 const opens = (role: StreamRole): FrameKind[] =>
   FRAME_KINDS.filter((kind) => {
     try {
-      new StreamGuard(role).open(kind);
+      open(role, kind);
       return true;
     } catch {
       return false;
@@ -16,24 +18,20 @@ const opens = (role: StreamRole): FrameKind[] =>
 describe('what opens a stream', () => {
   it('one-way stream can start with every kind except ERROR [W-142, W-143]', () => {
     expect(opens('uni')).toEqual(['HELLO', 'DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR']);
-    expect(errorOf(() => new StreamGuard('uni').open('ERROR'))).toMatchObject({ code: 'frame-not-allowed', offset: 1, clause: 'W-143', scope: 'connection' });
+    expect(errorOf(() => open('uni', 'ERROR'))).toMatchObject({ code: 'frame-not-allowed', offset: 1, clause: 'W-143', scope: 'connection' });
   });
 
   it('initiating half can only start with DATA [W-144]', () => {
     expect(opens('initiating')).toEqual(['DATA']);
   });
 
-  it('reply half has one DATA or ERROR [W-145, W-253, W-356]', () => {
+  it('reply half has one DATA or ERROR [W-145, W-253]', () => {
     expect(opens('reply')).toEqual(['DATA', 'ERROR']);
-    const guard = new StreamGuard('reply');
-    guard.open('DATA');
-    expect(errorOf(() => guard.open('DATA')).code).toBe('frame-not-allowed');
-    expect(errorOf(() => guard.open('ERROR')).code).toBe('frame-not-allowed');
   });
 
   it('bidirectional stream never has HELLO, SUBSCRIBE, UNSUBSCRIBE, CREDIT or CURSOR [W-146]', () => {
     for (const role of ['initiating', 'reply'] as const) {
-      for (const kind of ['HELLO', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR'] as const) expect(errorOf(() => new StreamGuard(role).open(kind)).code).toBe('frame-not-allowed');
+      for (const kind of ['HELLO', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR'] as const) expect(errorOf(() => open(role, kind)).code).toBe('frame-not-allowed');
     }
   });
 
@@ -74,7 +72,6 @@ describe('endpoint', () => {
       if (frame === 'RECORD' || frame === '-' || frame === 'DATA' || frame === 'ERROR') continue;
       expect(readPieces([hex(octets)], { stream: 'uni' }).error).toBeUndefined();
     }
-    expect(() => new StreamGuard('uni').header(header('CURSOR', 'a10001'))).not.toThrow();
   });
 });
 
@@ -87,5 +84,5 @@ it('reply can request its own report, which adds no frame to it [W-147, W-243]',
 });
 
 it('datagrams are not supported [W-428]', () => {
-  for (const role of ['datagram', 'datagrams', '__proto__', 'constructor']) expect(() => new StreamGuard(role as StreamRole)).toThrow(TypeError);
+  for (const role of ['datagram', 'datagrams', '__proto__', 'constructor']) expect(() => new FrameReader({ stream: role as StreamRole })).toThrow(TypeError);
 });

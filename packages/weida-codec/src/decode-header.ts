@@ -1,0 +1,166 @@
+import { checkOctets, utf8Length } from './bytes.js';
+import { CborReader } from './cbor-reader.js';
+import { type CompletionLevel, isLevel, LEVEL } from './codes.js';
+import { type DataFrame, type Frame, FRAME_KINDS, type FrameKind, type HelloFrame } from './frames.js';
+import { DIMENSIONS, guaranteeIssue, type GuaranteeSet, shortfall } from './guarantees.js';
+import { type Uint } from './integers.js';
+import { MAX_REPORT, MAX_TEXT_BYTES, PRODUCER_BYTES } from './limits.js';
+import { filterIssue } from './topic-filter.js';
+
+const reader = new CborReader();
+
+/** A member of a frame and the function that reads its value. Its index in a list of fields is its key. */
+type Field = readonly [name: string, read: () => unknown];
+
+const readUint = (): Uint => reader.uint();
+const readUints = (): readonly Uint[] => reader.uints();
+const readEndpoint = (): string => reader.text(MAX_TEXT_BYTES.endpoint);
+
+const HELLO: readonly Field[] = [
+  ['versions', readUints],
+  ['maxHeaderBytes', readUint],
+  ['maxTransfers', readUint],
+  ['capabilities', readUints],
+  ['requiredCapabilities', readUints],
+  ['guaranteesOffered', readGuarantees],
+  ['guaranteesRequired', readGuarantees],
+];
+const ERROR: readonly Field[] = [['code', readUint], ['message', () => reader.text(MAX_TEXT_BYTES.message)]];
+const CREDIT: readonly Field[] = [['endpoint', readEndpoint], ['filter', readFilter], ['limit', readUint]];
+const CURSOR: readonly Field[] = [['reportId', readUint]];
+const GUARANTEES = DIMENSIONS.map(({ name, most, clause }): Field => [name, () => reader.choice(name, most, clause)]);
+
+/**
+ * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes after the preamble; they are not kept.
+ *
+ * @param offset position of the header in the stream, for {@link WeidaError.offset}. Default: 0
+ * @throws {@link WeidaError} for an invalid header; `TypeError` if an argument has the wrong type
+ */
+export function decodeHeader(kind: FrameKind, header: Uint8Array, offset = 0): Frame {
+  checkOctets(header);
+  return readHeader(kind, header, 0, header.length, offset);
+}
+
+/** Decodes the header in `bytes[start..end)`. */
+export function readHeader(kind: FrameKind, bytes: Uint8Array, start: number, end: number, offset: number): Frame {
+  reader.open(bytes, start, end, offset);
+  try {
+    if (kind === 'DATA') return readData();
+    if (kind === 'SUBSCRIBE' || kind === 'UNSUBSCRIBE') return readSubscription(kind);
+    if (!FRAME_KINDS.includes(kind)) throw new TypeError('unknown frame kind');
+    if (kind === 'CREDIT') return readFields(kind, CREDIT, 3);
+    if (kind === 'CURSOR') return readFields(kind, CURSOR, 1);
+    return kind === 'ERROR' ? readFields(kind, ERROR, 1) : readHello();
+  } finally {
+    reader.close();
+  }
+}
+
+/** Reads a map and skips unknown keys. Stores the index of each value in `offsets`, for errors. */
+function readMap(fields: readonly Field[], isHeader: boolean, offsets: Record<string, number>): Record<string, unknown> {
+  const values: Record<string, unknown> = {};
+  let key: Uint = -1;
+  for (let left = reader.map(isHeader); left > 0; left--) {
+    key = reader.key(key);
+    const field = fields[Number(key)];
+    if (field === undefined) reader.skip();
+    else {
+      const [name, read] = field;
+      offsets[name] = reader.at;
+      values[name] = read();
+    }
+  }
+  return values;
+}
+
+/** Reads a header that must have the first `required` of its fields. */
+function readFields(kind: FrameKind, fields: readonly Field[], required: number, offsets: Record<string, number> = {}): Frame {
+  const start = reader.at;
+  const values = readMap(fields, true, offsets);
+  reader.finish();
+  const missing = fields.findIndex(([name], key) => key < required && !(name in values));
+  return missing < 0 ? ({ kind, ...values } as Frame) : reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missing}`);
+}
+
+function readHello(): HelloFrame {
+  const offsets = { guaranteesRequired: reader.at };
+  const frame = readFields('HELLO', HELLO, 5, offsets) as HelloFrame;
+  const excess = shortfall(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
+  if (excess === undefined) return frame;
+  return reader.failAt(offsets.guaranteesRequired, 'requires-more-than-offered', 'W-190', `HELLO requires more ${excess} than it offers`);
+}
+
+function readGuarantees(): GuaranteeSet {
+  const start = reader.at;
+  const offsets: Record<string, number> = {};
+  const set = readMap(GUARANTEES, false, offsets);
+  const issue = guaranteeIssue(set);
+  if (issue === undefined) return set;
+  return reader.failAt(offsets[issue.dimension] ?? start, 'guarantee-combination', issue.clause, `${issue.dimension} ${issue.detail}`);
+}
+
+// SUBSCRIBE and DATA do not use a list of fields, because named members are faster.
+function readSubscription(kind: 'SUBSCRIBE' | 'UNSUBSCRIBE'): Frame {
+  const start = reader.at;
+  let endpoint: string | undefined;
+  let filter: string | undefined;
+  let key: Uint = -1;
+  for (let left = reader.map(true); left > 0; left--) {
+    key = reader.key(key);
+    if (key === 0) endpoint = readEndpoint();
+    else if (key === 1) filter = readFilter();
+    else reader.skip();
+  }
+  reader.finish();
+  if (endpoint !== undefined && filter !== undefined) return { kind, endpoint, filter };
+  return reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${endpoint === undefined ? 0 : 1}`);
+}
+
+function readFilter(): string {
+  const filter = reader.text(MAX_TEXT_BYTES.filter);
+  const issue = filterIssue(filter);
+  if (issue === undefined) return filter;
+  return reader.failAt(reader.at - utf8Length(filter.slice(issue.index)), issue.code, issue.clause, issue.detail);
+}
+
+function readData(): DataFrame {
+  const frame: { -readonly [K in keyof DataFrame]: DataFrame[K] } = { kind: 'DATA' };
+  let reportAt = 0;
+  let key: Uint = -1;
+  for (let left = reader.map(true); left > 0; left--) {
+    key = reader.key(key);
+    if (key === 9 || key === 10) reportAt = reader.at;
+    if (key === 0) frame.endpoint = readEndpoint();
+    else if (key === 1) frame.contentLen = reader.uint();
+    else if (key === 2) frame.contentType = reader.text(MAX_TEXT_BYTES.contentType);
+    else if (key === 3) frame.traceparent = reader.text(MAX_TEXT_BYTES.traceparent);
+    else if (key === 4) frame.tracestate = reader.text(MAX_TEXT_BYTES.tracestate);
+    else if (key === 5) frame.topic = reader.text(MAX_TEXT_BYTES.topic);
+    else if (key === 6) frame.sequence = reader.uint();
+    else if (key === 7) frame.producer = reader.bytes(PRODUCER_BYTES);
+    else if (key === 8) frame.achieved = reader.choice('achieved', LEVEL.processed, 'W-232') as CompletionLevel;
+    else if (key === 9) frame.reportId = reader.uint();
+    else if (key === 10) frame.report = readReport();
+    else if (key === 11) frame.reportMode = reader.choice('report_mode', 1, 'W-205') as 0 | 1;
+    // 0 is not a valid number of deliveries and is read as the first one (OPEN-6).
+    else if (key === 12) frame.deliveryAttempt = reader.uint() || 1;
+    else reader.skip();
+  }
+  reader.finish();
+  if (reportAt > 0 && frame.reportId === undefined) return reader.failAt(reportAt, 'report-pairing', 'W-233', 'report without report_id');
+  if (reportAt > 0 && frame.report === undefined) return reader.failAt(reportAt, 'report-pairing', 'W-234', 'report_id without report');
+  return frame;
+}
+
+function readReport(): readonly Uint[] {
+  const at = reader.at;
+  const report = reader.uints(MAX_REPORT, 'W-236');
+  if (report.length === 0) return reader.failAt(at, 'report-empty', 'OPEN-4', 'report is empty');
+  let previous: Uint = -1;
+  for (const level of report) {
+    if (!isLevel(level)) return reader.failAt(at, 'undefined-value', 'W-237', `report level ${level}`);
+    if (level <= previous) return reader.failAt(at, 'report-order', 'W-235', `report level ${level} after ${previous}`);
+    previous = level;
+  }
+  return report;
+}
