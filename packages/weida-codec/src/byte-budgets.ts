@@ -62,19 +62,19 @@ export interface QueuedMessage {
   readonly labelBytes?: number | undefined;
 }
 
-/** Options of {@link QueueAccount}. */
-export interface QueueAccountOptions {
+/** Options of {@link QueueBudget}. */
+export interface QueueBudgetOptions {
   /** Maximum size of the queue in bytes, including the overhead per message. `Infinity` turns the limit off. Default: 8 MiB. */
   readonly queueBytes?: number | undefined;
 }
 
 /** Counts the bytes of a queue in memory (weida §10). A full queue accepts no messages. Accepted messages count until they are settled. */
-export class QueueAccount {
+export class QueueBudget {
   readonly #max: number;
   #bytes = 0;
   #messages = 0;
 
-  constructor(options: QueueAccountOptions = {}) {
+  constructor(options: QueueBudgetOptions = {}) {
     this.#max = resolveLimit('queueBytes', options.queueBytes, DEFAULT_BROKER_LIMITS.queueBytes);
   }
 

@@ -2,12 +2,12 @@
  * Throws `TypeError` if a value is not a `Uint8Array`. Otherwise, an `ArrayBuffer` would look empty, and a string like invalid data of the peer.
  * Arrays of other realms are accepted.
  */
-export function checkOctets(value: unknown): asserts value is Uint8Array {
-  if (!isOctets(value)) throw new TypeError('the data must be a Uint8Array');
+export function checkBytes(value: unknown): asserts value is Uint8Array {
+  if (!isBytes(value)) throw new TypeError('the data must be a Uint8Array');
 }
 
 /** Returns whether a value is a `Uint8Array` of any realm. */
-export function isOctets(value: unknown): value is Uint8Array {
+export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || (ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === '[object Uint8Array]');
 }
 
@@ -24,8 +24,8 @@ export function invalidUtf8At(bytes: Uint8Array, from: number, to: number): numb
     if (more === 0 || at + more >= to) return at;
     const second = bytes[at + 1] ?? 0;
     const least = lead === 0xe0 ? 0xa0 : lead === 0xf0 ? 0x90 : 0x80;
-    const most = lead === 0xed ? 0x9f : lead === 0xf4 ? 0x8f : 0xbf;
-    if (second < least || second > most) return at;
+    const max = lead === 0xed ? 0x9f : lead === 0xf4 ? 0x8f : 0xbf;
+    if (second < least || second > max) return at;
     for (let i = 2; i <= more; i++) if (((bytes[at + i] ?? 0) & 0xc0) !== 0x80) return at;
     at += more + 1;
   }

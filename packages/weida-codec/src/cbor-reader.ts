@@ -1,5 +1,5 @@
 import { invalidUtf8At, readText } from './bytes.js';
-import { WeidaError, type WeidaErrorCode } from './errors.js';
+import { WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { joinUint, type Uint } from './integers.js';
 
 /** Maximum nesting of containers with content in a skipped value (weida §5 D3). */
@@ -38,8 +38,8 @@ export class CborReader {
   }
 
   /** Throws an error for the item at `at`. */
-  failAt(at: number, code: WeidaErrorCode, clause: string, detail: string): never {
-    throw new WeidaError(code, this.#base + at, clause, detail);
+  failAt(at: number, code: WeidaDecodeErrorCode, clause: string, detail: string): never {
+    throw new WeidaDecodeError(code, this.#base + at, clause, detail);
   }
 
   /** Reads the start of a map and returns its number of entries. */
@@ -58,7 +58,7 @@ export class CborReader {
     const at = this.#at;
     const byte = this.#peek();
     if (byte > 0x1b) {
-      this.#refuseForbidden(at);
+      this.#rejectForbidden(at);
       this.failAt(at, 'key-type', 'W-124', 'a key is not an unsigned integer');
     }
     const key = byte < 24 ? this.#short(byte) : this.#argument(at, byte);
@@ -129,7 +129,7 @@ export class CborReader {
   #skipHead(): number {
     const at = this.#at;
     const byte = this.#peek();
-    this.#refuseForbidden(at);
+    this.#rejectForbidden(at);
     const major = byte >> 5;
     if (major === 4) return this.#count(at, byte & 0x1f, 1);
     if (major === 5) return this.#count(at, byte & 0x1f, 2) * 2;
@@ -184,12 +184,12 @@ export class CborReader {
   }
 
   #wrongType(expected: string): never {
-    this.#refuseForbidden(this.#at);
+    this.#rejectForbidden(this.#at);
     return this.failAt(this.#at, 'wrong-type', 'W-125', `the value must be ${expected}`);
   }
 
   /** Rejects items that headers must not contain (weida §5 D7, D8). */
-  #refuseForbidden(at: number): void {
+  #rejectForbidden(at: number): void {
     const byte = this.#bytes[at] ?? 0;
     const major = byte >> 5;
     const info = byte & 0x1f;
@@ -203,7 +203,7 @@ export class CborReader {
   }
 
   #invalidUtf8(from: number, to: number): never {
-    return this.failAt(Math.max(from, invalidUtf8At(this.#bytes, from, to)), 'invalid-utf8', 'OPEN-1', 'a text is not valid UTF-8');
+    return this.failAt(Math.max(from, invalidUtf8At(this.#bytes, from, to)), 'invalid-utf8', 'OPEN-1', 'a string is not valid UTF-8');
   }
 
   #truncated(at: number): never {

@@ -3,8 +3,8 @@ import { isUint, type Uint } from './integers.js';
 import { MAX_TEXT_BYTES } from './limits.js';
 
 /**
- * Larger than any header, because all texts and lists are limited. Three lists of 64 integers and two guarantee sets take less than 2 KiB,
- * as do all texts of DATA.
+ * Larger than any header, because all strings and lists are limited. Three lists of 64 integers and two guarantee sets take less than 2 KiB,
+ * as do all strings of DATA.
  */
 const BUFFER_BYTES = 4096;
 /** Space before the header for the preamble: magic byte, kind, and a length of up to two bytes. */

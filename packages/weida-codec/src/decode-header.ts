@@ -1,8 +1,8 @@
-import { checkOctets, utf8Length } from './bytes.js';
+import { checkBytes, utf8Length } from './bytes.js';
 import { CborReader } from './cbor-reader.js';
 import { type CompletionLevel, isLevel, LEVEL } from './codes.js';
 import { type DataFrame, type Frame, FRAME_KINDS, type FrameKind, type HelloFrame } from './frames.js';
-import { DIMENSIONS, guaranteeIssue, type GuaranteeSet, shortfall } from './guarantees.js';
+import { DIMENSIONS, firstUnmet, guaranteeIssue, type GuaranteeSet } from './guarantees.js';
 import { type Uint } from './integers.js';
 import { MAX_REPORT, MAX_TEXT_BYTES, PRODUCER_BYTES } from './limits.js';
 import { filterIssue } from './topic-filter.js';
@@ -28,16 +28,16 @@ const HELLO: readonly Field[] = [
 const ERROR: readonly Field[] = [['code', readUint], ['message', () => reader.text(MAX_TEXT_BYTES.message)]];
 const CREDIT: readonly Field[] = [['endpoint', readEndpoint], ['filter', readFilter], ['limit', readUint]];
 const CURSOR: readonly Field[] = [['reportId', readUint]];
-const GUARANTEES = DIMENSIONS.map(({ name, most, clause }): Field => [name, () => reader.choice(name, most, clause)]);
+const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => [name, () => reader.choice(name, max, clause)]);
 
 /**
  * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes after the preamble; they are not kept.
  *
- * @param offset position of the header in the stream, for {@link WeidaError.offset}. Default: 0
- * @throws {@link WeidaError} for an invalid header; `TypeError` if an argument has the wrong type
+ * @param offset position of the header in the stream, for {@link WeidaDecodeError.offset}. Default: 0
+ * @throws {@link WeidaDecodeError} for an invalid header; `TypeError` if an argument has the wrong type
  */
 export function decodeHeader(kind: FrameKind, header: Uint8Array, offset = 0): Frame {
-  checkOctets(header);
+  checkBytes(header);
   return readHeader(kind, header, 0, header.length, offset);
 }
 
@@ -85,7 +85,7 @@ function readFields(kind: FrameKind, fields: readonly Field[], required: number,
 function readHello(): HelloFrame {
   const offsets = { guaranteesRequired: reader.at };
   const frame = readFields('HELLO', HELLO, 5, offsets) as HelloFrame;
-  const excess = shortfall(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
+  const excess = firstUnmet(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
   if (excess === undefined) return frame;
   return reader.failAt(offsets.guaranteesRequired, 'requires-more-than-offered', 'W-190', `HELLO requires more ${excess} than it offers`);
 }

@@ -1,7 +1,7 @@
 import { APPLICATION_CODE, type ApplicationCode, ERROR_CODE, LEVEL } from './codes.js';
 import { type DataFrame, type ErrorFrame, type Frame } from './frames.js';
 
-/** What is registered at a path, or `undefined` for nothing. */
+/** The pattern that is registered at a path, or `undefined` for nothing. */
 export type Registration = 'puller' | 'subscriber' | 'acceptor' | 'queue' | 'replier' | 'publisher' | undefined;
 
 /** How a transfer arrived: over a one-way stream, as an exchange, or over a local connection, which can be both. */
@@ -18,7 +18,7 @@ export interface DispatchOptions {
   readonly authorization?: Authorization | undefined;
 }
 
-/** What to do with a transfer. It never affects the connection. */
+/** Action for a transfer. It never affects the connection. */
 export type Dispatch =
   /** Pass it on. `confirm` is the reply, followed by FIN, after a queue has stored the message of an exchange. */
   | { readonly action: 'accept'; readonly answers: boolean; readonly confirm?: DataFrame }
@@ -26,14 +26,14 @@ export type Dispatch =
    * `stop` is the code for `STOP_SENDING`, if the transport has one. `reply` is the frame to send on the reply half, followed by FIN.
    * `code` is the reason for statistics.
    */
-  | { readonly action: 'refuse'; readonly code: ApplicationCode; readonly stop?: ApplicationCode; readonly reply?: ErrorFrame };
+  | { readonly action: 'reject'; readonly code: ApplicationCode; readonly stop?: ApplicationCode; readonly reply?: ErrorFrame };
 
-type Refusal = 'rejected' | 'unsupported' | 'unknownEndpoint';
+type Rejection = 'rejected' | 'unsupported' | 'unknownEndpoint';
 
 const TRANSFERS: readonly TransferKind[] = ['uni', 'bidi', 'local'];
 const AUTHORIZATIONS: readonly Authorization[] = ['allowed', 'rejected', 'hidden'];
 
-/** What each registration accepts. */
+/** Transfers that each registration accepts. */
 const SERVES: Readonly<Record<NonNullable<Registration>, { readonly oneWay: boolean; readonly exchange: boolean }>> = {
   puller: { oneWay: true, exchange: false },
   subscriber: { oneWay: true, exchange: false },
@@ -52,26 +52,26 @@ const SERVES: Readonly<Record<NonNullable<Registration>, { readonly oneWay: bool
 export function dispatch(transfer: TransferKind, registration: Registration, options: DispatchOptions = {}): Dispatch {
   if (!TRANSFERS.includes(transfer)) throw new TypeError('unknown kind of transfer');
   if (options.authorization !== undefined && !AUTHORIZATIONS.includes(options.authorization)) throw new TypeError('unknown authorization');
-  if (registration !== undefined && !Object.hasOwn(SERVES, registration)) throw new TypeError('not a registration');
+  if (registration !== undefined && !Object.hasOwn(SERVES, registration)) throw new TypeError('unknown registration');
   // A hidden path must look exactly like one that does not exist.
-  if (registration === undefined || options.authorization === 'hidden') return refuse(transfer, undefined, 'unknownEndpoint');
+  if (registration === undefined || options.authorization === 'hidden') return reject(transfer, undefined, 'unknownEndpoint');
   const serves = SERVES[registration];
   const answers = transfer === 'local' ? serves.exchange : transfer === 'bidi';
   const served = transfer === 'uni' ? serves.oneWay : transfer === 'bidi' ? serves.exchange : serves.oneWay || serves.exchange;
-  if (!served) return refuse(transfer, registration, 'unsupported');
-  if (options.authorization === 'rejected') return refuse(transfer, registration, 'rejected');
+  if (!served) return reject(transfer, registration, 'unsupported');
+  if (options.authorization === 'rejected') return reject(transfer, registration, 'rejected');
   if (registration !== 'queue') return { action: 'accept', answers };
-  if (options.queueFull === true) return refuse(transfer, registration, 'rejected');
+  if (options.queueFull === true) return reject(transfer, registration, 'rejected');
   return answers ? { action: 'accept', answers, confirm: { kind: 'DATA', achieved: LEVEL.accepted } } : { action: 'accept', answers };
 }
 
-function refuse(transfer: TransferKind, registration: Registration, refusal: Refusal): Dispatch {
-  const code = APPLICATION_CODE[refusal];
-  const reply: ErrorFrame = { kind: 'ERROR', code: ERROR_CODE[refusal] };
-  if (transfer === 'uni') return { action: 'refuse', code, stop: code };
+function reject(transfer: TransferKind, registration: Registration, rejection: Rejection): Dispatch {
+  const code = APPLICATION_CODE[rejection];
+  const reply: ErrorFrame = { kind: 'ERROR', code: ERROR_CODE[rejection] };
+  if (transfer === 'uni') return { action: 'reject', code, stop: code };
   // Local connections have no code for stopping a transfer, and one-way paths cannot answer (OPEN-27).
-  if (transfer === 'local') return registration !== undefined && SERVES[registration].exchange ? { action: 'refuse', code, reply } : { action: 'refuse', code };
-  return refusal === 'rejected' ? { action: 'refuse', code, reply } : { action: 'refuse', code, stop: code, reply };
+  if (transfer === 'local') return registration !== undefined && SERVES[registration].exchange ? { action: 'reject', code, reply } : { action: 'reject', code };
+  return rejection === 'rejected' ? { action: 'reject', code, reply } : { action: 'reject', code, stop: code, reply };
 }
 
 /** State of an exchange, as seen by the requester. */

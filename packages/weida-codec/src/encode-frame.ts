@@ -1,9 +1,9 @@
-import { isOctets } from './bytes.js';
+import { isBytes } from './bytes.js';
 import { CborWriter } from './cbor-writer.js';
 import { isLevel, LEVEL } from './codes.js';
 import { invalidField, WeidaEncodeError } from './errors.js';
-import { type CreditFrame, type DataFrame, type Frame, FRAME_KINDS, type HelloFrame, openersOf, type StreamRole, type SubscriptionFrame } from './frames.js';
-import { beyondCore, DIMENSIONS, guaranteeIssue, type GuaranteeSet, shortfall } from './guarantees.js';
+import { allowedFrames, type CreditFrame, type DataFrame, type Frame, FRAME_KINDS, type HelloFrame, type StreamRole, type SubscriptionFrame } from './frames.js';
+import { beyondCore, DIMENSIONS, firstUnmet, guaranteeIssue, type GuaranteeSet } from './guarantees.js';
 import { plainUint, type Uint } from './integers.js';
 import { DEFAULT_MAX_HEADER_BYTES, MAX_REPORT, PRODUCER_BYTES } from './limits.js';
 import { type Agreed } from './negotiation.js';
@@ -84,7 +84,7 @@ function writeHello(writer: CborWriter, frame: HelloFrame): void {
   writer.uints(4, 'requiredCapabilities', frame.requiredCapabilities);
   const offered = writeGuarantees(writer, 5, 'guaranteesOffered', frame.guaranteesOffered);
   const required = writeGuarantees(writer, 6, 'guaranteesRequired', frame.guaranteesRequired);
-  const excess = shortfall(offered, required);
+  const excess = firstUnmet(offered, required);
   if (excess !== undefined) throw new WeidaEncodeError('forbidden-combination', `guaranteesRequired.${excess}`, 'W-190', 'more is required than offered');
 }
 
@@ -101,7 +101,7 @@ function writeGuarantees(writer: CborWriter, key: number, field: string, set: Gu
 
 function writeData(writer: CborWriter, frame: DataFrame): void {
   const { producer, achieved, reportMode, deliveryAttempt = 1 } = frame;
-  if (producer !== undefined && !(isOctets(producer) && producer.length === PRODUCER_BYTES)) throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
+  if (producer !== undefined && !(isBytes(producer) && producer.length === PRODUCER_BYTES)) throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
   if (achieved !== undefined && !Object.values(LEVEL).includes(achieved)) throw invalidField('achieved', 'W-202', 'the level must be from 0 to 5');
   if (reportMode !== undefined && ![0, 1].includes(reportMode)) throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
   if (plainUint(deliveryAttempt) === 0) throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
@@ -124,7 +124,7 @@ function writeReport(writer: CborWriter, { reportId, report }: DataFrame): void 
   if (reportId === undefined) throw new WeidaEncodeError('forbidden-combination', 'report', 'W-233', 'set reportId too');
   writeReportId(writer, 9, reportId);
   const levels = writer.uints(10, 'report', report, MAX_REPORT, 'W-236');
-  if (levels.length === 0) throw invalidField('report', 'OPEN-4', 'no level');
+  if (levels.length === 0) throw invalidField('report', 'OPEN-4', 'at least one level is required');
   for (const [i, level] of levels.entries()) {
     if (!isLevel(level)) throw invalidField(`report[${i}]`, 'W-237', 'levels from 6 to 15 are not defined');
     if (level <= (levels[i - 1] ?? -1)) throw invalidField(`report[${i}]`, 'W-235', 'the levels must ascend');
@@ -149,7 +149,7 @@ function checkAgreed({ ordering, acknowledgement }: GuaranteeSet, frame: DataFra
 
 /** Rejects frames that a receiver would reject, and members that are only allowed in replies (weida §4.1, §6.2). */
 function checkStream(role: StreamRole, frame: Frame): void {
-  const { kinds, clause } = openersOf(role);
+  const { kinds, clause } = allowedFrames(role);
   if (!kinds.includes(frame.kind)) throw new WeidaEncodeError('forbidden-combination', 'kind', clause, `${frame.kind} is not allowed on a stream of kind ${role}`);
   if (frame.kind !== 'DATA' || role === 'reply') return;
   if (frame.endpoint === undefined) throw invalidField('endpoint', 'W-350', 'a frame that starts a transfer needs an endpoint');

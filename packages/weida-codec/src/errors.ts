@@ -11,14 +11,14 @@
  * - `malformed`: the header is not valid CBOR.
  * - `not-a-map`: the header is not a CBOR map.
  * - `indefinite-length`, `tag`, `half-float`, `simple-value`: the header contains CBOR that is not allowed, at any level.
- * - `invalid-utf8`: a text is not valid UTF-8 (OPEN-1).
+ * - `invalid-utf8`: a string is not valid UTF-8 (OPEN-1).
  * - `too-deep`: a skipped value has more than eight nested containers.
  * - `key-type`: a key of the header or of a guarantee set is not an unsigned integer.
  * - `duplicate-key`, `key-order`: a key is equal to, or smaller than, the previous one.
  * - `trailing-bytes`: there are bytes after the map.
  * - `missing-key`: a required key is missing.
  * - `wrong-type`: the value of a known key has the wrong CBOR type.
- * - `too-long`: a text exceeds its maximum length.
+ * - `too-long`: a string exceeds its maximum length.
  * - `too-many-items`: a list has more than 64 items, or a report more than 16.
  * - `producer-length`: `producer` does not have 32 bytes.
  * - `undefined-value`: the value of `achieved`, `report`, `report_mode`, a level or a guarantee is not defined.
@@ -31,7 +31,7 @@
  * - `local-preamble`: a local connection starts with an unknown byte.
  * - `pipe-chunk`: a chunk of a named pipe has an unknown kind.
  */
-export type WeidaErrorCode =
+export type WeidaDecodeErrorCode =
   | 'bad-magic'
   | 'unknown-kind'
   | 'header-too-long'
@@ -69,9 +69,9 @@ export type WeidaErrorCode =
   | 'pipe-chunk';
 
 /** Thrown for invalid data of a peer, and for invalid topic filters. */
-export class WeidaError extends Error {
-  override readonly name = 'WeidaError';
-  readonly code: WeidaErrorCode;
+export class WeidaDecodeError extends Error {
+  override readonly name = 'WeidaDecodeError';
+  readonly code: WeidaDecodeErrorCode;
   /** Position of the problem in bytes, from the start of the stream or filter. */
   readonly offset: number;
   /** The violated rule, for example `W-161` of `spec/clauses/weida.tsv`, or `OPEN-1` if the specification leaves the answer open. */
@@ -81,8 +81,8 @@ export class WeidaError extends Error {
   /** Whether to close the connection with `PROTOCOL_VIOLATION`, or only the stream. */
   readonly scope: 'connection' | 'stream';
 
-  constructor(code: WeidaErrorCode, offset: number, clause: string, detail: string) {
-    super(`octet ${offset}: ${detail} [${clause}]`);
+  constructor(code: WeidaDecodeErrorCode, offset: number, clause: string, detail: string) {
+    super(`byte ${offset}: ${detail} [${clause}]`);
     this.code = code;
     this.offset = offset;
     this.clause = clause;
@@ -95,7 +95,7 @@ export class WeidaError extends Error {
  * Why a value cannot be encoded.
  *
  * - `invalid-field`: a member is missing or has an invalid type or value.
- * - `too-long`: a text or list exceeds its maximum length, or the header exceeds the limit of the peer.
+ * - `too-long`: a string or list exceeds its maximum length, or the header exceeds the limit of the peer.
  * - `forbidden-combination`: the members contradict each other or the negotiated guarantees.
  */
 export type WeidaEncodeErrorCode = 'invalid-field' | 'too-long' | 'forbidden-combination';

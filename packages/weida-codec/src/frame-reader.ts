@@ -1,8 +1,8 @@
-import { checkOctets } from './bytes.js';
+import { checkBytes } from './bytes.js';
 import { isLevel } from './codes.js';
 import { readHeader } from './decode-header.js';
-import { WeidaError } from './errors.js';
-import { type Frame, FRAME_KINDS, type FrameKind, isHeaderOnly, openersOf, type StreamRole } from './frames.js';
+import { WeidaDecodeError } from './errors.js';
+import { allowedFrames, type Frame, FRAME_KINDS, type FrameKind, isHeaderOnly, type StreamRole } from './frames.js';
 import { type Uint, VarintReader } from './integers.js';
 import { resolveHeaderLimit } from './limits.js';
 import { type CursorRecord } from './reports.js';
@@ -32,7 +32,7 @@ export interface FrameReaderOptions {
  * Reads a stream from chunks of any size: preamble, header, then payload or records (weida §3). It stores at most one header, and checks its
  * length before it allocates memory.
  *
- * After the first {@link WeidaError}, every call throws the same error. Earlier events of the same chunk are lost.
+ * After the first {@link WeidaDecodeError}, every call throws the same error. Earlier events of the same chunk are lost.
  *
  * @example
  * ```ts
@@ -58,7 +58,7 @@ export class FrameReader {
   #failure: Error | undefined;
 
   constructor(options: FrameReaderOptions = {}) {
-    if (options.stream !== undefined) openersOf(options.stream);
+    if (options.stream !== undefined) allowedFrames(options.stream);
     this.#role = options.stream;
     this.#maxHeaderBytes = resolveHeaderLimit(options.maxHeaderBytes);
     this.#allocate = options.allocate ?? ((length) => new Uint8Array(length));
@@ -82,11 +82,11 @@ export class FrameReader {
   /**
    * Reads the next bytes.
    *
-   * @throws {@link WeidaError} for invalid data; `TypeError` if the chunk is not a `Uint8Array`
+   * @throws {@link WeidaDecodeError} for invalid data; `TypeError` if the chunk is not a `Uint8Array`
    */
   push(chunk: Uint8Array): readonly FrameEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
-    checkOctets(chunk);
+    checkBytes(chunk);
     try {
       return this.#read(chunk);
     } catch (error) {
@@ -98,18 +98,18 @@ export class FrameReader {
   /**
    * Call this at the end of the stream, but not after a reset.
    *
-   * @throws {@link WeidaError} `truncated-preamble`, `truncated-header` or `truncated-record` if data is missing
+   * @throws {@link WeidaDecodeError} `truncated-preamble`, `truncated-header` or `truncated-record` if data is missing
    */
   end(): void {
     this.#failure ??= this.#truncation();
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  #truncation(): WeidaError | undefined {
+  #truncation(): WeidaDecodeError | undefined {
     const at = this.#position;
-    if (this.#headerAt === 0) return new WeidaError('truncated-preamble', at, 'OPEN-14', 'the stream ends inside its preamble');
-    if (this.#state === 'header') return new WeidaError('truncated-header', at, 'OPEN-14', 'the stream ends inside its header');
-    if (this.#state === 'offset' || this.#varint.partial) return new WeidaError('truncated-record', at, 'W-341', 'the stream ends inside a record');
+    if (this.#headerAt === 0) return new WeidaDecodeError('truncated-preamble', at, 'OPEN-14', 'the stream ends inside its preamble');
+    if (this.#state === 'header') return new WeidaDecodeError('truncated-header', at, 'OPEN-14', 'the stream ends inside its header');
+    if (this.#state === 'offset' || this.#varint.partial) return new WeidaDecodeError('truncated-record', at, 'W-341', 'the stream ends inside a record');
     return undefined;
   }
 
@@ -132,36 +132,36 @@ export class FrameReader {
     return events;
   }
 
-  #readPreamble(octet: number, i: number): void {
-    if (this.#state === 'length') this.#readLength(octet, i);
-    else if (this.#state === 'kind') this.#readKind(octet);
-    else if (octet === MAGIC) this.#state = 'kind';
-    else throw new WeidaError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
+  #readPreamble(byte: number, i: number): void {
+    if (this.#state === 'length') this.#readLength(byte, i);
+    else if (this.#state === 'kind') this.#readKind(byte);
+    else if (byte === MAGIC) this.#state = 'kind';
+    else throw new WeidaDecodeError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
   }
 
-  #readKind(octet: number): void {
-    const kind = FRAME_KINDS[octet];
-    if (kind === undefined) throw new WeidaError('unknown-kind', 1, 'W-120', `unknown frame kind ${octet}`);
+  #readKind(byte: number): void {
+    const kind = FRAME_KINDS[byte];
+    if (kind === undefined) throw new WeidaDecodeError('unknown-kind', 1, 'W-120', `unknown frame kind ${byte}`);
     if (this.#role !== undefined) {
-      const { kinds, clause } = openersOf(this.#role);
-      if (!kinds.includes(kind)) throw new WeidaError('frame-not-allowed', 1, clause, `${kind} is not allowed on a stream of kind ${this.#role}`);
+      const { kinds, clause } = allowedFrames(this.#role);
+      if (!kinds.includes(kind)) throw new WeidaDecodeError('frame-not-allowed', 1, clause, `${kind} is not allowed on a stream of kind ${this.#role}`);
     }
     this.#kind = kind;
     this.#state = 'length';
   }
 
-  #readLength(octet: number, i: number): void {
-    const length = this.#varint.push(octet);
+  #readLength(byte: number, i: number): void {
+    const length = this.#varint.push(byte);
     if (length === undefined) return;
     // Check the length first, so that a peer cannot make us allocate memory (weida §3.1).
     if (length > this.#maxHeaderBytes) {
-      throw new WeidaError('header-too-long', 2, 'W-115', `the header has ${length} bytes, but at most ${this.#maxHeaderBytes} are allowed`);
+      throw new WeidaDecodeError('header-too-long', 2, 'W-115', `the header has ${length} bytes, but at most ${this.#maxHeaderBytes} are allowed`);
     }
     this.#headerAt = this.#position + i + 1;
     this.#headerLength = Number(length);
     this.#state = 'header';
     // An empty header is not a map, and there will be no byte to detect that.
-    if (length === 0) throw new WeidaError('malformed', this.#headerAt, 'W-121', 'the header is empty');
+    if (length === 0) throw new WeidaDecodeError('malformed', this.#headerAt, 'W-121', 'the header is empty');
   }
 
   #readHeader(chunk: Uint8Array, start: number, taken: number): Frame | undefined {
@@ -180,22 +180,22 @@ export class FrameReader {
       frame = readHeader(kind, header, 0, length, this.#headerAt);
     }
     if (frame.kind === 'DATA' && frame.endpoint === undefined && this.#role !== undefined && this.#role !== 'reply') {
-      throw new WeidaError('missing-endpoint', this.#headerAt, this.#role === 'initiating' ? 'W-208' : 'W-207', 'DATA has no endpoint');
+      throw new WeidaDecodeError('missing-endpoint', this.#headerAt, this.#role === 'initiating' ? 'W-208' : 'W-207', 'DATA has no endpoint');
     }
     this.#state = isHeaderOnly(kind) ? 'surplus' : kind === 'DATA' ? 'payload' : 'level';
     return frame;
   }
 
-  #readRecord(octet: number, at: number): FrameEvent | undefined {
+  #readRecord(byte: number, at: number): FrameEvent | undefined {
     const first = this.#state === 'level';
     if (first && !this.#varint.partial) this.#recordAt = at;
-    const value = this.#varint.push(octet);
+    const value = this.#varint.push(byte);
     if (value === undefined) return undefined;
     if (!first) {
       this.#state = 'level';
       return { type: 'record', record: { level: this.#level, offset: value }, at: this.#recordAt };
     }
-    if (!isLevel(value)) throw new WeidaError('undefined-value', this.#recordAt, 'W-343', `undefined record level ${value}`);
+    if (!isLevel(value)) throw new WeidaDecodeError('undefined-value', this.#recordAt, 'W-343', `undefined record level ${value}`);
     this.#level = value;
     this.#state = 'offset';
     return undefined;
@@ -214,10 +214,10 @@ export interface DecodedFrame {
 /**
  * Decodes a complete stream.
  *
- * @throws {@link WeidaError} like {@link FrameReader}; `TypeError` if the argument is not a `Uint8Array`
+ * @throws {@link WeidaDecodeError} like {@link FrameReader}; `TypeError` if the argument is not a `Uint8Array`
  */
 export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): DecodedFrame {
-  checkOctets(stream);
+  checkBytes(stream);
   const reader = new FrameReader(options);
   let frame: Frame | undefined;
   let payload = stream.subarray(0, 0);
@@ -229,14 +229,14 @@ export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): D
   }
   reader.end();
   // Cannot happen: a stream without a complete header has thrown an error above.
-  if (frame === undefined) throw new WeidaError('truncated-header', stream.length, 'OPEN-14', 'the header is missing');
+  if (frame === undefined) throw new WeidaDecodeError('truncated-header', stream.length, 'OPEN-14', 'the header is missing');
   return { frame, payload, records };
 }
 
 /**
  * Reads a stream of chunks with a {@link FrameReader} and yields its events. Leaving the loop closes the source.
  *
- * @throws {@link WeidaError} like {@link FrameReader.push} and {@link FrameReader.end}
+ * @throws {@link WeidaDecodeError} like {@link FrameReader.push} and {@link FrameReader.end}
  */
 export async function* readFrame(source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, options?: FrameReaderOptions): AsyncGenerator<FrameEvent, void, undefined> {
   const reader = new FrameReader(options);

@@ -114,7 +114,7 @@ export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer'
 const UNI: readonly FrameKind[] = ['HELLO', 'DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR'];
 
 /** Frame kinds that can start each stream, with the clause. */
-const OPENERS: Readonly<Record<StreamRole, { readonly kinds: readonly FrameKind[]; readonly clause: string }>> = {
+const ALLOWED_FRAMES: Readonly<Record<StreamRole, { readonly kinds: readonly FrameKind[]; readonly clause: string }>> = {
   uni: { kinds: UNI, clause: 'W-143' },
   initiating: { kinds: ['DATA'], clause: 'W-144' },
   reply: { kinds: ['DATA', 'ERROR'], clause: 'W-145' },
@@ -124,9 +124,9 @@ const OPENERS: Readonly<Record<StreamRole, { readonly kinds: readonly FrameKind[
 };
 
 /** Returns the frame kinds that can start a stream of this role. Throws `TypeError` for an unknown role. */
-export function openersOf(role: StreamRole): { readonly kinds: readonly FrameKind[]; readonly clause: string } {
-  if (!Object.hasOwn(OPENERS, role)) throw new TypeError(`unknown stream role: ${role}`);
-  return OPENERS[role];
+export function allowedFrames(role: StreamRole): { readonly kinds: readonly FrameKind[]; readonly clause: string } {
+  if (!Object.hasOwn(ALLOWED_FRAMES, role)) throw new TypeError(`unknown stream role: ${role}`);
+  return ALLOWED_FRAMES[role];
 }
 
 /** W3C Trace Context of a transfer. Pass it on unchanged. */

@@ -37,7 +37,7 @@ export type GuaranteeDimension = keyof GuaranteeSet;
 interface Dimension {
   readonly name: GuaranteeDimension;
   /** Highest defined value. Unlimited for counts and durations. */
-  readonly most: number;
+  readonly max: number;
   /** Level of a missing key, or `undefined` if that means something else. */
   readonly core: number | undefined;
   readonly clause: string;
@@ -45,16 +45,16 @@ interface Dimension {
 
 /** Dimensions by their keys. */
 export const DIMENSIONS: readonly Dimension[] = [
-  { name: 'delivery', most: 2, core: 0, clause: 'W-288' },
-  { name: 'acknowledgement', most: 5, core: 1, clause: 'W-289' },
-  { name: 'durability', most: 1, core: undefined, clause: 'W-290' },
-  { name: 'replicas', most: Infinity, core: undefined, clause: 'W-302' },
-  { name: 'ordering', most: 4, core: 0, clause: 'W-291' },
-  { name: 'deduplication', most: 2, core: 0, clause: 'W-292' },
-  { name: 'dedupWindowMs', most: Infinity, core: undefined, clause: 'W-304' },
-  { name: 'backpressure', most: 4, core: 0, clause: 'W-293' },
-  { name: 'producerNaming', most: 1, core: 0, clause: 'W-294' },
-  { name: 'controlIsolated', most: 1, core: 0, clause: 'W-295' },
+  { name: 'delivery', max: 2, core: 0, clause: 'W-288' },
+  { name: 'acknowledgement', max: 5, core: 1, clause: 'W-289' },
+  { name: 'durability', max: 1, core: undefined, clause: 'W-290' },
+  { name: 'replicas', max: Infinity, core: undefined, clause: 'W-302' },
+  { name: 'ordering', max: 4, core: 0, clause: 'W-291' },
+  { name: 'deduplication', max: 2, core: 0, clause: 'W-292' },
+  { name: 'dedupWindowMs', max: Infinity, core: undefined, clause: 'W-304' },
+  { name: 'backpressure', max: 4, core: 0, clause: 'W-293' },
+  { name: 'producerNaming', max: 1, core: 0, clause: 'W-294' },
+  { name: 'controlIsolated', max: 1, core: 0, clause: 'W-295' },
 ];
 
 /** A problem in a guarantee set. */
@@ -67,10 +67,10 @@ export interface GuaranteeIssue {
 
 /** Returns the first undefined value or forbidden combination in a set (weida §6.5). */
 export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
-  for (const { name, most, clause } of DIMENSIONS) {
+  for (const { name, max, clause } of DIMENSIONS) {
     const value: unknown = set[name];
     if (value === undefined) continue;
-    if (!isUint(value) || value > most) return { dimension: name, clause, combination: false, detail: 'the value is not defined' };
+    if (!isUint(value) || value > max) return { dimension: name, clause, combination: false, detail: 'the value is not defined' };
   }
   const combination = (dimension: GuaranteeDimension, clause: string, detail: string): GuaranteeIssue => ({ dimension, clause, combination: true, detail });
   const { acknowledgement, durability, replicas, deduplication, dedupWindowMs, backpressure, ordering } = beyondCore(set);
@@ -78,7 +78,7 @@ export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
     return combination('durability', 'W-300', 'requires acknowledgement 3 or 4');
   }
   if (replicas !== undefined && acknowledgement !== 4) return combination('replicas', 'W-301', 'requires acknowledgement 4');
-  if (replicas !== undefined && replicas < 2) return combination('replicas', 'W-302', 'below 2');
+  if (replicas !== undefined && replicas < 2) return combination('replicas', 'W-302', 'must be at least 2');
   if (deduplication === 1 && dedupWindowMs === undefined) return combination('dedupWindowMs', 'W-303', 'required with deduplication 1');
   if (dedupWindowMs !== undefined && deduplication !== 1) return combination('dedupWindowMs', 'W-304', 'requires deduplication 1');
   if (backpressure === BACKPRESSURE.coalesce && ordering === ORDERING.perProducerReassemble) {
@@ -106,7 +106,7 @@ export function beyondCore(set: GuaranteeSet): GuaranteeSet {
  * Returns the first dimension in which `effective` does not reach `required` (weida §2.3 step 6). A missing dimension has its core level.
  * Do not pass durability or replicas that only one side declared.
  */
-export function shortfall(effective: GuaranteeSet, required: GuaranteeSet): GuaranteeDimension | undefined {
+export function firstUnmet(effective: GuaranteeSet, required: GuaranteeSet): GuaranteeDimension | undefined {
   if ((effective.delivery ?? 0) < (required.delivery ?? 0)) return 'delivery';
   if ((effective.acknowledgement ?? 1) < (required.acknowledgement ?? 1)) return 'acknowledgement';
   if (required.durability !== undefined && (effective.durability ?? -1) < required.durability) return 'durability';

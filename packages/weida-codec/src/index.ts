@@ -1,9 +1,9 @@
-export { FanOutBuffer, MESSAGE_OVERHEAD_BYTES, QueueAccount } from './byte-budgets.js';
+export { FanOutBuffer, MESSAGE_OVERHEAD_BYTES, QueueBudget } from './byte-budgets.js';
 export { APPLICATION_CODE, APPLICATION_LEVEL_FLOOR, ERROR_CODE, LEVEL } from './codes.js';
 export { decodeHeader } from './decode-header.js';
 export { dispatch, exchangeOutcome, NO_REPLY } from './dispatch.js';
 export { encodeFrame, encodeHeader } from './encode-frame.js';
-export { WeidaEncodeError, WeidaError } from './errors.js';
+export { WeidaDecodeError, WeidaEncodeError } from './errors.js';
 export { decodeFrame, FrameReader, readFrame } from './frame-reader.js';
 export { FRAME_KINDS, isHeaderOnly, mayBeDuplicate, traceContext } from './frames.js';
 export { BACKPRESSURE, beyondCore, DEDUPLICATION, DELIVERY, guaranteeIssue, ORDERING } from './guarantees.js';
@@ -16,11 +16,11 @@ export { Cursor, encodeRecord, Reports } from './reports.js';
 export { Credit, SubscriptionTable } from './subscriptions.js';
 export { TopicFilter, TopicFilterIndex } from './topic-filter.js';
 
-export type { FanOutBufferOptions, QueueAccountOptions, QueuedMessage } from './byte-budgets.js';
+export type { FanOutBufferOptions, QueueBudgetOptions, QueuedMessage } from './byte-budgets.js';
 export type { ApplicationCode, CompletionLevel } from './codes.js';
 export type { Authorization, Dispatch, DispatchOptions, ExchangeOutcome, Registration, TransferKind } from './dispatch.js';
 export type { EncodeOptions } from './encode-frame.js';
-export type { WeidaEncodeErrorCode, WeidaErrorCode } from './errors.js';
+export type { WeidaDecodeErrorCode, WeidaEncodeErrorCode } from './errors.js';
 export type { DecodedFrame, FrameEvent, FrameReaderOptions } from './frame-reader.js';
 export type { CreditFrame, CursorFrame, DataFrame, ErrorFrame, Frame, FrameKind, HelloFrame, StreamRole, SubscriptionFrame, TraceContext } from './frames.js';
 export type { GuaranteeDimension, GuaranteeIssue, GuaranteeSet } from './guarantees.js';
@@ -30,5 +30,5 @@ export type { LocalCredentials, LocalGroup, LocalPreamble, PipeEvent } from './l
 export type { Agreed, Arrival, HelloOptions, Negotiation } from './negotiation.js';
 export type { DedupWindowOptions, Released, ReorderBufferOptions, SequenceTrackerOptions, SequenceVerdict } from './ordering.js';
 export type { CursorRecord, ReportOrder } from './reports.js';
-export type { CreditOptions, HeldSubscription, SubscriptionTableOptions } from './subscriptions.js';
+export type { CreditOptions, StoredSubscription, SubscriptionTableOptions } from './subscriptions.js';
 export type { TopicFilterEntry } from './topic-filter.js';

@@ -38,15 +38,15 @@ export class VarintReader {
   }
 
   /** Reads a byte. Returns the value after its last byte. */
-  push(octet: number): Uint | undefined {
+  push(byte: number): Uint | undefined {
     if (this.#left === 0) {
-      this.#left = (1 << (octet >> 6)) - 1;
+      this.#left = (1 << (byte >> 6)) - 1;
       this.#high = 0;
-      this.#low = octet & 0x3f;
+      this.#low = byte & 0x3f;
     } else {
       this.#left--;
       this.#high = ((this.#high << 8) | (this.#low >>> 24)) >>> 0;
-      this.#low = ((this.#low << 8) | octet) >>> 0;
+      this.#low = ((this.#low << 8) | byte) >>> 0;
     }
     return this.#left === 0 ? joinUint(this.#high, this.#low) : undefined;
   }

@@ -47,6 +47,7 @@ export interface BrokerLimits {
   readonly maxUnsettled: number;
 }
 
+/** Defaults of weida §10. */
 export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = Object.freeze({
   maxHeaderBytes: DEFAULT_MAX_HEADER_BYTES,
   maxConcurrentUniStreams: 2048,
@@ -65,6 +66,7 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = Object.freeze({
   maxParkedReverse: 8,
 });
 
+/** Defaults of weida §10. */
 export const DEFAULT_RUNTIME_LIMITS: RuntimeLimits = Object.freeze({
   maxConnections: 1024,
   maxConnectionsPerPeer: 64,
@@ -74,6 +76,7 @@ export const DEFAULT_RUNTIME_LIMITS: RuntimeLimits = Object.freeze({
   shutdownTimeoutMs: 1000,
 });
 
+/** Defaults of weida §10. */
 export const DEFAULT_BROKER_LIMITS: BrokerLimits = Object.freeze({ queueBytes: 8_388_608, maxQueues: 64, maxUnsettled: 256 });
 
 /** Returns the maximum number of header bytes that a hostile connection can make us store, with a full header on each stream (weida §10). */
@@ -101,7 +104,7 @@ export function resolveHeaderLimit(value: number | undefined): number {
   return limit;
 }
 
-/** Maximum length of texts in bytes (weida §6). */
+/** Maximum length of strings in bytes (weida §6). */
 export const MAX_TEXT_BYTES = { endpoint: 512, contentType: 256, traceparent: 128, tracestate: 512, topic: 256, filter: 256, message: 1024 } as const;
 
 /** Maximum number of levels in `report` (weida §6.2 R3). */

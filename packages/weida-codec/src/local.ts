@@ -1,5 +1,5 @@
-import { checkOctets } from './bytes.js';
-import { WeidaError } from './errors.js';
+import { checkBytes } from './bytes.js';
+import { WeidaDecodeError } from './errors.js';
 import { joinUint, MAX_UINT, type Uint } from './integers.js';
 
 /** Size of a group token in bytes. */
@@ -22,9 +22,9 @@ const ROLES = ['control', 'transfer', 'reverse'] as const;
 export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
   if (preamble.role === 'control') return Uint8Array.of(1);
   if (preamble.token.length !== GROUP_TOKEN_BYTES) throw new RangeError(`a group token must have ${GROUP_TOKEN_BYTES} bytes`);
-  const octet = ROLES.indexOf(preamble.role) + 1;
-  if (octet === 0) throw new TypeError('unknown role of a local connection');
-  return Uint8Array.of(octet, ...preamble.token);
+  const byte = ROLES.indexOf(preamble.role) + 1;
+  if (byte === 0) throw new TypeError('unknown role of a local connection');
+  return Uint8Array.of(byte, ...preamble.token);
 }
 
 /** Reads a local preamble from chunks of any size. */
@@ -32,21 +32,21 @@ export class LocalPreambleReader {
   readonly #bytes = new Uint8Array(1 + GROUP_TOKEN_BYTES);
   #filled = 0;
   #done = false;
-  #failure: WeidaError | undefined;
+  #failure: WeidaDecodeError | undefined;
 
   /**
    * Reads the next bytes. Returns the preamble and the bytes after it when it is complete, and `undefined` before.
    *
-   * @throws {@link WeidaError} `local-preamble` for an unknown first byte, and at every later call. Close the connection and ignore its data.
+   * @throws {@link WeidaDecodeError} `local-preamble` for an unknown first byte, and at every later call. Close the connection and ignore its data.
    */
   push(chunk: Uint8Array): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } | undefined {
     if (this.#failure !== undefined) throw this.#failure;
-    checkOctets(chunk);
+    checkBytes(chunk);
     if (this.#done) throw new TypeError('the preamble is already complete');
     if (chunk.length === 0) return undefined;
     const first = (this.#filled === 0 ? chunk[0] : this.#bytes[0]) ?? 0;
     const role = ROLES[first - 1];
-    if (role === undefined) throw (this.#failure = new WeidaError('local-preamble', 0, 'W-028', `a local connection starts with the unknown byte ${first}`));
+    if (role === undefined) throw (this.#failure = new WeidaDecodeError('local-preamble', 0, 'W-028', `a local connection starts with the unknown byte ${first}`));
     const length = role === 'control' ? 1 : this.#bytes.length;
     const taken = chunk.subarray(0, length - this.#filled);
     this.#bytes.set(taken, this.#filled);
@@ -111,7 +111,7 @@ export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
     new DataView(bytes.buffer).setBigUint64(1, code, true);
     return bytes;
   }
-  checkOctets(chunk.bytes);
+  checkBytes(chunk.bytes);
   const { length } = chunk.bytes;
   if (length > 0xffff_ffff) throw new RangeError('a chunk must be shorter than 2^32 bytes');
   const bytes = new Uint8Array(5 + length);
@@ -128,7 +128,7 @@ export class PipeReader {
   #left = 0;
   #position = 0;
   #end: 'fin' | 'reset' | undefined;
-  #failure: WeidaError | undefined;
+  #failure: WeidaDecodeError | undefined;
 
   /** How the stream has ended, or `undefined`. If the pipe closes before that, the stream was aborted (OPEN-21). */
   get ended(): 'fin' | 'reset' | undefined {
@@ -138,11 +138,11 @@ export class PipeReader {
   /**
    * Reads the next bytes. Ignores everything after a FIN or RESET.
    *
-   * @throws {@link WeidaError} `pipe-chunk` for an unknown kind of chunk, and at every later call, because the next chunk cannot be found
+   * @throws {@link WeidaDecodeError} `pipe-chunk` for an unknown kind of chunk, and at every later call, because the next chunk cannot be found
    */
   push(input: Uint8Array): readonly PipeEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
-    checkOctets(input);
+    checkBytes(input);
     const events: PipeEvent[] = [];
     for (let i = 0; i < input.length && this.#end === undefined; ) {
       if (this.#left > 0) {
@@ -163,7 +163,7 @@ export class PipeReader {
   #readHead(byte: number, at: number): Exclude<PipeEvent, { type: 'payload' }> | undefined {
     const length = this.#head.push(byte);
     const kind = this.#head[0] ?? 0;
-    if (kind > 2) throw (this.#failure = new WeidaError('pipe-chunk', at, 'W-054', `unknown chunk kind ${kind}`));
+    if (kind > 2) throw (this.#failure = new WeidaDecodeError('pipe-chunk', at, 'W-054', `unknown chunk kind ${kind}`));
     if (kind === 1) return { type: 'fin' };
     if (kind === 2 && length === 9) return { type: 'reset', code: joinUint(this.#littleEndian(5), this.#littleEndian(1)) };
     if (kind === 0 && length === 5) {

@@ -1,6 +1,6 @@
 import { APPLICATION_CODE } from './codes.js';
 import { type FrameKind, type HelloFrame } from './frames.js';
-import { beyondCore, type GuaranteeDimension, type GuaranteeSet, shortfall } from './guarantees.js';
+import { beyondCore, firstUnmet, type GuaranteeDimension, type GuaranteeSet } from './guarantees.js';
 import { ascending, plainUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
 
@@ -85,7 +85,7 @@ export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
   if (capability !== undefined) return { ...failure('required-capability'), capability };
   const combined = combine(beyondCore(ours.guaranteesOffered ?? {}), beyondCore(theirs.guaranteesOffered ?? {}));
   if (typeof combined === 'string') return { ...failure('incomparable'), dimension: combined };
-  const unmet = shortfall(combined.both, beyondCore(theirs.guaranteesRequired ?? {}));
+  const unmet = firstUnmet(combined.both, beyondCore(theirs.guaranteesRequired ?? {}));
   if (unmet !== undefined) return { ...failure('requirement-not-reached'), dimension: unmet };
   return { ok: true, version, sendMaxHeaderBytes: theirs.maxHeaderBytes, guarantees: combined.effective };
 }
@@ -153,7 +153,7 @@ function shorter(ours: Uint | undefined, theirs: Uint | undefined): Uint | undef
   return ours < theirs ? ours : theirs;
 }
 
-/** What to do with a stream of a known kind: read it, keep it waiting after its preamble, or ignore it. */
+/** Action for a stream of a known kind: read it, keep it waiting after its preamble, or ignore it. */
 export type Arrival = 'process' | 'park' | 'ignore';
 
 /**

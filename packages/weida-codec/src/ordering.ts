@@ -12,7 +12,7 @@ export class SequenceCounter {
   }
 }
 
-/** What a sequence number means. */
+/** Meaning of a sequence number. */
 export type SequenceVerdict =
   /** The next number, or the first one of its scope. */
   | { readonly type: 'next' }
@@ -82,7 +82,7 @@ export interface ReorderBufferOptions {
   readonly maxScopes?: number | undefined;
 }
 
-interface Held<T> {
+interface Waiting<T> {
   readonly value: T;
   readonly scope: Scope<T>;
   readonly sequence: bigint;
@@ -91,7 +91,7 @@ interface Held<T> {
 interface Scope<T> {
   readonly name: string;
   next: bigint;
-  readonly waiting: Map<bigint, Held<T>[]>;
+  readonly waiting: Map<bigint, Waiting<T>[]>;
 }
 
 /**
@@ -103,7 +103,7 @@ export class ReorderBuffer<T> {
   readonly #maxScopes: number;
   readonly #scopes = new Map<string, Scope<T>>();
   /** In order of arrival. */
-  readonly #held = new Set<Held<T>>();
+  readonly #waiting = new Set<Waiting<T>>();
 
   constructor(options: ReorderBufferOptions = {}) {
     this.#maxHold = resolveLimit('maxHold', options.maxHold, DEFAULT_CONNECTION_LIMITS.maxReorderHold);
@@ -112,7 +112,7 @@ export class ReorderBuffer<T> {
 
   /** Number of waiting messages. */
   get size(): number {
-    return this.#held.size;
+    return this.#waiting.size;
   }
 
   /**
@@ -128,11 +128,11 @@ export class ReorderBuffer<T> {
     }
     if (number === at.next) at.next++;
     if (number < at.next) return [{ value, scope, sequence: plainUint(sequence), gap: false }, ...this.#releaseFrom(at, at.next)];
-    const held: Held<T> = { value, scope: at, sequence: number };
-    this.#held.add(held);
-    at.waiting.set(number, [...(at.waiting.get(number) ?? []), held]);
-    const [oldest = held] = this.#held;
-    return this.#held.size > this.#maxHold ? this.#skipGaps(oldest.scope, oldest.sequence) : [];
+    const item: Waiting<T> = { value, scope: at, sequence: number };
+    this.#waiting.add(item);
+    at.waiting.set(number, [...(at.waiting.get(number) ?? []), item]);
+    const [oldest = item] = this.#waiting;
+    return this.#waiting.size > this.#maxHold ? this.#skipGaps(oldest.scope, oldest.sequence) : [];
   }
 
   /** Returns all waiting messages, in order within each scope. */
@@ -150,9 +150,9 @@ export class ReorderBuffer<T> {
   #releaseFrom(scope: Scope<T>, first: bigint): Released<T>[] {
     const released: Released<T>[] = [];
     for (let number = first; scope.waiting.has(number); number++) {
-      for (const held of scope.waiting.get(number) ?? []) {
-        this.#held.delete(held);
-        released.push({ value: held.value, scope: scope.name, sequence: plainUint(number), gap: number > scope.next });
+      for (const item of scope.waiting.get(number) ?? []) {
+        this.#waiting.delete(item);
+        released.push({ value: item.value, scope: scope.name, sequence: plainUint(number), gap: number > scope.next });
       }
       scope.waiting.delete(number);
       scope.next = number + 1n;

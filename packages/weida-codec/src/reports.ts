@@ -79,7 +79,7 @@ export class Reports {
    */
   order(levels: readonly Uint[]): ReportOrder {
     const report = [...new Set(levels.map(plainUint))].sort(ascending);
-    if (report.length === 0) throw invalidField('report', 'OPEN-4', 'no level');
+    if (report.length === 0) throw invalidField('report', 'OPEN-4', 'at least one level is required');
     if (report.length > MAX_REPORT) throw new WeidaEncodeError('too-long', 'report', 'W-236', `more than ${MAX_REPORT} levels`);
     for (const level of report) if (!isUint(level) || !isLevel(level)) throw invalidField('report', 'W-237', `${String(level)} is not a valid level`);
     const cursor = new Cursor(report);

@@ -67,7 +67,7 @@ export class Credit {
 }
 
 /** A filter of a connection at a path. */
-export interface HeldSubscription {
+export interface StoredSubscription {
   readonly endpoint: string;
   readonly filter: TopicFilter;
   /** Credit for a queue at the path. Publishers ignore it. */
@@ -81,8 +81,8 @@ export interface SubscriptionTableOptions extends CreditOptions {
 }
 
 interface Path {
-  readonly index: TopicFilterIndex<HeldSubscription>;
-  readonly entries: Map<string, TopicFilterEntry<HeldSubscription>>;
+  readonly index: TopicFilterIndex<StoredSubscription>;
+  readonly entries: Map<string, TopicFilterEntry<StoredSubscription>>;
 }
 
 /**
@@ -112,14 +112,14 @@ export class SubscriptionTable {
     if (path?.entries.has(filter) === true) return 'unchanged';
     if (this.#size >= this.#max) return 'limit-exceeded';
     const parsed = TopicFilter.parse(filter);
-    const held: HeldSubscription = { endpoint, filter: parsed, credit: new Credit(this.#options) };
+    const item: StoredSubscription = { endpoint, filter: parsed, credit: new Credit(this.#options) };
     const key = JSON.stringify([endpoint, filter]);
     const early = this.#early.get(key);
-    if (early !== undefined) held.credit.grant(early);
+    if (early !== undefined) item.credit.grant(early);
     this.#early.delete(key);
     const at = path ?? { index: new TopicFilterIndex(), entries: new Map() };
     if (path === undefined) this.#paths.set(endpoint, at);
-    at.entries.set(filter, at.index.add(parsed, held));
+    at.entries.set(filter, at.index.add(parsed, item));
     this.#size++;
     return 'added';
   }
@@ -150,7 +150,7 @@ export class SubscriptionTable {
   }
 
   /** Returns the subscriptions at a path that match a topic. Publishers send one copy if there is any (OPEN-16). */
-  match(endpoint: string, topic: string): HeldSubscription[] {
+  match(endpoint: string, topic: string): StoredSubscription[] {
     return this.#paths.get(endpoint)?.index.match(topic) ?? [];
   }
 

@@ -1,5 +1,5 @@
 import { utf8Length } from './bytes.js';
-import { WeidaError, type WeidaErrorCode } from './errors.js';
+import { WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { MAX_TEXT_BYTES } from './limits.js';
 
 const DOT = 0x2e;
@@ -8,7 +8,7 @@ const HASH = 0x23;
 
 /** A syntax error in a filter, with its character index. */
 export interface FilterIssue {
-  readonly code: WeidaErrorCode & `filter-${string}`;
+  readonly code: WeidaDecodeErrorCode & `filter-${string}`;
   readonly index: number;
   readonly clause: string;
   readonly detail: string;
@@ -62,14 +62,14 @@ export class TopicFilter {
   /**
    * Parses a filter.
    *
-   * @throws {@link WeidaError} `filter-wildcard`, `filter-rest`, `too-long` (more than 256 bytes) or `invalid-utf8`
+   * @throws {@link WeidaDecodeError} `filter-wildcard`, `filter-rest`, `too-long` (more than 256 bytes) or `invalid-utf8`
    */
   static parse(text: string): TopicFilter {
-    if (!text.isWellFormed()) throw new WeidaError('invalid-utf8', 0, 'OPEN-1', 'the filter contains half of a surrogate pair');
-    const octets = utf8Length(text);
-    if (octets > MAX_TEXT_BYTES.filter) throw new WeidaError('too-long', MAX_TEXT_BYTES.filter, 'W-258', `the filter has ${octets} bytes, but at most ${MAX_TEXT_BYTES.filter} are allowed`);
+    if (!text.isWellFormed()) throw new WeidaDecodeError('invalid-utf8', 0, 'OPEN-1', 'the filter contains half of a surrogate pair');
+    const size = utf8Length(text);
+    if (size > MAX_TEXT_BYTES.filter) throw new WeidaDecodeError('too-long', MAX_TEXT_BYTES.filter, 'W-258', `the filter has ${size} bytes, but at most ${MAX_TEXT_BYTES.filter} are allowed`);
     const issue = filterIssue(text);
-    if (issue !== undefined) throw new WeidaError(issue.code, utf8Length(text.slice(0, issue.index)), issue.clause, issue.detail);
+    if (issue !== undefined) throw new WeidaDecodeError(issue.code, utf8Length(text.slice(0, issue.index)), issue.clause, issue.detail);
     return new TopicFilter(text);
   }
 

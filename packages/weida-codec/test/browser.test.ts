@@ -30,7 +30,7 @@ describe('the root entry', () => {
     expect(code).not.toMatch(/\bprocess\.|\bBuffer\b(?!, which)|\b__dirname\b/);
   });
 
-  it('root entry runs in a bare context, and needs a Web API only for long or non-ASCII texts', async () => {
+  it('root entry runs in a bare context, and needs a Web API only for long or non-ASCII strings', async () => {
     const { code } = await bundle();
     const context = createContext({ out: {} });
     runInContext(

@@ -120,12 +120,12 @@ describe('keys', () => {
   });
 });
 
-describe('what is skipped', () => {
+describe('skipped values', () => {
   it.each([
     ['integers', '1bffffffffffffffff'],
     ['negative integers', '3bffffffffffffffff'],
     ['a byte string above all limits', `590401${'00'.repeat(1025)}`],
-    ['a text above all limits', `790401${'61'.repeat(1025)}`],
+    ['a string above all limits', `790401${'61'.repeat(1025)}`],
     ['an array with more than 64 items', `9846${'00'.repeat(70)}`],
     ['an empty map', 'a0'],
     ['a map with other keys', 'a26161002001'],
@@ -245,7 +245,7 @@ describe('values of known keys', () => {
     for (const [octets, value] of values) expect(header('DATA', `a101${octets}`)).toEqual({ kind: 'DATA', contentLen: value });
   });
 
-  it('texts must be valid UTF-8, even if they are skipped (OPEN-1)', () => {
+  it('strings must be valid UTF-8, even if they are skipped (OPEN-1)', () => {
     for (const text of ['62c328', '61ff', '61c2', '62c0af', '63eda080', '64f4908080', '64f5808080', '64f7bfbfbf', '65f888808080', '62c180', '63edbfbf', '64f48fbf7f', '63e28200', '62df7f', '63e08080', '64f0808080', '6180', '61f8', '63e28228']) {
       expect(refusal('DATA', `a100${text}`)).toBe('invalid-utf8 OPEN-1');
       expect(refusal('DATA', skipped(text))).toBe('invalid-utf8 OPEN-1');
@@ -253,7 +253,7 @@ describe('values of known keys', () => {
     expect(errorOf(() => decodeFrame(stream('DATA', 'a1006461c3a9ff'))).offset).toBe(9);
   });
 
-  it('texts keep all characters, including byte-order marks and emoji', () => {
+  it('strings keep all characters, including byte-order marks and emoji', () => {
     for (const text of ['', '\uFEFFa', 'é', '日本.東京', '𝄞', '\u{10FFFF}', '\u0000', 'a'.repeat(23), 'a'.repeat(24), 'a'.repeat(25), 'é'.repeat(30)]) {
       const octets = toHex(new TextEncoder().encode(text));
       const length = octets.length / 2;
@@ -262,7 +262,7 @@ describe('values of known keys', () => {
     }
   });
 
-  it('texts of any length are read correctly with a non-ASCII character at any position', () => {
+  it('strings of any length are read correctly with a non-ASCII character at any position', () => {
     for (let length = 1; length <= 30; length++) {
       for (let place = 0; place < length; place++) {
         const text = `${'a'.repeat(place)}é${'b'.repeat(length - place - 1)}`;
@@ -274,7 +274,7 @@ describe('values of known keys', () => {
     }
   });
 
-  it('texts of any length are rejected for an invalid byte at any position', () => {
+  it('strings of any length are rejected for an invalid byte at any position', () => {
     for (let length = 1; length <= 30; length++) {
       for (let place = 0; place < length; place++) {
         const octets = new Uint8Array(length).fill(0x61);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { Credit, Cursor, FanOutBuffer, MAX_UINT, MESSAGE_OVERHEAD_BYTES, QueueAccount, Reports, SubscriptionTable } from '../src/index.js';
+import { Credit, Cursor, FanOutBuffer, MAX_UINT, MESSAGE_OVERHEAD_BYTES, QueueBudget, Reports, SubscriptionTable } from '../src/index.js';
 import { errorOf } from './support.js';
 
 const deliverAll = (credit: Credit, settle = true): number => {
@@ -236,7 +236,7 @@ describe('the subscriptions of a connection', () => {
   });
 });
 
-describe('what waits for one subscriber', () => {
+describe('subscriber buffer', () => {
   it('subscriber buffer drops messages above 8 MiB for this subscriber only, and counts them [W-397, W-398, W-406]', () => {
     const [slow, fast] = [new FanOutBuffer(), new FanOutBuffer()];
     expect(slow.offer(8_388_608)).toBe('queued');
@@ -258,10 +258,10 @@ describe('what waits for one subscriber', () => {
   });
 });
 
-describe('the account of a queue', () => {
+describe('byte budget of a queue', () => {
   it('queue counts payload, labels and 256 bytes per message, up to 8 MiB [W-418]', () => {
     expect(MESSAGE_OVERHEAD_BYTES).toBe(256);
-    const account = new QueueAccount();
+    const account = new QueueBudget();
     expect(account.admit({ payloadBytes: 1000, labelBytes: 20 })).toBe(true);
     expect([account.bytes, account.messages]).toEqual([1276, 1]);
     expect(account.admit({ payloadBytes: 8_388_608 - 1276 - 256 })).toBe(true);
@@ -269,13 +269,13 @@ describe('the account of a queue', () => {
   });
 
   it('full queue rejects new messages and keeps the others [W-419]', () => {
-    const account = new QueueAccount({ queueBytes: 512 });
+    const account = new QueueBudget({ queueBytes: 512 });
     expect([account.admit({ payloadBytes: 0 }), account.admit({ payloadBytes: 0 }), account.admit({ payloadBytes: 0 })]).toEqual([true, true, false]);
     expect(account.messages).toBe(2);
   });
 
   it('queue frees the bytes of a message when it is settled, not when it is delivered [W-331]', () => {
-    const account = new QueueAccount({ queueBytes: 300 });
+    const account = new QueueBudget({ queueBytes: 300 });
     const credit = new Credit();
     credit.grant(9);
     account.admit({ payloadBytes: 44 });

@@ -4,8 +4,8 @@ import { APPLICATION_CODE, dispatch, encodeFrame, ERROR_CODE, exchangeOutcome, N
 import { toHex } from './support.js';
 
 const REGISTRATIONS: Registration[] = ['puller', 'subscriber', 'acceptor', 'queue', 'replier', 'publisher', undefined];
-const stop = (code: number): Dispatch => ({ action: 'refuse', code, stop: code }) as Dispatch;
-const exchange = (stopCode: number, error: number): Dispatch => ({ action: 'refuse', code: stopCode, stop: stopCode, reply: { kind: 'ERROR', code: error } }) as Dispatch;
+const stop = (code: number): Dispatch => ({ action: 'reject', code, stop: code }) as Dispatch;
+const exchange = (stopCode: number, error: number): Dispatch => ({ action: 'reject', code: stopCode, stop: stopCode, reply: { kind: 'ERROR', code: error } }) as Dispatch;
 
 describe('a uni stream with DATA', () => {
   it('DATA on a one-way stream is accepted by pullers, subscribers and acceptors [W-369, W-370]', () => {
@@ -40,7 +40,7 @@ describe('an exchange', () => {
     const taken = dispatch('bidi', 'queue');
     expect(taken).toEqual({ action: 'accept', answers: true, confirm: { kind: 'DATA', achieved: 2 } });
     if (taken.action === 'accept') expect(toHex(encodeFrame(taken.confirm!))).toBe('570103a10802');
-    expect(dispatch('bidi', 'queue', { queueFull: true })).toEqual({ action: 'refuse', code: 7, reply: { kind: 'ERROR', code: 2 } });
+    expect(dispatch('bidi', 'queue', { queueFull: true })).toEqual({ action: 'reject', code: 7, reply: { kind: 'ERROR', code: 2 } });
   });
 
   it('exchange is rejected as UNSUPPORTED on both halves by pullers, subscribers and publishers [W-379]', () => {
@@ -60,27 +60,27 @@ describe('over a local transport', () => {
       { action: 'accept', answers: true },
       { action: 'accept', answers: true, confirm: { kind: 'DATA', achieved: 2 } },
       { action: 'accept', answers: true },
-      { action: 'refuse', code: 9 },
-      { action: 'refuse', code: 8 },
+      { action: 'reject', code: 9 },
+      { action: 'reject', code: 8 },
     ]);
   });
 
   it('local transfer: a rejection is sent only if the path replies, and never as a code (OPEN-27) [W-019, W-059]', () => {
-    expect(dispatch('local', 'replier', { authorization: 'rejected' })).toEqual({ action: 'refuse', code: 7, reply: { kind: 'ERROR', code: 2 } });
-    expect(dispatch('local', 'puller', { authorization: 'rejected' })).toEqual({ action: 'refuse', code: 7 });
-    expect(dispatch('local', 'queue', { queueFull: true })).toEqual({ action: 'refuse', code: 7, reply: { kind: 'ERROR', code: 2 } });
+    expect(dispatch('local', 'replier', { authorization: 'rejected' })).toEqual({ action: 'reject', code: 7, reply: { kind: 'ERROR', code: 2 } });
+    expect(dispatch('local', 'puller', { authorization: 'rejected' })).toEqual({ action: 'reject', code: 7 });
+    expect(dispatch('local', 'queue', { queueFull: true })).toEqual({ action: 'reject', code: 7, reply: { kind: 'ERROR', code: 2 } });
     for (const path of REGISTRATIONS) expect(dispatch('local', path, { authorization: 'rejected' })).not.toHaveProperty('stop');
   });
 });
 
-describe('a refusal', () => {
+describe('rejections', () => {
   const all = (['uni', 'bidi', 'local'] as const).flatMap((kind) =>
     REGISTRATIONS.flatMap((path) => ([undefined, 'rejected', 'hidden'] as const).flatMap((authorization) => [false, true].map((queueFull) => dispatch(kind, path, { authorization, queueFull })))),
   );
 
   it('rejection affects the transfer, but never the connection [W-131, W-381]', () => {
     for (const outcome of all) {
-      if (outcome.action === 'refuse') expect([APPLICATION_CODE.rejected, APPLICATION_CODE.unknownEndpoint, APPLICATION_CODE.unsupported]).toContain(outcome.code);
+      if (outcome.action === 'reject') expect([APPLICATION_CODE.rejected, APPLICATION_CODE.unknownEndpoint, APPLICATION_CODE.unsupported]).toContain(outcome.code);
     }
   });
 
@@ -90,7 +90,7 @@ describe('a refusal', () => {
   });
 
   it('peer without permission gets REJECTED, or the same answer as for a missing path [W-387, W-388]', () => {
-    expect(dispatch('bidi', 'replier', { authorization: 'rejected' })).toEqual({ action: 'refuse', code: 7, reply: { kind: 'ERROR', code: 2 } });
+    expect(dispatch('bidi', 'replier', { authorization: 'rejected' })).toEqual({ action: 'reject', code: 7, reply: { kind: 'ERROR', code: 2 } });
     for (const kind of ['uni', 'bidi', 'local'] as const) {
       for (const path of REGISTRATIONS) expect(dispatch(kind, path, { authorization: 'hidden', queueFull: true })).toEqual(dispatch(kind, undefined));
     }

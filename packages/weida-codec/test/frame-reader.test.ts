@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { decodeFrame, encodeFrame, encodeRecord, FrameReader, readFrame, WeidaError, type FrameEvent, type StreamRole } from '../src/index.js';
+import { decodeFrame, encodeFrame, encodeRecord, FrameReader, readFrame, WeidaDecodeError, type FrameEvent, type StreamRole } from '../src/index.js';
 import { arbitraryFrame, arbitraryRecord } from './arbitraries.js';
 import { errorOf, feedings, hex, readPieces, stream, toHex, VECTORS } from './support.js';
 
@@ -183,8 +183,8 @@ describe('a failure', () => {
   it('error has a code, position, clause and scope', () => {
     const failure = errorOf(() => decodeFrame(hex('570103a10901')));
     expect(failure).toBeInstanceOf(Error);
-    expect(Object.assign({}, failure)).toEqual({ name: 'WeidaError', code: 'report-pairing', offset: 5, clause: 'W-234', detail: 'report_id without report', scope: 'connection' });
-    expect(failure.message).toBe('octet 5: report_id without report [W-234]');
+    expect(Object.assign({}, failure)).toEqual({ name: 'WeidaDecodeError', code: 'report-pairing', offset: 5, clause: 'W-234', detail: 'report_id without report', scope: 'connection' });
+    expect(failure.message).toBe('byte 5: report_id without report [W-234]');
   });
 
   it('error position counts from the start of the stream', () => {
@@ -241,7 +241,7 @@ describe('readFrame', () => {
 
   it('readFrame throws if the stream ends too early', async () => {
     await expect(collect([hex('5701')])).rejects.toMatchObject({ code: 'truncated-preamble' });
-    await expect(collect([hex('570603a1000102')])).rejects.toBeInstanceOf(WeidaError);
+    await expect(collect([hex('570603a1000102')])).rejects.toBeInstanceOf(WeidaDecodeError);
   });
 });
 

@@ -175,7 +175,7 @@ describe('where a frame is written', () => {
   });
 });
 
-describe('maximum length of texts in bytes', () => {
+describe('maximum length of strings in bytes', () => {
   it.each([
     ['endpoint', 'DATA', '00', 512, 'W-193'],
     ['contentType', 'DATA', '02', 256, 'W-195'],
@@ -274,7 +274,7 @@ describe('DATA', () => {
     expect(header('DATA', 'a200600560')).toEqual({ kind: 'DATA', endpoint: '', topic: '' });
   });
 
-  it('DATA producer has exactly 32 bytes and is not a text [W-200, W-201, W-225]', () => {
+  it('DATA producer has exactly 32 bytes and is not a string [W-200, W-201, W-225]', () => {
     const digest = hex('9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08');
     expect(header('DATA', `a1075820${toHex(digest)}`)).toEqual({ kind: 'DATA', producer: digest });
     for (const length of [0, 1, 31, 33, 64]) {

@@ -16,13 +16,13 @@ import {
   LocalPreambleReader,
   negotiate,
   PipeReader,
-  QueueAccount,
+  QueueBudget,
   ReorderBuffer,
   Reports,
   TopicFilter,
   TopicFilterIndex,
   WeidaEncodeError,
-  WeidaError,
+  WeidaDecodeError,
   type Frame,
   type GuaranteeSet,
   type StreamRole,
@@ -144,7 +144,7 @@ describe('memory', () => {
           accepted++;
         } catch (error) {
           // The only possible error is that of this package, with a position in the stream.
-          if (!(error instanceof WeidaError)) throw error;
+          if (!(error instanceof WeidaDecodeError)) throw error;
           expect(error.offset).toBeLessThanOrEqual(mutated.length);
           expect(error.clause).toMatch(/^(W-\d{3}|OPEN-\d+)$/);
         }
@@ -182,7 +182,7 @@ function errorOfOrFrame(kind: Frame['kind'], octets: Uint8Array): void {
   try {
     decodeHeader(kind, octets);
   } catch (error) {
-    if (!(error instanceof WeidaError)) throw error;
+    if (!(error instanceof WeidaDecodeError)) throw error;
   }
 }
 
@@ -228,7 +228,7 @@ describe('the codecs of local transports', () => {
           try {
             for (let i = 0; i < octets.length; i += size) if (reader.push(octets.subarray(i, i + size)) !== undefined && reader instanceof LocalPreambleReader) break;
           } catch (error) {
-            expect(error).toBeInstanceOf(WeidaError);
+            expect(error).toBeInstanceOf(WeidaDecodeError);
           }
         }
       }),
@@ -310,7 +310,7 @@ describe('a mistake of the caller', () => {
 
   it('invalid sizes are not counted [W-419]', () => {
     for (const octets of [Number.NaN, -1, 0.5, Infinity, '9', 9n] as number[]) {
-      const queue = new QueueAccount({ queueBytes: 600 });
+      const queue = new QueueBudget({ queueBytes: 600 });
       expect(refused(() => queue.admit({ payloadBytes: octets }))).toBe('RangeError');
       expect(refused(() => queue.admit({ payloadBytes: 0, labelBytes: octets }))).toBe('RangeError');
       expect([queue.bytes, queue.messages]).toEqual([0, 0]);
@@ -320,7 +320,7 @@ describe('a mistake of the caller', () => {
       expect(refused(() => fan.release(octets))).toBe('RangeError');
       expect(fan.offer(1)).toBe('dropped');
     }
-    const queue = new QueueAccount();
+    const queue = new QueueBudget();
     expect(refused(() => queue.admit({} as { payloadBytes: number }))).toBe('RangeError');
     queue.admit({ payloadBytes: 1 });
     expect(refused(() => queue.settle({ payloadBytes: 2 }))).toBe('RangeError');

@@ -20,7 +20,7 @@ describe('before the HELLO of the peer', () => {
   });
 });
 
-describe('after it', () => {
+describe('after the HELLO of the peer', () => {
   it('waiting streams are processed after the HELLO [W-066]', () => {
     const gate = new HelloGate(hello());
     expect(gate.hello(hello())).toMatchObject({ ok: true, version: 0 });

@@ -23,11 +23,11 @@ describe('the package', () => {
       'bad-magic', 'unknown-kind', 'header-too-long', 'truncated-preamble', 'truncated-header', 'truncated-record', 'malformed', 'not-a-map', 'indefinite-length', 'tag', 'half-float', 'simple-value',
       'invalid-utf8', 'too-deep', 'key-type', 'duplicate-key', 'key-order', 'trailing-bytes', 'missing-key', 'wrong-type', 'too-long', 'too-many-items', 'producer-length', 'undefined-value', 'report-pairing',
       'report-empty', 'report-order', 'guarantee-combination', 'requires-more-than-offered', 'filter-wildcard', 'filter-rest', 'frame-not-allowed', 'missing-endpoint', 'local-preamble', 'pipe-chunk',
-    ] satisfies weida.WeidaErrorCode[];
+    ] satisfies weida.WeidaDecodeErrorCode[];
     const encodeCodes = ['invalid-field', 'too-long', 'forbidden-combination'] satisfies weida.WeidaEncodeErrorCode[];
     const source = read('../src/errors.ts');
     const union = (name: string): string[] => [...(new RegExp(`export type ${name} =([^;]+);`).exec(source)?.[1] ?? '').matchAll(/'([\w-]+)'/g)].map(([, code]) => code!);
-    expect(union('WeidaErrorCode')).toEqual(codes);
+    expect(union('WeidaDecodeErrorCode')).toEqual(codes);
     expect(union('WeidaEncodeErrorCode')).toEqual(encodeCodes);
     for (const code of [...codes, ...encodeCodes]) {
       expect(source).toMatch(new RegExp(`^ \\* - .*\`${code}\``, 'm'));
@@ -83,7 +83,7 @@ describe('the limits', () => {
         () => new weida.Credit({ maxUnsettled: bad }),
         () => new weida.SubscriptionTable({ maxSubscriptions: bad }),
         () => new weida.FanOutBuffer({ subscriberBufferBytes: bad }),
-        () => new weida.QueueAccount({ queueBytes: bad }),
+        () => new weida.QueueBudget({ queueBytes: bad }),
         () => new weida.ReorderBuffer({ maxHold: bad }),
         () => new weida.ReorderBuffer({ maxScopes: bad }),
         () => new weida.DedupWindow({ windowMs: 1, maxEntries: bad }),
@@ -92,6 +92,6 @@ describe('the limits', () => {
       }
     }
     expect(new weida.FanOutBuffer({ subscriberBufferBytes: Infinity }).offer(1e15)).toBe('queued');
-    expect(new weida.QueueAccount({ queueBytes: Infinity }).admit({ payloadBytes: 1e15 })).toBe(true);
+    expect(new weida.QueueBudget({ queueBytes: Infinity }).admit({ payloadBytes: 1e15 })).toBe(true);
   });
 });

@@ -60,7 +60,7 @@ describe('capabilities', () => {
   });
 });
 
-describe('the header bound', () => {
+describe('header limit', () => {
   it("peer's header limit applies to sent frames [W-089, W-090]", () => {
     const outcome = negotiate({ ...V0, maxHeaderBytes: 99 }, { ...V0, maxHeaderBytes: 10 });
     if (!outcome.ok) throw new Error('unreachable');
@@ -90,7 +90,7 @@ describe('guarantees', () => {
     ['acknowledgement', [0, 1, 2, 3, 4, 5]],
     ['ordering', [0, 1, 2, 3, 4]],
     ['controlIsolated', [0, 1]],
-  ] as const)('on the ladder %s are the weaker of two offers, and a requirement is at least [W-081, W-309, W-310, W-086]', (dimension, levels) => {
+  ] as const)('negotiation selects the weaker offer of %s, and a requirement is at least [W-081, W-309, W-310, W-086]', (dimension, levels) => {
     for (const a of levels) {
       for (const b of levels) {
         expect(negotiate(offering({ [dimension]: a }), offering({ [dimension]: b }, { acknowledgement: 0 }))).toMatchObject({ ok: true, guarantees: { [dimension]: Math.min(a, b) } });

@@ -4,7 +4,7 @@ import { decode, encode } from 'cborg';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { decodeFrame, decodeHeader, encodeFrame, encodeHeader, encodeRecord, FRAME_KINDS, WeidaError, type Frame, type Uint } from '../src/index.js';
+import { decodeFrame, decodeHeader, encodeFrame, encodeHeader, encodeRecord, FRAME_KINDS, WeidaDecodeError, type Frame, type Uint } from '../src/index.js';
 import { arbitraryFrame, arbitraryRecord, arbitrarySet, arbitraryText, arbitraryUint } from './arbitraries.js';
 import { hex, readPieces, toHex, VECTORS } from './support.js';
 
@@ -24,7 +24,7 @@ const KEYS: Record<Frame['kind'], readonly string[]> = {
 };
 const SET_KEYS = ['delivery', 'acknowledgement', 'durability', 'replicas', 'ordering', 'deduplication', 'dedupWindowMs', 'backpressure', 'producerNaming', 'controlIsolated'];
 
-/** The library removes a byte-order mark at the start of a text. We keep it, so compare without it. */
+/** The library removes a byte-order mark at the start of a string. We keep it, so compare without it. */
 function withoutMark(frame: Frame): Record<string, unknown> {
   return Object.fromEntries(Object.entries(frame).map(([name, value]) => [name, typeof value === 'string' && value.startsWith('\uFEFF') ? value.slice(1) : (value as unknown)]));
 }
@@ -56,11 +56,11 @@ function independent(octets: Uint8Array): Map<Uint, unknown> | undefined {
   }
 }
 
-function ours(kind: Frame['kind'], octets: Uint8Array): Frame | WeidaError {
+function ours(kind: Frame['kind'], octets: Uint8Array): Frame | WeidaDecodeError {
   try {
     return decodeHeader(kind, octets);
   } catch (error) {
-    if (error instanceof WeidaError) return error;
+    if (error instanceof WeidaDecodeError) return error;
     throw error;
   }
 }
@@ -158,7 +158,7 @@ describe('an independent CBOR library', () => {
         }
         const bytes = Uint8Array.from(octets);
         const found = ours(kind, bytes);
-        if (found instanceof WeidaError) return;
+        if (found instanceof WeidaDecodeError) return;
         both++;
         const map = independent(bytes);
         expect(map).toBeDefined();
@@ -174,17 +174,17 @@ it('longest header of each kind can be encoded and decoded', () => {
   const list = Array.from({ length: 64 }, () => 2n ** 64n - 1n);
   const set = { delivery: 2, acknowledgement: 4, durability: 1, replicas: 2n ** 64n - 1n, ordering: 4, deduplication: 1, dedupWindowMs: 2n ** 64n - 1n, backpressure: 4, producerNaming: 1, controlIsolated: 1 } as const;
   const most = 2n ** 64n - 1n;
-  const texts = (length: number): string => '\u{10ffff}'.repeat(length / 4);
+  const strings = (length: number): string => '\u{10ffff}'.repeat(length / 4);
   const frames: Frame[] = [
     { kind: 'HELLO', versions: list, maxHeaderBytes: most, maxTransfers: most, capabilities: list, requiredCapabilities: list, guaranteesOffered: set, guaranteesRequired: set },
     {
       kind: 'DATA',
-      endpoint: texts(512),
+      endpoint: strings(512),
       contentLen: most,
-      contentType: texts(256),
-      traceparent: texts(128),
-      tracestate: texts(512),
-      topic: texts(256),
+      contentType: strings(256),
+      traceparent: strings(128),
+      tracestate: strings(512),
+      topic: strings(256),
       sequence: most,
       producer: new Uint8Array(32).fill(255),
       achieved: 5,
@@ -193,8 +193,8 @@ it('longest header of each kind can be encoded and decoded', () => {
       reportMode: 1,
       deliveryAttempt: most,
     },
-    { kind: 'ERROR', code: most, message: texts(1024) },
-    { kind: 'CREDIT', endpoint: texts(512), filter: texts(256), limit: most },
+    { kind: 'ERROR', code: most, message: strings(1024) },
+    { kind: 'CREDIT', endpoint: strings(512), filter: strings(256), limit: most },
   ];
   for (const frame of frames) {
     const octets = encodeFrame(frame);

@@ -15,7 +15,7 @@ const opens = (role: StreamRole): FrameKind[] =>
     }
   });
 
-describe('what opens a stream', () => {
+describe('first frame of a stream', () => {
   it('one-way stream can start with every kind except ERROR [W-142, W-143]', () => {
     expect(opens('uni')).toEqual(['HELLO', 'DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR']);
     expect(errorOf(() => open('uni', 'ERROR'))).toMatchObject({ code: 'frame-not-allowed', offset: 1, clause: 'W-143', scope: 'connection' });

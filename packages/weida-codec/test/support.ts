@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-import { decodeFrame, FrameReader, FRAME_KINDS, WeidaError, type CursorRecord, type Frame, type FrameReaderOptions } from '../src/index.js';
+import { decodeFrame, FrameReader, FRAME_KINDS, WeidaDecodeError, type CursorRecord, type Frame, type FrameReaderOptions } from '../src/index.js';
 
 export function hex(text: string): Uint8Array {
   return Uint8Array.from(text.replaceAll(' ', '').match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
@@ -18,11 +18,11 @@ export function stream(kind: Frame['kind'], header: string): Uint8Array {
 }
 
 /** Returns the error that a function throws. */
-export function errorOf(call: () => unknown): WeidaError {
+export function errorOf(call: () => unknown): WeidaDecodeError {
   try {
     call();
   } catch (error) {
-    if (error instanceof WeidaError) return error;
+    if (error instanceof WeidaDecodeError) return error;
     throw error;
   }
   throw new Error('nothing was refused');
@@ -62,7 +62,7 @@ export function readPieces(pieces: Iterable<Uint8Array>, options: FrameReaderOpt
     }
     if (options.fin !== false) reader.end();
   } catch (caught) {
-    if (!(caught instanceof WeidaError)) throw caught;
+    if (!(caught instanceof WeidaDecodeError)) throw caught;
     error = `${caught.code} ${caught.offset} ${caught.clause}`;
   }
   return { ...(frame && { frame }), payload, records, ...(error !== undefined && { error }) };

@@ -10,7 +10,7 @@ import {
   PipeReader,
   TopicFilter,
   TopicFilterIndex,
-  WeidaError,
+  WeidaDecodeError,
   type CursorRecord,
   type Frame,
   type HelloFrame,
@@ -51,7 +51,7 @@ it.each(VECTORS.accept)('decoder accepts $name for any chunks', (vector) => {
   expectRead(vector, vector.payload_hex);
 });
 
-describe('what is refused', () => {
+describe('invalid vectors', () => {
   it.each(VECTORS.reject)('decoder rejects $name with the same error for any chunks: $rule', (vector) => {
     const octets = octetsOf(vector);
     const whole = readPieces([octets], { fin: vector.fin ?? false });
@@ -182,7 +182,7 @@ describe('local transports', () => {
         }
       }
     } catch (error) {
-      return error instanceof WeidaError ? error.code : error;
+      return error instanceof WeidaDecodeError ? error.code : error;
     }
     return { bytes, end: end?.type.toUpperCase(), ...(end?.type === 'reset' && { code: end.code }) };
   }

@@ -1,7 +1,7 @@
 import { createReadStream, existsSync } from 'node:fs';
 
 import { formatCount } from '@aepkit/activity';
-import { type Frame, type FrameEvent, FrameReader, type StreamRole, WeidaError } from '@aepkit/weida-codec';
+import { type Frame, type FrameEvent, FrameReader, type StreamRole, WeidaDecodeError } from '@aepkit/weida-codec';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, withExitCode } from '../command.js';
@@ -130,7 +130,7 @@ class Inspector {
   }
 
   #failure(error: unknown): Finding {
-    if (!(error instanceof WeidaError)) throw error;
+    if (!(error instanceof WeidaDecodeError)) throw error;
     const { code, clause, scope, detail, offset } = error;
     return { type: 'error', at: this.#base + offset, code, clause, scope, message: detail };
   }
