@@ -53,7 +53,7 @@ export class FanOutBuffer {
 }
 
 /** Additional bytes that are counted per message (weida §10). */
-export const MESSAGE_OVERHEAD_BYTES = 256;
+export const MESSAGE_OVERHEAD_BYTES = 1024;
 
 /** Size of a message. */
 export interface QueuedMessage {

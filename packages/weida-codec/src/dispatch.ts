@@ -70,7 +70,7 @@ function reject(transfer: TransferKind, registration: Registration, rejection: R
   const reply: ErrorFrame = { kind: 'ERROR', code: ERROR_CODE[rejection] };
   if (transfer === 'uni') return { action: 'reject', code, stop: code };
   // Local connections have no code for stopping a transfer, and one-way paths cannot answer (OPEN-27).
-  if (transfer === 'local') return registration !== undefined && SERVES[registration].exchange ? { action: 'reject', code, reply } : { action: 'reject', code };
+  if (transfer === 'local') return registration === undefined || SERVES[registration].exchange ? { action: 'reject', code, reply } : { action: 'reject', code };
   return rejection === 'rejected' ? { action: 'reject', code, reply } : { action: 'reject', code, stop: code, reply };
 }
 

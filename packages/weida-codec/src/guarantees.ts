@@ -104,7 +104,6 @@ export function beyondCore(set: GuaranteeSet): GuaranteeSet {
 
 /**
  * Returns the first dimension in which `effective` does not reach `required` (weida §2.3 step 6). A missing dimension has its core level.
- * Do not pass durability or replicas that only one side declared.
  */
 export function firstUnmet(effective: GuaranteeSet, required: GuaranteeSet): GuaranteeDimension | undefined {
   if ((effective.delivery ?? 0) < (required.delivery ?? 0)) return 'delivery';

@@ -11,7 +11,7 @@ export { isUint, MAX_UINT } from './integers.js';
 export { DEFAULT_BROKER_LIMITS, DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES, DEFAULT_RUNTIME_LIMITS, headerMemoryBytes } from './limits.js';
 export { belongsToGroup, encodeLocalPreamble, encodePipeChunk, GROUP_TOKEN_BYTES, LocalPreambleReader, PipeReader } from './local.js';
 export { ALPN, hello, HelloGate, negotiate, WIRE_VERSION } from './negotiation.js';
-export { DedupWindow, ReorderBuffer, SequenceCounter, SequenceTracker } from './ordering.js';
+export { DedupWindow, ReorderBuffer, SequenceCounter, sequenceScope, SequenceTracker } from './ordering.js';
 export { Cursor, encodeRecord, Reports } from './reports.js';
 export { Credit, SubscriptionTable } from './subscriptions.js';
 export { TopicFilter, TopicFilterIndex } from './topic-filter.js';

@@ -4,6 +4,9 @@ export const DEFAULT_MAX_HEADER_BYTES = 16_384;
 /** Limits of a connection (weida §10). Times are in milliseconds. `Infinity` turns a limit off. */
 export interface ConnectionLimits {
   readonly maxHeaderBytes: number;
+  /** Headers that are read at the same time. */
+  readonly maxHeaderStreams: number;
+  readonly headerTimeoutMs: number;
   /** Simultaneous one-way transfers, including waiting ones. */
   readonly maxConcurrentUniStreams: number;
   /** Simultaneous exchanges. */
@@ -32,6 +35,9 @@ export interface RuntimeLimits {
   readonly maxConnections: number;
   /** Connections with the same verified fingerprint. */
   readonly maxConnectionsPerPeer: number;
+  /** QUIC handshakes in progress. */
+  readonly maxHandshakes: number;
+  readonly retryAboveHandshakes: number;
   readonly endpointQueue: number;
   readonly maxResolvedAddresses: number;
   readonly connectAttemptTimeoutMs: number;
@@ -40,7 +46,7 @@ export interface RuntimeLimits {
 
 /** Limits of a broker (weida §10). */
 export interface BrokerLimits {
-  /** Bytes in a queue: payload, labels and 256 bytes per message. */
+  /** Bytes in a queue: payload, labels and 1024 bytes per message. */
   readonly queueBytes: number;
   readonly maxQueues: number;
   /** Unsettled deliveries of a subscription. */
@@ -50,6 +56,8 @@ export interface BrokerLimits {
 /** Defaults of weida §10. */
 export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = Object.freeze({
   maxHeaderBytes: DEFAULT_MAX_HEADER_BYTES,
+  maxHeaderStreams: 64,
+  headerTimeoutMs: 10_000,
   maxConcurrentUniStreams: 2048,
   maxConcurrentBidiStreams: 1024,
   streamReceiveWindowBytes: 1_048_576,
@@ -70,6 +78,8 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = Object.freeze({
 export const DEFAULT_RUNTIME_LIMITS: RuntimeLimits = Object.freeze({
   maxConnections: 1024,
   maxConnectionsPerPeer: 64,
+  maxHandshakes: 256,
+  retryAboveHandshakes: 64,
   endpointQueue: 256,
   maxResolvedAddresses: 8,
   connectAttemptTimeoutMs: 250,
@@ -79,9 +89,9 @@ export const DEFAULT_RUNTIME_LIMITS: RuntimeLimits = Object.freeze({
 /** Defaults of weida §10. */
 export const DEFAULT_BROKER_LIMITS: BrokerLimits = Object.freeze({ queueBytes: 8_388_608, maxQueues: 64, maxUnsettled: 256 });
 
-/** Returns the maximum number of header bytes that a hostile connection can make us store, with a full header on each stream (weida §10). */
+/** Returns the maximum number of header bytes that a hostile connection can make us store (weida §10). */
 export function headerMemoryBytes(limits: ConnectionLimits = DEFAULT_CONNECTION_LIMITS): number {
-  return limits.maxHeaderBytes * (limits.maxConcurrentUniStreams + limits.maxConcurrentBidiStreams);
+  return limits.maxHeaderBytes * limits.maxHeaderStreams;
 }
 
 /** Returns a limit. Throws `RangeError` unless it is a positive integer or `Infinity`. */

@@ -69,7 +69,7 @@ export interface LocalCredentials {
 export interface LocalGroup {
   readonly token: Uint8Array;
   readonly credentials: LocalCredentials;
-  /** False after the control connection has closed. The end of its stream after HELLO does not close it (OPEN-20). */
+  /** False after the control connection has ended (OPEN-20). */
   readonly live: boolean;
 }
 
@@ -87,7 +87,7 @@ export function belongsToGroup(token: Uint8Array, credentials: LocalCredentials,
   return difference === 0 && group.live && user === group.credentials.user && credentials.pid === group.credentials.pid;
 }
 
-/** A chunk of a named pipe (weida §2.1). */
+/** A chunk of a socket or named pipe (weida §2.1). */
 export type PipeEvent =
   /** Bytes of the stream, as a view of the pushed data. Chunk boundaries have no meaning. */
   | { readonly type: 'payload'; readonly bytes: Uint8Array }
@@ -120,7 +120,7 @@ export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
   return bytes;
 }
 
-/** Reads one direction of a named pipe from chunks of any size. Allocates no memory for announced lengths. */
+/** Reads one direction of a socket or named pipe from chunks of any size. Allocates no memory for announced lengths. */
 export class PipeReader {
   /** The start of the current chunk: its kind, then its length or code. */
   #head: number[] = [];

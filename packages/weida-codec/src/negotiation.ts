@@ -1,6 +1,7 @@
 import { APPLICATION_CODE } from './codes.js';
+import { WeidaDecodeError } from './errors.js';
 import { type FrameKind, type HelloFrame } from './frames.js';
-import { beyondCore, firstUnmet, type GuaranteeDimension, type GuaranteeSet } from './guarantees.js';
+import { beyondCore, DIMENSIONS, firstUnmet, type GuaranteeDimension, type GuaranteeSet } from './guarantees.js';
 import { ascending, plainUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
 
@@ -85,72 +86,36 @@ export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
   if (capability !== undefined) return { ...failure('required-capability'), capability };
   const combined = combine(beyondCore(ours.guaranteesOffered ?? {}), beyondCore(theirs.guaranteesOffered ?? {}));
   if (typeof combined === 'string') return { ...failure('incomparable'), dimension: combined };
-  const unmet = firstUnmet(combined.both, beyondCore(theirs.guaranteesRequired ?? {}));
+  const unmet = firstUnmet(combined, beyondCore(theirs.guaranteesRequired ?? {}));
   if (unmet !== undefined) return { ...failure('requirement-not-reached'), dimension: unmet };
-  return { ok: true, version, sendMaxHeaderBytes: theirs.maxHeaderBytes, guarantees: combined.effective };
+  return { ok: true, version, sendMaxHeaderBytes: theirs.maxHeaderBytes, guarantees: combined };
 }
 
 function failure(reason: Extract<Negotiation, { ok: false }>['reason']): Extract<Negotiation, { ok: false }> {
   return { ok: false, applicationCode: APPLICATION_CODE.negotiationFailed, reason };
 }
 
-/**
- * Returns the weaker of both offers for each dimension, or the dimension that cannot be compared. `effective` also contains durability and
- * replicas that only one side declares; `both` does not (OPEN-10).
- */
-function combine(ours: GuaranteeSet, theirs: GuaranteeSet): { effective: GuaranteeSet; both: GuaranteeSet } | GuaranteeDimension {
-  const acknowledgement = weaker(ours.acknowledgement ?? 1, theirs.acknowledgement ?? 1);
-  const deduplication = weaker(ours.deduplication ?? 0, theirs.deduplication ?? 0);
-  const ladders: GuaranteeSet = {
-    delivery: weaker(ours.delivery ?? 0, theirs.delivery ?? 0),
-    acknowledgement,
-    ordering: weaker(ours.ordering ?? 0, theirs.ordering ?? 0),
-    deduplication,
-    backpressure: ours.backpressure ?? 0,
-    producerNaming: ours.producerNaming ?? 0,
-    controlIsolated: weaker(ours.controlIsolated ?? 0, theirs.controlIsolated ?? 0),
-  };
-  // If the acknowledgement is too low for durability or replicas, drop them before comparing.
-  const durability = acknowledgement === 3 || acknowledgement === 4 ? axis(ours.durability, theirs.durability) : NO_AXIS;
-  if (durability === undefined) return 'durability';
-  const replicas = acknowledgement === 4 ? axis(ours.replicas, theirs.replicas) : NO_AXIS;
-  if (replicas === undefined) return 'replicas';
-  if (ladders.backpressure !== (theirs.backpressure ?? 0)) return 'backpressure';
-  if (ladders.producerNaming !== (theirs.producerNaming ?? 0)) return 'producerNaming';
-  const window = deduplication === 1 ? shorter(ours.dedupWindowMs, theirs.dedupWindowMs) : undefined;
-  const declared = {
-    ...ladders,
-    ...(durability.value !== undefined && { durability: durability.value }),
-    ...(replicas.value !== undefined && { replicas: replicas.value }),
-    ...(window !== undefined && { dedupWindowMs: window }),
-  };
-  return {
-    effective: declared,
-    both: { ...declared, durability: durability.both ? durability.value : undefined, replicas: replicas.both ? replicas.value : undefined },
-  };
+/** Returns the weaker of both offers in each dimension, or the first dimension that cannot be compared (OPEN-10). */
+function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | GuaranteeDimension {
+  const effective: Record<string, Uint> = {};
+  for (const { name, core } of DIMENSIONS) {
+    if (!applies(name, effective)) continue;
+    const [weaker, stronger] = [ours[name] ?? core, theirs[name] ?? core].filter((value) => value !== undefined).sort(ascending);
+    if (weaker === undefined) continue;
+    if (!UNORDERED.includes(name) || weaker === stronger) effective[name] = weaker;
+    else if (stronger !== undefined) return name;
+  }
+  return effective;
 }
 
-interface Axis<V extends Uint> {
-  readonly value: V | undefined;
-  readonly both: boolean;
-}
+/** Dimensions that only have a value if both sides declare the same one. */
+const UNORDERED: readonly GuaranteeDimension[] = ['durability', 'replicas', 'backpressure', 'producerNaming'];
 
-const NO_AXIS: Axis<never> = { value: undefined, both: false };
-
-/** Compares two values without an order. Returns `undefined` if they differ. */
-function axis<V extends Uint>(ours: V | undefined, theirs: V | undefined): Axis<V> | undefined {
-  if (ours === undefined || theirs === undefined) return { value: ours ?? theirs, both: false };
-  return plainUint(ours) === plainUint(theirs) ? { value: ours, both: true } : undefined;
-}
-
-function weaker<V extends number>(ours: V, theirs: V): V {
-  return ours < theirs ? ours : theirs;
-}
-
-/** Returns the shorter of two windows. Durable deduplication has no window. */
-function shorter(ours: Uint | undefined, theirs: Uint | undefined): Uint | undefined {
-  if (ours === undefined || theirs === undefined) return ours ?? theirs;
-  return ours < theirs ? ours : theirs;
+/** Returns false for a dimension that qualifies a level which was not reached. */
+function applies(name: GuaranteeDimension, { acknowledgement, deduplication }: GuaranteeSet): boolean {
+  if (name === 'durability') return acknowledgement === 3 || acknowledgement === 4;
+  if (name === 'replicas') return acknowledgement === 4;
+  return name !== 'dedupWindowMs' || deduplication === 1;
 }
 
 /** Action for a stream of a known kind: read it, keep it waiting after its preamble, or ignore it. */
@@ -173,18 +138,16 @@ export class HelloGate {
     return this.#outcome;
   }
 
-  /**
-   * Returns what to do with a stream of this kind. A second HELLO is read, because invalid data must still be detected, but has no other
-   * effect (OPEN-12). After a failed negotiation, all streams are ignored.
-   */
+  /** Returns the action for a stream of this kind. After a failed negotiation, all streams are ignored. */
   arrival(kind: FrameKind): Arrival {
     if (this.#outcome === undefined) return kind === 'HELLO' ? 'process' : 'park';
     return this.#outcome.ok ? 'process' : 'ignore';
   }
 
-  /** Processes the HELLO of the peer. If the result is `ok`, continue with the waiting streams. A second HELLO has no effect. */
+  /** Processes the HELLO of the peer. If the result is `ok`, continue with the waiting streams. Throws `frame-not-allowed` for a second HELLO. */
   hello(theirs: HelloFrame): Negotiation {
-    return (this.#outcome ??= negotiate(this.#ours, theirs));
+    if (this.#outcome !== undefined) throw new WeidaDecodeError('frame-not-allowed', 1, 'W-431', 'the connection has a second HELLO');
+    return (this.#outcome = negotiate(this.#ours, theirs));
   }
 
   /** Call this after `helloTimeoutMs`. Returns the code for closing the connection, or `undefined` if HELLO has arrived. */

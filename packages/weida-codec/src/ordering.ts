@@ -1,14 +1,37 @@
+import { type DataFrame } from './frames.js';
 import { ascending, isUint, MAX_UINT, plainUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 import { type Agreed } from './negotiation.js';
 
-/** Numbers the messages of a scope from 0 (OPEN-15). All copies of a message have the same number (weida §6.2). */
-export class SequenceCounter {
-  #next = 0;
+/** Returns the scope in which a producer numbers a message: its endpoint, and its topic if it has one (weida §6.2). */
+export function sequenceScope({ endpoint, topic }: Pick<DataFrame, 'endpoint' | 'topic'>): string {
+  return JSON.stringify([endpoint, topic]);
+}
 
-  /** Returns the number of the next message. */
-  next(): number {
-    return this.#next++;
+/** Stores the state of a scope as the most recent. At the limit, removes and returns the state that was idle for longest (weida §10). */
+function remember<T>(scopes: Map<string, T>, max: number, scope: string, state: T): T | undefined {
+  scopes.delete(scope);
+  scopes.set(scope, state);
+  const idle = scopes.size > max ? scopes.entries().next().value : undefined;
+  if (idle !== undefined) scopes.delete(idle[0]);
+  return idle?.[1];
+}
+
+/** Numbers the messages of each scope from 0 (OPEN-15). All copies of a message have the same number (weida §6.2). */
+export class SequenceCounter {
+  readonly #maxScopes: number;
+  readonly #next = new Map<string, number>();
+
+  constructor(options: SequenceTrackerOptions = {}) {
+    this.#maxScopes = resolveLimit('maxScopes', options.maxScopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes);
+  }
+
+  /** Calls `start` with the next number of a scope, and returns its result. If it throws, the number is not used up. */
+  use<T>(scope: string, start: (sequence: number) => T): T {
+    const sequence = this.#next.get(scope) ?? 0;
+    const result = start(sequence);
+    remember(this.#next, this.#maxScopes, scope, sequence + 1);
+    return result;
   }
 }
 
@@ -21,18 +44,16 @@ export type SequenceVerdict =
   /** Not above an earlier number: late, or a copy. */
   | { readonly type: 'late' }
   /** There is no number, or no order per producer was negotiated. */
-  | { readonly type: 'ignored' }
-  /** The scope is not tracked, because there are too many. */
-  | { readonly type: 'untracked' };
+  | { readonly type: 'ignored' };
 
-/** Options of {@link SequenceTracker}. */
+/** Options of {@link SequenceCounter} and {@link SequenceTracker}. */
 export interface SequenceTrackerOptions {
-  /** Maximum number of scopes per connection. `Infinity` turns the limit off. Default: 1024. */
+  /** Maximum number of scopes. The one that was idle for longest is forgotten. `Infinity` turns the limit off. Default: 1024. */
   readonly maxScopes?: number | undefined;
 }
 
 /**
- * Finds gaps in the numbers of each scope, which is a path or topic (weida §6.2, `ordering` 1). A gap is not an error, because messages can
+ * Finds gaps in the numbers of each {@link sequenceScope} (weida §6.2, `ordering` 1). A gap is not an error, because messages can
  * arrive in any order.
  */
 export class SequenceTracker {
@@ -55,9 +76,9 @@ export class SequenceTracker {
   observe(scope: string, sequence: Uint | undefined): SequenceVerdict {
     if (!this.#numbered || sequence === undefined || !isUint(sequence)) return { type: 'ignored' };
     const highest = this.#highest.get(scope);
-    if (highest === undefined && this.#highest.size >= this.#maxScopes) return { type: 'untracked' };
-    if (highest !== undefined && sequence <= highest) return { type: 'late' };
-    this.#highest.set(scope, sequence);
+    const isLate = highest !== undefined && sequence <= highest;
+    remember(this.#highest, this.#maxScopes, scope, isLate ? highest : sequence);
+    if (isLate) return { type: 'late' };
     if (highest === undefined) return { type: 'next' };
     const missing = BigInt(sequence) - BigInt(highest) - 1n;
     if (missing === 0n) return { type: 'next' };
@@ -78,7 +99,7 @@ export interface Released<T> {
 export interface ReorderBufferOptions {
   /** Maximum number of waiting messages in all scopes. `Infinity` turns the limit off. Default: 256. */
   readonly maxHold?: number | undefined;
-  /** Maximum number of scopes. Messages of further ones do not wait. `Infinity` turns the limit off. Default: 1024. */
+  /** Maximum number of scopes. The one that was idle for longest releases its messages. `Infinity` turns the limit off. Default: 1024. */
   readonly maxScopes?: number | undefined;
 }
 
@@ -121,13 +142,11 @@ export class ReorderBuffer<T> {
    */
   push(scope: string, sequence: Uint, value: T): Released<T>[] {
     const number = BigInt(sequence);
-    let at = this.#scopes.get(scope);
-    if (at === undefined) {
-      if (this.#scopes.size >= this.#maxScopes) return [{ value, scope, sequence: plainUint(sequence), gap: false }];
-      this.#scopes.set(scope, (at = { name: scope, next: number, waiting: new Map() }));
-    }
+    const at: Scope<T> = this.#scopes.get(scope) ?? { name: scope, next: number, waiting: new Map() };
+    const forgotten = remember(this.#scopes, this.#maxScopes, scope, at);
+    const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
     if (number === at.next) at.next++;
-    if (number < at.next) return [{ value, scope, sequence: plainUint(sequence), gap: false }, ...this.#releaseFrom(at, at.next)];
+    if (number < at.next) return [...released, { value, scope, sequence: plainUint(sequence), gap: false }, ...this.#releaseFrom(at, at.next)];
     const item: Waiting<T> = { value, scope: at, sequence: number };
     this.#waiting.add(item);
     at.waiting.set(number, [...(at.waiting.get(number) ?? []), item]);

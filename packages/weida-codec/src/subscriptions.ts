@@ -154,6 +154,11 @@ export class SubscriptionTable {
     return this.#paths.get(endpoint)?.index.match(topic) ?? [];
   }
 
+  /** Returns all subscriptions at a path. */
+  at(endpoint: string): StoredSubscription[] {
+    return Array.from(this.#paths.get(endpoint)?.entries.values() ?? [], ({ value }) => value);
+  }
+
   /** Removes everything after the connection has closed. */
   clear(): void {
     this.#paths.clear();

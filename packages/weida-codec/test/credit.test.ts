@@ -251,7 +251,7 @@ describe('subscriber buffer', () => {
     expect([buffer.offer(101), buffer.dropped, buffer.offer(100)]).toEqual(['too-large', 0, 'queued']);
   });
 
-  it('subscriber buffer counts messages that found no waiting connection [W-045, W-046]', () => {
+  it('subscriber buffer counts messages that found no waiting connection', () => {
     const buffer = new FanOutBuffer();
     buffer.drop();
     expect([buffer.dropped, buffer.bytes]).toEqual([1, 0]);
@@ -259,23 +259,23 @@ describe('subscriber buffer', () => {
 });
 
 describe('byte budget of a queue', () => {
-  it('queue counts payload, labels and 256 bytes per message, up to 8 MiB [W-418]', () => {
-    expect(MESSAGE_OVERHEAD_BYTES).toBe(256);
+  it('queue counts payload, labels and 1024 bytes per message, up to 8 MiB [W-418]', () => {
+    expect(MESSAGE_OVERHEAD_BYTES).toBe(1024);
     const account = new QueueBudget();
     expect(account.admit({ payloadBytes: 1000, labelBytes: 20 })).toBe(true);
-    expect([account.bytes, account.messages]).toEqual([1276, 1]);
-    expect(account.admit({ payloadBytes: 8_388_608 - 1276 - 256 })).toBe(true);
+    expect([account.bytes, account.messages]).toEqual([2044, 1]);
+    expect(account.admit({ payloadBytes: 8_388_608 - 2044 - 1024 })).toBe(true);
     expect(account.admit({ payloadBytes: 0 })).toBe(false);
   });
 
   it('full queue rejects new messages and keeps the others [W-419]', () => {
-    const account = new QueueBudget({ queueBytes: 512 });
+    const account = new QueueBudget({ queueBytes: 2048 });
     expect([account.admit({ payloadBytes: 0 }), account.admit({ payloadBytes: 0 }), account.admit({ payloadBytes: 0 })]).toEqual([true, true, false]);
     expect(account.messages).toBe(2);
   });
 
   it('queue frees the bytes of a message when it is settled, not when it is delivered [W-331]', () => {
-    const account = new QueueBudget({ queueBytes: 300 });
+    const account = new QueueBudget({ queueBytes: 1068 });
     const credit = new Credit();
     credit.grant(9);
     account.admit({ payloadBytes: 44 });

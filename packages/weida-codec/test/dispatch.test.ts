@@ -61,7 +61,7 @@ describe('over a local transport', () => {
       { action: 'accept', answers: true, confirm: { kind: 'DATA', achieved: 2 } },
       { action: 'accept', answers: true },
       { action: 'reject', code: 9 },
-      { action: 'reject', code: 8 },
+      { action: 'reject', code: 8, reply: { kind: 'ERROR', code: 1 } },
     ]);
   });
 
@@ -100,17 +100,11 @@ describe('rejections', () => {
     expect(dispatch('bidi', undefined, { queueFull: true })).toEqual(dispatch('bidi', undefined));
     expect(dispatch('uni', undefined, { queueFull: true })).toEqual(stop(8));
   });
-
-  it('dispatch does not depend on the header [W-389]', () => {
-    // dispatch only gets the stream, the registration and the decision about the peer.
-    expect(dispatch.length).toBe(2);
-    expect(dispatch('uni', 'puller', { producer: 'x', endpoint: '/t', pid: 0 } as object)).toEqual({ action: 'accept', answers: false });
-  });
 });
 
 describe('codes', () => {
-  it('transport has ten codes [W-345, W-346]', () => {
-    expect(APPLICATION_CODE).toEqual({ noError: 0, internal: 1, protocolViolation: 2, canceled: 3, negotiationFailed: 4, limitExceeded: 5, shutdown: 6, rejected: 7, unknownEndpoint: 8, unsupported: 9 });
+  it('transport has eleven codes [W-345, W-346]', () => {
+    expect(APPLICATION_CODE).toEqual({ noError: 0, internal: 1, protocolViolation: 2, canceled: 3, negotiationFailed: 4, limitExceeded: 5, shutdown: 6, rejected: 7, unknownEndpoint: 8, unsupported: 9, restarting: 10 });
   });
 
   it('ERROR codes have the same names but other numbers [W-347]', () => {

@@ -154,7 +154,7 @@ function sample(kind: Frame['kind']): Frame {
   }
 }
 
-describe('where a frame is written', () => {
+describe('frames by stream role', () => {
   it('encoder rejects a frame that cannot start the stream [W-127, W-144, W-145]', () => {
     const roles = { uni: 'HELLO DATA SUBSCRIBE UNSUBSCRIBE CREDIT CURSOR', initiating: 'DATA', reply: 'DATA ERROR', control: 'HELLO', transfer: 'DATA SUBSCRIBE UNSUBSCRIBE CREDIT CURSOR', reverse: 'DATA' } as const;
     for (const [stream, kinds] of Object.entries(roles)) {

@@ -324,7 +324,7 @@ describe('a mistake of the caller', () => {
     expect(refused(() => queue.admit({} as { payloadBytes: number }))).toBe('RangeError');
     queue.admit({ payloadBytes: 1 });
     expect(refused(() => queue.settle({ payloadBytes: 2 }))).toBe('RangeError');
-    expect([queue.bytes, queue.messages]).toEqual([257, 1]);
+    expect([queue.bytes, queue.messages]).toEqual([1025, 1]);
   });
 
   it('invalid report request throws and uses no id [W-236, W-237]', () => {

@@ -27,11 +27,11 @@ describe('after the HELLO of the peer', () => {
     expect(OTHERS.map((kind) => gate.arrival(kind))).toEqual(OTHERS.map(() => 'process'));
   });
 
-  it('second HELLO is read, because it may be invalid, but has no effect (OPEN-12)', () => {
+  it('second HELLO is a protocol violation [W-431]', () => {
     const gate = new HelloGate(hello());
-    const first = gate.hello(hello({ maxHeaderBytes: 100 }));
+    gate.hello(hello({ maxHeaderBytes: 100 }));
     expect(gate.arrival('HELLO')).toBe('process');
-    expect(gate.hello(hello({ maxHeaderBytes: 200 }))).toBe(first);
+    expect(() => gate.hello(hello())).toThrow(expect.objectContaining({ code: 'frame-not-allowed', scope: 'connection' }));
     expect(gate.outcome).toMatchObject({ sendMaxHeaderBytes: 100 });
   });
 

@@ -47,6 +47,8 @@ describe('the limits', () => {
     expect(weida.DEFAULT_MAX_HEADER_BYTES).toBe(16_384);
     expect(weida.DEFAULT_CONNECTION_LIMITS).toEqual({
       maxHeaderBytes: 16_384,
+      maxHeaderStreams: 64,
+      headerTimeoutMs: 10_000,
       maxConcurrentUniStreams: 2048,
       maxConcurrentBidiStreams: 1024,
       streamReceiveWindowBytes: 1024 ** 2,
@@ -65,15 +67,15 @@ describe('the limits', () => {
   });
 
   it('limits of a process and a broker have these defaults [W-421]', () => {
-    expect(weida.DEFAULT_RUNTIME_LIMITS).toEqual({ maxConnections: 1024, maxConnectionsPerPeer: 64, endpointQueue: 256, maxResolvedAddresses: 8, connectAttemptTimeoutMs: 250, shutdownTimeoutMs: 1000 });
+    expect(weida.DEFAULT_RUNTIME_LIMITS).toEqual({ maxConnections: 1024, maxConnectionsPerPeer: 64, maxHandshakes: 256, retryAboveHandshakes: 64, endpointQueue: 256, maxResolvedAddresses: 8, connectAttemptTimeoutMs: 250, shutdownTimeoutMs: 1000 });
     expect(weida.DEFAULT_BROKER_LIMITS).toEqual({ queueBytes: 8 * 1024 ** 2, maxQueues: 64, maxUnsettled: 256 });
   });
 
-  it('default limits keep the headers of a hostile connection below 48 MiB [W-422]', () => {
-    expect(weida.headerMemoryBytes()).toBe(48 * 1024 ** 2);
+  it('default limits keep the headers of a hostile connection within 1 MiB [W-422]', () => {
+    expect(weida.headerMemoryBytes()).toBe(1024 ** 2);
     const asked: number[] = [];
     // A stream that announces the longest header and sends one byte of it.
-    for (let i = 0; i < 3072; i++) readPieces([Uint8Array.of(0x57, 1, 0x80, 0, 0x40, 0, 0xa1)], { fin: false, allocate: (length) => (asked.push(length), new Uint8Array(1)) });
+    for (let i = 0; i < 64; i++) readPieces([Uint8Array.of(0x57, 1, 0x80, 0, 0x40, 0, 0xa1)], { fin: false, allocate: (length) => (asked.push(length), new Uint8Array(1)) });
     expect(asked.reduce((sum, length) => sum + length, 0)).toBe(weida.headerMemoryBytes());
   });
 

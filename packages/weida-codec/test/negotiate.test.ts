@@ -149,8 +149,8 @@ describe('guarantees', () => {
     expect(agreed({ acknowledgement: 4, durability: 1, replicas: 3 }, { acknowledgement: 0 })).toEqual({ acknowledgement: 0 });
   });
 
-  it('durability of only one side is kept, but meets no requirement [W-430]', () => {
-    expect(agreed({ acknowledgement: 3 }, { acknowledgement: 3, durability: 1 })).toEqual({ acknowledgement: 3, durability: 1 });
+  it('durability of only one side is dropped and meets no requirement [W-430]', () => {
+    expect(agreed({ acknowledgement: 3 }, { acknowledgement: 3, durability: 1 })).toEqual({ acknowledgement: 3 });
     expect(agreed({ acknowledgement: 3 }, { acknowledgement: 3, durability: 1 }, { acknowledgement: 3, durability: 0 })).toBe('requirement-not-reached durability');
     expect(agreed({ acknowledgement: 4 }, { acknowledgement: 4, replicas: 3 }, { acknowledgement: 4, replicas: 2 })).toBe('requirement-not-reached replicas');
     expect(agreed({ acknowledgement: 4, replicas: 3 }, { acknowledgement: 4, replicas: 3 }, { acknowledgement: 4, replicas: 2 })).toEqual({ acknowledgement: 4, replicas: 3 });
@@ -179,7 +179,7 @@ describe('negotiation', () => {
         const there = negotiate(offering(b), offering(a, anything(a)));
         expect(here).toEqual(there);
         expect(negotiate(structuredClone(offering(a)), structuredClone(offering(b, anything(b))))).toEqual(here);
-        // The result is itself a valid set, except for values of only one side.
+        // The result is itself a valid set.
         if (here.ok) expect(guaranteeIssue(here.guarantees)).toBeUndefined();
       }),
       { numRuns: 2000 },

@@ -9,6 +9,7 @@ import {
   negotiate,
   ReorderBuffer,
   SequenceCounter,
+  sequenceScope,
   SequenceTracker,
   traceContext,
   type WeidaEncodeError,
@@ -40,13 +41,11 @@ describe('sequence', () => {
     expect(encodeFrame({ kind: 'DATA' }, { agreed: agreedOn({}) })).toHaveLength(4);
   });
 
-  it('sequence increases from 0 per message, and copies share it [W-221, W-222]', () => {
+  it('sequence counts per endpoint and topic, and a failed start uses no number [W-222]', () => {
     const counter = new SequenceCounter();
-    const copies = [1, 2, 3].map(() => {
-      const sequence = counter.next();
-      return ['/a', '/b'].map((endpoint) => (header('DATA', Buffer.from(encodeFrame({ kind: 'DATA', endpoint, sequence })).subarray(3).toString('hex')) as { sequence: number }).sequence);
-    });
-    expect(copies).toEqual([[0, 0], [1, 1], [2, 2]]);
+    const scopes = [{ endpoint: '/a' }, { endpoint: '/a', topic: '' }, { endpoint: '/a', topic: 'x' }, { endpoint: '/b', topic: 'x' }].map(sequenceScope);
+    expect(() => counter.use(scopes[0]!, () => encodeFrame({ kind: 'DATA', reportId: 1 }))).toThrow();
+    expect([...scopes, ...scopes].map((scope) => counter.use(scope, Number))).toEqual([0, 0, 0, 0, 1, 1, 1, 1]);
   });
 
   it('sequence is ignored without a negotiated order [W-223]', () => {
@@ -62,11 +61,12 @@ describe('sequence', () => {
     expect(seen).toEqual([{ type: 'next' }, { type: 'next' }, { type: 'next' }, { type: 'gap', missing: 3 }, { type: 'late' }, { type: 'late' }, { type: 'next' }, { type: 'gap', missing: 2n ** 60n - 2n }]);
   });
 
-  it('sequence is tracked in at most 1024 scopes [W-407]', () => {
+  it('tracker keeps 1024 scopes and forgets the one that was idle for longest [W-407]', () => {
     const tracker = new SequenceTracker(agreedOn({ ordering: 1 }));
     for (let i = 0; i < 1024; i++) expect(tracker.observe(`/${i}`, 0).type).toBe('next');
-    expect(tracker.observe('/more', 0)).toEqual({ type: 'untracked' });
-    expect(tracker.observe('/0', 1)).toEqual({ type: 'next' });
+    tracker.observe('/0', 1);
+    tracker.observe('/more', 0);
+    expect(['/0', '/more', '/1'].map((scope) => tracker.observe(scope, 9).type)).toEqual(['gap', 'gap', 'next']);
     expect(tracker.scopes).toBe(1024);
   });
 });
@@ -120,11 +120,12 @@ describe('reassembly', () => {
     );
   });
 
-  it('reorder buffer releases messages of additional scopes immediately', () => {
+  it('reorder buffer releases the messages of a scope that it forgets [W-407]', () => {
     const buffer = new ReorderBuffer<string>({ maxScopes: 1 });
     buffer.push('a', 0, 'x');
-    expect(order(buffer.push('b', 5, 'y'))).toEqual(['y']);
-    expect(order(buffer.push('b', 9, 'z'))).toEqual(['z']);
+    buffer.push('a', 2, 'w');
+    expect(order(buffer.push('b', 5, 'y'))).toEqual([['w', 'gap'], 'y']);
+    expect(order(buffer.push('b', 9, 'z'))).toEqual([]);
   });
 });
 
