@@ -9,4 +9,5 @@ nodeVersion: 24.21.0
 allowBuilds:
   node: true
   esbuild: false
+  koffi: false
   cbor-extract: false

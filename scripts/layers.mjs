@@ -11,7 +11,7 @@ const ADAPTERS = readdirSync(new URL('../packages', import.meta.url)).filter((na
 export const LAYERS = [
   { pure: true, packages: ['envelope'] },
   { pure: true, packages: ['taxonomy', 'activity', 'prices', 'attr-match', 'redaction', 'replay-buffer', 'resume', 'weida-codec', 'subscription-model'] },
-  { packages: ['access', 'config', 'spool'] },
+  { packages: ['access', 'config', 'spool', 'weida'] },
   { packages: ['hub'] },
   { packages: ['control'] },
   { packages: ['history'] },

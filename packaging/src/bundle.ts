@@ -8,8 +8,8 @@ export async function bundleForBrowser(path: string): Promise<string> {
   return outputFiles[0]?.text ?? '';
 }
 
-/** Optional dependencies of `ws`. */
-const SPARED: ReadonlySet<string> = new Set(['bufferutil', 'utf-8-validate']);
+/** Optional dependencies of `ws` and `weida`. They contain native code. */
+const SPARED: ReadonlySet<string> = new Set(['bufferutil', 'utf-8-validate', 'koffi']);
 
 /** Returns a minified bundle of one entry, for Node or browsers. */
 export async function bundleEntry(name: string, folder: string, browser: boolean): Promise<Uint8Array> {
@@ -17,6 +17,7 @@ export async function bundleEntry(name: string, folder: string, browser: boolean
     stdin: { contents: `export * from '${name}';`, resolveDir: folder },
     bundle: true,
     minify: true,
+    external: ['koffi'],
     write: false,
     metafile: true,
     platform: browser ? 'browser' : 'node',

@@ -73,6 +73,7 @@ function workspaceFile(packages: readonly Published[], folder: string): string {
     'engineStrict: true',
     'fetchRetries: 5',
     'fetchTimeout: 60000',
+    'allowBuilds: { koffi: false }',
     'overrides:',
     ...packages.map((each) => `  '${each.name}': 'file:${tarballOf(folder, each)}'`),
     '',

@@ -1,0 +1,137 @@
+import { type Authorization, type CreditFrame, dispatch, FanOutBuffer, type Registration, type SubscriptionFrame, SubscriptionTable } from '@aepkit/weida-codec';
+
+import { fromWire, toWeidaError, WeidaError } from './errors.js';
+import { type CommonOptions, type Limits } from './options.js';
+import { checkPath } from './payload.js';
+import { answer, type Session, type SessionHandler, type Transfer } from './session.js';
+import { type PeerIdentity } from './transport/link.js';
+
+/** A pattern at a path of a server. */
+export interface Endpoint {
+  readonly pattern: NonNullable<Registration>;
+  onTransfer?(transfer: Transfer): void;
+  /** The subscriptions, credit or free streams of a client have changed, or it has left. */
+  onChange?(client: Client): void;
+  onClose?(): void;
+}
+
+/** A connection that has subscribed. */
+export interface Client {
+  readonly session: Session;
+  readonly subscriptions: SubscriptionTable;
+  readonly buffer: FanOutBuffer;
+  /** Paths at which it has a subscription. */
+  readonly paths: Set<string>;
+}
+
+/** Decides whether a user may use a path. `hidden` answers as if the path did not exist. `user` is `undefined` for `weida+inproc://`. */
+export type Authorize = (user: Pick<PeerIdentity, 'uid' | 'gid'> | undefined, path: string) => Authorization;
+
+/** The paths of a server and their subscribers. Passes each frame to its endpoint (weida §6.4, §9.4). */
+export class Endpoints implements SessionHandler {
+  readonly limits: Limits;
+  readonly onError: CommonOptions['onError'];
+  readonly #authorize: Authorize | undefined;
+  readonly #endpoints = new Map<string, Endpoint>();
+  readonly #clients = new Map<Session, Client>();
+  readonly #subscribers = new Map<string, Set<Client>>();
+  #isClosed = false;
+
+  constructor(limits: Limits, authorize: Authorize | undefined, onError: CommonOptions['onError']) {
+    this.limits = limits;
+    this.#authorize = authorize;
+    this.onError = onError;
+  }
+
+  /** Throws unless a path is valid and free. */
+  checkFree(path: string): void {
+    checkPath(path);
+    if (this.#isClosed) throw new WeidaError('shutdown', 'the server is closed. Call serve() again');
+    if (this.#endpoints.has(path)) throw new WeidaError('invalid-argument', `the path ${path} is already in use. Choose another one`);
+  }
+
+  /** Registers an endpoint. Returns a function that removes it. */
+  add(path: string, endpoint: Endpoint): () => void {
+    this.checkFree(path);
+    this.#endpoints.set(path, endpoint);
+    return () => {
+      if (this.#endpoints.get(path) === endpoint) this.#endpoints.delete(path);
+    };
+  }
+
+  subscribersOf(path: string): ReadonlySet<Client> {
+    return this.#subscribers.get(path) ?? new Set();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const endpoint of this.#endpoints.values()) endpoint.onClose?.();
+    this.#endpoints.clear();
+  }
+
+  onTransfer(transfer: Transfer): void {
+    const path = transfer.header.endpoint ?? '';
+    const endpoint = this.#endpoints.get(path);
+    const decision = dispatch('local', endpoint?.pattern, { authorization: this.#authorization(transfer.session, path) });
+    if (decision.action === 'accept') endpoint?.onTransfer?.(transfer);
+    else {
+      answer(transfer, decision.reply, decision.code);
+      // A socket cannot tell the sender, so this is the only trace (OPEN-27).
+      if (decision.reply === undefined) this.onError?.(fromWire('application', decision.code, `dropped a message for ${path}: the path does not take it from this sender`));
+    }
+  }
+
+  onSubscription(session: Session, frame: SubscriptionFrame | CreditFrame): void {
+    const { endpoint: path, filter } = frame;
+    if (frame.kind !== 'UNSUBSCRIBE' && this.#authorization(session, path) !== 'allowed') return;
+    const client = this.#clients.get(session) ?? { session, subscriptions: new SubscriptionTable(this.limits), buffer: new FanOutBuffer(this.limits), paths: new Set() };
+    this.#clients.set(session, client);
+    if (frame.kind === 'CREDIT') client.subscriptions.grant(path, filter, frame.limit);
+    else if (frame.kind === 'UNSUBSCRIBE') client.subscriptions.unsubscribe(path, filter);
+    else if (client.subscriptions.subscribe(path, filter) === 'limit-exceeded') {
+      session.link.close(new WeidaError('limit-exceeded', `closed a connection with more than ${this.limits.maxSubscriptions} filters. Use fewer, or raise maxSubscriptions`));
+    }
+    this.#update(client, path);
+  }
+
+  onCapacity(session: Session): void {
+    const client = this.#clients.get(session);
+    if (client === undefined) return;
+    for (const path of client.paths) this.#endpoints.get(path)?.onChange?.(client);
+  }
+
+  onEnd(session: Session, reason: WeidaError): void {
+    if (reason.code !== 'shutdown') this.onError?.(reason);
+    const client = this.#clients.get(session);
+    if (client === undefined) return;
+    this.#clients.delete(session);
+    client.subscriptions.clear();
+    for (const path of client.paths) this.#update(client, path);
+  }
+
+  /** Updates the subscribers of a path after a client has changed. */
+  #update(client: Client, path: string): void {
+    const subscribers = this.#subscribers.get(path) ?? new Set();
+    if (client.subscriptions.at(path).length > 0) {
+      client.paths.add(path);
+      this.#subscribers.set(path, subscribers.add(client));
+    } else {
+      client.paths.delete(path);
+      subscribers.delete(client);
+      if (subscribers.size === 0) this.#subscribers.delete(path);
+    }
+    this.#endpoints.get(path)?.onChange?.(client);
+  }
+
+  /** Any other result than `allowed`, and any error, denies access. The pid is left out on purpose (weida §9.4). */
+  #authorization({ link: { identity } }: Session, path: string): Authorization {
+    if (this.#authorize === undefined) return 'allowed';
+    try {
+      const result = this.#authorize(identity && { uid: identity.uid, gid: identity.gid }, path);
+      return result === 'allowed' || result === 'hidden' ? result : 'rejected';
+    } catch (error) {
+      this.onError?.(toWeidaError(error));
+      return 'rejected';
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import { APPLICATION_CODE } from '@aepkit/weida-codec';
+
+import { WeidaError } from './errors.js';
+import { type Message } from './message.js';
+import { type Limits } from './options.js';
+import { answer, type Transfer } from './session.js';
+import { Condition, Semaphore } from './waiting.js';
+
+/** Incoming messages for `for await`. Leaving the loop closes the source. */
+export interface Messages<M = Message> extends AsyncIterableIterator<M, undefined> {
+  /** Ends the loop and discards unread messages. */
+  close(): void;
+}
+
+/** Messages that wait for the application. Beyond `endpointQueue`, their streams stay open, which slows their senders down (weida §10). */
+export class Inbox<M> implements Messages<M> {
+  readonly #places: Semaphore;
+  readonly #toMessage: (transfer: Transfer) => M;
+  readonly #onClose: () => void;
+  readonly #queue: Transfer[] = [];
+  readonly #changed = new Condition();
+  #isEnded = false;
+  #isClosed = false;
+  #error: WeidaError | undefined;
+
+  constructor(limits: Limits, toMessage: (transfer: Transfer) => M, onClose: () => void) {
+    this.#places = new Semaphore(limits.endpointQueue);
+    this.#toMessage = toMessage;
+    this.#onClose = onClose;
+  }
+
+  add(transfer: Transfer): void {
+    const { stream, session } = transfer;
+    if (this.#isClosed) {
+      answer(transfer, undefined, APPLICATION_CODE.rejected);
+      return;
+    }
+    let isQueued = false;
+    const stopWaiting = this.#places.acquire(() => {
+      isQueued = true;
+      this.#queue.push(transfer);
+      this.#changed.notify();
+      stream.endWriting();
+    });
+    stream.onClose(() => {
+      if (isQueued) return;
+      stopWaiting();
+      if (!this.#isClosed) session.warn(new WeidaError('connection-lost', 'dropped a message that found no space before its connection ended. Read faster, or raise endpointQueue'));
+    });
+  }
+
+  /** Ends the loop after the queued messages, with an error if one is given. */
+  end(error?: WeidaError): void {
+    if (!this.#isEnded) this.#error = error;
+    this.#isEnded = true;
+    this.#changed.notify();
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.end();
+    this.#onClose();
+    for (let transfer = this.#take(); transfer !== undefined; transfer = this.#take()) transfer.stream.stop(APPLICATION_CODE.rejected);
+  }
+
+  async next(): Promise<IteratorResult<M, undefined>> {
+    const hasResult = (): boolean => this.#queue.length > 0 || this.#isEnded;
+    // Several loops can share an inbox, so another one may have taken the message.
+    while (!hasResult()) await this.#changed.until(hasResult);
+    const transfer = this.#take();
+    if (transfer !== undefined) return { value: this.#toMessage(transfer) };
+    if (this.#error !== undefined) throw this.#error;
+    return { done: true, value: undefined };
+  }
+
+  return(): Promise<IteratorResult<M, undefined>> {
+    this.close();
+    return Promise.resolve({ done: true, value: undefined });
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  #take(): Transfer | undefined {
+    const transfer = this.#queue.shift();
+    if (transfer !== undefined) this.#places.release();
+    return transfer;
+  }
+}

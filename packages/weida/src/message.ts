@@ -1,0 +1,135 @@
+import { after, checkLimit, systemTimers } from '@aepkit/envelope/internal';
+import { APPLICATION_CODE, type DataFrame, type TraceContext, traceContext } from '@aepkit/weida-codec';
+
+import { asIndeterminate, WeidaError } from './errors.js';
+import { type Transfer } from './session.js';
+import { type PeerIdentity } from './transport/link.js';
+
+const DEFAULT_MAX_BYTES = 1_048_576;
+
+/** Options for reading a whole payload. */
+export interface ReadOptions {
+  /** A larger payload throws `too-large`. Default: 1 MiB. */
+  readonly maxBytes?: number | undefined;
+}
+
+/**
+ * An incoming message. Read its payload once: as a whole, or with `for await` in chunks. If the sender gives up or dies before the end,
+ * reading throws a {@link WeidaError}.
+ */
+export class Message implements AsyncIterable<Uint8Array> {
+  /** All header fields, such as `contentType`. They are claims of the sender. */
+  readonly header: DataFrame;
+  /** The topic, or an empty string. */
+  readonly topic: string;
+  /** The sending process, or `undefined` for `weida+inproc://`. */
+  readonly peer: PeerIdentity | undefined;
+  /** With the option `ordering`: the number of messages of this topic that were skipped directly before this one. Otherwise 0. */
+  readonly missed: number;
+  protected readonly transfer: Transfer;
+  protected bytesRead = 0;
+  #isUsed = false;
+
+  constructor(transfer: Transfer) {
+    this.transfer = transfer;
+    this.header = transfer.header;
+    this.topic = transfer.header.topic ?? '';
+    this.peer = transfer.session.link.identity;
+    this.missed = transfer.missed ?? 0;
+    // A large payload that nobody reads would occupy its stream for ever.
+    if (!transfer.stream.isReadEnded) {
+      const discardIfUnused = (): void => {
+        if (!this.#isUsed) this.discard();
+      };
+      transfer.stream.onClose(after(systemTimers, transfer.session.limits.idleTimeoutMs, discardIfUnused));
+    }
+  }
+
+  /** The W3C trace context, if the sender gave a valid one. To pass it on, spread it into the options of a call. */
+  get trace(): TraceContext | undefined {
+    return traceContext(this.header);
+  }
+
+  /** Returns the whole payload. It must arrive within `idleTimeoutMs`. */
+  async bytes(options: ReadOptions = {}): Promise<Uint8Array> {
+    const maxBytes = checkLimit('maxBytes', options.maxBytes ?? DEFAULT_MAX_BYTES, 0);
+    return this.collect((length) => {
+      if (length > maxBytes) throw new WeidaError('too-large', `the payload has more than ${maxBytes} bytes. Send less, or read it with a larger maxBytes`);
+    });
+  }
+
+  /** Returns the whole payload, decoded as UTF-8. */
+  async text(options?: ReadOptions): Promise<string> {
+    return Buffer.from(await this.bytes(options)).toString();
+  }
+
+  /** Returns the whole payload, parsed as JSON. Throws `invalid-payload` if it is not JSON. */
+  async json(options?: ReadOptions): Promise<unknown> {
+    const text = await this.text(options);
+    try {
+      return JSON.parse(text);
+    } catch (cause) {
+      throw new WeidaError('invalid-payload', undefined, { cause });
+    }
+  }
+
+  /** Drops the rest of the payload. This happens automatically if you do not start to read a large payload within `idleTimeoutMs`. */
+  discard(): void {
+    const { stream } = this.transfer;
+    if (stream.role === 'reply') stream.cancel();
+    else stream.stop(stream.isReadEnded ? undefined : APPLICATION_CODE.rejected);
+  }
+
+  /** Yields the payload in chunks. It is complete only if the loop ends without an error. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array, void, undefined> {
+    let chunk = await this.#first();
+    try {
+      for (; chunk !== undefined; chunk = await this.#next()) yield chunk;
+    } finally {
+      if (chunk !== undefined) this.discard();
+    }
+  }
+
+  /** Reads the whole payload. `checkLength` throws if it has grown too large. */
+  protected async collect(checkLength: (length: number) => void): Promise<Uint8Array> {
+    const { stream, session } = this.transfer;
+    let whole = (await this.#first()) ?? Buffer.alloc(0);
+    const cancelTimer = stream.isReadEnded ? undefined : stream.abortAfter(session.limits.idleTimeoutMs);
+    try {
+      checkLength(this.bytesRead);
+      for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {
+        checkLength(this.bytesRead);
+        // One growing buffer, because a list of tiny chunks would take far more memory than their bytes.
+        if (this.bytesRead > whole.length) whole = Buffer.concat([whole], Math.max(this.bytesRead, 2 * whole.length));
+        whole.set(chunk, this.bytesRead - chunk.length);
+      }
+      return whole.subarray(0, this.bytesRead);
+    } catch (error) {
+      this.discard();
+      throw error;
+    } finally {
+      cancelTimer?.();
+    }
+  }
+
+  #first(): Uint8Array | Promise<Uint8Array | undefined> {
+    if (this.#isUsed) throw new WeidaError('invalid-argument', 'a payload can be read only once. Keep the first result');
+    this.#isUsed = true;
+    this.bytesRead = this.transfer.first?.length ?? 0;
+    return this.transfer.first ?? this.#next();
+  }
+
+  async #next(): Promise<Uint8Array | undefined> {
+    const { stream, session } = this.transfer;
+    try {
+      const chunk = await stream.read();
+      this.bytesRead += chunk?.length ?? 0;
+      // The announced length never overrules a FIN (weida §6.2). Without chunks, it is the only sign that a sender has died.
+      if (chunk === undefined && stream.isEndUncertain && this.bytesRead < (this.header.contentLen ?? 0)) throw new WeidaError('connection-lost');
+      return chunk;
+    } catch (cause) {
+      const error = session.check(cause);
+      throw stream.role === 'reply' ? asIndeterminate(error) : error;
+    }
+  }
+}

@@ -1,0 +1,102 @@
+import { Readable } from 'node:stream';
+
+import { type Agreed, type DataFrame, encodeFrame, type Frame } from '@aepkit/weida-codec';
+
+import { errorOf, ignoreError, toWeidaError, WeidaError } from './errors.js';
+import { type Stream } from './transport/stream.js';
+
+/** Large payloads are written in pieces of this size, so that the idle timeout sees their progress. */
+const PIECE_BYTES = 65_536;
+
+/** Data to send. A string is sent as UTF-8, bytes are sent unchanged, and an async iterable of those is streamed. Anything else becomes JSON. */
+export type Payload = string | Uint8Array | AsyncIterable<string | Uint8Array> | number | boolean | object | null;
+
+/** Header fields that an application can set (weida §6.2). */
+export type Metadata = Partial<Record<'topic' | 'contentType' | 'traceparent' | 'tracestate', string | undefined>>;
+
+/** A header with its payload. */
+export interface Outgoing {
+  readonly header: DataFrame;
+  readonly body: Uint8Array | AsyncIterable<unknown>;
+}
+
+/** Returns the header and body for a payload. Throws `invalid-argument` if it cannot be sent. */
+export function toOutgoing(endpoint: string | undefined, payload: Payload, metadata: Metadata): Outgoing {
+  // An error before we start to read, such as a missing file, would end the process. Reading throws it again.
+  if (payload instanceof Readable) payload.on('error', ignoreError);
+  const raw = isStreamed(payload) ? payload : asBytes(payload);
+  const body = raw ?? toJson(payload);
+  const { topic, traceparent, tracestate, contentType = raw === undefined ? 'application/json' : undefined } = metadata;
+  const contentLen = isStreamed(body) ? undefined : body.length;
+  return { header: { kind: 'DATA', endpoint, contentLen, contentType, traceparent, tracestate, topic }, body };
+}
+
+/** Returns whether a payload is an async iterable. */
+export function isStreamed(payload: unknown): payload is AsyncIterable<unknown> {
+  return typeof payload === 'object' && payload !== null && Symbol.asyncIterator in payload;
+}
+
+function asBytes(value: unknown): Uint8Array | undefined {
+  if (typeof value === 'string') return Buffer.from(value);
+  if (value instanceof ArrayBuffer) return new Uint8Array(value);
+  return ArrayBuffer.isView(value) ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength) : undefined;
+}
+
+function toJson(value: unknown): Uint8Array {
+  try {
+    return Buffer.from(JSON.stringify(value));
+  } catch (cause) {
+    throw new WeidaError('invalid-argument', 'the payload must be a string, bytes, an async iterable or a JSON value', { cause });
+  }
+}
+
+/** Encodes a frame. Throws `invalid-argument` if a field is invalid, or too large for the peer. */
+export function encodeHead(frame: Frame, agreed?: Agreed): Uint8Array {
+  try {
+    return encodeFrame(frame, { agreed });
+  } catch (error) {
+    throw toWeidaError(error);
+  }
+}
+
+/** Throws `invalid-argument` unless a header can contain this path. */
+export function checkPath(path: string): void {
+  encodeHead({ kind: 'SUBSCRIBE', endpoint: path, filter: '' });
+}
+
+/** Yields a body in pieces of limited size. */
+export async function* piecesOf(body: Outgoing['body']): AsyncGenerator<Uint8Array> {
+  for await (const chunk of isStreamed(body) ? body : [body]) {
+    const bytes = asBytes(chunk);
+    if (bytes === undefined) throw new WeidaError('invalid-argument', 'a streamed payload must yield strings or bytes');
+    for (let at = 0; at < bytes.length; at += PIECE_BYTES) yield bytes.subarray(at, at + PIECE_BYTES);
+  }
+}
+
+/** Writes an encoded header, its body and FIN. If that fails, resets the stream, so that the part is never read as the whole. */
+export async function writeTransfer(stream: Stream, head: Uint8Array, body: Outgoing['body'], timeoutMs?: number): Promise<void> {
+  try {
+    if (!isStreamed(body) && body.length <= PIECE_BYTES) await stream.write([head, body], true, timeoutMs);
+    else {
+      await new Promise((resolve, reject) => {
+        // The source may be silent when the stream fails.
+        stream.onFailure(() => reject(errorOf(stream.failure ?? 'canceled')));
+        writePieces(stream, head, body, timeoutMs).then(resolve, reject);
+      });
+    }
+  } catch (cause) {
+    const error = toWeidaError(cause);
+    if (body instanceof Readable) body.destroy();
+    // If the other side has stopped the stream, its answer may still arrive.
+    if (stream.failure === undefined) stream.cancel(error);
+    else stream.reset();
+    throw error;
+  }
+}
+
+async function writePieces(stream: Stream, head: Uint8Array, body: Outgoing['body'], timeoutMs?: number): Promise<void> {
+  // If this fails, the next write does too. The loop must start anyway, because only leaving it closes the source.
+  await stream.write([head], false, timeoutMs).catch(ignoreError);
+  for await (const piece of piecesOf(body)) await stream.write([piece], false, timeoutMs);
+  await stream.write([], true, timeoutMs);
+}

@@ -1,0 +1,59 @@
+import { ERROR_CODE, NO_REPLY } from '@aepkit/weida-codec';
+
+import { errorOf, toWeidaError, type WeidaErrorCode } from './errors.js';
+import { Message } from './message.js';
+import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
+import { answer, type Transfer } from './session.js';
+
+/** Keeps the reason for a rejection within the 1024 bytes of an ERROR frame. */
+const MAX_REASON_LENGTH = 300;
+/** Errors that the requester has caused, so it learns the reason. */
+const REJECTIONS: readonly WeidaErrorCode[] = ['rejected', 'too-large', 'invalid-payload'];
+
+/** Returns the reply to a request. If it returns `undefined`, the requester gets `no-reply`. */
+export type RequestHandler = (request: IncomingRequest) => Payload | undefined | Promise<Payload | undefined>;
+
+/** A message that expects a reply. */
+export class IncomingRequest extends Message {
+  /** Header fields of the reply. Set them before the handler returns. */
+  readonly replyHeader: Metadata = {};
+  #signal: AbortSignal | undefined;
+
+  /** Aborted when the requester gives up or dies. */
+  get signal(): AbortSignal {
+    if (this.#signal !== undefined) return this.#signal;
+    const { stream } = this.transfer;
+    const controller = new AbortController();
+    stream.onFailure(() => controller.abort(errorOf(stream.failure ?? 'canceled')));
+    return (this.#signal = controller.signal);
+  }
+}
+
+/** Runs a handler and sends exactly one reply or ERROR (weida §9.1). The stream counts against `maxLocalStreams` until then. */
+export async function handleRequest(transfer: Transfer, handler: RequestHandler): Promise<void> {
+  const { session, stream } = transfer;
+  const request = new IncomingRequest(transfer);
+  try {
+    const payload = await handler(request);
+    if (payload === undefined) {
+      answer(transfer, NO_REPLY);
+      return;
+    }
+    const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
+    await writeTransfer(stream, encodeHead(header, session.agreed), body);
+    stream.stop();
+  } catch (cause) {
+    answerError(transfer, cause);
+  }
+}
+
+/** Answers a request with the ERROR frame for a thrown value. Details of other errors than rejections stay on the server. */
+export function answerError(transfer: Transfer, cause: unknown): void {
+  const error = toWeidaError(cause);
+  if (REJECTIONS.includes(error.code)) {
+    answer(transfer, { kind: 'ERROR', code: ERROR_CODE.rejected, message: error.message.slice(0, MAX_REASON_LENGTH).toWellFormed() });
+  } else {
+    answer(transfer, { kind: 'ERROR', code: ERROR_CODE.internal });
+    transfer.session.warn(error);
+  }
+}

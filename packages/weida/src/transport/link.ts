@@ -1,0 +1,139 @@
+import { WeidaError } from '../errors.js';
+import { type CommonOptions, type Limits } from '../options.js';
+import { type Cancellation, Condition, Semaphore } from '../waiting.js';
+import { type Stream } from './stream.js';
+
+/** Time for admitted transfers after the other side has left, in milliseconds (weida §2.1). */
+const GRACE_MS = 10_000;
+
+/** The other process, as the kernel reports it. */
+export interface PeerIdentity {
+  readonly uid: number;
+  readonly gid: number;
+  /** Only on Linux. Process ids are reused, so never base a permission on one. */
+  readonly pid?: number | undefined;
+}
+
+/** Options that a transport may use. */
+export interface TransportOptions extends CommonOptions {
+  readonly socketMode?: number | undefined;
+  readonly serverUid?: number | undefined;
+  readonly framing?: 'chunks' | 'plain' | undefined;
+}
+
+/** A way to reach other programs. As in `node:quic`, it listens and connects, and a connection opens and accepts streams. */
+export interface Transport {
+  listen(limits: Limits, options: TransportOptions, onLink: (link: Link) => void): Promise<Listener>;
+  connect(limits: Limits, options: TransportOptions): Promise<Link>;
+}
+
+/** An address at which a server listens. */
+export interface Listener {
+  /** Frees the address. Existing links finish their streams, but get no new ones. */
+  close(): Promise<void>;
+}
+
+/** Events of a {@link Link}. */
+export interface LinkHandler {
+  onStream(stream: Stream): void;
+  /** `canOpen` may have become true. */
+  onCapacity(): void;
+  onEnd(reason: WeidaError): void;
+}
+
+/** A connection to one peer, which carries streams. */
+export abstract class Link {
+  readonly identity: PeerIdentity | undefined;
+  /** Whether the server can open CURSOR streams. A reverse connection only carries DATA (weida §2.1). */
+  abstract readonly canServerReport: boolean;
+  /** Why the link has ended. Its last streams may still be open. */
+  endReason: WeidaError | undefined;
+  protected readonly limits: Limits;
+  protected readonly slots: Semaphore;
+  protected handler: LinkHandler | undefined;
+  readonly #streams = new Set<Stream>();
+  readonly #changed = new Condition();
+
+  constructor(limits: Limits, identity?: PeerIdentity) {
+    this.limits = limits;
+    this.identity = identity;
+    this.slots = new Semaphore(limits.maxLocalStreams);
+  }
+
+  /** Whether `tryOpen` would succeed. */
+  abstract readonly canOpen: boolean;
+
+  /** Sends our HELLO. The HELLO of the other side arrives as a stream. */
+  abstract start(handler: LinkHandler, greeting: Uint8Array): void;
+
+  /** Opens a one-way stream if that needs no wait. */
+  tryOpen?(): Stream | undefined;
+
+  /** Prepares for streams that the server opens. */
+  expectStreams?(): Promise<void>;
+
+  /** Opens a stream, and waits while `maxLocalStreams` are open. If it throws, nothing was sent. */
+  async open(kind: 'uni' | 'bidi', cancellation?: Cancellation): Promise<Stream> {
+    await new Promise<void>((resolve, reject) => {
+      const stopWaiting = this.slots.acquire(resolve);
+      cancellation?.onCancel((error) => {
+        stopWaiting();
+        reject(error);
+      });
+    });
+    try {
+      if (this.endReason !== undefined) throw this.endReason;
+      return this.track(this.freeSlotAfter(await this.createStream(kind)));
+    } catch (error) {
+      this.slots.release();
+      throw error;
+    }
+  }
+
+  /** Closes with SHUTDOWN when no stream is open or the time has passed. Resolves to false if it aborted a stream. */
+  async drain(timeoutMs: number): Promise<boolean> {
+    const isDone = await this.#changed.until(() => this.#streams.size === 0, timeoutMs);
+    this.close(new WeidaError('shutdown'));
+    return isDone;
+  }
+
+  /** Resolves when the link and all its streams have ended. */
+  async closed(): Promise<void> {
+    await this.#changed.until(() => this.endReason !== undefined && this.#streams.size === 0);
+  }
+
+  /** Ends the link and aborts its streams. */
+  close(reason: WeidaError): void {
+    this.end(reason);
+    for (const stream of this.#streams) stream.abort(reason);
+  }
+
+  protected abstract createStream(kind: 'uni' | 'bidi'): Promise<Stream> | Stream;
+  protected abstract disconnect(reason: WeidaError): void;
+
+  /** Ends the link. Open streams get some time to finish. */
+  protected end(reason: WeidaError): void {
+    if (this.endReason !== undefined) return;
+    this.endReason = reason;
+    this.disconnect(reason);
+    this.handler?.onEnd(reason);
+    this.#changed.notify();
+    for (const stream of this.#streams) stream.abortAfter(GRACE_MS, () => reason);
+  }
+
+  /** Counts a stream as work in progress until it closes. */
+  protected track(stream: Stream): Stream {
+    this.#streams.add(stream);
+    stream.onClose(() => {
+      this.#streams.delete(stream);
+      this.#changed.notify();
+    });
+    if (this.endReason !== undefined) stream.abort(this.endReason);
+    return stream;
+  }
+
+  protected freeSlotAfter<S extends Stream>(stream: S): S {
+    stream.onClose(() => this.slots.release());
+    return stream;
+  }
+}

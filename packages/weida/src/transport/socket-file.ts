@@ -1,0 +1,65 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { chmodSync, linkSync, lstatSync, mkdirSync, rmSync, type Stats } from 'node:fs';
+import { createConnection, type Server as NetServer } from 'node:net';
+import { dirname, join } from 'node:path';
+
+import { WeidaError } from '../errors.js';
+
+/** The kernel cuts off longer paths. */
+const MAX_PATH_BYTES = process.platform === 'linux' ? 107 : 103;
+/** Connections that the kernel keeps until we accept them. */
+const BACKLOG = 4096;
+
+/** Throws `invalid-argument` if a path is too long for a socket. */
+export function checkSocketPath(path: string): void {
+  if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return;
+  throw new WeidaError('invalid-argument', `the socket path ${path} has more than ${MAX_PATH_BYTES} bytes. Choose a shorter one`);
+}
+
+/** Makes a server listen at a path. Returns a function that removes the file. Throws `unavailable`. */
+export async function bindSocketFile(server: NetServer, path: string, mode: number): Promise<() => void> {
+  // Bind in a private folder first, so that nobody can connect before the file has its mode.
+  const folder = join(dirname(path), `.${randomBytes(4).toString('base64url')}`);
+  const hidden = join(folder, 's');
+  checkSocketPath(hidden);
+  try {
+    await removeStale(path);
+    mkdirSync(folder, 0o700);
+    try {
+      await once(server.listen({ path: hidden, backlog: BACKLOG, exclusive: true }), 'listening');
+      chmodSync(hidden, mode);
+      // Unlike a rename, this fails if another server was faster.
+      linkSync(hidden, path);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+    const ours = lstatSync(path);
+    return () => removeIfSame(path, ours);
+  } catch (cause) {
+    server.close();
+    if (cause instanceof WeidaError) throw cause;
+    const { code = 'error' } = cause as NodeJS.ErrnoException;
+    throw new WeidaError('unavailable', `cannot listen at ${path} (${code}). Choose a free name in a folder that exists and that you can write to`, { cause });
+  }
+}
+
+/** Removes the socket of a server that has died, and nothing else. */
+async function removeStale(path: string): Promise<void> {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  if (found === undefined) return;
+  if (!found.isSocket()) throw new WeidaError('unavailable', `${path} exists and is not a socket. Choose another path`);
+  const probe = createConnection(path);
+  const isStale = await once(probe, 'connect').then(
+    () => false,
+    (error: unknown) => (error as NodeJS.ErrnoException).code === 'ECONNREFUSED',
+  );
+  probe.destroy();
+  if (!isStale) throw new WeidaError('unavailable', `a server already listens at ${path}. Stop it, or choose another path`);
+  removeIfSame(path, found);
+}
+
+function removeIfSame(path: string, expected: Stats): void {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  if (found?.ino === expected.ino && found.birthtimeMs === expected.birthtimeMs) rmSync(path, { force: true });
+}

@@ -1,0 +1,191 @@
+import { after, systemTimers } from '@aepkit/envelope/internal';
+import { APPLICATION_CODE, type StreamRole } from '@aepkit/weida-codec';
+
+import { errorOf, type Failure, WeidaError } from '../errors.js';
+import { Condition } from '../waiting.js';
+
+/** A stream stops reading from its transport when this many bytes are unread. */
+const WINDOW_BYTES = 65_536;
+/** A chunk counts as at least this many bytes, so that tiny chunks cannot fill the memory. */
+const MIN_CHUNK_BYTES = 256;
+
+/**
+ * One transfer, with the operations of a QUIC stream: read, write, finish, reset and stop. It closes when both directions have ended. A
+ * transport implements the abstract methods and calls the protected ones.
+ */
+export abstract class Stream {
+  /** Decides which frames can arrive. */
+  readonly role: StreamRole;
+  /** Why the other side does not take our data, if that is known. */
+  failure: Failure | undefined;
+  /** True if the transport cannot tell whether the sender finished or died. */
+  isEndUncertain = false;
+  readonly #idleTimeoutMs: number;
+  readonly #changed = new Condition();
+  readonly #failureListeners: (() => void)[] = [];
+  #closeListeners: (() => void)[] | undefined = [];
+  #chunks: Uint8Array[] = [];
+  #unreadBytes = 0;
+  #readEnd: 'fin' | Failure | undefined;
+  #isDiscarding = false;
+  #isFlushing = false;
+  #isWriteEnded = false;
+
+  constructor(role: StreamRole, idleTimeoutMs: number) {
+    this.role = role;
+    this.#idleTimeoutMs = idleTimeoutMs;
+  }
+
+  get isClosed(): boolean {
+    return this.#closeListeners === undefined;
+  }
+
+  /** Whether nothing more will arrive. */
+  get isReadEnded(): boolean {
+    return this.#readEnd !== undefined;
+  }
+
+  /** Calls back when the stream has closed, immediately if it already has. */
+  onClose(listener: () => void): void {
+    if (this.#closeListeners === undefined) listener();
+    else this.#closeListeners.push(listener);
+  }
+
+  /** Calls back when `failure` is set, immediately if it already is. */
+  onFailure(listener: () => void): void {
+    if (this.failure === undefined) this.#failureListeners.push(listener);
+    else listener();
+  }
+
+  /** Waits for data or the end. Resolves to true if there is data, or a reset to report. */
+  async hasAnswer(): Promise<boolean> {
+    await this.#changed.until(() => this.#isReadable());
+    return this.#chunks.length > 0 || typeof this.#readEnd === 'object';
+  }
+
+  /** Returns the next bytes, or `undefined` after FIN. Throws after any other end, so a part never looks like the whole. */
+  async read(timeoutMs: number = this.#idleTimeoutMs): Promise<Uint8Array | undefined> {
+    if (!this.#isReadable() && !(await this.#changed.until(() => this.#isReadable(), timeoutMs))) this.abort('timeout');
+    if (this.#isDiscarding) throw new WeidaError('canceled', 'the payload was discarded. Read it earlier');
+    const chunk = this.#chunks.shift();
+    if (this.#chunks.length === 0) this.#clear();
+    if (chunk !== undefined || this.#readEnd === 'fin') return chunk;
+    throw errorOf(this.#readEnd ?? 'canceled');
+  }
+
+  /** Writes bytes, and then FIN if `isLast` is set. Resolves when the transport of the other side has them. Writes must not overlap. */
+  async write(parts: readonly Uint8Array[], isLast: boolean, timeoutMs: number = this.#idleTimeoutMs): Promise<void> {
+    if (this.failure !== undefined || this.#isWriteEnded) throw errorOf(this.failure ?? 'canceled');
+    this.#isFlushing = !this.send(parts, isLast);
+    if (this.#isFlushing) await this.#flush(timeoutMs);
+    if (isLast) this.endWriting();
+  }
+
+  /** Ends our direction without sending anything more. */
+  endWriting(): void {
+    this.#isWriteEnded = true;
+    this.#closeIfDone();
+  }
+
+  /** Gives up our payload, unless it is complete (weida §9.3). */
+  reset(code: number = APPLICATION_CODE.canceled): void {
+    if (!this.#isWriteEnded) this.sendReset(code);
+    this.endWriting();
+  }
+
+  /** Discards the incoming payload. A sender that does not end it loses the stream after `idleTimeoutMs`. Without a code, it is not told. */
+  stop(code?: number): void {
+    if (this.#isDiscarding) return;
+    this.#isDiscarding = true;
+    if (code !== undefined) this.sendStop?.(code);
+    this.#clear();
+    this.#changed.notify();
+    if (!this.isReadEnded) this.abortAfter(this.#idleTimeoutMs);
+  }
+
+  /** Closes the stream now. A payload that has arrived completely stays readable. */
+  abort(failure: Failure): void {
+    if (this.isClosed) return;
+    this.fail(failure);
+    this.receiveEnd(failure);
+    this.endWriting();
+  }
+
+  /** Gives up both directions with CANCELED (weida §9.3). */
+  cancel(failure: Failure = 'canceled'): void {
+    if (this.isClosed) return;
+    this.fail(failure);
+    this.sendStop?.(APPLICATION_CODE.canceled);
+    this.receiveEnd(failure);
+    this.reset();
+  }
+
+  /** Aborts the stream if it is still open after a time. Returns a function that stops the timer. */
+  abortAfter(ms: number, failure: () => Failure = () => 'timeout'): () => void {
+    const cancelTimer = after(systemTimers, ms, () => this.abort(failure()));
+    this.onClose(cancelTimer);
+    return cancelTimer;
+  }
+
+  /** Returns true if the bytes have left. Otherwise, the transport calls `flushed` or `fail` later. */
+  protected abstract send(parts: readonly Uint8Array[], isLast: boolean): boolean;
+  protected abstract sendReset(code: number): void;
+  protected sendStop?(code: number): void;
+  /** Continues after `receive` has returned false. */
+  protected abstract resume(): void;
+  protected abstract release(): void;
+
+  /** Stores incoming bytes that keep `memoryBytes` in use. Returns false if the transport must pause. */
+  protected receive(bytes: Uint8Array, memoryBytes: number): boolean {
+    if (this.isReadEnded || this.#isDiscarding || bytes.length === 0) return true;
+    this.#chunks.push(bytes);
+    this.#unreadBytes += Math.max(memoryBytes, MIN_CHUNK_BYTES);
+    this.#changed.notify();
+    return this.#unreadBytes < WINDOW_BYTES;
+  }
+
+  protected receiveEnd(end: 'fin' | Failure): void {
+    if (this.isReadEnded) return;
+    this.#readEnd = end;
+    if (end !== 'fin') this.#chunks = [];
+    this.#changed.notify();
+    this.#closeIfDone();
+  }
+
+  protected flushed(): void {
+    this.#isFlushing = false;
+    this.#changed.notify();
+  }
+
+  /** Records that our data is no longer taken. */
+  protected fail(failure: Failure): void {
+    if (this.isClosed || this.failure !== undefined) return;
+    this.failure = failure;
+    this.#changed.notify();
+    for (const listener of this.#failureListeners) listener();
+  }
+
+  async #flush(timeoutMs: number): Promise<void> {
+    if (!(await this.#changed.until(() => !this.#isFlushing || this.failure !== undefined, timeoutMs))) this.abort('timeout');
+    if (this.#isFlushing) throw errorOf(this.failure ?? 'canceled');
+  }
+
+  #isReadable(): boolean {
+    return this.#chunks.length > 0 || this.isReadEnded || this.#isDiscarding;
+  }
+
+  #clear(): void {
+    const wasFull = this.#unreadBytes >= WINDOW_BYTES;
+    this.#chunks = [];
+    this.#unreadBytes = 0;
+    if (wasFull) this.resume();
+  }
+
+  #closeIfDone(): void {
+    const listeners = this.#closeListeners;
+    if (listeners === undefined || !this.isReadEnded || !this.#isWriteEnded) return;
+    this.#closeListeners = undefined;
+    this.release();
+    for (const listener of listeners) listener();
+  }
+}

@@ -1,0 +1,104 @@
+import { after, systemTimers } from '@aepkit/envelope/internal';
+
+import { WeidaError } from './errors.js';
+
+/** Limits parallel work. Waiting callers continue in order of arrival. */
+export class Semaphore {
+  readonly #waiting = new Set<() => void>();
+  #free: number;
+
+  constructor(size: number) {
+    this.#free = size;
+  }
+
+  get isFree(): boolean {
+    return this.#free > 0;
+  }
+
+  /** Takes a place and then calls back, immediately if one is free. Returns a function that stops the wait. */
+  acquire(callback: () => void): () => void {
+    if (this.tryAcquire()) callback();
+    else this.#waiting.add(callback);
+    return () => this.#waiting.delete(callback);
+  }
+
+  tryAcquire(): boolean {
+    if (!this.isFree) return false;
+    this.#free--;
+    return true;
+  }
+
+  release(): void {
+    const [next] = this.#waiting;
+    if (next === undefined) this.#free++;
+    else {
+      this.#waiting.delete(next);
+      next();
+    }
+  }
+}
+
+/** Lets callers wait until some state is reached. */
+export class Condition {
+  readonly #checks = new Set<() => void>();
+
+  /** Call this after the state has changed. */
+  notify(): void {
+    for (const check of this.#checks) check();
+  }
+
+  /** Resolves to true when the test passes, or to false after the time. */
+  async until(test: () => boolean, timeoutMs?: number): Promise<boolean> {
+    if (test()) return true;
+    if (timeoutMs === 0) return false;
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const check = (): void => {
+      if (test()) resolve(true);
+    };
+    const cancelTimer = after(systemTimers, timeoutMs ?? Infinity, () => resolve(false));
+    this.#checks.add(check);
+    const passed = await promise;
+    this.#checks.delete(check);
+    cancelTimer();
+    return passed;
+  }
+}
+
+/** Cancels the current step of a call. Unlike an `AbortSignal`, it has one listener and costs almost nothing. */
+export class Cancellation {
+  #error: WeidaError | undefined;
+  #listener: ((error: WeidaError) => void) | undefined;
+
+  cancel(error: WeidaError): void {
+    this.#error ??= error;
+    this.#listener?.(this.#error);
+  }
+
+  /** Replaces the listener. Calls it immediately if the call is already canceled. */
+  onCancel(listener: (error: WeidaError) => void): void {
+    this.#listener = listener;
+    if (this.#error !== undefined) listener(this.#error);
+  }
+
+  /** Waits for a promise, but rejects when the call is canceled. */
+  race<T>(promise: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.onCancel(reject);
+      promise.then(resolve, reject);
+    });
+  }
+}
+
+/** Calls back when a signal is aborted, immediately if it already is. Returns a function that stops listening. */
+export function onAbort(signal: AbortSignal | undefined, callback: (error: WeidaError) => void): () => void {
+  // Many calls can share a signal. A derived one avoids Node's warning about too many listeners.
+  const derived = signal && AbortSignal.any([signal]);
+  const listener = (): void => {
+    const cause: unknown = signal?.reason;
+    const isTimeout = cause instanceof Error && cause.name === 'TimeoutError';
+    callback(isTimeout ? new WeidaError('timeout', 'the signal timed out. Check the server, or allow more time', { cause }) : new WeidaError('canceled', undefined, { cause }));
+  };
+  if (derived?.aborted === true) listener();
+  else derived?.addEventListener('abort', listener, { once: true });
+  return () => derived?.removeEventListener('abort', listener);
+}
