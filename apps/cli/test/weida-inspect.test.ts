@@ -43,7 +43,7 @@ describe('aep weida inspect', () => {
     expect(code).toBe(0);
     expect(out.map((line) => line.slice(0, 18))).toEqual(['       0  HELLO, h', '      19  SUBSCRIB', '      30  ERROR, h', '      36  ignored:']);
     const wrong = await inspect([`${hello}570308a200632f6d640105`]);
-    expect([wrong.code, wrong.out[1]]).toEqual([1, '      29  error: wrong-type: not a text string [W-125], costs the connection']);
+    expect([wrong.code, wrong.out[1]]).toEqual([1, '      29  error: wrong-type: the value must be a text string [W-125], costs the connection']);
   });
 
   it('prints everything before an error', async () => {

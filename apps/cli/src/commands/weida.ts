@@ -1,190 +1,197 @@
-import { createReadStream, existsSync } from 'node:fs';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { StringDecoder } from 'node:string_decoder';
 
-import { formatCount } from '@aepkit/activity';
-import { type Frame, type FrameEvent, FrameReader, type StreamRole, WeidaDecodeError } from '@aepkit/weida-codec';
-import { Command, Option } from '@commander-js/extra-typings';
+import { MAX_TIMER_MS } from '@aepkit/envelope/internal';
+import type { ConnectOptions, Message, Messages, Peer, Publisher, Status, WeidaErrorCode } from '@aepkit/weida';
+import { LEVEL } from '@aepkit/weida-codec';
+import type { Delivery } from '@aepkit/weida/broker';
+import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, withExitCode } from '../command.js';
+import { CliError, EXIT, type FlagsOf, interruptible, withExitCode } from '../command.js';
 import { positive } from '../flags.js';
 import { escapeText, print, say } from '../terminal.js';
+import { inspectCommand } from './weida-inspect.js';
+
+const ADDRESS = ['<address>', 'Socket file, or an address such as weida+unix://%2Frun%2Fapp.sock'] as const;
+const PATH = ['<path>', 'Path on the server, such as /jobs'] as const;
+const JSON_FLAG = ['--json', 'Print each message as a JSON object'] as const;
+/** The largest message that a publisher or queue sends by default. */
+const MAX_PRINTED_BYTES = 8_388_608;
+
+const EXIT_CODES: Partial<Record<WeidaErrorCode, number>> = {
+  'invalid-argument': EXIT.usage,
+  rejected: EXIT.refused,
+  'unknown-endpoint': EXIT.refused,
+  unsupported: EXIT.refused,
+  timeout: EXIT.timeout,
+};
+
+function sendCommand(name: string) {
+  return new Command(name)
+    .argument(...ADDRESS)
+    .argument(...PATH)
+    .argument('[data]', 'Payload, or - for standard input (default: empty)')
+    .option('--topic <topic>', 'Topic of the message, for a queue')
+    .option('--content-type <type>', 'Media type of the payload')
+    .option('--timeout <seconds>', 'Give up after this many seconds', positive, 30);
+}
+
+type SendFlags = FlagsOf<ReturnType<typeof sendCommand>>;
+
+const serveCommand = new Command('serve')
+  .description('Start a server until Ctrl-C.')
+  .argument(...ADDRESS)
+  .option('--echo <path...>', 'Answer requests with their own payload')
+  .option('--pull <path...>', 'Print pushed messages')
+  .option('--publish <path>', 'Publish each line of standard input: a topic, a space, and the payload')
+  .option('--queue <path...>', 'Keep messages in memory until a consumer has processed them')
+  .option(...JSON_FLAG);
+
+const subCommand = new Command('sub')
+  .description('Print publications, or the messages of a queue. Reconnects if the server is not running.')
+  .argument(...ADDRESS)
+  .argument(...PATH)
+  .argument('[filter]', 'Topics: * is one segment, a final # is the rest (default: all)')
+  .option('--queue', 'The path is a queue. Removes each message after printing it')
+  .option('--count <n>', 'Stop after N messages', positive)
+  .option(...JSON_FLAG);
 
 /** `aep weida`. */
-export const weidaCommand = new Command('weida').description('Inspect streams of the weida wire protocol.');
+export const weidaCommand = new Command('weida')
+  .description('Send, receive and inspect messages of the weida wire protocol.')
+  .addCommand(serveCommand.action(withExitCode(runServer)))
+  .addCommand(sendCommand('request').description('Send a request and print its reply.').action(withExitCode(request)))
+  .addCommand(sendCommand('push').description('Send a message that has no reply.').action(withExitCode(push)))
+  .addCommand(subCommand.action(withExitCode(subscribe)))
+  .addCommand(inspectCommand)
+  .addHelpText('after', '\nExample, in two terminals:\n  aep weida serve app.sock --echo /echo\n  aep weida request app.sock /echo hello');
 
-weidaCommand
-  .command('inspect')
-  .description('Print the frames of a stream, the offset of each, and errors.')
-  .argument('<input>', 'File, - for standard input, or hex digits')
-  .addOption(new Option('--stream <role>', 'Role of the stream. Reports frames that are not allowed there').choices(['uni', 'initiating', 'reply', 'control', 'transfer', 'reverse']))
-  .option('--max-header-bytes <n>', 'Maximum size of a header in bytes', positive)
-  .option('--json', 'Print each line as a JSON object')
-  .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74')
-  .action(withExitCode(weidaInspect));
+const warn = (error: unknown): void => say(`aep: ${escapeText(error instanceof Error ? error.message : String(error))}`);
 
-/** Options of `aep weida inspect`. */
-export interface WeidaInspectOptions {
-  readonly stream?: StreamRole;
-  readonly maxHeaderBytes?: number;
-  readonly json?: boolean;
+/** Runs a command with the full address, and maps its errors to exit codes. */
+async function withAddress(given: string, run: (address: string) => Promise<void>): Promise<number> {
+  const { unixAddress, WeidaError } = await import('@aepkit/weida');
+  try {
+    await run(given.includes('://') ? given : unixAddress(given));
+    return EXIT.ok;
+  } catch (error) {
+    if (!(error instanceof WeidaError)) throw error;
+    const warning = error.indeterminate ? '. The server may have processed the message' : '';
+    throw new CliError(`${error.code}: ${escapeText(error.message)}${warning}`, EXIT_CODES[error.code]);
+  }
 }
 
-/** One line of output. `at` is an offset in the input, in bytes. */
-type Finding =
-  | { readonly type: 'frame'; readonly at: number; readonly headerAt: number; readonly headerLength: number; readonly frame: Frame }
-  | { readonly type: 'payload' | 'ignored'; readonly at: number; readonly length: number }
-  | { readonly type: 'record'; readonly at: number; readonly level: number | bigint; readonly offset: number | bigint }
-  | { readonly type: 'error'; readonly at: number; readonly code: string; readonly clause: string; readonly scope: string; readonly message: string };
+function withPeer(given: string, options: ConnectOptions, run: (peer: Peer) => Promise<void>): Promise<number> {
+  return withAddress(given, async (address) => {
+    const { connect } = await import('@aepkit/weida');
+    const peer = connect(address, options);
+    await run(peer).finally(() => peer.close());
+  });
+}
 
-const MAGIC = 0x57;
+/** Connects for one message. */
+async function send(given: string, flags: SendFlags, run: (peer: Peer, timeoutMs: number) => Promise<void>): Promise<number> {
+  const timeoutMs = Math.min(flags.timeout * 1000, MAX_TIMER_MS);
+  const lateErrors: Error[] = [];
+  return withPeer(given, { reconnect: false, idleTimeoutMs: timeoutMs, onError: (error) => lateErrors.push(error) }, async (peer) => {
+    await run(peer, timeoutMs).finally(() => process.stdin.destroy());
+    if (lateErrors[0] !== undefined) throw lateErrors[0];
+  });
+}
 
-/**
- * Prints the frames of a weida stream with their offsets, and the first error. The input is a file, standard input (`-`) or hex digits. A file can
- * also contain hex digits, and several streams if each ends with its header. Returns exit code 1 if there is an error.
- */
-async function weidaInspect(input: string, options: WeidaInspectOptions): Promise<number> {
-  const inspector = new Inspector(options);
-  const show = async (findings: readonly Finding[]): Promise<boolean> => {
-    const text = findings.map((finding) => (options.json === true ? JSON.stringify(finding, wireValue) : line(finding)));
-    if (text.length > 0) await print(text.join('\n'));
-    return findings.some(({ type }) => type === 'error');
+function request(given: string, path: string, data: string | undefined, flags: SendFlags): Promise<number> {
+  return send(given, flags, async (peer, timeoutMs) => {
+    const reply = await peer.request(path, data === '-' ? process.stdin : data, { ...flags, timeoutMs });
+    const decoder = new StringDecoder();
+    let isLineOpen = false;
+    for await (const chunk of reply) {
+      // A file or pipe gets the exact bytes. A terminal would obey control characters.
+      const output = process.stdout.isTTY ? decoder.write(chunk).replace(/[^\n\t]+/g, escapeText) : chunk;
+      isLineOpen = typeof output === 'string' && !output.endsWith('\n');
+      if (!process.stdout.write(output)) await once(process.stdout, 'drain');
+    }
+    if (isLineOpen) await print('');
+    if ((reply.header.achieved ?? 0) >= LEVEL.accepted) say('accepted');
+  });
+}
+
+function push(given: string, path: string, data: string | undefined, flags: SendFlags): Promise<number> {
+  return send(given, flags, async (peer, timeoutMs) => {
+    await peer.push(path, data === '-' ? process.stdin : (data ?? ''), { ...flags, timeoutMs });
+    if (!(await peer.drain(timeoutMs))) throw new CliError('the server did not take the message in time. Check that it reads this path', EXIT.timeout);
+  });
+}
+
+function subscribe(given: string, path: string, filter: string | undefined, flags: FlagsOf<typeof subCommand>): Promise<number> {
+  let last: Status['type'] = 'connected';
+  const onStatus = (status: Status): void => {
+    if (status.type !== last) say(status.type === 'connected' ? 'connected' : `not connected: ${escapeText(status.error.message)}`);
+    last = status.type;
   };
-  let failed = false;
-  for await (const chunk of open(input)) {
-    failed = await show(inspector.push(chunk));
-    if (failed) break;
-  }
-  if (!failed) failed = await show(inspector.end());
-  say(`${formatCount(inspector.frames, 'frame')}, ${formatCount(inspector.octets, 'octet')}${failed ? ', then an error' : ''}`);
-  return failed ? EXIT.failure : EXIT.ok;
+  const run = async (peer: Peer, signal: AbortSignal): Promise<void> => {
+    const { consume } = await import('@aepkit/weida/broker');
+    const messages = flags.queue ? consume(peer, path, { filter, signal, credit: 1 }) : peer.subscribe(path, filter, { signal });
+    // The loop throws the same error.
+    messages.ready.then(() => say(`subscribed to ${path}`)).catch(() => undefined);
+    await printMessages(messages, flags);
+  };
+  return withPeer(given, { onStatus, onError: warn }, (peer) => interruptible((signal) => run(peer, signal)));
 }
 
-class Inspector {
-  readonly #options: WeidaInspectOptions;
-  #reader: FrameReader;
-  /** Offset of the current stream in the input. */
-  #base = 0;
-  #tail: { readonly type: 'payload' | 'ignored'; readonly at: number; length: number } | undefined;
-  #headerEnd = 0;
-  frames = 0;
-  octets = 0;
-
-  constructor(options: WeidaInspectOptions) {
-    this.#options = options;
-    this.#reader = this.#open();
+function runServer(given: string, flags: FlagsOf<typeof serveCommand>): Promise<number> {
+  const { echo = [], pull = [], queue = [], publish } = flags;
+  if (echo.length + pull.length + queue.length === 0 && publish === undefined) {
+    throw new CliError('the server needs a path. Add --echo, --pull, --publish or --queue, for example --echo /echo', EXIT.usage);
   }
-
-  push(chunk: Uint8Array): Finding[] {
-    const findings: Finding[] = [];
-    let rest = chunk;
-    this.octets += chunk.length;
-    while (rest.length > 0) {
-      if (this.#tail?.type === 'ignored') {
-        this.#tail.length += rest.length;
-        break;
-      }
-      if (this.#reader.finished && rest[0] !== MAGIC) {
-        this.#tail = { type: 'ignored', at: this.#base + this.#headerEnd, length: 0 };
-        continue;
-      }
-      if (this.#reader.finished) {
-        this.#base += this.#headerEnd;
-        this.#reader = this.#open();
-      }
-      const before = this.#reader.position;
-      // Byte by byte up to the payload. If a piece has an error, the reader returns nothing of it, not even the frames before the error.
-      const piece = this.#tail === undefined ? rest.subarray(0, 1) : rest;
-      try {
-        for (const event of this.#reader.push(piece)) this.#take(event, findings);
-      } catch (error) {
-        findings.push(this.#failure(error));
-        break;
-      }
-      rest = this.#reader.finished ? rest.subarray(this.#headerEnd - before) : rest.subarray(piece.length);
-    }
-    return findings;
-  }
-
-  end(): Finding[] {
-    const findings: Finding[] = [];
+  const run = async (address: string, signal: AbortSignal): Promise<void> => {
+    const stopped = once(signal, 'abort');
+    const [{ serve }, { Broker }] = await Promise.all([import('@aepkit/weida'), import('@aepkit/weida/broker')]);
+    const server = await serve(address, { onError: warn });
     try {
-      this.#reader.end();
+      for (const path of echo) server.reply(path, (message) => message);
+      for (const path of pull) printMessages(server.pull(path), flags).catch(warn);
+      new Broker(server, Object.fromEntries(queue.map((path) => [path, {}])));
+      if (publish !== undefined) publishLines(server.publisher(publish), signal).catch(warn);
+      say(`listening at ${address}`);
+      await stopped;
+    } finally {
+      await server.close();
+    }
+  };
+  return withAddress(given, (address) => interruptible((signal) => run(address, signal)));
+}
+
+async function publishLines(publisher: Publisher, signal: AbortSignal): Promise<void> {
+  for await (const line of createInterface({ input: process.stdin, signal })) {
+    await publisher.ready();
+    if (signal.aborted) break;
+    const [topic = ''] = line.split(' ', 1);
+    const { dropped } = publisher;
+    try {
+      publisher.publish(topic, line.slice(topic.length + 1));
+      if (publisher.dropped > dropped) warn(`a slow subscriber missed a message of ${topic}`);
     } catch (error) {
-      findings.push(this.#failure(error));
+      warn(error);
     }
-    return this.#tail === undefined ? findings : [this.#tail, ...findings];
   }
-
-  #open(): FrameReader {
-    return new FrameReader({ stream: this.#options.stream, maxHeaderBytes: this.#options.maxHeaderBytes });
-  }
-
-  #take(event: FrameEvent, findings: Finding[]): void {
-    const at = this.#base + event.at;
-    if (event.type === 'frame') {
-      this.frames++;
-      this.#headerEnd = event.at + event.length;
-      findings.push({ type: 'frame', at: this.#base, headerAt: at, headerLength: event.length, frame: event.frame });
-    } else if (event.type === 'record') findings.push({ type: 'record', at, ...event.record });
-    else if (this.#tail === undefined) this.#tail = { type: 'payload', at, length: event.bytes.length };
-    else this.#tail.length += event.bytes.length;
-  }
-
-  #failure(error: unknown): Finding {
-    if (!(error instanceof WeidaDecodeError)) throw error;
-    const { code, clause, scope, detail, offset } = error;
-    return { type: 'error', at: this.#base + offset, code, clause, scope, message: detail };
-  }
+  process.stdin.destroy();
 }
 
-function line(finding: Finding): string {
-  return escapeText(`${String(finding.at).padStart(8)}  ${words(finding)}`);
-}
-
-function words(finding: Finding): string {
-  switch (finding.type) {
-    case 'frame': {
-      const { kind, ...fields } = finding.frame;
-      return `${kind}, header of ${finding.headerLength} octets at ${finding.headerAt}: ${JSON.stringify(fields, wireValue)}`;
-    }
-    case 'record':
-      return `record: level ${finding.level}, offset ${finding.offset}`;
-    case 'payload':
-      return `payload: ${finding.length} octets`;
-    case 'ignored':
-      return `ignored: ${finding.length} octets after a frame that ends with its header`;
-    case 'error':
-      return `error: ${finding.code}: ${finding.message} [${finding.clause}], costs the ${finding.scope}`;
+/** Prints one line for each complete message, and settles it if it comes from a queue. */
+async function printMessages(messages: Messages<Message | Delivery>, flags: { readonly json?: boolean; readonly count?: number }): Promise<void> {
+  let printed = 0;
+  for await (const message of messages) {
+    const { topic, header } = message;
+    const payload = await message.text({ maxBytes: MAX_PRINTED_BYTES }).catch((error: unknown) => {
+      // A queue would deliver the same message again and again.
+      if ('processed' in message) throw error;
+      warn(error);
+    });
+    if (payload === undefined) continue;
+    const line = topic === '' ? payload : `${topic} ${payload}`;
+    await print(flags.json ? JSON.stringify({ path: header.endpoint, topic, contentType: header.contentType, payload }) : escapeText(line));
+    if ('processed' in message) await message.processed();
+    if (++printed === flags.count) return;
   }
-}
-
-/** Returns integers beyond 2^53-1 as strings, and bytes as hex digits. */
-function wireValue(_name: string, value: unknown): unknown {
-  if (typeof value === 'bigint') return value.toString();
-  return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
-}
-
-/** Yields the bytes of the file with this name, or of the hex digits. */
-async function* open(input: string): AsyncGenerator<Uint8Array> {
-  if (input !== '-' && !existsSync(input)) {
-    const digits = input.replaceAll(/[\s:]/g, '');
-    if (!/^(?:[0-9a-f]{2})+$/i.test(digits)) throw new CliError(`neither a file nor pairs of hex digits: ${input}`, EXIT.usage);
-    yield Buffer.from(digits, 'hex');
-    return;
-  }
-  const source: AsyncIterable<Buffer> = input === '-' ? process.stdin : createReadStream(input);
-  let text: boolean | undefined;
-  let odd = '';
-  for await (const chunk of source) {
-    // No stream starts with a hex digit, so a file that starts with one contains hex digits.
-    text ??= /^[0-9a-f\s]*$/i.test(chunk.toString('latin1'));
-    if (!text) {
-      yield chunk;
-      continue;
-    }
-    const digits = odd + chunk.toString('latin1').replaceAll(/\s/g, '');
-    if (!/^[0-9a-f]*$/i.test(digits)) throw new CliError('the input has other characters than hex digits');
-    odd = digits.length % 2 === 0 ? '' : digits.slice(-1);
-    yield Buffer.from(digits.slice(0, digits.length - odd.length), 'hex');
-  }
-  if (odd !== '') throw new CliError('the number of hex digits is odd');
 }
