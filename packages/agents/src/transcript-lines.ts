@@ -30,7 +30,7 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
   const { O_RDONLY, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants as Partial<typeof constants> & Pick<typeof constants, 'O_RDONLY'>;
   const file = await open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   try {
-    let line = new PartialLine();
+    const line = new PartialLine();
     let offset = from;
     for await (const chunk of path.endsWith('.zst') ? unpacked(file) : chunksOf(file, from)) {
       const lines: string[] = [];
@@ -38,8 +38,7 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
       for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
         if (line.bytes > 0) {
           line.add(chunk.subarray(start, end));
-          lines.push(line.text());
-          line = new PartialLine();
+          lines.push(line.take());
         } else if (end > start) lines.push(chunk.toString('utf8', start, end));
         start = end + 1;
       }
@@ -67,24 +66,29 @@ function unpacked(file: FileHandle): AsyncIterable<Buffer> {
   return pipeline(file.createReadStream(), zlib.createZstdDecompress(), () => undefined);
 }
 
+/** Collects a line that spans chunks. All lines use the same memory: otherwise a large file leaves garbage faster than it is freed. */
 class PartialLine {
   bytes = 0;
-  #parts: Buffer[] = [];
+  #buffer: Buffer | undefined;
   #shortened: ShortenedLine | undefined;
 
   add(part: Buffer): void {
-    this.bytes += part.length;
-    if (this.bytes > MAX_WHOLE_BYTES && this.#shortened === undefined) {
+    if (part.length === 0) return;
+    this.#buffer ??= Buffer.allocUnsafe(MAX_WHOLE_BYTES);
+    if (this.bytes + part.length > MAX_WHOLE_BYTES && this.#shortened === undefined) {
       this.#shortened = new ShortenedLine();
-      for (const earlier of this.#parts) this.#shortened.add(earlier);
-      this.#parts = [];
+      this.#shortened.add(this.#buffer.subarray(0, this.bytes));
     }
-    // The caller reads the next chunk into the same memory.
-    if (this.#shortened === undefined) this.#parts.push(Buffer.from(part));
+    if (this.#shortened === undefined) part.copy(this.#buffer, this.bytes);
     else this.#shortened.add(part);
+    this.bytes += part.length;
   }
 
-  text(): string {
-    return this.#shortened?.text() ?? Buffer.concat(this.#parts).toString();
+  /** Returns the line, and starts the next one. */
+  take(): string {
+    const text = this.#shortened?.text() ?? this.#buffer?.toString('utf8', 0, this.bytes) ?? '';
+    this.#shortened = undefined;
+    this.bytes = 0;
+    return text;
   }
 }
