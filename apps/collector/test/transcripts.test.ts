@@ -47,7 +47,7 @@ const CODEX = { adapter: codex, variable: 'CODEX_HOME', folder: 'sessions' };
 const GEMINI = { adapter: gemini, variable: 'HOME', folder: '.gemini/tmp' };
 
 /** A collector without its server, beside an agent that has a past. */
-async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, variable, folder } = CLAUDE): Promise<T> {
+async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, variable, folder } = CLAUDE, watchMs = 600_000): Promise<T> {
   await using dir = await tempDir();
   vi.stubEnv(variable, dir.path);
   const past = dir.file(folder);
@@ -58,7 +58,7 @@ async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, 
   const intake = createIntake({ adapters: new Map([[adapter.agent, adapter.create(options)]]), history, hub: { ingest } });
   const parts = { createAdapter: () => adapter.create({ ...options, namedRuns: true }), intake, history, ahead: () => Promise.resolve() };
   const imports = createImports(dir.path, parts, SILENT_LOG);
-  const liveTokens = createLiveTokens(parts, SILENT_LOG);
+  const liveTokens = createLiveTokens(parts, SILENT_LOG, watchMs);
   const reader = adapter.create(options);
   const hook = async (payload: object, time: number): Promise<readonly WireEvent[]> => {
     const record = reader.read(payload, { time });
@@ -131,7 +131,7 @@ it.each([
 
 it.each([
   // With the tokens and the call of a helper, for which the hooks of this test were silent.
-  [CODEX, '2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl', ['run.usage', 'run.usage', 'session.branch', 'tool.completed', 'tool.requested', 'tool.status'], [1300, 0], ['cat hats']],
+  [CODEX, '2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl', ['run.error', 'run.usage', 'run.usage', 'session.branch', 'tool.completed', 'tool.requested', 'tool.status'], [1300, 0], ['cat hats']],
   [GEMINI, 'shop/chats/session-2026-10-01T10-00-a0000000.jsonl', ['run.usage', 'run.usage', 'run.usage', 'run.usage'], [2100, 1500], ['npm test', '~/shop/shoes.txt']],
 ] as const)('transcripts add tokens and failures to the turns that hooks of $adapter.agent have reported', async (agent, file, added, inputTokens, failed) => {
   await withMachine(async ({ runImport, hook, history, liveTokens, events }) => {
@@ -264,4 +264,13 @@ it.each([
     for (const name of ['SessionStart', 'SessionEnd']) await hook({ session_id, hook_event_name: name, transcript_path: path }, Date.parse('2026-10-01'));
     await expect.poll(() => history.sessions(), { timeout: 20_000 }).toMatchObject([{ activity: { inputTokens } }]);
   }, agent);
+});
+
+it.each([[['UserPromptSubmit']], [['UserPromptSubmit', 'SessionEnd']]])('a turn of Codex shows its failure, although hooks report only %j', async (names) => {
+  await withMachine(async ({ hook, history }) => {
+    const transcript_path = join(history.path, '../sessions/2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl');
+    const call = { session_id: 'c0000000-0000-7000-8000-00000000000c', turn_id: 'd0000000-0000-7000-8000-000000000002', transcript_path };
+    for (const name of names) await hook({ ...call, hook_event_name: name }, Date.parse('2026-10-01'));
+    await expect.poll(() => history.rows('turns'), { timeout: 20_000 }).toMatchObject([{ outcome: 'failed', error: expect.any(String) as string }]);
+  }, CODEX, 20);
 });

@@ -61,7 +61,7 @@ function inOrder(a: AepEvent, b: AepEvent): number {
   return order === 0 ? Number(a.id > b.id) - Number(a.id < b.id) : order;
 }
 
-const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|session\.ended|session\.branch)$/;
+const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|session\.ended|session\.branch)$/;
 
 function readEvent(step: Step): void {
   const { activity, event } = step;
@@ -91,6 +91,9 @@ function readEvent(step: Step): void {
       break;
     case 'run.failed':
       endRun(step, 'failed');
+      break;
+    case 'run.error':
+      correctEnd(step);
       break;
     case 'run.cancelled':
       endRun(step, 'cancelled');
@@ -148,6 +151,14 @@ function endRun(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): void 
   if (turn === undefined) return;
   giveUpCalls(step, turn.number);
   for (const request of step.activity.openRequests) if (request.turn === turn.number) settleRequest(step, request, 'dismissed');
+}
+
+/** A transcript says that a turn has failed. Hooks have reported no end of it, or have assumed that it was cancelled. */
+function correctEnd(step: Step): void {
+  const turn = turnOf(step);
+  if (turn === undefined || turn.outcome === 'failed') return;
+  turn.endEvent = null;
+  endRun(step, 'failed');
 }
 
 /** A session that has ended can be resumed under its old name. */

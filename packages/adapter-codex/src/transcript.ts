@@ -8,6 +8,7 @@ import { callIn, type Ended, endedIn, outputOf, type ToolUse } from './transcrip
 
 /** Calls without a result that are remembered. */
 const MAX_OPEN = 1000;
+const MAX_ERROR_CHARS = 10_000;
 /** Older versions copy the history of a forked session without a mark where it ends. They write all of it within this time, in milliseconds. */
 const COPY_MS = 1000;
 
@@ -157,7 +158,7 @@ class Reader implements TranscriptReader {
         return this.#close(time, 'Interrupt');
       case 'task_complete':
       case 'turn_complete':
-        return this.#close(time, 'Stop', endOf(textOf(event, 'last_agent_message') ?? this.#last?.text, textOf(own(event, 'error'), 'message')));
+        return this.#finish(event, time);
       default:
         return [];
     }
@@ -200,6 +201,15 @@ class Reader implements TranscriptReader {
   #say(text: string | undefined, time: number): readonly TranscriptStep[] {
     if (text !== undefined) this.#last = { time, text };
     return [];
+  }
+
+  #finish(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    const message = textOf(own(event, 'error'), 'message');
+    const steps = this.#close(time, 'Stop', endOf(textOf(event, 'last_agent_message') ?? this.#last?.text, message));
+    if (message === undefined || steps.length === 0) return steps;
+    // No hook tells that a turn has failed. By now, the turn may have another end.
+    const failure: HookEvent = { type: `x.${AGENT}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
+    return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, [failure])];
   }
 
   #close(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {

@@ -58,7 +58,7 @@ async function allRows<Row extends Turn | Call>(history: HistoryClient, route: s
 
 function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, usd: number | null, paint: Paint): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
-  const cost = usd === null ? '' : `, about ${formatCost(usd)}`;
+  const cost = usd === null ? '' : `, ${usd < 0.01 ? '' : 'about '}${formatCost(usd)}`;
   return `${paint.bold(`Turn ${number}`)}  ${new Date(startedAt).toLocaleString('sv-SE')}  ${outcome}  ${formatCount(calls, 'call')}${failed}${cost}`;
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { QUIET_AFTER_MS } from '@aepkit/activity';
 import { helperTranscripts, readTranscript, type Transcript, transcriptAt, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { HookRecord, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
@@ -12,6 +13,8 @@ import { eventsOf, FROM_TRANSCRIPTS, type TranscriptParts } from './import-file.
 /** Longest wait for the last lines of a turn, in milliseconds. Agents write some of them after their hooks. */
 const MAX_WAIT_MS = 2000;
 const RETRY_MS = 100;
+/** Time between two looks at the transcript of a turn that has not ended, in milliseconds. */
+const WATCH_MS = 5000;
 /** Transcripts whose reader is remembered. Others are read from their beginning. */
 const MAX_READERS = 200;
 
@@ -19,7 +22,7 @@ const ENDS = /^(?:run\.(?:finished|failed|cancelled)|session\.ended)$/;
 
 /** Adds the tokens of turns that hooks have reported. Hooks do not have them, but transcripts do. */
 export interface LiveTokens {
-  /** Reads on in the transcript if a hook call has ended a turn. Returns immediately. @param path transcript that the call names */
+  /** Reads on in the transcript during a turn, and after the hook call that ends it. Returns immediately. @param path transcript that the call names */
   hookCalled(record: HookRecord, path: unknown, events: readonly WireEvent[]): void;
   /** Settles when nothing is read any more. */
   close(): Promise<void>;
@@ -32,7 +35,7 @@ interface Place {
 }
 
 /** Creates {@link LiveTokens}. */
-export function createLiveTokens(parts: TranscriptParts, log: EndpointLog): LiveTokens {
+export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watchMs: number = WATCH_MS): LiveTokens {
   const places = new BoundedMap<Place>(MAX_READERS);
   const closing = new AbortController();
   /** By session: one read after the other. */
@@ -93,29 +96,43 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog): Live
     }
   };
 
+  const enqueue = (record: HookRecord, path: string, endedRun: string | undefined): void => {
+    const before = reads.get(record.session) ?? Promise.resolve();
+    const now = before
+      .then(() => read(record, path, endedRun))
+      .catch((error: unknown) => {
+        log.warn({ err: error, agent: record.agent }, 'cannot read the tokens of a turn');
+      })
+      .finally(() => {
+        if (reads.get(record.session) === now) reads.delete(record.session);
+      });
+    reads.set(record.session, now);
+  };
+
+  /** The latest hook call of each session that works. Codex calls no hook if its turn fails. */
+  const working = new BoundedMap<{ readonly record: HookRecord; readonly path: string; readonly until: number }>(MAX_READERS);
+  const timer = setInterval(() => {
+    for (const { record, path, until } of working.values()) if (Date.now() < until && !reads.has(record.session)) enqueue(record, path, undefined);
+  }, watchMs).unref();
+
   return {
     hookCalled(record, path, events) {
+      if (typeof path !== 'string') return;
       const end = events.find(({ event }) => ENDS.test(event.type))?.event;
-      if (end === undefined || typeof path !== 'string') return;
-      const before = reads.get(record.session) ?? Promise.resolve();
-      const now = before
-        .then(() => read(record, path, end.run))
-        .catch((error: unknown) => {
-          log.warn({ err: error, agent: record.agent }, 'cannot read the tokens of a turn');
-        })
-        .finally(() => {
-          if (reads.get(record.session) === now) reads.delete(record.session);
-        });
-      reads.set(record.session, now);
+      if (end !== undefined) enqueue(record, path, end.run);
+      // Without the name of a run, only its end says which turn the tokens belong to.
+      if (record.run === undefined || ENDS.test(events.at(-1)?.event.type ?? '')) working.delete(record.session);
+      else working.set(record.session, { record: { ...record, events: [] }, path, until: Date.now() + QUIET_AFTER_MS });
     },
     async close() {
+      clearInterval(timer);
       closing.abort();
       await Promise.all(reads.values());
     },
   };
 }
 
-/** Tokens, the branch, and calls that have failed without the hooks knowing. */
+/** Tokens, the branch, and calls and turns that have failed without the hooks knowing. */
 function isUnreported({ events }: TranscriptStep): boolean {
-  return events?.some(({ type }) => /\.(?:run\.usage|tool\.status|session\.branch)$/.test(type ?? '')) === true;
+  return events?.some(({ type }) => /\.(?:run\.usage|run\.error|tool\.status|session\.branch)$/.test(type ?? '')) === true;
 }

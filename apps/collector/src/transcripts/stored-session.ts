@@ -94,7 +94,7 @@ export class StoredSession {
 
   #isReported(event: AepEvent): boolean {
     const { id, type, run } = event;
-    if (type.endsWith('.run.usage')) return false;
+    if (type.endsWith('.run.usage') || type.endsWith('.run.error')) return false;
     const unit = unitOf(event);
     const reported = unit === undefined ? undefined : this.#reported.get(unit);
     // Only hooks leave open whether a call has failed.
