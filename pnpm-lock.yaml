@@ -110,6 +110,9 @@ importers:
       string-width:
         specifier: 9.0.0
         version: 9.0.0
+      uqr:
+        specifier: 0.1.3
+        version: 0.1.3
       ws:
         specifier: 8.23.0
         version: 8.23.0
@@ -2322,6 +2325,9 @@ packages:
   undici-types@7.24.6:
     resolution: {integrity: sha512-WRNW+sJgj5OBN4/0JpHFqtqzhpbnV0GuB+OozA9gCL7a993SmU+1JBZCzLNxYsbMfIeDL+lTsphD5jN5N+n0zg==}
 
+  uqr@0.1.3:
+    resolution: {integrity: sha512-0rjE8iEJe4YmT9TOhwsZtqCMRLc5DXZUI2UEYUUg63ikBkqqE5EYWaI0etFe/5KUcmcYwLih2RND1kq+hrUJXA==}
+
   validate-npm-package-name@5.0.1:
     resolution: {integrity: sha512-OljLrQ9SQdOUqTaQxqL5dEfZWrXExyyWsozYlAWFawPVNuD83igl7uJD2RTkNMbniIYgt8l81eCJGIdQF7avLQ==}
     engines: {node: ^14.17.0 || ^16.13.0 || >=18.0.0}
@@ -3370,6 +3376,8 @@ snapshots:
   ulid@3.0.2: {}
 
   undici-types@7.24.6: {}
+
+  uqr@0.1.3: {}
 
   validate-npm-package-name@5.0.1: {}
 

@@ -23,6 +23,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
   },
   'Answer agents:': {
     inbox: async () => (await import('./commands/inbox.js')).inboxCommand,
+    notify: async () => (await import('./commands/notify.js')).notifyCommand,
     respond: async () => (await import('./commands/control.js')).respondCommand,
     cancel: async () => (await import('./commands/control.js')).cancelCommand,
     pause: async () => (await import('./commands/control.js')).pauseCommand,

@@ -21,6 +21,7 @@ import { hookFolders } from './hooks/socket.js';
 import { loadHooks } from './hooks.js';
 import { importRoutes } from './import-routes.js';
 import { createLiveSettings, LIVE_KEYS } from './live-settings.js';
+import { notifications } from './notify/routes.js';
 import { pageAddress } from './page-address.js';
 import { readError } from './read-error.js';
 import { findCollector, stopCollector } from './running-collector.js';
@@ -84,7 +85,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
         positions: () => storedPositions(history),
         plugins: [
           consolePage,
-          ...createApi([importRoutes(history), uplink(history, centre, values['shutdown-ms']), ...apiRoutes(history), retention(history, values, centre), exportRoute(history), keyRoutes(keys, values['public-url']), setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)]),
+          ...createApi([importRoutes(history), uplink(history, centre, values['shutdown-ms']), ...apiRoutes(history), retention(history, values, centre), exportRoute(history), keyRoutes(keys, values['public-url']), setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history), notifications(history, settings)]),
           () => settings,
         ],
         check: () => history.stats(),

@@ -6,12 +6,13 @@ import { changeSettings, collectorSettings, type CollectorValues, type ConfigOri
 import { type EndpointLog, type Lifecycle, RouteError } from '@aepkit/endpoint';
 
 import { CAPTURE_KEYS } from './hooks/settings.js';
+import { checkNotifySettings, NOTIFY_KEYS } from './notify/settings.js';
 
 /** How often the collector looks whether the settings file has changed, in milliseconds. */
 const WATCH_MS = 1000;
 
 /** Settings that take effect while the collector runs. */
-export const LIVE_KEYS: readonly (keyof CollectorValues)[] = [...CAPTURE_KEYS, 'autostart'];
+export const LIVE_KEYS: readonly (keyof CollectorValues)[] = [...CAPTURE_KEYS, ...NOTIFY_KEYS, 'autostart'];
 
 /** Settings that set-up asks for. */
 export const CHOICES = ['capture', 'autostart'] as const;
@@ -28,14 +29,17 @@ export interface LiveSettings extends Lifecycle {
   current(): CollectorValues;
   /** Calls `apply` for each change. If it throws, the change does not count. */
   onChange(apply: (values: CollectorValues) => void | Promise<void>): void;
+  /** Reads the settings file now, and applies it. Rejects with ConfigError. */
+  reload(): Promise<void>;
   /** Returns the settings that set-up asks for. */
   choices(): Readonly<Record<(typeof CHOICES)[number], Choice>>;
   /** Writes settings into the file and applies them. Throws RouteError `setting-fixed` if a flag or a variable beats the file. */
   choose(changes: SettingChanges): Promise<void>;
 }
 
-/** Creates {@link LiveSettings}. Without `sources` the settings never change. */
+/** Creates {@link LiveSettings}. Without `sources` the settings never change. Throws ConfigError. */
 export function createLiveSettings(values: CollectorValues, sources: SettingSources | undefined, log: EndpointLog): LiveSettings {
+  checkNotifySettings(values);
   const file = sources && configPath(sources);
   const listeners: ((values: CollectorValues) => void | Promise<void>)[] = [];
   let current = values;
@@ -43,9 +47,11 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
 
   const reload = (): Promise<void> => {
     const next = last.then(async () => {
-      const read = loadSettings(collectorSettings, sources ?? {}).values;
+      if (sources === undefined) return;
+      const read = loadSettings(collectorSettings, sources).values;
       const changed = { ...current, ...Object.fromEntries(LIVE_KEYS.map((key) => [key, read[key]])) };
       if (isDeepStrictEqual(changed, current)) return;
+      checkNotifySettings(changed);
       for (const apply of listeners) await apply(changed);
       current = changed;
     });
@@ -61,6 +67,7 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
   return {
     current: () => current,
     onChange: (apply) => void listeners.push(apply),
+    reload,
     choices() {
       const origins = sources && loadSettings(collectorSettings, sources).origins;
       const choice = (key: (typeof CHOICES)[number]): Choice => ({ value: current[key], origin: origins?.[key] ?? 'flag' });

@@ -23,9 +23,9 @@ async function call(url: string, method: string, path: string, { token, origin =
 }
 
 /** Does what the page does, with the same functions of the platform. */
-async function createBrowser(url: string, code: string): Promise<{ status: number; id: string; signIn: (at: string, as?: { origin?: string; nonce?: string }) => Promise<Reply & { nonce: string }> }> {
+async function createBrowser(url: string, code: string, page = url): Promise<{ status: number; id: string; signIn: (at: string, as?: { origin?: string; nonce?: string }) => Promise<Reply & { nonce: string }> }> {
   const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
-  const { status, body: { id = '' } } = await call(url, 'POST', 'keys', { body: { code, name: 'Firefox on Linux', publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)) } });
+  const { status, body: { id = '' } } = await call(url, 'POST', 'keys', { origin: page, body: { code, name: 'Firefox on Linux', publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)) } });
   return {
     status,
     id,
@@ -109,5 +109,16 @@ it('neither a stranger on the network nor a guest with many browsers can sign th
   for (let count = 0; count < 100; count++) await createBrowser(url, await codeOf(url, token));
   const { body } = await browser.signIn(url);
   expect((await call(url, 'GET', 'keys', { token: body.token })).body.keys).toHaveLength(100);
+  await collector.close();
+});
+
+it('a phone that the owner lets in can read, but is not the owner, even if a proxy hides itself', async () => {
+  await using dir = await tempDir();
+  const origin = 'https://aep.example';
+  const collector = await startCollector({ port: 0, data: dir.path, spool: 'off', token: 't'.repeat(32), 'tls-proxy': true, 'public-url': [origin] });
+  const { url } = collector;
+  const phone = await createBrowser(url, await codeOf(url, await ownerOf(dir.path)), origin);
+  const { token } = (await phone.signIn(url, { origin })).body;
+  expect([(await call(url, 'GET', 'sessions', { token })).status, (await call(url, 'GET', 'keys', { token })).status]).toEqual([200, 403]);
   await collector.close();
 });

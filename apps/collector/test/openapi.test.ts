@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
 import { ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';
+import { receiver } from './notify-support.js';
 import { ndjson, post } from './support.js';
 
 interface Operation {
@@ -41,7 +42,7 @@ beforeAll(async () => {
   cpSync(fileURLToPath(new URL('recordings/transcripts', import.meta.resolve('@aepkit/adapter-claude-code/package.json'))), home.file('claude/projects'), { recursive: true });
   mkdirSync(home.file('.gemini'));
   const program = { sources: { userConfig: home.file('config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
-  collector = await startCollector({ port: 0, data: home.file('data'), 'keep-days': 3000 }, undefined, program);
+  collector = await startCollector({ port: 0, data: home.file('data'), 'keep-days': 3000, 'public-url': ['http://aep.localhost'] }, undefined, program);
   authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? ''}`;
   document = (await (await fetch(`${collector.url}/api/openapi.json`)).json()) as typeof document;
   operations = new Map(Object.entries(document.paths).flatMap(([path, methods]) => Object.entries(methods).map(([method, operation]) => [`${method.toUpperCase()} ${path}`, operation])));
@@ -165,6 +166,12 @@ it('each route answers as the description says', async () => {
   await change('POST /api/keys/{id}/tokens', { nonce, signature }, { id: id! });
   expect((await get('keys')).keys).toHaveLength(1);
   await change('DELETE /api/keys/{id}', undefined, { id: id! });
+
+  const webhook = await receiver();
+  writeFileSync(home.file('config.toml'), `notify-webhook = "${webhook.url}"\nnotify-webhook-secret = "${'s'.repeat(16)}"\nnotify-buttons = "public-url"\n`);
+  await change('POST /api/notifications/test');
+  await change('POST /api/notifications/answer', JSON.parse((await webhook.next()).json.buttons[0]!.body) as { token: string });
+  webhook.close();
 
   await get('setup');
   await change('PUT /api/setup/settings', { capture: 'redacted', autostart: false });

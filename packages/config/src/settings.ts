@@ -133,6 +133,27 @@ const collector = {
   },
 } as const;
 
+const notifications = {
+  'notify-desktop': { type: 'boolean', env: 'AEP_NOTIFY_DESKTOP', default: false, help: 'Shows notifications on the desktop of this machine.' },
+  'notify-ntfy': { type: 'string', env: 'AEP_NOTIFY_NTFY', default: undefined, secret: true, flag: false, help: 'URL of an ntfy topic that gets notifications, such as `https://ntfy.sh/TOPIC`.' },
+  'notify-ntfy-token': { type: 'string', env: 'AEP_NOTIFY_NTFY_TOKEN', default: undefined, secret: true, flag: false, help: 'Access token for the ntfy server, if it needs one.' },
+  'notify-webhook': { type: 'string', env: 'AEP_NOTIFY_WEBHOOK', default: undefined, secret: true, flag: false, help: 'URL that gets each notification as JSON.' },
+  'notify-webhook-secret': { type: 'string', env: 'AEP_NOTIFY_WEBHOOK_SECRET', default: undefined, secret: true, flag: false, help: 'Secret that signs requests to the webhook.' },
+  'notify-command': { type: 'list', env: 'AEP_NOTIFY_COMMAND', default: [], flag: false, help: 'Program and its arguments. It runs for each notification, and gets it as JSON on standard input.' },
+  'notify-on': { type: 'list', env: 'AEP_NOTIFY_ON', default: ['asks-you', 'your-turn', 'failed'], flag: false, help: 'States of a session that cause a notification.' },
+  'notify-delay-ms': { type: 'integer', env: 'AEP_NOTIFY_DELAY_MS', default: 10_000, min: 0, max: 3_600_000, unit: 'ms', flag: false, help: 'Wait before a notification. If you answer within it, none is sent.' },
+  'notify-quiet': { type: 'string', env: 'AEP_NOTIFY_QUIET', default: undefined, flag: false, help: 'Hours without notifications, such as `22:00-07:00`, in the time zone of this machine.' },
+  'notify-text': { type: 'boolean', env: 'AEP_NOTIFY_TEXT', default: false, flag: false, help: 'Whether a notification has the command, answer or error.' },
+  'notify-buttons': {
+    type: 'choice',
+    env: 'AEP_NOTIFY_BUTTONS',
+    values: ['off', 'ntfy', 'public-url'],
+    default: 'off',
+    flag: false,
+    help: 'Adds the buttons Allow and Deny. They answer through a second topic of your ntfy server, or at the first `public-url`.',
+  },
+} as const;
+
 const relay = {
   buffer: { type: 'integer', env: 'AEP_BUFFER', default: 10_000, min: 1, max: 1_000_000_000, unit: 'Events', help: 'How much of each session a client can catch up on after a break.' },
   'buffer-bytes': { type: 'integer', env: 'AEP_BUFFER_BYTES', default: 268_435_456, min: 1_048_576, max: 1_099_511_627_776, unit: 'bytes', help: 'Memory for all stored Events together.' },
@@ -143,11 +164,11 @@ const relay = {
 /** Settings that every endpoint has. */
 export const endpointSettings: typeof endpoint = endpoint;
 /** Settings of the collector. */
-export const collectorSettings: typeof collector & typeof endpoint = { ...collector, ...endpoint };
+export const collectorSettings: typeof collector & typeof endpoint & typeof notifications = { ...collector, ...endpoint, ...notifications };
 /** Settings of the relay. */
 export const relaySettings: typeof relay & typeof endpoint = { ...relay, ...endpoint };
 /** Settings of all programs, by heading of the reference. */
-export const settingGroups: Readonly<Record<string, Settings>> = { 'Collector and relay': endpoint, 'Collector only': collector, 'Relay only': relay };
+export const settingGroups: Readonly<Record<string, Settings>> = { 'Collector and relay': endpoint, 'Collector only': collector, 'Notifications of the collector': notifications, 'Relay only': relay };
 
 /** Values of {@link endpointSettings}. */
 export type EndpointValues = Values<typeof endpointSettings>;

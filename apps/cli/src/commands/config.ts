@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 
+import { checkNotifySettings } from '@aepkit/collector/notify-settings';
 import { collectorSettings, configPath, describeSettings, loadSettings, relaySettings, type Settings, settingsReference } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
 import { Argument, Command } from '@commander-js/extra-typings';
@@ -30,6 +31,7 @@ const SETTINGS: Readonly<Record<Configured, Settings>> = { collector: collectorS
 async function checkConfig(config: string | undefined, program: Configured): Promise<void> {
   const sources = { config, userConfig: program === 'collector' ? settingsFile() : undefined, env: process.env };
   const resolved = loadSettings(SETTINGS[program], sources);
+  if (program === 'collector') checkNotifySettings(loadSettings(collectorSettings, sources).values);
   const file = configPath(sources);
   if (file !== undefined) say(`settings file: ${file}${existsSync(file) ? '' : ' (does not exist)'}`);
   for (const warning of resolved.warnings) say(`aep: warning: ${warning}`);

@@ -1,5 +1,8 @@
+import { styleText } from 'node:util';
+
 import { Command } from '@commander-js/extra-typings';
 
+import { CliError } from '../command.js';
 import { type EndpointFlags, fetchJson, findEndpoint } from '../endpoint.js';
 import { URL_FLAG } from '../flags.js';
 import { print, say } from '../terminal.js';
@@ -7,11 +10,12 @@ import { print, say } from '../terminal.js';
 /** `aep console`. */
 export const consoleCommand = new Command('console')
   .description('Print the address of the page. One browser can use it, within an hour.')
+  .option('--phone', 'Print the public address, also as a QR code')
   .option(...URL_FLAG)
   .action(printConsoleAddress);
 
 /** Prints the address of the page. Its code lets one browser read text and answer agents. */
-export async function printConsoleAddress(flags: EndpointFlags): Promise<void> {
+export async function printConsoleAddress({ phone, ...flags }: EndpointFlags & { readonly phone?: boolean }): Promise<void> {
   const { url, token } = await findEndpoint(flags);
   if (token === undefined) {
     await fetchJson({ url, token }, 'api/sessions?limit=1', { missing: 'has no page' });
@@ -19,6 +23,17 @@ export async function printConsoleAddress(flags: EndpointFlags): Promise<void> {
     await print(url);
     return;
   }
-  const { path } = (await fetchJson({ url, token }, 'api/keys/codes', { method: 'POST', missing: 'has no page' })) as { readonly path: string };
-  await print(new URL(path, url).href);
+  const { path, publicUrl } = (await fetchJson({ url, token }, 'api/keys/codes', { method: 'POST', missing: 'has no page' })) as { readonly path: string; readonly publicUrl?: string | null };
+  const base = phone === true ? publicUrl : url;
+  if (typeof base !== 'string') throw new CliError('a phone cannot reach this collector: it has no public-url. docs/answer-from-elsewhere.md shows the steps');
+  const { href } = new URL(path, base);
+  if (phone === true) await printQrCode(href);
+  await print(href);
+}
+
+async function printQrCode(address: string): Promise<void> {
+  const { renderUnicodeCompact } = await import('uqr');
+  // The blocks are the light part of the code. So they have to be white on black, also in a light terminal.
+  for (const line of renderUnicodeCompact(address, { border: 3 }).split('\n')) say(styleText(['whiteBright', 'bgBlack'], line, { stream: process.stderr }));
+  say('Scan this with your phone. It lets one browser read and answer, so keep it private.');
 }

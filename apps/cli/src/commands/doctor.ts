@@ -1,4 +1,5 @@
 import { formatCount } from '@aepkit/activity';
+import { checkNotifySettings } from '@aepkit/collector/notify-settings';
 import { collectorSettings, type CollectorValues, configPath, loadSettings } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
 import { Command } from '@commander-js/extra-typings';
@@ -61,6 +62,7 @@ function checkSettings(): { readonly values?: CollectorValues; readonly findings
   const sources = { env: process.env, userConfig: settingsFile() };
   try {
     const { values, warnings } = loadSettings(collectorSettings, sources);
+    checkNotifySettings(values);
     return { values, findings: [ok(`valid. Their file is ${configPath(sources) ?? settingsFile()}`), ...warnings.map((text) => warning(text, 'To list all settings, run: aep config reference'))] };
   } catch (error) {
     return { findings: [problem((error as Error).message, 'Correct this first: the other checks need your settings.')] };

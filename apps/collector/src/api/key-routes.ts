@@ -1,4 +1,4 @@
-import { type Access, type Principal, type Scope, SCOPES } from '@aepkit/access';
+import { type Access, isLoopbackHost, type Principal, type Scope, SCOPES } from '@aepkit/access';
 import { json, RouteError } from '@aepkit/endpoint';
 import { localUrl } from '@aepkit/endpoint/owner-token';
 import type { Context } from 'hono';
@@ -40,14 +40,14 @@ export function keyRoutes(keys: BrowserKeys, publicUrls: readonly string[]): Api
     api('GET /api/keys', { summary: 'browsers that were let in', scope: 'owner', answer: KEYS }, () => ({ keys: keys.list().map(({ id, name, origin, token, createdAt, usedAt }) => ({ id, name, origin, token, createdAt, usedAt })) }));
 
     const coding = '`path` of the page with a code that lets one browser in. Needs the key of the owner, or a token';
-    api('POST /api/keys/codes', { summary: coding, scope: 'observe', answer: object({ path: string, expiresAt: number }) }, (_parameters, caller) => {
+    api('POST /api/keys/codes', { summary: coding, scope: 'observe', answer: object({ path: string, expiresAt: number, publicUrl: stringOrNull }) }, (_parameters, caller) => {
       // A page could otherwise make keys that outlast its own.
       if (!caller.authenticated || caller.name.startsWith(BROWSER)) throw new RouteError(403, 'key-needed', 'only the owner, or who has a token, can let browsers in');
       const token = caller.scopes.has('owner') ? null : caller.tokenId;
       if (token === undefined) throw new RouteError(403, 'key-needed', 'at this address a browser needs a token. Create one with: aep token create');
       const { code, expiresAt } = keys.createCode(token);
       // No cache knows this address, so the browser asks us for the page. Another program may have left its own page in the cache.
-      return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt };
+      return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt, publicUrl: publicUrls[0] ?? null };
     });
 
     const trade = { summary: 'lets a browser in that has a code from `/api/keys/codes`. Its public key is for ECDSA on P-256, as SPKI in base64', scope: 'open', body: object({ code: string, publicKey: string, name: string }), answer: object({ id: string }), status: 201 } as const;
@@ -102,7 +102,9 @@ async function readStrings<Name extends string>(c: Context, ...names: readonly N
 }
 
 /** Returns what a browser may do: what the owner may, or the token that let it in. Undefined if that token was removed. */
-function callerOf({ id, token }: BrowserKey, access: Access): Principal | undefined {
-  const rights = token === null ? { scopes: new Set<Scope>([...SCOPES, 'owner']), authenticated: true } : access.principalOf(token);
+function callerOf({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
+  // A proxy that hides itself makes a phone look like this machine. The address at which the key was made tells them apart.
+  const scopes = new Set<Scope>(isLoopbackHost(new URL(origin).hostname) ? [...SCOPES, 'owner'] : SCOPES);
+  const rights = token === null ? { scopes, authenticated: true } : access.principalOf(token);
   return rights && { ...rights, name: `${BROWSER}${id}` };
 }

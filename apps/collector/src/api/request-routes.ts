@@ -14,7 +14,6 @@ import { choice, inPath, limit, sessionKey, text, withDefault } from './paramete
 import { anyObject, list, number, object } from './schema.js';
 import { viewSession } from './sessions.js';
 
-const NAME = 'aepkit';
 /** A real session has one source, or a few. With more, an attacker could hide the real one. */
 const MAX_SOURCES = 20;
 const STATES = ['open', 'settled'] as const;
@@ -38,20 +37,39 @@ export function requestRoutes(history: History): ApiPlugin {
       parameters: { key: sessionKey, event: inPath(text('`event` of the question')) }, body: object({ answer: anyObject }), answer: object({ outcome: anyObject }),
     } as const;
     api('POST /api/sessions/{key}/requests/{event}/answer', answering, async ({ key, event }, principal, c) => {
-      const answer = await readAnswer(c);
-      const [summary] = await history.sessions({ key });
-      const request = summary && (await history.event(summary.source, event))?.event;
-      if (request?.type !== 'attention.requested' || request.session !== summary?.session) throw new RouteError(404, 'unknown-request', 'the session has no such request');
-      const open = summary?.activity?.openRequests.some(({ event }) => event === request.id);
-      if (open !== true) throw new RouteError(409, 'settled', 'this question was answered in the terminal or elsewhere, or it has ended');
-      const verdict = checkAnswer(request, answer);
-      if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
-      if (await hasLookalike(history, request)) throw new RouteError(409, 'ambiguous', 'two programs sent this question, so one copy may be forged. Answer in the terminal of the agent');
-      const outcome = await sendAnswer({ hub, principal, request, answer });
-      if (outcome.type !== 'accepted') throw new RouteError(409, 'not-accepted', 'the agent did not accept the answer. The question may have been answered in the terminal or elsewhere', {}, { outcome });
-      return { outcome };
+      return { outcome: await answerRequest({ history, hub, principal, name: 'aepkit', key, event, answer: await readAnswer(c) }) };
     });
   };
+}
+
+/** An answer to a question, and who gives it. */
+export interface GivenAnswer {
+  readonly history: History;
+  readonly hub: Hub;
+  readonly principal: Principal;
+  /** Name of the sender. The question has it as `answeredBy` afterwards. */
+  readonly name: string;
+  /** Key of the session. */
+  readonly key: number;
+  /** Id of the Event with the question. */
+  readonly event: string;
+  readonly answer: JsonObject;
+}
+
+/** Answers a question. Rejects with RouteError `unknown-request`, `settled`, `invalid-answer`, `ambiguous` or `not-accepted`. */
+export async function answerRequest(given: GivenAnswer): Promise<CommandOutcome> {
+  const { history, key, event, answer } = given;
+  const [summary] = await history.sessions({ key });
+  const request = summary && (await history.event(summary.source, event))?.event;
+  if (request?.type !== 'attention.requested' || request.session !== summary?.session) throw new RouteError(404, 'unknown-request', 'the session has no such request');
+  const open = summary?.activity?.openRequests.some(({ event }) => event === request.id);
+  if (open !== true) throw new RouteError(409, 'settled', 'this question was answered in the terminal or elsewhere, or it has ended');
+  const verdict = checkAnswer(request, answer);
+  if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
+  if (await hasLookalike(history, request)) throw new RouteError(409, 'ambiguous', 'two programs sent this question, so one copy may be forged. Answer in the terminal of the agent');
+  const outcome = await sendAnswer(request, given);
+  if (outcome.type !== 'accepted') throw new RouteError(409, 'not-accepted', 'the agent did not accept the answer. The question may have been answered in the terminal or elsewhere', {}, { outcome });
+  return outcome;
 }
 
 /**
@@ -79,16 +97,9 @@ async function readAnswer(c: Context): Promise<JsonObject> {
   throw new RouteError(400, 'invalid-answer', 'the body must be {"answer":{…}}');
 }
 
-interface Sending {
-  readonly hub: Hub;
-  readonly principal: Principal;
-  readonly request: AepEvent;
-  readonly answer: JsonObject;
-}
-
 /** Sends an answer as a client on a connection would: the agent's side decides whether it counts. */
-async function sendAnswer({ hub, principal, request, answer }: Sending): Promise<CommandOutcome> {
-  const sender = createSender({ source: `aep://${NAME}/console`, agent: NAME });
+async function sendAnswer(request: AepEvent, { hub, principal, name, answer }: GivenAnswer): Promise<CommandOutcome> {
+  const sender = createSender({ source: `aep://${name}/console`, agent: name });
   const sink: Sink = {
     write(batch) {
       for (const { event } of batch.deliveries) sender.observe(event.event);

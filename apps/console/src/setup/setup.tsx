@@ -54,11 +54,11 @@ export function Setup(): VNode {
   );
 }
 
-/** Shown if the page was opened without its key. */
+/** Shown to a browser without a key, and to a phone. */
 function NotAllowed({ error }: { readonly error: unknown }): VNode {
   const isKeyMissing = error instanceof ApiError && (error.status === 401 || error.status === 403);
   return (
-    <Step number={1} title="Connect your agents" text={isKeyMissing ? 'This page was opened without its key, so it can change nothing.' : errorText(error)}>
+    <Step number={1} title="Connect your agents" text={isKeyMissing ? 'This needs a browser with a key, on the machine where aepkit runs.' : errorText(error)}>
       <Command text="npx --no aep setup">Set up aepkit in a terminal:</Command>
       {isKeyMissing && <Command text="npx --no aep console">Or open the address that this prints:</Command>}
     </Step>

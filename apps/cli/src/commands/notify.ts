@@ -1,0 +1,36 @@
+import { configPath } from '@aepkit/config';
+import { settingsFile } from '@aepkit/config/folders';
+import { Command } from '@commander-js/extra-typings';
+
+import { CliError, EXIT, withExitCode } from '../command.js';
+import { type EndpointFlags, fetchJson, findEndpoint } from '../endpoint.js';
+import { URL_FLAG } from '../flags.js';
+import { escapeText, print } from '../terminal.js';
+
+const AFTER_HELP = `
+Turn notifications on in your settings file, with any of these lines:
+
+  notify-desktop = true
+  notify-ntfy = "https://ntfy.sh/YOUR-SECRET-TOPIC"
+  notify-command = ["/path/to/program", "argument"]
+
+For webhooks, quiet hours and buttons that answer, see: aep config reference`;
+
+/** `aep notify`. */
+export const notifyCommand = new Command('notify').description('Try the notifications that you get when an agent needs you.').addHelpText('afterAll', AFTER_HELP);
+
+notifyCommand
+  .command('test')
+  .description('Send a notification in each way that you have turned on, also in quiet hours.')
+  .option(...URL_FLAG)
+  .action(withExitCode(testNotifications));
+
+/** The collector sends them, since it may have another environment than this terminal. */
+async function testNotifications(flags: EndpointFlags): Promise<number> {
+  const answer = await fetchJson(await findEndpoint(flags), 'api/notifications/test', { method: 'POST', missing: 'cannot notify' });
+  const { results } = answer as { readonly results: readonly { readonly channel: string; readonly error: string | null }[] };
+  const file = configPath({ env: process.env, userConfig: settingsFile() });
+  if (results.length === 0) throw new CliError(`notifications are off. Add the line "notify-desktop = true" to ${file}. For other ways, see: aep notify --help`);
+  for (const { channel, error } of results) await print(escapeText(`${channel}: ${error ?? 'sent'}`));
+  return results.every(({ error }) => error === null) ? EXIT.ok : EXIT.failure;
+}

@@ -1,0 +1,83 @@
+import { hash, randomBytes } from 'node:crypto';
+
+import type { CollectorValues } from '@aepkit/config';
+import { type EndpointLog, RouteError } from '@aepkit/endpoint';
+import { backgroundTimers, BoundedMap, delay } from '@aepkit/envelope/internal';
+
+import { ntfyHeaders } from './channels.js';
+import type { Message } from './message.js';
+
+const LIFETIME_MS = 3_600_000;
+const MAX_BUTTONS = 1000;
+/** A connection to ntfy is replaced after this time: one that broke during sleep never ends. */
+const CONNECTION_MS = 60_000;
+const RECONNECT_MS = 5000;
+const TOKEN = /\{"token":"([\w-]{43})"\}/g;
+/** More than the body of one button. */
+const OVERLAP_CHARS = 100;
+
+/** Buttons in notifications. Each has a token that does one thing, once, within an hour. Tokens end with the collector. */
+export class Buttons {
+  readonly #values: CollectorValues;
+  readonly #log: EndpointLog;
+  readonly #signal: AbortSignal;
+  /** By SHA-256 of the token: the time of a look-up says nothing about a secret. */
+  readonly #actions = new BoundedMap<{ readonly expiresAt: number; readonly action: () => Promise<unknown> }>(MAX_BUTTONS);
+  #lastExpiresAt = 0;
+  #isListening = false;
+
+  constructor(values: CollectorValues, log: EndpointLog, signal: AbortSignal) {
+    this.#values = values;
+    this.#log = log;
+    this.#signal = signal;
+  }
+
+  /** Returns a button for an action, or none if buttons are off. */
+  create(label: string, action: () => Promise<unknown>): Message['buttons'] {
+    const { 'notify-buttons': way, 'notify-ntfy': topicUrl, 'public-url': [publicUrl] } = this.#values;
+    if (way === 'off') return [];
+    const token = randomBytes(32).toString('base64url');
+    this.#lastExpiresAt = Date.now() + LIFETIME_MS;
+    this.#actions.set(hash('sha256', token), { expiresAt: this.#lastExpiresAt, action });
+    const url = way === 'ntfy' ? `${topicUrl}-answers` : new URL('/api/notifications/answer', publicUrl).href;
+    if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
+    // Proxies log addresses, and programs open them for previews. So the token is in the body of a POST.
+    return [{ label, url, body: JSON.stringify({ token }) }];
+  }
+
+  /** Runs the action of a button. Rejects with RouteError `invalid-button`, or as the action does. */
+  async press(token: string): Promise<void> {
+    const key = hash('sha256', token);
+    const found = this.#actions.get(key);
+    this.#actions.delete(key);
+    if (found === undefined || found.expiresAt <= Date.now()) throw new RouteError(403, 'invalid-button', 'this button was used before or has expired. Answer in the page or in the terminal');
+    await found.action();
+  }
+
+  /** Reads the topic for answers until all buttons have expired. */
+  async #listen(url: string): Promise<void> {
+    this.#isListening = true;
+    let hasFailed = false;
+    while (Date.now() < this.#lastExpiresAt && !this.#signal.aborted) {
+      const pause = delay(backgroundTimers, RECONNECT_MS, this.#signal);
+      const timeout = AbortSignal.timeout(CONNECTION_MS);
+      const isRead = await this.#read(url, AbortSignal.any([this.#signal, timeout])).catch(() => timeout.aborted || this.#signal.aborted);
+      if (!isRead && !hasFailed) this.#log.warn({}, 'cannot read answers from ntfy. Check the network, and that notify-ntfy-token may read the topic that ends in -answers');
+      hasFailed = !isRead;
+      await pause;
+    }
+    this.#isListening = false;
+  }
+
+  /** Returns false if ntfy rejects the request. */
+  async #read(url: string, signal: AbortSignal): Promise<boolean> {
+    // ntfy repeats the last minutes, so no answer is lost between two connections. A token that comes twice does nothing.
+    const { ok, body } = await fetch(`${url}/raw?since=5m`, { headers: ntfyHeaders(this.#values), redirect: 'manual', signal });
+    let text = '';
+    for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      text = text.slice(-OVERLAP_CHARS) + chunk;
+      for (const [, token = ''] of text.matchAll(TOKEN)) await this.press(token).catch(() => undefined);
+    }
+    return ok;
+  }
+}

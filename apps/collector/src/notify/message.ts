@@ -1,0 +1,84 @@
+import { formatDuration, overviewOf, readPermission, visibleText } from '@aepkit/activity';
+import { AGENTS } from '@aepkit/agents';
+import { createId } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+
+import type { Occasion } from './occasions.js';
+
+/** A notification. Webhooks and commands get it as JSON. */
+export interface Message {
+  /** The same in every attempt to deliver it. */
+  readonly id: string;
+  readonly reason: Occasion['reason'] | 'test' | 'too-late';
+  readonly title: string;
+  /** One sentence without content, such as `Claude Code wants to use Bash.` */
+  readonly summary: string;
+  /** The summary. With `notify-text`, the command, answer or error follows it. */
+  readonly text: string;
+  readonly agent?: string;
+  readonly session?: string;
+  /** Address of the session in the page, if there is a `public-url`. */
+  readonly url?: string | undefined;
+  /** To press a button, POST its `body` to its `url`. */
+  readonly buttons: readonly { readonly label: string; readonly url: string; readonly body: string }[];
+}
+
+/** A phone shows about this much of a notification. */
+const MAX_CHARS = 300;
+const MAX_LINES = 5;
+const MAX_NAME_CHARS = 60;
+
+/** Returns a message that is not about a session. */
+export function note(reason: Message['reason'], title: string, text: string): Message {
+  return { id: createId(), reason, title, summary: text, text, buttons: [] };
+}
+
+/** Returns the message for an occasion, and the ids of the options that its buttons may choose. */
+export async function compose(history: Pick<History, 'event'>, occasion: Occasion, withText: boolean): Promise<{ readonly message: Message; readonly options: readonly string[] }> {
+  const { reason, activity, name } = occasion;
+  const agent = (await AGENTS.get(activity.agent)?.())?.hookSettings.title ?? shortName(activity.agent);
+  const session = shortName(name ?? overviewOf(activity, Date.now()).name);
+  const { state, deed, content, options } = await detailsOf(history, occasion);
+  const whole = withText ? visibleText(content.slice(0, MAX_CHARS + 1)) : '';
+  const shown = whole.slice(0, MAX_CHARS).split('\n', MAX_LINES).join('\n');
+  const isCut = shown !== whole;
+  const summary = `${agent} ${deed}.`;
+  const text = [summary, shown, isCut ? '… The page shows the rest.' : ''].filter((line) => line !== '').join('\n').toWellFormed();
+  return {
+    message: { ...note(reason, `${session}${state}`, summary), text, agent: activity.agent, session: activity.session },
+    // The beginning of a command can look harmless.
+    options: isCut ? options.filter((option) => option === 'deny') : options,
+  };
+}
+
+interface Details {
+  readonly state: string;
+  readonly deed: string;
+  readonly content: string;
+  readonly options: readonly string[];
+}
+
+async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): Promise<Details> {
+  if (occasion.reason !== 'asks-you') {
+    const { startedAt, error, answer } = occasion.turn;
+    const length = formatDuration(occasion.since - startedAt);
+    if (occasion.reason === 'failed') return { state: ' failed', deed: `stopped with an error after ${length}`, content: error ?? '', options: [] };
+    return { state: ': your turn', deed: `finished after ${length}`, content: answer ?? '', options: [] };
+  }
+  const { kind, tool, event, respondVia } = occasion.request;
+  // The request has only the beginning of the question.
+  const { prompt, options } = (await history.event(occasion.activity.source, event))?.event.data ?? {};
+  const isPermission = kind === 'permission';
+  const offered = isPermission && respondVia === 'control' && Array.isArray(options) ? options.map((option) => (option as { id?: unknown } | null)?.id) : [];
+  return {
+    state: ' asks you',
+    deed: isPermission ? `wants to use ${shortName(tool ?? 'a tool')}` : 'has a question',
+    content: typeof prompt === 'string' ? readPermission(prompt).what : '',
+    options: ['allow', 'deny'].filter((option) => offered.includes(option)),
+  };
+}
+
+/** Any program that can send Events chooses these names. */
+function shortName(name: string): string {
+  return visibleText(name.replace(/\s+/g, ' ')).slice(0, MAX_NAME_CHARS).toWellFormed();
+}

@@ -1,0 +1,75 @@
+import { type Request, type SessionActivity, statusOf, type Turn } from '@aepkit/activity';
+import { backgroundTimers, BoundedMap, delay } from '@aepkit/envelope/internal';
+import type { History, SessionSummary } from '@aepkit/history';
+
+/** A reason to notify a person: a question that waits, or the end of a turn. */
+export type Occasion = {
+  readonly id: string;
+  /** Key of the session. */
+  readonly key: number;
+  /** Name that a person gave to the session. */
+  readonly name: string | null;
+  readonly activity: SessionActivity;
+  /** Milliseconds since 1970. */
+  readonly since: number;
+} & ({ readonly reason: 'asks-you'; readonly request: Request } | { readonly reason: 'your-turn' | 'failed'; readonly turn: Turn });
+
+/** Older occasions come from an import, or have waited on disk. */
+const MAX_AGE_MS = 600_000;
+/** A hook that starts the collector reports something from just before the start. */
+const START_MS = 10_000;
+const PAUSE_MS = 250;
+const MAX_KNOWN = 10_000;
+
+/** Returns why a session needs a person now. */
+export function occasionsOf({ key, activity, marks: { name, seenAt } }: SessionSummary, now: number): readonly Occasion[] {
+  if (activity === undefined) return [];
+  const session = { key, name, activity };
+  const { state } = statusOf(activity, now);
+  if (state === 'asks-you') {
+    const waiting = activity.openRequests.filter(({ expiresAt }) => expiresAt === null || expiresAt > now);
+    return waiting.map((request) => ({ ...session, id: `${key} ${request.event}`, reason: 'asks-you', since: request.askedAt, request }));
+  }
+  const turn = activity.recentTurns.at(-1);
+  if (typeof turn?.endedAt !== 'number' || turn.endedAt < seenAt) return [];
+  const end = { ...session, id: `${key} ${turn.endEvent}`, since: turn.endedAt, turn };
+  // An agent in a script ends its session right after it fails.
+  if (turn.outcome === 'failed') return [{ ...end, reason: 'failed' }];
+  return turn.outcome === 'finished' && state === 'your-turn' ? [{ ...end, reason: 'your-turn' }] : [];
+}
+
+/** Options of {@link watchOccasions}. */
+export interface WatchOptions {
+  readonly signal: AbortSignal;
+  readonly onOccasion: (occasion: Occasion) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** Reports each new occasion once, until the signal is aborted. */
+export function watchOccasions(history: Pick<History, 'revision' | 'changes' | 'onChange'>, { signal, onOccasion, onError }: WatchOptions): void {
+  const known = new BoundedMap<true>(MAX_KNOWN);
+  const startedAt = Date.now();
+  let revision = history.revision();
+  let isReading = false;
+  const read = async (): Promise<void> => {
+    isReading = true;
+    try {
+      do {
+        const changes = await history.changes(revision);
+        ({ revision } = changes);
+        const now = Date.now();
+        for (const occasion of changes.sessions.flatMap((summary) => occasionsOf(summary, now))) {
+          if (known.has(occasion.id) || occasion.since < Math.max(startedAt - START_MS, now - MAX_AGE_MS)) continue;
+          known.set(occasion.id, true);
+          onOccasion(occasion);
+        }
+      } while ((await delay(backgroundTimers, PAUSE_MS, signal)) && revision < history.revision());
+    } finally {
+      isReading = false;
+    }
+  };
+  const stop = history.onChange(() => {
+    if (!isReading) read().catch(onError);
+  });
+  signal.addEventListener('abort', stop);
+}

@@ -1,0 +1,236 @@
+import { createHmac } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+
+import { changeSettings, collectorSettings, type CollectorValues, resolveSettings, type SettingChanges } from '@aepkit/config';
+import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { backgroundTimers } from '@aepkit/envelope/internal';
+import { replaceFile } from '@aepkit/spool/files';
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+
+import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
+import { channelsOf } from '../src/notify/channels.js';
+import { type Message, note } from '../src/notify/message.js';
+import { checkNotifySettings, isQuietTime } from '../src/notify/settings.js';
+import { type Receiver, receiver } from './notify-support.js';
+import { ndjson, post } from './support.js';
+
+vi.setConfig({ testTimeout: 60_000 });
+
+const SECRET = 'a secret of the webhook';
+const TOPIC = 'a-topic-that-nobody-guesses';
+const DEFAULTS = resolveSettings(collectorSettings).values;
+const PATIENCE = { timeout: 30_000 };
+
+let home: Awaited<ReturnType<typeof tempDir>>;
+let collector: Collector;
+let server: Receiver;
+let authorization: string;
+/** Next `seq` of each session. */
+const sessions = new Map<string, number>();
+
+beforeAll(async () => {
+  home = await tempDir();
+  vi.stubEnv('HOME', home.path);
+  vi.stubEnv('AEP_STATE', home.file('state'));
+  const program = { sources: { userConfig: home.file('config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
+  collector = await startCollector({ port: 0, data: home.file('data'), spool: 'off', 'public-url': ['http://aep.localhost'], 'shutdown-ms': 100 }, undefined, program);
+  authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(collector.data)))?.token}`;
+});
+
+beforeEach(async () => {
+  server = await receiver();
+});
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+  server.close();
+});
+
+afterAll(async () => {
+  await collector.close();
+  vi.unstubAllEnvs();
+  await home.remove();
+});
+
+/** Writes the settings file, and returns the result of a test notification. */
+async function configure(changes: SettingChanges): Promise<unknown> {
+  await replaceFile(home.file('config.toml'), changeSettings(collectorSettings, { text: '', name: 'test' }, { 'notify-delay-ms': 0, ...changes }));
+  return (await fetch(`${collector.url}/api/notifications/test`, { method: 'POST', headers: { authorization } })).json();
+}
+
+async function useWebhook(changes: SettingChanges = {}): Promise<Message> {
+  await configure({ 'notify-webhook': server.url, 'notify-webhook-secret': SECRET, 'notify-buttons': 'public-url', ...changes });
+  return (await server.next()).json;
+}
+
+/** Sends Events of a session in one request. */
+async function tell(session: string, types: readonly string[], data: object = {}, time = Date.now()): Promise<void> {
+  const first = sessions.get(session) ?? 0;
+  sessions.set(session, first + types.length);
+  const events = types.map((type, index) => buildWire({ session, agent: 'codex', seq: first + index, type, run: `r${first}`, capture: 'redacted', data, time: new Date(time).toISOString() }));
+  expect((await post(collector.url, ndjson(events))).status).toBe(202);
+}
+
+async function ask(session: string, command: string): Promise<string> {
+  const body = JSON.stringify({ session_id: session, prompt_id: 'p', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command } });
+  return (await fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json', 'aep-hold': '60000' } })).text();
+}
+
+async function press(button: Message['buttons'][number] | undefined): Promise<number> {
+  return (await fetch(button!.url.replace('http://aep.localhost', collector.url), { method: 'POST', body: button!.body })).status;
+}
+
+async function untilState(session: string, state: string): Promise<void> {
+  await expect.poll(async () => (await fetch(`${collector.url}/api/sessions?id=${session}`)).json(), PATIENCE).toMatchObject({ sessions: [{ state }] });
+}
+
+/** Stops the timers of one length. Returns a function that waits for a number of them, and returns their callbacks. */
+function stopTimers(length: number): (count: number) => Promise<(() => void)[]> {
+  const stopped: (() => void)[] = [];
+  vi.spyOn(backgroundTimers, 'setTimeout').mockImplementation((callback, ms) => (ms === length ? void stopped.push(callback) : setTimeout(callback, ms).unref()));
+  return (count) => vi.waitUntil(() => stopped.length >= count && stopped.splice(0), PATIENCE);
+}
+
+it('a webhook gets a signed question without its command, and each button works once', async () => {
+  await useWebhook();
+  const agent = ask('shop', 'make secret-plan');
+  const { headers, body, json } = await server.next();
+  expect(headers['webhook-signature']).toBe(`v1,${createHmac('sha256', SECRET).update([headers['webhook-id'], headers['webhook-timestamp'], body].join('.')).digest('base64')}`);
+  expect(json).toMatchObject({ title: 'shop asks you', text: 'Claude Code wants to use Bash.', url: 'http://aep.localhost/s/1', buttons: [{ label: 'Allow' }, { label: 'Deny' }] });
+  expect(body).not.toContain('secret-plan');
+  const [allow, deny] = json.buttons;
+  expect(new Set(await Promise.all([press(allow), press(allow)]))).toEqual(new Set([200, 403]));
+  expect(await agent).toContain('allow');
+
+  // The other button must not answer the next question.
+  const again = ask('shop', 'make more');
+  const next = await server.next();
+  expect(await press(deny)).toBe(409);
+  expect((await server.next()).json.reason).toBe('too-late');
+  await press(next.json.buttons[0]);
+  expect(await again).toContain('allow');
+});
+
+it('a button does nothing after an hour, or after a change of the settings', async () => {
+  const old = await useWebhook();
+  const { buttons } = await useWebhook({ 'notify-text': true });
+  expect(await press(old.buttons[0])).toBe(403);
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000 });
+  expect(await press(buttons[0])).toBe(403);
+});
+
+it('ntfy gets the command on request, a cut one can only be denied, and the answer comes through a second topic', async () => {
+  const reconnects = stopTimers(5000);
+  await configure({ 'notify-ntfy': `${server.url}/${TOPIC}`, 'notify-ntfy-token': 'tk_mine', 'notify-buttons': 'ntfy', 'notify-text': true });
+  await server.next();
+  (await server.nextStream()).destroy();
+  for (const fire of await reconnects(1)) fire();
+  const agent = ask('long', `${'echo fine\n'.repeat(5)}rm -r work`);
+  const { headers, body, json } = await server.next();
+  expect(json).toMatchObject({ topic: TOPIC, message: expect.stringContaining('echo fine\n…') as string, actions: [{ label: 'Deny', url: `${server.url}/${TOPIC}-answers` }] });
+  expect([headers.authorization, body.includes('tk_mine')]).toEqual(['Bearer tk_mine', false]);
+  const stream = await server.nextStream();
+  expect(stream.req.url).toBe(`/${TOPIC}-answers/raw?since=5m`);
+  stream.write(`allow\n{"token":"${'x'.repeat(43)}"}\n`);
+  for (const character of json.actions[0]!.body) stream.write(character);
+  expect(await agent).toContain('deny');
+});
+
+it('a finished and a failed turn notify once, but old and cancelled ones do not', async () => {
+  await useWebhook({ 'notify-text': true });
+  await tell('old', ['run.started', 'run.finished'], {}, Date.now() - 3_600_000);
+  await tell('old-ask', ['attention.requested'], { kind: 'permission' }, Date.now() - 3_600_000);
+  await tell('stopped', ['run.started', 'run.cancelled']);
+  await tell('done', ['run.started', 'run.finished'], { summary: 'All \u202egreen\u0000' });
+  expect((await server.next()).json).toMatchObject({ title: 'done: your turn', text: 'Codex finished after 0 s.\nAll \\u202egreen\\u0000', buttons: [] });
+  await tell('done', ['progress.status']);
+  await tell('script', ['run.started', 'run.failed', 'session.ended']);
+  expect((await server.next()).json.title).toBe('script failed');
+});
+
+it('a session stays silent if a person reacts within the delay, or if its state is not in notify-on', async () => {
+  await useWebhook({ 'notify-delay-ms': 12_345, 'notify-on': ['your-turn'] });
+  const delays = stopTimers(12_345);
+  await tell('broken', ['run.started', 'run.failed']);
+  await tell('quick', ['run.started', 'run.finished']);
+  await tell('slow', ['run.started', 'run.finished']);
+  const timers = await delays(2);
+  await tell('quick', ['run.started']);
+  await untilState('quick', 'working');
+  for (const fire of timers) fire();
+  expect((await server.next()).json.session).toBe('slow');
+});
+
+it('quiet hours drop the end of a turn, and a question comes after them', async () => {
+  const clock = (hours: number): string => new Date(Date.now() + hours * 3_600_000).toTimeString().slice(0, 5);
+  await useWebhook({ 'notify-quiet': `${clock(-2)}-${clock(2)}` });
+  const minutes = stopTimers(60_000);
+  await tell('night', ['run.started', 'run.finished']);
+  await tell('morning', ['attention.requested'], { kind: 'permission', respond_via: ['oob'], options: [{ id: 'allow', label: 'Allow' }] });
+  const timers = await minutes(1);
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 4 * 3_600_000 });
+  for (const fire of timers) fire();
+  expect((await server.next()).json).toMatchObject({ session: 'morning', buttons: [] });
+});
+
+it('questions beyond twenty a minute wait', async () => {
+  await useWebhook();
+  const minutes = stopTimers(60_000);
+  await tell('flood', Array.from({ length: 23 }, () => 'attention.requested'), { kind: 'permission' });
+  for (let sent = 0; sent < 20; sent += 1) await server.next();
+  expect(await minutes(3)).toHaveLength(3);
+});
+
+it('a message is sent again with the same id if the server fails', async () => {
+  await useWebhook();
+  const retries = stopTimers(5000);
+  server.statuses.push(503);
+  await tell('again', ['run.started', 'run.finished']);
+  const { body } = await server.next();
+  for (const fire of await retries(1)) fire();
+  expect((await server.next()).body).toBe(body);
+});
+
+it('a test needs the owner, follows no redirect, and reports each failure without a secret', async () => {
+  expect((await fetch(`${collector.url}/api/notifications/test`, { method: 'POST' })).status).toBe(403);
+  server.statuses.push(307);
+  expect(await configure({ 'notify-ntfy': `${server.url}/${TOPIC}`, 'notify-command': ['no-such-program'] })).toEqual({
+    results: [
+      { channel: 'ntfy', error: `${new URL(server.url).host} answered 307. Check notify-ntfy and notify-ntfy-token` },
+      { channel: 'command', error: expect.stringContaining('no-such-program was not found') as string },
+    ],
+  });
+  expect(await configure({ 'notify-quiet': 'night' })).toMatchObject({ error: 'invalid-value' });
+});
+
+it.skipIf(process.platform === 'win32').each([['linux', 'notify-send'], ['darwin', 'osascript'], ['win32', 'powershell.exe']] as const)('the desktop program gets words of agents as data, and no token: %s', async (platform, program) => {
+  await writeFile(home.file(program), '#!/bin/sh\nprintf "%s\\n" "$*" "$NOTIFY_TITLE$AEP_TOKEN" > "$0.out"\n', { mode: 0o755 });
+  vi.stubEnv('PATH', home.path);
+  vi.stubEnv('AEP_TOKEN', 'secret');
+  const [desktop] = channelsOf({ ...DEFAULTS, 'notify-desktop': true }, platform);
+  await desktop?.send({ ...note('test', '-u "$(evil)', '<b>\\074'), text: 'content' }, new AbortController().signal);
+  const [args, title] = (await readFile(home.file(`${program}.out`), 'utf8')).split('\n');
+  expect(title).toBe('-u "$(evil)');
+  expect(args).toEqual(platform === 'linux' ? '--app-name=aepkit -- -u "$(evil) &lt;b&gt;\\\\074' : expect.not.stringContaining('evil'));
+});
+
+it('quiet hours include their start but not their end, also across midnight', () => {
+  const quiet = (hours: string | undefined): number[] => [0, 6, 7, 12, 22].filter((hour) => isQuietTime(hours, new Date(2026, 0, 1, hour)));
+  expect(['22:00-07:00', '07:00-22:00', undefined].map(quiet)).toEqual([[0, 6, 22], [7, 12], []]);
+});
+
+it.each<[string, Partial<CollectorValues>]>([
+  ['notify-on can list only', { 'notify-on': ['done'] }],
+  ['notify-ntfy must be the URL of a topic', { 'notify-ntfy': 'https://ntfy' }],
+  ['notify-ntfy must use https', { 'notify-ntfy': `http://ntfy.example/${TOPIC}`, 'notify-buttons': 'ntfy' }],
+  ['notify-ntfy needs a topic of at least 16', { 'notify-ntfy': 'https://ntfy.example/TOPIC', 'notify-buttons': 'ntfy' }],
+  ['notify-ntfy-token must be', { 'notify-ntfy-token': 'tk_a\nHost: other' }],
+  ['notify-buttons needs a topic', { 'notify-buttons': 'ntfy' }],
+  ['notify-buttons needs an address', { 'notify-buttons': 'public-url' }],
+  ['notify-webhook must be an http', { 'notify-webhook': 'https://me:password@example.com' }],
+  ['notify-webhook-secret must have', { 'notify-webhook': 'https://example.com', 'notify-webhook-secret': 'whsec_SECRET' }],
+])('invalid settings are rejected: %s', (message, values) => {
+  expect(() => checkNotifySettings({ ...DEFAULTS, ...values })).toThrow(message);
+});
