@@ -15,7 +15,8 @@ const SCRIPTS = {
 }
 complete -o default -F _aep aep`,
   zsh: `_aep() {
-  local -a found=(\${(f)"$(aep completion zsh --word="$PREFIX" -- "\${(@)words[1,CURRENT-1]}" 2>/dev/null)"})
+  # Aliases do not apply here, but the first word is expanded already.
+  local -a found=(\${(f)"$(\${(Q)~words[1]} completion zsh --word="$PREFIX" -- "\${(@)words[1,CURRENT-1]}" 2>/dev/null)"})
   found=("\${(@)found/$'\\t'/:}")
   _describe -V aep found || _files
 }
