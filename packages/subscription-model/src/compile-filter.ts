@@ -1,14 +1,28 @@
-import { EnvelopeError, parseJson, type JsonValue } from '@aepkit/envelope';
+import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
+import { ignoreErrors, isObject, resolveLimits } from '@aepkit/envelope/internal';
 
-import { isDeliveryMode, type DeliveryMode } from './delivery-mode.js';
 import { FilterError } from './errors.js';
-import { explainClauses } from './explanation.js';
-import { CRITERIA, FILTER_FIELDS, type FilterField, type FilterSource } from './filter-source.js';
-import { clauseMatches, type Filter, type FilterClause } from './filter.js';
-import { measureJson } from './measure-json.js';
-import { MAX_DEPTH, filterBounds, type FilterBounds, type FilterLimits } from './limits.js';
-import type { Routable } from './message.js';
-import { compilePattern, type TypePattern } from './type-pattern.js';
+import { clauseMatches, CRITERIA, explainClauses, type Filter, FILTER_FIELDS, type FilterClause, type FilterField, type FilterSource } from './filter.js';
+import { isDeliveryMode, MAX_DEPTH, type Routable } from './message.js';
+import { compilePattern, patternIssue, type TypePattern } from './type-pattern.js';
+
+/** Limits of a filter. Each is a positive integer or `Infinity`. */
+export interface FilterLimits {
+  /** Maximum size as JSON text in bytes, including ignored fields. Default: 64 KiB. */
+  readonly maxFilterBytes?: number;
+  /** Maximum number of values in all fields. Default: 1,000. */
+  readonly maxValues?: number;
+  /** Maximum number of segments in a type pattern. Default: 32. */
+  readonly maxSegments?: number;
+}
+
+/** {@link FilterLimits} with defaults. */
+type FilterBounds = Required<FilterLimits>;
+
+/** Adds defaults. Throws RangeError. */
+export function filterBounds(limits: FilterLimits): FilterBounds {
+  return resolveLimits(limits, { maxFilterBytes: 65_536, maxValues: 1_000, maxSegments: 32 });
+}
 
 /** Options of {@link compileFilter}. */
 export interface CompileOptions extends FilterLimits {
@@ -26,16 +40,27 @@ export interface CompileOptions extends FilterLimits {
  * filter.matches(message);
  */
 export function compileFilter(value: unknown, options: CompileOptions = {}): Filter {
-  const bounds = filterBounds(options);
   if (!isPlainObject(value)) throw new FilterError('not-an-object', '$', 'a filter must be an object');
-  // Copy the filter first, so that later changes by the caller have no effect.
-  const { source, bytes } = copyOf(value, bounds);
-  const lenient = options.lenient ?? false;
-  const counter = { left: bounds.maxValues };
-  const clauses = FILTER_FIELDS.flatMap((field) => clauseOf(source, field, bounds, counter, lenient) ?? []);
+  // The text is a copy, so later changes by the caller have no effect.
+  const text = ignoreErrors(() => JSON.stringify(value));
+  if (text === undefined) throw new FilterError('too-deep', '$', `a filter must be JSON with at most ${MAX_DEPTH} levels`);
+  return parseFilter(text, options);
+}
+
+/**
+ * Like {@link compileFilter} for JSON text. Rejects duplicate members, half surrogate pairs and invalid UTF-8.
+ *
+ * @throws {@link FilterError}; RangeError for an invalid limit
+ */
+export function parseFilter(text: string | Uint8Array, options: CompileOptions = {}): Filter {
+  const compiling = { ...filterBounds(options), lenient: options.lenient ?? false, values: 0 };
+  const source = deepFreeze(readJson(text, compiling.maxFilterBytes));
+  if (!isObject(source)) throw new FilterError('not-an-object', '$', 'a filter must be an object');
+  const clauses = FILTER_FIELDS.filter((field) => Object.hasOwn(source, field)).map((field) => clauseOf(field, source[field], compiling));
   const fromCursor = optionOf(source, 'from_cursor');
-  const mode = modeOf(optionOf(source, 'delivery_mode'));
-  if (!lenient && !clauses.some(({ field }) => CRITERIA.includes(field))) {
+  const mode = optionOf(source, 'delivery_mode') ?? 'best_effort';
+  if (!isDeliveryMode(mode)) throw new FilterError('unknown-mode', '$.delivery_mode', 'delivery_mode must be best_effort, at_least_once or replayable');
+  if (!compiling.lenient && !clauses.some(({ field }) => CRITERIA.includes(field))) {
     throw new FilterError('no-criterion', '$', 'subscription must include at least one filter criterion');
   }
   // Check types last, because patterns cost more than equality.
@@ -47,26 +72,19 @@ export function compileFilter(value: unknown, options: CompileOptions = {}): Fil
     source,
     fromCursor,
     mode,
-    bytes,
+    bytes: text.length,
   });
 }
 
-/**
- * Like {@link compileFilter} for JSON text. Rejects duplicate members, half surrogate pairs and invalid UTF-8.
- *
- * @throws {@link FilterError}; RangeError for an invalid limit
- */
-export function parseFilter(text: string | Uint8Array, options: CompileOptions = {}): Filter {
-  const { maxFilterBytes } = filterBounds(options);
-  let value: JsonValue;
+function readJson(text: string | Uint8Array, maxBytes: number): JsonValue {
   try {
-    value = parseJson(text, { maxBytes: maxFilterBytes, maxDepth: MAX_DEPTH });
-  } catch (error) {
-    if (!(error instanceof EnvelopeError)) throw error;
-    const code = error.code === 'too-large' || error.code === 'too-deep' ? error.code : 'invalid-json';
-    throw new FilterError(code, error.path, 'the filter is not valid JSON', { cause: error });
+    return parseJson(text, { maxBytes, maxDepth: MAX_DEPTH });
+  } catch (cause) {
+    if (!(cause instanceof EnvelopeError)) throw cause;
+    if (cause.code === 'too-large') throw new FilterError(cause.code, '$', `a filter has more than ${maxBytes} bytes`, { cause });
+    if (cause.code === 'too-deep') throw new FilterError(cause.code, '$', `a filter has more than ${MAX_DEPTH} levels`, { cause });
+    throw new FilterError('invalid-json', cause.path, 'the filter is not valid JSON', { cause });
   }
-  return compileFilter(value, options);
 }
 
 /** Returns whether an event matches a filter, compiled or not. An empty filter matches nothing (§2.2). Throws {@link FilterError}. */
@@ -78,53 +96,24 @@ function isCompiled(filter: Filter | FilterSource): filter is Filter {
   return typeof filter.matches === 'function';
 }
 
-function copyOf(value: object, { maxFilterBytes }: FilterBounds): { readonly source: Record<string, JsonValue>; readonly bytes: number } {
-  const measured = measureJson(value, maxFilterBytes, MAX_DEPTH);
-  if (measured === 'too-deep') throw new FilterError('too-deep', '$', `a filter has more than ${MAX_DEPTH} levels`);
-  if (measured > maxFilterBytes) throw new FilterError('too-large', '$', `a filter has more than ${maxFilterBytes} bytes`);
-  return { source: deepFreeze(JSON.parse(JSON.stringify(value)) as Record<string, JsonValue>), bytes: measured };
-}
-
-function clauseOf(
-  source: Readonly<Record<string, JsonValue>>,
-  field: FilterField,
-  bounds: FilterBounds,
-  counter: { left: number },
-  lenient: boolean,
-): FilterClause | undefined {
-  if (!Object.hasOwn(source, field)) return undefined;
-  const given = source[field];
-  const path = `$.${field}`;
-  const list = Array.isArray(given) ? given : [given];
-  if (list.length === 0) throw new FilterError('empty-list', path, `${field} is an empty array`);
-  counter.left -= list.length;
-  if (counter.left < 0) throw new FilterError('too-many-values', path, `a filter has more than ${bounds.maxValues} values`);
+/** `compiling.values` counts the values of all fields so far. */
+function clauseOf(field: FilterField, given: unknown, compiling: Required<CompileOptions> & { values: number }): FilterClause {
+  const { maxValues, maxSegments, lenient } = compiling;
+  const list = [given].flat();
+  if (list.length === 0) throw new FilterError('empty-list', `$.${field}`, `${field} is an empty array`);
+  compiling.values += list.length;
+  if (compiling.values > maxValues) throw new FilterError('too-many-values', `$.${field}`, `a filter has more than ${maxValues} values`);
   const values = new Set<string>();
   const patterns = new Map<string, TypePattern>();
   for (const [at, item] of list.entries()) {
-    const place = Array.isArray(given) ? `${path}[${at}]` : path;
-    if (typeof item !== 'string') throw new FilterError('invalid-value', place, `${field} takes a string or an array of strings`);
-    if (field !== 'types') values.add(item);
-    else addPattern(item, place, bounds, lenient, values, patterns);
+    const path = Array.isArray(given) ? `$.${field}[${at}]` : `$.${field}`;
+    if (typeof item !== 'string') throw new FilterError('invalid-value', path, `${field} takes a string or an array of strings`);
+    if (field === 'types' && lenient && patternIssue(item) !== undefined) continue;
+    const pattern = field === 'types' ? compilePattern(item, { maxSegments, path }) : undefined;
+    if (pattern !== undefined && item.includes('*')) patterns.set(item, pattern);
+    else values.add(item);
   }
   return { field, values, patterns: Object.freeze([...patterns.values()]) };
-}
-
-function addPattern(
-  text: string,
-  path: string,
-  { maxSegments }: FilterBounds,
-  lenient: boolean,
-  values: Set<string>,
-  patterns: Map<string, TypePattern>,
-): void {
-  try {
-    const pattern = compilePattern(text, { maxSegments, path });
-    if (text.includes('*')) patterns.set(text, pattern);
-    else values.add(text);
-  } catch (error) {
-    if (!(lenient && error instanceof FilterError && error.code === 'invalid-pattern')) throw error;
-  }
 }
 
 function optionOf(source: Readonly<Record<string, JsonValue>>, name: string): string | undefined {
@@ -132,12 +121,6 @@ function optionOf(source: Readonly<Record<string, JsonValue>>, name: string): st
   const value = source[name];
   if (typeof value !== 'string') throw new FilterError('invalid-value', `$.${name}`, `${name} takes a string`);
   return value;
-}
-
-function modeOf(text: string | undefined): DeliveryMode {
-  if (text === undefined) return 'best_effort';
-  if (isDeliveryMode(text)) return text;
-  throw new FilterError('unknown-mode', '$.delivery_mode', 'delivery_mode is best_effort, at_least_once or replayable');
 }
 
 function isPlainObject(value: unknown): value is object {

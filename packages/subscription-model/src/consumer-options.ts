@@ -1,60 +1,79 @@
-import type { Timers } from './clock.js';
-import { systemTimers } from './clock.js';
-import type { ConsumerItem } from './consumer-item.js';
-import { bound, DEFAULT_MAX_MESSAGE_BYTES } from './limits.js';
-import { idsOf } from './producer-options.js';
+import type { JsonValue } from '@aepkit/envelope';
+import { resolveLimits } from '@aepkit/envelope/internal';
+
+import type { ConsumerSubscription } from './consumer-subscription.js';
+import type { MessageError, WireError } from './errors.js';
+import type { DeliveryMode, Message } from './message.js';
+import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
 /** Additional size of a delivered event compared with the published one. */
 const ADDED_BYTES = 65_536;
 
 /** Options of a {@link SubscriptionConsumer}. Limits are positive integers or `Infinity`. */
-export interface ConsumerOptions {
-  /** `source` of the messages of this consumer, for example `agent:researcher`. */
-  readonly source: string;
+export interface ConsumerOptions extends PeerOptions {
   /** `target` of its requests, for example `memory:main`. Default: none. */
   readonly target?: string;
   /** Sends the text of one message. */
   readonly send: (text: string) => unknown;
   /** Called for everything that happens. */
   readonly onItem: (item: ConsumerItem) => void;
-  /** Time between heartbeats in milliseconds. 0 turns them off. They are only sent if the producer wants them too. Default: 0. */
-  readonly heartbeatIntervalMs?: number;
   /** Maximum number of event ids that are remembered to detect duplicates. Default: 10,000. */
   readonly maxRemembered?: number;
   /** Maximum number of events that are not processed yet. Default: 1,024. */
   readonly maxPending?: number;
-  /** Maximum size of a message in bytes. Default: 1 MiB, plus 64 KiB for fields that a producer adds. */
-  readonly maxMessageBytes?: number;
-  /** Clock in milliseconds since 1970. Default: `Date.now`. */
-  readonly now?: () => number;
-  /** Creates ids of messages and, with the prefix `sess_`, of sessions. Default: `evt_` and a ULID. */
-  readonly createId?: () => string;
-  /** Default: the global timers. */
-  readonly timers?: Timers;
 }
 
 /** {@link ConsumerOptions} with defaults. */
-export interface ConsumerSettings extends Required<Omit<ConsumerOptions, 'target'>> {
-  readonly target: string | undefined;
-}
+export type ConsumerSettings = ConsumerOptions & Required<Omit<ConsumerOptions, 'target'>>;
 
 /** Adds defaults. Throws RangeError or TypeError. */
 export function resolveConsumerOptions(options: ConsumerOptions): ConsumerSettings {
-  if (typeof options.source !== 'string' || options.source === '') throw new TypeError('source must be a string that is not empty');
-  const now = options.now ?? Date.now;
-  const heartbeatIntervalMs = options.heartbeatIntervalMs ?? 0;
-  if (!(Number.isSafeInteger(heartbeatIntervalMs) && heartbeatIntervalMs >= 0)) throw new RangeError('heartbeatIntervalMs must be an integer, 0 or more');
-  return {
-    source: options.source,
-    target: options.target,
-    send: options.send,
-    onItem: options.onItem,
-    heartbeatIntervalMs,
-    maxRemembered: bound('maxRemembered', options.maxRemembered ?? 10_000),
-    maxPending: bound('maxPending', options.maxPending ?? 1_024),
-    maxMessageBytes: bound('maxMessageBytes', options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES + ADDED_BYTES),
-    now,
-    createId: options.createId ?? idsOf(now),
-    timers: options.timers ?? systemTimers,
-  };
+  return { ...options, ...resolvePeerOptions(options, ADDED_BYTES), ...resolveLimits(options, { maxRemembered: 10_000, maxPending: 1_024 }) };
 }
+
+/** An event to process. In modes above `best_effort`, call `processed` afterwards. */
+export interface EventItem {
+  readonly type: 'event';
+  readonly message: Message;
+  /** The message as received. Contains exact numbers above 2^53: use `parseJson` of `@aepkit/envelope` to read them. */
+  readonly text: string;
+  /** The active subscriptions that match the event. The message does not name them (S-O25). */
+  readonly subscriptions: readonly ConsumerSubscription[];
+  /** Delivery mode of this event (§4). */
+  readonly mode: DeliveryMode;
+  /** Opaque position after the event (§5), or `undefined` if the transport has no cursors. */
+  readonly cursor: string | undefined;
+}
+
+/** Something that happened at a consumer. */
+export type ConsumerItem =
+  | EventItem
+  /** The session is ready (C2). */
+  | { readonly type: 'ready'; readonly sessionId: string; readonly capabilities: JsonValue }
+  /** The subscription is active. `resumed`: it existed in an earlier session. `gap`: there was no cursor, so events may be missing. */
+  | { readonly type: 'created'; readonly subscription: ConsumerSubscription; readonly resumed: boolean; readonly gap: boolean }
+  | { readonly type: 'rejected'; readonly subscription: ConsumerSubscription; readonly error: WireError; readonly resumed: boolean }
+  /** The producer has confirmed a cancellation. */
+  | { readonly type: 'cancelled'; readonly subscription: ConsumerSubscription }
+  /** The subscription has expired. `reason` is set if that was not because of its lifetime. */
+  | { readonly type: 'expired'; readonly subscription: ConsumerSubscription; readonly reason: string | undefined }
+  /** An event that was delivered before. It is acknowledged again if it was processed (C4). */
+  | { readonly type: 'duplicate'; readonly message: Message }
+  /** An event without an active subscription, sent before the subscription ended (§3.4, §3.5). It is acknowledged. */
+  | { readonly type: 'late'; readonly message: Message }
+  /** An event above `maxPending`. It is not acknowledged, so the producer sends it again. */
+  | { readonly type: 'postponed'; readonly message: Message }
+  /** The replay is complete (C4). */
+  | { readonly type: 'replayed'; readonly fromCursor: string | undefined; readonly toCursor: string | undefined; readonly count: number | undefined }
+  /** An event will be sent again (C4). */
+  | { readonly type: 'redelivered'; readonly eventId: string; readonly attempt: number | undefined }
+  /** The producer has given up on an event (C5). */
+  | { readonly type: 'dead-letter'; readonly eventId: string; readonly subscription: ConsumerSubscription | undefined; readonly error: WireError }
+  /** The producer has rejected one of our messages. */
+  | { readonly type: 'refused'; readonly messageId: string | undefined; readonly error: WireError }
+  /** The session and all its subscriptions have ended (§6). `open` requests them again. */
+  | { readonly type: 'session-ended'; readonly state: 'closed' | 'error'; readonly reason: string | undefined; readonly error: WireError | undefined }
+  /** A control message that is not valid here or now. */
+  | { readonly type: 'ignored'; readonly message: Message }
+  /** The received data is not a message. */
+  | { readonly type: 'bad'; readonly error: MessageError | undefined; readonly detail: string };

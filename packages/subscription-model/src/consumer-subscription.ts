@@ -1,17 +1,11 @@
-import type { DeliveryMode } from './delivery-mode.js';
 import type { Filter } from './filter.js';
-import type { Message } from './message.js';
+import type { DeliveryMode, Message } from './message.js';
 
 /**
  * State of a subscription at its consumer (§3). `waiting`: not requested yet, because the session is not ready. `ended`: its session has
  * ended, and the next one requests it again. `rejected`, `cancelled` and `expired` are final.
  */
 export type ConsumerSubscriptionState = 'waiting' | 'requested' | 'active' | 'rejected' | 'cancelled' | 'expired' | 'ended';
-
-interface Tracked {
-  readonly cursor: string;
-  done: boolean;
-}
 
 /** A subscription of a consumer. Created by `SubscriptionConsumer.subscribe`. */
 export interface ConsumerSubscription {
@@ -41,21 +35,17 @@ export class TrackedSubscription implements ConsumerSubscription {
   established = false;
   /** Whether it was requested again without a cursor, so events may be missing. */
   gap = false;
-  readonly #tracked = new Map<string, Tracked>();
-  #cursor: string | undefined;
+  readonly #tracked = new Map<string, { readonly cursor: string; done: boolean }>();
+  cursor: string | undefined;
   #sequence = -1;
   readonly #maxTracked: number;
   /** Whether events arrived that could not be tracked. The cursor then stays before the first of them until the subscription is requested again. */
-  #overflown = false;
+  #hasOverflowed = false;
 
   constructor(filter: Filter, maxTracked: number) {
     this.filter = filter;
     this.#maxTracked = maxTracked;
-    this.#cursor = filter.fromCursor;
-  }
-
-  get cursor(): string | undefined {
-    return this.#cursor;
+    this.cursor = filter.fromCursor;
   }
 
   get isFinal(): boolean {
@@ -64,12 +54,12 @@ export class TrackedSubscription implements ConsumerSubscription {
 
   /** Sets the cursor at which live delivery starts. */
   startAt(cursor: string | undefined): void {
-    this.#overflown = false;
-    this.#cursor ??= cursor;
+    this.#hasOverflowed = false;
+    this.cursor ??= cursor;
   }
 
   /** Records a delivered event. Events older than the newest one belong to the replay of another subscription. */
-  given({ id, delivery }: Message, done: boolean): void {
+  track({ id, delivery }: Message, done: boolean): void {
     if (this.#tracked.has(id)) {
       if (done) this.settled(id);
       return;
@@ -77,8 +67,8 @@ export class TrackedSubscription implements ConsumerSubscription {
     const { sequence, cursor } = delivery ?? {};
     // An event without a cursor cannot be requested again, and may have arrived before one that can.
     if (cursor === undefined) return;
-    this.#overflown ||= this.#tracked.size >= this.#maxTracked;
-    if (this.#overflown) return;
+    this.#hasOverflowed ||= this.#tracked.size >= this.#maxTracked;
+    if (this.#hasOverflowed) return;
     if (sequence !== undefined && sequence < this.#sequence) return;
     this.#sequence = sequence ?? this.#sequence;
     this.#tracked.set(id, { cursor, done });
@@ -97,7 +87,7 @@ export class TrackedSubscription implements ConsumerSubscription {
     for (const [id, { cursor, done }] of this.#tracked) {
       if (!done) return;
       this.#tracked.delete(id);
-      this.#cursor = cursor;
+      this.cursor = cursor;
     }
   }
 }

@@ -1,22 +1,24 @@
-import { agreedHeartbeat, heartbeatOf, memberOf, textOf } from './capabilities.js';
-import { Clock } from './clock.js';
+import { decodeUtf8, type JsonValue } from '@aepkit/envelope';
+import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/envelope/internal';
+
 import { compileFilter } from './compile-filter.js';
-import type { EventItem } from './consumer-item.js';
-import { resolveConsumerOptions, type ConsumerOptions, type ConsumerSettings } from './consumer-options.js';
-import { TrackedSubscription, type ConsumerSubscription } from './consumer-subscription.js';
-import { deliveryReport } from './delivery-report.js';
-import { isControlType } from './control-type.js';
-import { isDeliveryMode } from './delivery-mode.js';
-import { ConsumerError, MessageError } from './errors.js';
-import { EventReceiver } from './event-receiver.js';
-import type { FilterSource } from './filter-source.js';
-import { Heartbeat } from './heartbeat.js';
-import { MESSAGE_VERSION, type Message } from './message.js';
-import { acknowledgement, messageMaker, refusal, type Outgoing } from './outgoing.js';
-import { parseMessage } from './parse-message.js';
-import { isFinal, nextSessionState, type SessionState } from './session-state.js';
-import { SubscriptionList } from './subscription-list.js';
-import { readWireError, wireError, type WireError } from './wire-error.js';
+import { type ConsumerItem, type ConsumerOptions, type ConsumerSettings, type EventItem, resolveConsumerOptions } from './consumer-options.js';
+import { type ConsumerSubscription, type ConsumerSubscriptionState, TrackedSubscription } from './consumer-subscription.js';
+import { ConsumerError, MessageError, readWireError, wireError, type WireError } from './errors.js';
+import type { FilterSource } from './filter.js';
+import { isControlType, isDeliveryMode, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
+import {
+  agreedHeartbeat,
+  createMessage,
+  type Heartbeat,
+  type Incoming,
+  isFinal,
+  nextSessionState,
+  type Outgoing,
+  rejectionMessage,
+  type SessionState,
+  startHeartbeat,
+} from './peer.js';
 
 /**
  * The consumer side of the protocol: a session with its subscriptions, duplicates, acknowledgements and cursors (§3 to §5, C2 to C6).
@@ -34,20 +36,19 @@ import { readWireError, wireError, type WireError } from './wire-error.js';
  */
 export class SubscriptionConsumer {
   readonly #settings: ConsumerSettings;
-  readonly #clock: Clock;
-  readonly #make: (outgoing: Outgoing) => Message;
-  readonly #receiver: EventReceiver;
-  readonly #subscriptions = new SubscriptionList();
+  /** Ids of the latest events, to detect duplicates (C4). */
+  readonly #seen: BoundedMap<true>;
+  /** Those of them that were passed on, but are not processed yet. */
+  readonly #pending = new Set<string>();
+  readonly #subscriptions = new Set<TrackedSubscription>();
   #state: SessionState = 'closed';
   #sessionId: string | undefined;
   #heartbeat: Heartbeat | undefined;
-  readonly #waiting: (() => void)[] = [];
+  readonly #sessionEnd = new Wakeup();
 
   constructor(options: ConsumerOptions) {
     this.#settings = resolveConsumerOptions(options);
-    this.#clock = new Clock(this.#settings.now, this.#settings.timers);
-    this.#make = messageMaker(this.#settings.source, this.#settings.createId, this.#settings.now);
-    this.#receiver = new EventReceiver(this.#subscriptions, this.#settings);
+    this.#seen = new BoundedMap(this.#settings.maxRemembered, { onEvict: (_, id) => this.#pending.delete(id) });
   }
 
   /** State of the session. `closed` before the first one. */
@@ -91,7 +92,7 @@ export class SubscriptionConsumer {
 
   /** Cancels a subscription (§3.4). Events that were already sent arrive as `late`. Throws {@link ConsumerError} `unknown-subscription`. */
   cancel(handle: ConsumerSubscription): void {
-    const subscription = this.#subscriptions.find((one) => one === handle);
+    const subscription = [...this.#subscriptions].find((one) => one === handle);
     if (subscription === undefined) throw new ConsumerError('unknown-subscription', 'the subscription has ended or belongs to another consumer');
     const { state } = subscription;
     subscription.state = 'cancelled';
@@ -104,7 +105,9 @@ export class SubscriptionConsumer {
   /** Call this after you processed an event. Acknowledges it if its mode requires that (C4), and moves the cursors. */
   processed({ message, mode }: EventItem): void {
     if (mode === 'best_effort') return;
-    this.#receiver.processed(message.id);
+    this.#pending.delete(message.id);
+    this.#seen.set(message.id, true);
+    for (const subscription of this.#subscriptions) subscription.settled(message.id);
     this.#acknowledge(message);
   }
 
@@ -114,13 +117,13 @@ export class SubscriptionConsumer {
    */
   reject({ message, mode }: EventItem, error: WireError): void {
     if (mode === 'best_effort') return;
-    this.#receiver.refused(message.id);
-    this.#refuse(message.id, error);
+    this.#pending.delete(message.id);
+    this.#seen.delete(message.id);
+    this.#send(rejectionMessage(message.id, error));
   }
 
   /** Handles a message of the producer. Errors in it are answered and passed to `onItem`, never thrown. */
-  receive(input: string | Uint8Array | { readonly bad: string }): void {
-    this.#clock.catchUp();
+  receive(input: Incoming): void {
     if (typeof input === 'object' && 'bad' in input) {
       this.#settings.onItem({ type: 'bad', error: undefined, detail: input.bad });
       return;
@@ -132,41 +135,51 @@ export class SubscriptionConsumer {
       if (!(error instanceof MessageError)) throw error;
       const { id, type } = error.parts;
       // Rejecting a rejection would never end.
-      if (type?.startsWith('event.') !== true) this.#refuse(id, wireError(error.wireCode, error.message, { reason: error.code }));
+      if (type?.startsWith('event.') !== true) this.#send(rejectionMessage(id, wireError(error.wireCode, error.message, { reason: error.code })));
       this.#settings.onItem({ type: 'bad', error, detail: error.message });
       return;
     }
     this.#heartbeat?.heard();
     // An event can name the session in which it occurred, so its session id is not checked (S-O27).
-    if (!isControlType(message.type)) this.#event(message, input);
+    if (!isControlType(message.type)) this.#settings.onItem(this.#event(message, input));
     else if (message.session_id !== undefined && message.session_id !== this.#sessionId) this.#settings.onItem({ type: 'ignored', message });
     else if (!this.#control(message)) this.#settings.onItem({ type: 'ignored', message });
   }
 
   /** Resolves when the session has ended. */
   whenOver(): Promise<void> {
-    return new Promise((resolve) => {
-      if (isFinal(this.#state)) resolve();
-      else this.#waiting.push(resolve);
-    });
+    return isFinal(this.#state) ? Promise.resolve() : this.#sessionEnd.wait();
   }
 
   /** Call this if the transport has closed. The next `open` resumes the subscriptions. */
   disconnected(): void {
-    this.#over('disconnected', undefined, undefined);
+    this.#endSession('disconnected', undefined, undefined);
   }
 
   /** Closes the session (C2) and all its subscriptions (§6). */
   close(reason = 'done'): void {
     if (isFinal(this.#state)) return;
     this.#send({ type: 'session.closed', payload: { session_id: this.#sessionId ?? '', reason } });
-    this.#over('closed', reason, undefined);
+    this.#endSession('closed', reason, undefined);
   }
 
-  #event(message: Message, input: string | Uint8Array): void {
-    const { item, acknowledge } = this.#receiver.take(message, input);
-    if (acknowledge) this.#acknowledge(message);
-    this.#settings.onItem(item);
+  /** Passes an event on once, only for active subscriptions, and at most `maxPending` at a time (C4). */
+  #event(message: Message, input: string | Uint8Array): ConsumerItem {
+    const { mode = 'best_effort', cursor } = message.delivery ?? {};
+    const needsAck = mode !== 'best_effort';
+    const isDuplicate = this.#seen.has(message.id);
+    const isPending = this.#pending.has(message.id);
+    const subscriptions = [...this.#subscriptions].filter(({ state, filter }) => state === 'active' && filter.matches(message));
+    // A duplicate may be new for one of these subscriptions, so its cursor must move past it too.
+    for (const subscription of subscriptions) subscription.track(message, isDuplicate ? !isPending : !needsAck);
+    if (isDuplicate || subscriptions.length === 0) {
+      if (needsAck && !isPending) this.#acknowledge(message);
+      return { type: isDuplicate ? 'duplicate' : 'late', message };
+    }
+    if (needsAck && this.#pending.size >= this.#settings.maxPending) return { type: 'postponed', message };
+    this.#seen.set(message.id, true);
+    if (needsAck) this.#pending.add(message.id);
+    return { type: 'event', message, text: typeof input === 'string' ? input : decodeUtf8(input), subscriptions, mode, cursor };
   }
 
   /** Handles a control message. Returns whether it was valid here and now. */
@@ -179,31 +192,33 @@ export class SubscriptionConsumer {
       case 'session.heartbeat':
         return true;
       case 'session.closed':
-        return this.#over('closed', textOf(payload, 'reason'), undefined);
+        return this.#endSession('closed', ownString(payload, 'reason'), undefined);
       case 'session.error':
-        return this.#over('error', undefined, readWireError(memberOf(payload, 'error')));
+        return this.#endSession('error', undefined, readWireError(own(payload, 'error')));
       case 'subscription.created':
         return this.#created(message);
       case 'subscription.rejected':
-        return this.#rejected(this.#subscriptions.requested(message), readWireError(memberOf(payload, 'error')));
+        return this.#rejected(this.#answered(message), readWireError(own(payload, 'error')));
       case 'subscription.cancelled':
       case 'subscription.expired':
         return this.#ended(message);
       case 'event.replayed':
+        onItem({ type: 'replayed', fromCursor: ownString(payload, 'from_cursor'), toCursor: ownString(payload, 'to_cursor'), count: ownNumber(payload, 'events_replayed') });
+        return true;
       case 'event.redelivered':
-        onItem(deliveryReport(message));
+        onItem({ type: 'redelivered', eventId: ownString(payload, 'original_event_id') ?? '', attempt: ownNumber(payload, 'attempt') });
         return true;
       case 'event.dead_lettered': {
-        const eventId = textOf(payload, 'original_event_id') ?? '';
-        const subscription = this.#subscriptions.withId(textOf(payload, 'subscription_id'));
+        const eventId = ownString(payload, 'original_event_id') ?? '';
+        const subscription = this.#named(payload);
         subscription?.settled(eventId);
-        onItem({ type: 'dead-letter', eventId, subscription, error: readWireError(memberOf(payload, 'error')) });
+        onItem({ type: 'dead-letter', eventId, subscription, error: readWireError(own(payload, 'error')) });
         return true;
       }
       case 'event.rejected': {
-        const messageId = textOf(payload, 'acknowledged_event_id');
-        const error = readWireError(memberOf(payload, 'error'));
-        const request = this.#subscriptions.find((one) => one.requestId === messageId && one.state === 'requested');
+        const messageId = ownString(payload, 'acknowledged_event_id');
+        const error = readWireError(own(payload, 'error'));
+        const request = [...this.#subscriptions].find((one) => one.requestId === messageId && one.state === 'requested');
         if (!this.#rejected(request, error)) onItem({ type: 'refused', messageId, error });
         return true;
       }
@@ -213,23 +228,14 @@ export class SubscriptionConsumer {
   }
 
   #ready(payload: Message['payload']): boolean {
-    if (textOf(payload, 'session_id') !== this.#sessionId || nextSessionState(this.#state, 'ready') === undefined) return false;
+    if (ownString(payload, 'session_id') !== this.#sessionId || nextSessionState(this.#state, 'ready') === undefined) return false;
     this.#state = 'ready';
-    const heartbeat = agreedHeartbeat(this.#settings.heartbeatIntervalMs, heartbeatOf(payload));
-    if (heartbeat > 0) {
-      const sessionId = this.#sessionId ?? '';
-      this.#heartbeat = new Heartbeat(
-        this.#clock,
-        heartbeat,
-        () => this.#send({ type: 'session.heartbeat', payload: { session_id: sessionId } }),
-        () => this.#over('error', undefined, wireError('session_timeout', 'three heartbeats are missing')),
-      );
-    }
-    this.#settings.onItem({
-      type: 'ready',
-      sessionId: this.#sessionId ?? '',
-      capabilities: (memberOf(payload, 'capabilities') as Message['payload'] | undefined) ?? null,
-    });
+    const { timers, heartbeatIntervalMs, onItem } = this.#settings;
+    const sessionId = this.#sessionId ?? '';
+    const intervalMs = agreedHeartbeat(heartbeatIntervalMs, payload);
+    const beat = (): void => this.#send({ type: 'session.heartbeat', payload: { session_id: sessionId } });
+    if (intervalMs > 0) this.#heartbeat = startHeartbeat(timers, intervalMs, beat, (error) => this.#endSession('error', undefined, error));
+    onItem({ type: 'ready', sessionId, capabilities: own(payload, 'capabilities') ?? null });
     for (const subscription of this.#subscriptions) {
       if (subscription.state === 'waiting' || subscription.state === 'ended') this.#request(subscription);
     }
@@ -249,55 +255,62 @@ export class SubscriptionConsumer {
 
   #created(message: Message): boolean {
     const { payload } = message;
-    const subscription = this.#subscriptions.requested(message);
-    const id = textOf(payload, 'subscription_id');
+    const subscription = this.#answered(message);
+    const id = ownString(payload, 'subscription_id');
     if (subscription === undefined || id === undefined) return false;
     subscription.id = id;
     if (subscription.state === 'cancelled') this.#sendCancel(subscription);
     if (subscription.state !== 'requested') return true;
     subscription.state = 'active';
     subscription.established = true;
-    const mode = memberOf(payload, 'delivery_mode');
+    const mode = own(payload, 'delivery_mode');
     subscription.mode = isDeliveryMode(mode) ? mode : undefined;
-    subscription.startAt(textOf(payload, 'cursor'));
+    subscription.startAt(ownString(payload, 'cursor'));
     this.#settings.onItem({ type: 'created', subscription, resumed: subscription.resumed, gap: subscription.gap });
     return true;
   }
 
   #rejected(subscription: TrackedSubscription | undefined, error: WireError): boolean {
-    if (subscription === undefined) return false;
-    this.#finish(subscription, 'rejected');
-    this.#settings.onItem({ type: 'rejected', subscription, error, resumed: subscription.resumed });
-    return true;
+    return subscription !== undefined && this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
   }
 
   /** Handles `subscription.cancelled` and `subscription.expired`. */
   #ended({ type, payload }: Message): boolean {
-    const subscription = this.#subscriptions.withId(textOf(payload, 'subscription_id'));
+    const subscription = this.#named(payload);
     if (subscription === undefined) return false;
-    if (type === 'subscription.cancelled') {
-      this.#finish(subscription, 'cancelled');
-      this.#settings.onItem({ type: 'cancelled', subscription });
-    } else {
-      this.#finish(subscription, 'expired');
-      this.#settings.onItem({ type: 'expired', subscription, reason: textOf(payload, 'reason') });
-    }
+    return this.#finish(type === 'subscription.cancelled' ? { type: 'cancelled', subscription } : { type: 'expired', subscription, reason: ownString(payload, 'reason') });
+  }
+
+  #finish(item: ConsumerItem & { readonly type: ConsumerSubscriptionState; readonly subscription: TrackedSubscription }): true {
+    const subscription: TrackedSubscription = item.subscription;
+    if (!subscription.isFinal) subscription.state = item.type;
+    this.#subscriptions.delete(subscription);
+    this.#settings.onItem(item);
     return true;
   }
 
-  #finish(subscription: TrackedSubscription, state: 'rejected' | 'cancelled' | 'expired'): void {
-    if (!subscription.isFinal) subscription.state = state;
-    this.#subscriptions.delete(subscription);
+  /** Returns the subscription whose request a message answers (S-O20). */
+  #answered({ causation_id: cause }: Message): TrackedSubscription | undefined {
+    return [...this.#subscriptions].find(({ id, requestId }) => cause !== undefined && requestId === cause && id === undefined);
   }
 
-  #over(trigger: 'closed' | 'disconnected' | 'error', reason: string | undefined, error: WireError | undefined): true {
+  #named(payload: JsonValue): TrackedSubscription | undefined {
+    return [...this.#subscriptions].find(({ id }) => id !== undefined && id === own(payload, 'subscription_id'));
+  }
+
+  #endSession(trigger: 'closed' | 'disconnected' | 'error', reason: string | undefined, error: WireError | undefined): true {
     const state = nextSessionState(this.#state, trigger);
     if (state !== 'closed' && state !== 'error') return true;
     this.#state = state;
     this.#heartbeat?.stop();
     this.#heartbeat = undefined;
-    this.#subscriptions.endSession();
-    for (const resolve of this.#waiting.splice(0)) resolve();
+    // All subscriptions end with the session (§6). Those without a final state wait for the next one.
+    for (const subscription of this.#subscriptions) {
+      subscription.id = subscription.requestId = undefined;
+      if (subscription.isFinal) this.#subscriptions.delete(subscription);
+      else subscription.state = 'ended';
+    }
+    this.#sessionEnd.wake();
     this.#settings.onItem({ type: 'session-ended', state, reason, error });
     return true;
   }
@@ -307,18 +320,19 @@ export class SubscriptionConsumer {
   }
 
   #acknowledge({ id, delivery }: Message): void {
-    this.#send(acknowledgement(id, delivery?.cursor));
-  }
-
-  #refuse(id: string | undefined, error: WireError): void {
-    this.#send(refusal(id, error));
+    this.#send({ type: 'event.acknowledged', payload: defined({ acknowledged_event_id: id, cursor: delivery?.cursor }), causation_id: id });
   }
 
   /** Sends a message in the session, unless it has ended. */
   #send(outgoing: Outgoing, sending?: (id: string) => void): void {
     if (isFinal(this.#state)) return;
-    const message = this.#make({ target: this.#settings.target, session_id: this.#sessionId, ...outgoing });
+    const message = createMessage(this.#settings, { target: this.#settings.target, session_id: this.#sessionId, ...outgoing });
     sending?.(message.id);
     this.#settings.send(JSON.stringify(message));
   }
+}
+
+function ownNumber(payload: JsonValue, name: string): number | undefined {
+  const value = own(payload, name);
+  return typeof value === 'number' ? value : undefined;
 }

@@ -1,13 +1,12 @@
-import type { Clock } from './clock.js';
-import type { Deadline } from './deadlines.js';
-import { compareDeliveryModes, strongestMode, type DeliveryMode } from './delivery-mode.js';
+import { wireError, type WireError } from './errors.js';
 import type { StreamEntry } from './event-stream.js';
-import type { ActiveSubscription } from './producer-subscription.js';
-import { backoffMs, type RetryPolicy } from './retry-policy.js';
-import type { WireError } from './wire-error.js';
+import { type DeliveryMode, strongestMode } from './message.js';
+import { schedule } from './peer.js';
+import { retryDelayMs } from './producer-options.js';
+import type { ActiveSubscription, Session } from './producer-state.js';
 
 /** An event that was not acknowledged yet. */
-export interface Pending {
+interface Pending {
   readonly entry: StreamEntry;
   mode: DeliveryMode;
   /** Subscriptions for which it was delivered. */
@@ -17,22 +16,7 @@ export interface Pending {
   /** Number of deliveries. */
   attempts: number;
   state: 'waiting' | 'acknowledged' | 'given-up';
-  deadline: Deadline | undefined;
-}
-
-/** Functions of the owner. */
-export interface WindowActions {
-  /** Delivers the event again. Returns false if the connection accepts no data now. */
-  redeliver(pending: Pending): boolean;
-  /** Reports that an event will not be delivered again. */
-  deadLetter(pending: Pending, error: WireError | undefined): void;
-}
-
-/** Limits of a window. */
-export interface WindowBounds {
-  readonly maxUnacknowledged: number;
-  readonly maxUnacknowledgedBytes: number;
-  readonly retry: Required<RetryPolicy>;
+  cancelTimer?: () => void;
 }
 
 /**
@@ -40,52 +24,42 @@ export interface WindowBounds {
  * settled. So the acknowledged cursor never skips an event, and memory is limited.
  */
 export class DeliveryWindow {
-  readonly #bounds: WindowBounds;
-  readonly #clock: Clock;
-  readonly #actions: WindowActions;
+  readonly #session: Session;
+  readonly #onSettled: () => void;
   readonly #entries = new Map<string, Pending>();
   /** Events that were due while the connection accepted no data. */
   readonly #overdue = new Set<Pending>();
   #bytes = 0;
 
-  constructor(bounds: WindowBounds, clock: Clock, actions: WindowActions) {
-    this.#bounds = bounds;
-    this.#clock = clock;
-    this.#actions = actions;
+  /** @param onSettled called if there may be room for further events */
+  constructor(session: Session, onSettled: () => void) {
+    this.#session = session;
+    this.#onSettled = onSettled;
   }
 
   get hasRoom(): boolean {
-    const { maxUnacknowledged, maxUnacknowledgedBytes } = this.#bounds;
+    const { maxUnacknowledged, maxUnacknowledgedBytes } = this.#session.core.settings;
     return this.#entries.size < maxUnacknowledged && this.#bytes < maxUnacknowledgedBytes;
   }
 
   /** Returns the number of events that a subscription has not acknowledged. */
   pendingOf(subscription: ActiveSubscription): number {
-    let count = 0;
-    for (const { state, subscriptions } of this.#entries.values()) if (state === 'waiting' && subscriptions.has(subscription)) count += 1;
-    return count;
+    return [...this.#entries.values()].filter(({ state, subscriptions }) => state === 'waiting' && subscriptions.has(subscription)).length;
   }
 
-  /** Records a delivery. */
+  /** Records a delivery. A replay may deliver a known event for another subscription. One acknowledgement is then enough for both. */
   add(entry: StreamEntry, mode: DeliveryMode, subscriptions: readonly ActiveSubscription[]): void {
-    const { id } = entry.message;
-    const known = this.#entries.get(id);
-    if (known !== undefined) {
-      // A replay delivers the event for another subscription too. One acknowledgement is enough for both.
-      if (known.state === 'acknowledged') for (const subscription of known.subscriptions) known.settled.add(subscription);
-      for (const subscription of subscriptions) known.subscriptions.add(subscription);
-      if (compareDeliveryModes(known.mode, mode) < 0) known.mode = mode;
-      if (known.state !== 'waiting') {
-        known.state = 'waiting';
-        known.attempts = 1;
-        this.#arm(known);
-      }
-      return;
-    }
-    const pending: Pending = { entry, mode, subscriptions: new Set(subscriptions), settled: new Set(), attempts: 1, state: 'waiting', deadline: undefined };
-    this.#entries.set(id, pending);
-    this.#bytes += entry.bytes;
-    this.#arm(pending);
+    const known = this.#entries.get(entry.message.id);
+    const pending: Pending = known ?? { entry, mode, subscriptions: new Set(), settled: new Set(), attempts: 1, state: 'waiting' };
+    if (known === undefined) this.#bytes += entry.bytes;
+    this.#entries.set(entry.message.id, pending);
+    if (pending.state === 'acknowledged') for (const subscription of pending.subscriptions) pending.settled.add(subscription);
+    for (const subscription of subscriptions) pending.subscriptions.add(subscription);
+    pending.mode = strongestMode([pending, ...subscriptions]);
+    if (known?.state === 'waiting') return;
+    pending.state = 'waiting';
+    pending.attempts = 1;
+    this.#retryAfter(pending, this.#session.core.settings.retry.ackTimeoutMs);
   }
 
   /** Handles `event.acknowledged` (C4). Unknown ids are late or duplicate acknowledgements, and are ignored. */
@@ -98,19 +72,17 @@ export class DeliveryWindow {
   reject(id: string, error: WireError): void {
     const pending = this.#entries.get(id);
     if (pending?.state !== 'waiting') return;
-    this.#clock.cancel(pending.deadline);
-    const { retry } = this.#bounds;
-    if (!error.retryable || pending.attempts >= retry.maxAttempts) this.#giveUp(pending, error);
-    else pending.deadline = this.#clock.at(this.#clock.now() + backoffMs(retry, pending.attempts), () => this.#due(pending));
+    if (error.retryable && pending.attempts < this.#session.core.settings.retry.maxAttempts) this.#retryAfter(pending, 0);
+    else this.#giveUp(pending, error);
   }
 
   /** Removes a subscription that has ended. */
-  forget(subscription: ActiveSubscription): void {
+  remove(subscription: ActiveSubscription): void {
     for (const pending of this.#entries.values()) {
       pending.settled.delete(subscription);
       if (!pending.subscriptions.delete(subscription) || pending.state !== 'waiting') continue;
       // The next delivery uses the mode of the remaining subscriptions (§4).
-      if (pending.subscriptions.size > 0) pending.mode = strongestMode([...pending.subscriptions].map(({ mode }) => mode));
+      if (pending.subscriptions.size > 0) pending.mode = strongestMode([...pending.subscriptions]);
       else this.#leave(pending, 'given-up');
     }
     this.#shift();
@@ -118,53 +90,59 @@ export class DeliveryWindow {
 
   /** Delivers everything that became due while the connection accepted no data. */
   drained(): void {
-    for (const pending of [...this.#overdue]) {
-      if (!this.#actions.redeliver(pending)) return;
-      this.#again(pending);
-    }
+    for (const pending of this.#overdue) this.#redeliver(pending);
   }
 
   clear(): void {
-    for (const { deadline } of this.#entries.values()) this.#clock.cancel(deadline);
-    this.#entries.clear();
-    this.#overdue.clear();
-    this.#bytes = 0;
+    for (const pending of this.#entries.values()) this.#leave(pending, 'given-up');
+    this.#shift();
   }
 
-  #arm(pending: Pending): void {
-    const { ackTimeoutMs, maxAttempts } = this.#bounds.retry;
-    const wait = pending.attempts < maxAttempts ? backoffMs(this.#bounds.retry, pending.attempts) : 0;
-    pending.deadline = this.#clock.at(this.#clock.now() + ackTimeoutMs + wait, () => this.#due(pending));
-  }
-
-  #due(pending: Pending): void {
-    if (pending.attempts >= this.#bounds.retry.maxAttempts) this.#giveUp(pending, undefined);
-    else if (this.#actions.redeliver(pending)) this.#again(pending);
-    else this.#overdue.add(pending);
-  }
-
-  #again(pending: Pending): void {
+  #retryAfter(pending: Pending, waitMs: number): void {
+    const { retry, timers } = this.#session.core.settings;
     this.#overdue.delete(pending);
-    // A transport in the same process may already have acknowledged it.
-    if (pending.state !== 'waiting') return;
-    pending.attempts += 1;
-    this.#arm(pending);
+    pending.cancelTimer?.();
+    pending.cancelTimer =
+      pending.attempts < retry.maxAttempts
+        ? schedule(timers, waitMs + retryDelayMs(retry, pending.attempts), () => this.#redeliver(pending))
+        : schedule(timers, waitMs, () => this.#giveUp(pending, wireError('internal_error', 'not acknowledged in time')));
   }
 
-  #giveUp(pending: Pending, error: WireError | undefined): void {
-    this.#actions.deadLetter(pending, error);
+  #redeliver(pending: Pending): void {
+    const session = this.#session;
+    if (!session.link.canSend) {
+      this.#overdue.add(pending);
+      return;
+    }
+    // Start the timer first: a transport in the same process can answer before `send` returns.
+    pending.attempts += 1;
+    this.#retryAfter(pending, session.core.settings.retry.ackTimeoutMs);
+    session.send({ type: 'event.redelivered', payload: { original_event_id: pending.entry.message.id, attempt: pending.attempts - 1 } });
+    session.sendEvent(pending.entry, pending.mode);
+  }
+
+  #giveUp(pending: Pending, error: WireError): void {
+    const { entry, subscriptions, settled, attempts } = pending;
+    const { core, id: sessionId } = this.#session;
+    for (const subscription of subscriptions) {
+      if (settled.has(subscription)) continue;
+      core.counts.deadLettered += 1;
+      core.settings.onIncident({ type: 'dead-letter', sessionId, subscriptionId: subscription.id, message: entry.message, attempts, error });
+      const payload = { original_event_id: entry.message.id, subscription_id: subscription.id, attempts, error: { ...error } };
+      this.#session.send({ type: 'event.dead_lettered', payload });
+    }
     this.#settle(pending, 'given-up');
   }
 
   #settle(pending: Pending, state: 'acknowledged' | 'given-up'): void {
     this.#leave(pending, state);
     this.#shift();
+    this.#onSettled();
   }
 
   #leave(pending: Pending, state: 'acknowledged' | 'given-up'): void {
     pending.state = state;
-    this.#clock.cancel(pending.deadline);
-    pending.deadline = undefined;
+    pending.cancelTimer?.();
     this.#overdue.delete(pending);
   }
 

@@ -1,5 +1,7 @@
-/** Received data: the text or bytes of one message, or a description of a transport error. */
-export type Incoming = string | Uint8Array | { readonly bad: string };
+import type { SubscriptionConsumer } from './consumer.js';
+import type { Incoming } from './peer.js';
+import type { ConnectOptions } from './producer-connection.js';
+import type { SubscriptionProducer } from './producer.js';
 
 /** A transport that carries one message per text (C6), for example a socket, a pipe or a worker port. */
 export interface TextDuplex {
@@ -11,4 +13,80 @@ export interface TextDuplex {
   readonly incoming: AsyncIterable<Incoming>;
   /** Closes both directions. */
   close(): void;
+}
+
+/**
+ * Serves a consumer over a transport until it closes. Does not read while the transport is full, so that a peer must read its answers. Errors
+ * of the transport are passed on after its sessions have ended.
+ *
+ * @example
+ * server.on('connection', (socket) => runProducer(producer, webSocketDuplex(socket), { transport: 'websocket' }));
+ */
+export async function runProducer<I>(
+  producer: SubscriptionProducer<I>,
+  duplex: TextDuplex,
+  options: Omit<ConnectOptions<I>, 'send' | 'close'>,
+): Promise<void> {
+  let draining: Promise<void> | undefined;
+  const connection = producer.connect({
+    ...options,
+    send: (text) => {
+      const free = duplex.send(text);
+      if (!free) draining ??= waitForDrain();
+      return free;
+    },
+    close: () => duplex.close(),
+  });
+  async function waitForDrain(): Promise<void> {
+    try {
+      await duplex.drained();
+    } catch {
+      // This also ends the loop that reads, which then ends the sessions.
+      duplex.close();
+      connection.close();
+    }
+    draining = undefined;
+    connection.drained();
+  }
+  try {
+    for await (const input of duplex.incoming) {
+      connection.receive(input);
+      while (draining !== undefined) await draining;
+      if (connection.closed) return;
+    }
+  } finally {
+    connection.close();
+    duplex.close();
+  }
+}
+
+/**
+ * Opens a session over a transport, and runs until the transport closes or the session ends. You can then run the consumer again over another
+ * transport. `send` of the consumer must use the same transport. Errors of the transport are passed on after the session has ended.
+ *
+ * @example
+ * for (;;) await runConsumer(consumer, (duplex = await connect()));
+ */
+export async function runConsumer(consumer: SubscriptionConsumer, duplex: TextDuplex): Promise<void> {
+  consumer.open();
+  // The session can also end by a call or a timeout. Use one promise for that: `Promise.race` for each message would leak memory.
+  const session = { over: false, stop: (): void => undefined };
+  void consumer.whenOver().then(() => {
+    session.over = true;
+    session.stop();
+  });
+  const incoming = duplex.incoming[Symbol.asyncIterator]();
+  try {
+    while (!session.over) {
+      const next = await new Promise<IteratorResult<Incoming> | undefined>((resolve, reject) => {
+        session.stop = () => resolve(undefined);
+        incoming.next().then(resolve, reject);
+      });
+      if (next === undefined || next.done === true) return;
+      consumer.receive(next.value);
+    }
+  } finally {
+    consumer.disconnected();
+    duplex.close();
+  }
 }

@@ -1,4 +1,5 @@
-import type { WireErrorCode } from './wire-error.js';
+import type { JsonObject } from '@aepkit/envelope';
+import { isObject } from '@aepkit/envelope/internal';
 
 /**
  * Why a filter is invalid. On the wire, all of them are `subscription_rejected` with this code in `details.reason` (§2, §3.3).
@@ -140,4 +141,68 @@ export class ConsumerError extends Error {
     super(detail);
     this.code = code;
   }
+}
+
+const RETRYABLE = {
+  protocol_error: false,
+  invalid_envelope: false,
+  invalid_event_type: false,
+  unsupported_version: false,
+  internal_error: true,
+  session_error: false,
+  session_timeout: true,
+  session_closed: false,
+  unauthorized: false,
+  subscription_error: false,
+  subscription_rejected: false,
+  task_error: false,
+  task_cancelled: false,
+  task_timeout: true,
+  tool_error: false,
+  tool_timeout: true,
+} as const;
+
+/** Error codes on the wire (C3): lower case with underscores. Case matters. */
+export type WireErrorCode = keyof typeof RETRYABLE;
+
+/** All error codes on the wire. */
+export const WIRE_ERROR_CODES: readonly WireErrorCode[] = Object.freeze(Object.keys(RETRYABLE) as WireErrorCode[]);
+
+/** `payload.error` of a message (C3). */
+export interface WireError {
+  readonly code: WireErrorCode;
+  readonly message: string;
+  /** Whether a later attempt may succeed. */
+  readonly retryable: boolean;
+  readonly details?: JsonObject;
+}
+
+/** Creates an error for the wire. Its code determines whether it is retryable (C3). */
+export function wireError(code: WireErrorCode, message: string, details?: JsonObject): WireError {
+  return { code, message, retryable: RETRYABLE[code], ...(details === undefined ? {} : { details }) };
+}
+
+/**
+ * Reads the error of a peer (C3). Unknown codes and invalid errors become `protocol_error`. `retryable` is the value of the peer, if there
+ * is one.
+ */
+export function readWireError(value: unknown): WireError {
+  if (!isObject(value)) return wireError('protocol_error', 'no error object');
+  const { code, message, retryable, details } = value;
+  const known = isWireErrorCode(code) ? code : 'protocol_error';
+  return {
+    code: known,
+    message: typeof message === 'string' ? message : '',
+    retryable: known === code && typeof retryable === 'boolean' ? retryable : RETRYABLE[known],
+    ...(isObject(details) ? { details } : {}),
+  };
+}
+
+function isWireErrorCode(code: unknown): code is WireErrorCode {
+  return typeof code === 'string' && Object.hasOwn(RETRYABLE, code);
+}
+
+/** Returns whether an error means that events are gone, not that reading failed. */
+export function isEvicted(error: unknown): boolean {
+  return error instanceof StreamError && error.code === 'evicted';
 }

@@ -1,12 +1,38 @@
 import type { WireEvent } from '@aepkit/envelope';
+import { isObject } from '@aepkit/envelope/internal';
 
-import { StreamError } from './errors.js';
-import type { EventLogLike, LogBatch, LogStep } from './event-log.js';
-import type { EventStream, StreamEntry, StreamPlace, StreamReader } from './event-stream.js';
-import { bound } from './limits.js';
-import { memberText, withMember } from './member-text.js';
-import type { Message } from './message.js';
-import { messageOfEvent } from './message-of-event.js';
+import { isEvicted, StreamError } from './errors.js';
+import type { EventStream, StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
+import { memberText, withMember } from './message-text.js';
+import { type Message, messageOfEvent } from './message.js';
+
+/** Result of storing an Event. Only `admitted` Events are replayed. */
+export type LogAdmission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
+
+/** Events that were committed together. */
+export interface LogBatch {
+  readonly events: readonly WireEvent[];
+  /** One result per Event, in the same order. */
+  readonly admissions: readonly LogAdmission[];
+  /** Offset after the batch. */
+  readonly offset: number;
+}
+
+/** A step of a replay. Only Events matter here. */
+export type LogStep = { readonly type: 'event'; readonly event: WireEvent } | { readonly type: 'exhausted' | 'session-end' };
+
+/**
+ * The functions of an event log that cursors need. The `EventLog` of `@aepkit/hub` has them, in memory and on disk, but this package does
+ * not depend on it.
+ */
+export interface EventLogLike {
+  /** Offset after the last committed batch. Offsets only increase. */
+  offset(): number;
+  /** Calls the listener for each committed batch, in order. Returns a function that stops it. */
+  onCommit(listener: (batch: LogBatch) => void): () => void;
+  /** Returns all admitted Events between two offsets in log order. Throws `replay-evicted` if one was dropped. */
+  replay(from: { readonly type: 'offset'; readonly offset: number }, upTo: number): AsyncIterable<readonly LogStep[]>;
+}
 
 /** Options of {@link eventLogStream}. */
 export interface EventLogStreamOptions {
@@ -14,14 +40,15 @@ export interface EventLogStreamOptions {
   readonly id: string;
   /** Converts an Event to a message, or returns `undefined` to omit it. Default: `messageOfEvent`. */
   readonly toMessage?: (event: WireEvent['event']) => Message | undefined;
-  /** Maximum number of remembered commit offsets. More of them make cursors survive longer. Default: 1,024. */
-  readonly maxOffsets?: number;
 }
 
+/** Maximum number of remembered commit offsets. More of them make cursors survive longer. */
+const MAX_OFFSETS = 1_024;
+
 /** A position in the log: a number of admitted Events after an offset. */
-interface Spot {
+interface LogPosition {
   readonly offset: number;
-  readonly ahead: number;
+  readonly count: number;
 }
 
 /**
@@ -35,140 +62,109 @@ interface Spot {
  * const producer = new SubscriptionProducer({ source: 'harness:relay', stream: eventLogStream(history, { id: 'history_1' }) });
  */
 export function eventLogStream(log: EventLogLike, options: EventLogStreamOptions): EventStream {
-  const { id, toMessage = messageOfEvent } = options;
-  const maxOffsets = bound('maxOffsets', options.maxOffsets ?? 1_024, 1);
-  const listeners = new Set<(entries: readonly StreamEntry[]) => void>();
-  const offsets: number[] = [];
-  let offset = log.offset();
-  let order = 0;
-  let ignore: (() => void) | undefined;
-
-  const cursorOf = (spot: Spot): string => `${id}:${String(spot.offset)}+${String(spot.ahead)}`;
-  const entryOf = (event: WireEvent, at: { order: number; spot: Spot; most: number; held: boolean }): StreamEntry | undefined => {
-    const message = toMessage(event.event);
-    if (message === undefined) return undefined;
-    // An offset can count more than Events, so the next offset is the upper limit for this position.
-    const sequence = Math.min(at.spot.offset + at.spot.ahead, at.most);
-    const entry = { order: at.order, cursor: cursorOf(at.spot), message, sequence, bytes: event.json.length, held: at.held };
-    if (event.event.data === undefined || message.payload !== event.event.data) return entry;
-    // The payload is the original text of `data`.
-    return { ...entry, text: () => withMember(JSON.stringify({ ...message, payload: null }), 'payload', memberText(event.json, 'data') ?? 'null') };
-  };
-
-  const commit = (batch: LogBatch): void => {
-    const entries: StreamEntry[] = [];
-    let ahead = 0;
-    for (const [at, event] of batch.events.entries()) {
-      const admission = batch.admissions[at];
-      if (admission === 'duplicate') continue;
-      const held = admission === 'admitted';
-      if (held) {
-        ahead += 1;
-        order += 1;
-      }
-      const entry = entryOf(event, { order, spot: { offset, ahead }, most: batch.offset, held });
-      if (entry !== undefined) entries.push(entry);
-    }
-    if (batch.offset > offset) offsets.push(offset);
-    if (offsets.length > maxOffsets) offsets.shift();
-    offset = batch.offset;
-    if (entries.length > 0) for (const listener of [...listeners]) listener(entries);
-  };
-
-  const head = (): StreamPlace => ({ order, cursor: cursorOf({ offset, ahead: 0 }) });
-
-  const readerFrom = (from: Spot, startOrder: number): StreamReader => {
-    const upTo = head();
-    // Read from offset to offset, so that cursors refer to a recent one.
-    const stops = [...offsets.filter((known) => known > from.offset && known < offset), offset];
-    let base = from.offset;
-    let skip = from.ahead;
-    let ahead = 0;
-    let at = startOrder;
-    let steps: AsyncIterator<readonly LogStep[]> | undefined;
-    const entriesOf = (chunk: readonly LogStep[], most: number): StreamEntry[] => {
-      const entries: StreamEntry[] = [];
-      for (const step of chunk) {
-        if (step.type !== 'event') continue;
-        ahead += 1;
-        if (skip > 0) {
-          skip -= 1;
-          continue;
-        }
-        at += 1;
-        const entry = entryOf(step.event, { order: at, spot: { offset: base, ahead }, most, held: true });
-        if (entry !== undefined) entries.push(entry);
-      }
-      return entries;
-    };
-    return {
-      upTo,
-      async next() {
-        for (let stop = stops[0]; stop !== undefined; stop = stops[0]) {
-          steps ??= log.replay({ type: 'offset', offset: base }, stop)[Symbol.asyncIterator]();
-          const { done, value } = await nextOf(steps);
-          if (done !== true) return entriesOf(value, stop);
-          steps = undefined;
-          base = stop;
-          ahead = 0;
-          stops.shift();
-        }
-        if (skip > 0) throw new StreamError('evicted', 'the log does not contain the position of the cursor');
-        return undefined;
-      },
-      close() {
-        stops.length = 0;
-        void steps?.return?.().catch(() => undefined);
-      },
-    };
-  };
-
-  return {
-    head,
-    onAppend(listener) {
-      if (listeners.size === 0) {
-        offset = log.offset();
-        ignore = log.onCommit(commit);
-      }
-      listeners.add(listener);
-      return () => {
-        // The log lives longer than its producers and must not keep them in memory.
-        if (listeners.delete(listener) && listeners.size === 0) ignore?.();
-      };
-    },
-    async open(cursor) {
-      const spot = spotIn(cursor, id);
-      if (spot === undefined || spot.offset > offset || (spot.offset === offset && spot.ahead > 0)) return undefined;
-      const probe = readerFrom(spot, NaN);
-      try {
-        // Check that the log still contains the position and the next Event.
-        for (let chunk = await probe.next(); chunk?.length === 0; ) chunk = await probe.next();
-      } catch (error) {
-        if (error instanceof StreamError && error.code === 'evicted') return undefined;
-        throw error;
-      } finally {
-        probe.close();
-      }
-      // Open a new reader later, because a waiting replay must not keep events in memory.
-      return readerFrom(spot, NaN);
-    },
-    read: (after) => readerFrom(spotIn(after.cursor, id) ?? { offset, ahead: 0 }, after.order),
-  };
+  return new LogStream(log, options);
 }
 
-async function nextOf(steps: AsyncIterator<readonly LogStep[]>): Promise<IteratorResult<readonly LogStep[], unknown>> {
-  try {
-    return await steps.next();
-  } catch (error) {
-    if (typeof error === 'object' && error !== null && 'code' in error && error.code === 'replay-evicted') {
-      throw new StreamError('evicted', 'the stream has dropped the next event', { cause: error });
+class LogStream implements EventStream {
+  readonly #log: EventLogLike;
+  readonly #options: EventLogStreamOptions;
+  readonly #listeners = new Set<(entries: readonly StreamEntry[]) => void>();
+  readonly #offsets: number[] = [];
+  #offset: number;
+  #order = 0;
+  #unlisten: (() => void) | undefined;
+
+  constructor(log: EventLogLike, options: EventLogStreamOptions) {
+    this.#log = log;
+    this.#options = options;
+    this.#offset = log.offset();
+  }
+
+  head(): StreamPosition {
+    return { order: this.#order, cursor: `${this.#options.id}:${this.#offset}+0` };
+  }
+
+  onAppend(listener: (entries: readonly StreamEntry[]) => void): () => void {
+    if (this.#listeners.size === 0) {
+      this.#offset = this.#log.offset();
+      this.#unlisten = this.#log.onCommit((batch) => this.#committed(batch));
     }
-    throw error;
+    this.#listeners.add(listener);
+    return () => {
+      // The log lives longer than its producers and must not keep them in memory.
+      if (this.#listeners.delete(listener) && this.#listeners.size === 0) this.#unlisten?.();
+    };
+  }
+
+  async open(cursor: string): Promise<StreamReader | undefined> {
+    const position = positionIn(cursor, this.#options.id);
+    if (position === undefined || position.offset > this.#offset || (position.offset === this.#offset && position.count > 0)) return undefined;
+    try {
+      // Check that the log still contains the position and the next Event.
+      for await (const entries of this.#entries(position, NaN, this.#offset)) if (entries.length > 0) break;
+    } catch (error) {
+      if (isEvicted(error)) return undefined;
+      throw error;
+    }
+    // Read them again later, because a waiting replay must not keep events in memory.
+    return this.read({ cursor, order: NaN });
+  }
+
+  read({ cursor, order }: StreamPosition): StreamReader {
+    const chunks = this.#entries(positionIn(cursor, this.#options.id) ?? { offset: this.#offset, count: 0 }, order, this.#offset);
+    return { upTo: this.head(), next: async () => (await chunks.next()).value, close: () => void chunks.return(undefined).catch(() => undefined) };
+  }
+
+  #committed({ events, admissions, offset }: LogBatch): void {
+    const position = { offset: this.#offset, count: 0 };
+    const entries = events.flatMap((event, at) => {
+      const stored = admissions[at] === 'admitted';
+      if (stored) position.count += 1;
+      return admissions[at] === 'duplicate' ? [] : (this.#entry(event, this.#order + position.count, position, offset, stored) ?? []);
+    });
+    if (offset > this.#offset) this.#offsets.push(this.#offset);
+    if (this.#offsets.length > MAX_OFFSETS) this.#offsets.shift();
+    this.#offset = offset;
+    this.#order += position.count;
+    if (entries.length > 0) for (const listener of [...this.#listeners]) listener(entries);
+  }
+
+  /** Reads from offset to offset, so that cursors refer to a recent one. `order` is that of `from`. */
+  async *#entries(from: LogPosition, order: number, upTo: number): AsyncGenerator<StreamEntry[], undefined> {
+    let position = { offset: from.offset, count: 0 };
+    let sinceCursor = -from.count;
+    try {
+      for (const stop of [...this.#offsets.filter((known) => known > from.offset && known < upTo), upTo]) {
+        for await (const steps of this.#log.replay({ type: 'offset', offset: position.offset }, stop)) {
+          yield steps.flatMap((step) => {
+            if (step.type !== 'event') return [];
+            position.count += 1;
+            sinceCursor += 1;
+            return sinceCursor > 0 ? (this.#entry(step.event, order + sinceCursor, position, stop, true) ?? []) : [];
+          });
+        }
+        position = { offset: stop, count: 0 };
+      }
+    } catch (cause) {
+      throw isObject(cause) && cause.code === 'replay-evicted' ? new StreamError('evicted', 'the stream has dropped the next event', { cause }) : cause;
+    }
+    if (sinceCursor < 0) throw new StreamError('evicted', 'the log does not contain the position of the cursor');
+  }
+
+  #entry({ event, json }: WireEvent, order: number, { offset, count }: LogPosition, nextOffset: number, stored: boolean): StreamEntry | undefined {
+    const { id, toMessage = messageOfEvent } = this.#options;
+    const message = toMessage(event);
+    if (message === undefined) return undefined;
+    // An offset can count more than Events, so the next offset is the upper limit for this position.
+    const entry = { order, cursor: `${id}:${offset}+${count}`, message, sequence: Math.min(offset + count, nextOffset), bytes: json.length, stored };
+    if (event.data === undefined || message.payload !== event.data) return entry;
+    // The payload is the original text of `data`.
+    return { ...entry, text: () => withMember(JSON.stringify({ ...message, payload: null }), 'payload', memberText(json, 'data') ?? 'null') };
   }
 }
 
-function spotIn(cursor: string, id: string): Spot | undefined {
+function positionIn(cursor: string, id: string): LogPosition | undefined {
   if (!cursor.startsWith(`${id}:`)) return undefined;
   const match = /^(0|[1-9][0-9]{0,15})\+(0|[1-9][0-9]{0,15})$/.exec(cursor.slice(id.length + 1));
-  return match === null ? undefined : { offset: Number(match[1]), ahead: Number(match[2]) };
+  return match === null ? undefined : { offset: Number(match[1]), count: Number(match[2]) };
 }

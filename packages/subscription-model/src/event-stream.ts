@@ -1,7 +1,11 @@
+import { createId } from '@aepkit/envelope';
+import { checkLimit } from '@aepkit/envelope/internal';
+
+import { StreamError } from './errors.js';
 import type { Message } from './message.js';
 
 /** A position between two events of a stream. */
-export interface StreamPlace {
+export interface StreamPosition {
   /** Increases by one with each event that can be read again. Only comparable within one running stream. */
   readonly order: number;
   /** The same position for consumers (§5). The format is private to the stream. */
@@ -9,7 +13,7 @@ export interface StreamPlace {
 }
 
 /** An event of a stream, with the position after it. */
-export interface StreamEntry extends StreamPlace {
+export interface StreamEntry extends StreamPosition {
   readonly message: Message;
   /**
    * The message as one line of JSON, if it was published as text. It is delivered unchanged except for `delivery`, so numbers above 2^53
@@ -21,13 +25,13 @@ export interface StreamEntry extends StreamPlace {
   /** Approximate size in memory and on the wire, in bytes. */
   readonly bytes: number;
   /** False if the stream cannot return the event again. It is then delivered once, in `best_effort` mode. */
-  readonly held: boolean;
+  readonly stored: boolean;
 }
 
 /** Reads a stream in order, up to the position that was its end when the reader was created. */
 export interface StreamReader {
   /** The last position to read. */
-  readonly upTo: StreamPlace;
+  readonly upTo: StreamPosition;
   /**
    * Returns the next events, sometimes an empty list, and `undefined` at the end. Throws or rejects with `StreamError` `evicted` for
    * dropped events.
@@ -40,13 +44,101 @@ export interface StreamReader {
 /** The published events of a producer, in order, and how far back they can be read. Created by `memoryStream` or `eventLogStream`. */
 export interface EventStream {
   /** Returns the position after the newest event. */
-  head(): StreamPlace;
+  head(): StreamPosition;
   /** Calls the listener for new events, in order and after `head` has moved. Returns a function that stops it. */
   onAppend(listener: (entries: readonly StreamEntry[]) => void): () => void;
   /** Reads after the cursor of a consumer (S-O15). Returns `undefined` if the cursor belongs to another stream or its events were dropped (S-O18). */
   open(cursor: string): Promise<StreamReader | undefined> | StreamReader | undefined;
   /** Reads after a position of this stream. */
-  read(after: StreamPlace): StreamReader;
+  read(after: StreamPosition): StreamReader;
   /** Adds an event, with its text if there is one. Missing if the stream reads from an event log. */
-  append?(message: Message, text?: string): StreamPlace;
+  append?(message: Message, text?: string): StreamPosition;
+}
+
+/** Maximum number of entries per read. */
+const CHUNK_EVENTS = 256;
+const ENTRY_BYTES = 256;
+
+/** Options of {@link memoryStream}. */
+export interface MemoryStreamOptions {
+  /** Name of the stream in cursors. Default: a new name for each process. Do not reuse a name, because old cursors would then match other events. */
+  readonly id?: string;
+  /** Maximum number of stored events. Default: 10,000. */
+  readonly maxEvents?: number;
+  /** Maximum size of all stored events in bytes, as JSON text plus a constant per event. Default: 64 MiB. */
+  readonly maxBytes?: number;
+}
+
+/**
+ * Creates an {@link EventStream} that stores the last events in memory. Cursors are `<id>:<sequence>` (C6). If an event after a cursor was
+ * dropped, the cursor is rejected, so that no gap goes unnoticed (S-O18).
+ *
+ * @throws RangeError for an invalid option
+ *
+ * @example
+ * const producer = new SubscriptionProducer({ source: 'memory:main', stream: memoryStream({ maxEvents: 100 }) });
+ */
+export function memoryStream(options: MemoryStreamOptions = {}): EventStream & { append(message: Message, text?: string): StreamPosition } {
+  const id = options.id ?? `stream_${createId()}`;
+  const maxEvents = checkLimit('maxEvents', options.maxEvents ?? 10_000, 0);
+  const maxBytes = checkLimit('maxBytes', options.maxBytes ?? 67_108_864, 0);
+  const listeners = new Set<(entries: readonly StreamEntry[]) => void>();
+  const stored = new Map<number, StreamEntry>();
+  let newest = 0;
+  let oldest = 1;
+  let bytes = 0;
+
+  const cursorOf = (order: number): string => `${id}:${String(order)}`;
+  const positionAt = (order: number): StreamPosition => ({ order, cursor: cursorOf(order) });
+  const evict = (): void => {
+    while (oldest <= newest && (newest - oldest + 1 > maxEvents || bytes > maxBytes)) {
+      bytes -= (stored.get(oldest)?.bytes ?? 0) + ENTRY_BYTES;
+      stored.delete(oldest);
+      oldest += 1;
+    }
+  };
+  const read = (after: StreamPosition): StreamReader => {
+    const upTo = positionAt(newest);
+    let at = after.order;
+    return {
+      upTo,
+      next() {
+        if (at >= upTo.order) return undefined;
+        if (at + 1 < oldest) throw new StreamError('evicted', 'the stream has dropped the next event');
+        const entries: StreamEntry[] = [];
+        for (; at < upTo.order && entries.length < CHUNK_EVENTS; at += 1) {
+          const entry = stored.get(at + 1);
+          if (entry !== undefined) entries.push(entry);
+        }
+        return entries;
+      },
+      close: () => undefined,
+    };
+  };
+
+  return {
+    head: () => positionAt(newest),
+    onAppend(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    open(cursor) {
+      const order = Number(cursor.slice(id.length + 1));
+      const isStored = Number.isInteger(order) && order <= newest && order + 1 >= oldest;
+      return isStored && cursor === cursorOf(order) ? read(positionAt(order)) : undefined;
+    },
+    read,
+    append(message, text) {
+      newest += 1;
+      const position = positionAt(newest);
+      // A message with its text is stored twice.
+      const size = text === undefined ? JSON.stringify(message).length : 2 * text.length;
+      const entry: StreamEntry = { ...position, sequence: newest, message, bytes: size, stored: true, ...(text === undefined ? {} : { text: () => text }) };
+      stored.set(newest, entry);
+      bytes += size + ENTRY_BYTES;
+      evict();
+      for (const listener of [...listeners]) listener([entry]);
+      return position;
+    },
+  };
 }

@@ -1,8 +1,28 @@
-import type { DeliveryMode } from './delivery-mode.js';
-import type { Explanation } from './explanation.js';
-import type { FilterField, FilterSource } from './filter-source.js';
-import type { Routable } from './message.js';
+import type { JsonValue } from '@aepkit/envelope';
+
+import type { DeliveryMode, Routable } from './message.js';
 import type { TypePattern } from './type-pattern.js';
+
+const FIELDS = ['types', 'source', 'target', 'topic', 'session_id', 'conversation_id', 'task_id'] as const;
+
+/** Fields of a filter. Each is compared with the message field of the same name, `types` with `type` (§2). */
+export type FilterField = (typeof FIELDS)[number];
+
+/** All filter fields, in the order of §2. */
+export const FILTER_FIELDS: readonly FilterField[] = Object.freeze(FIELDS);
+
+/** A request needs at least one of these fields (§2.2). */
+export const CRITERIA: readonly FilterField[] = Object.freeze(['types', 'source', 'target', 'topic'] as const);
+
+/** A filter as written: the payload of `subscription.requested` (§2, §3.1). */
+export interface FilterSource extends Readonly<Partial<Record<FilterField, string | readonly string[]>>> {
+  /** Opaque position after which the replay starts (§5, S-O15). */
+  readonly from_cursor?: string;
+  /** Requested delivery mode (§4). */
+  readonly delivery_mode?: DeliveryMode;
+  /** Other fields are stored and ignored (S-O10). */
+  readonly [other: string]: JsonValue | readonly string[] | undefined;
+}
 
 /** A compiled field of a filter. */
 export interface FilterClause {
@@ -41,4 +61,44 @@ export function clauseMatches({ field, values, patterns }: FilterClause, event: 
   const value = fieldOf(event, field);
   if (value === undefined) return false;
   return values.has(value) || (patterns.length > 0 && patterns.some((pattern) => pattern.matches(value)));
+}
+
+/**
+ * Why a field of a filter matches or not: it is `equal` to a value, matches a `pattern`, is `absent` in the event, or is `different` from
+ * all values.
+ */
+export type ClauseReason = 'equal' | 'pattern' | 'absent' | 'different';
+
+/** Result of one field. */
+export interface ClauseExplanation {
+  readonly field: FilterField;
+  readonly matches: boolean;
+  readonly reason: ClauseReason;
+  /** The value in the event. */
+  readonly actual: string | undefined;
+  /** The matching value or pattern. */
+  readonly by: string | undefined;
+}
+
+/** Why a filter matches an event or not. */
+export interface Explanation {
+  readonly matches: boolean;
+  /** One result per field of the filter. Empty if the filter is empty and so matches nothing (§2.2). */
+  readonly clauses: readonly ClauseExplanation[];
+}
+
+/** Returns the results of all fields. */
+export function explainClauses(clauses: readonly FilterClause[], event: Routable): Explanation {
+  const explained = clauses.map((clause) => explainClause(clause, event));
+  return { matches: explained.length > 0 && explained.every(({ matches }) => matches), clauses: explained };
+}
+
+function explainClause(clause: FilterClause, event: Routable): ClauseExplanation {
+  const { field, values, patterns } = clause;
+  const actual = fieldOf(event, field);
+  const matches = clauseMatches(clause, event);
+  if (actual === undefined) return { field, matches, reason: 'absent', actual, by: undefined };
+  if (values.has(actual)) return { field, matches, reason: 'equal', actual, by: actual };
+  const pattern = patterns.find((candidate) => candidate.matches(actual));
+  return { field, matches, reason: pattern === undefined ? 'different' : 'pattern', actual, by: pattern?.text };
 }

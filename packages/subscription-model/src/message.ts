@@ -1,6 +1,28 @@
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { type AepEvent, dedupeKey, EnvelopeError, isRfc3339, type JsonObject, type JsonValue, parseJson } from '@aepkit/envelope';
+import { checkLimit, defined, isObject, own, ownString } from '@aepkit/envelope/internal';
 
-import type { DeliveryMode } from './delivery-mode.js';
+import { MessageError, type MessageParts } from './errors.js';
+
+/** Delivery modes (§4), from the weakest to the strongest. */
+export type DeliveryMode = 'best_effort' | 'at_least_once' | 'replayable';
+
+/** All delivery modes, weakest first. */
+export const DELIVERY_MODES: readonly DeliveryMode[] = Object.freeze(['best_effort', 'at_least_once', 'replayable'] as const);
+
+/** Returns whether a value is a delivery mode. Case matters. */
+export function isDeliveryMode(value: unknown): value is DeliveryMode {
+  return (DELIVERY_MODES as readonly unknown[]).includes(value);
+}
+
+/** Returns the strongest supported mode that is not stronger than the requested one (§4). */
+export function effectiveMode(requested: DeliveryMode, supported: readonly DeliveryMode[]): DeliveryMode {
+  return DELIVERY_MODES.slice(0, DELIVERY_MODES.indexOf(requested) + 1).findLast((mode) => supported.includes(mode)) ?? 'best_effort';
+}
+
+/** Returns the strongest mode of several subscriptions. */
+export function strongestMode(subscriptions: readonly { readonly mode: DeliveryMode }[]): DeliveryMode {
+  return DELIVERY_MODES.findLast((mode) => subscriptions.some((subscription) => subscription.mode === mode)) ?? 'best_effort';
+}
 
 /** Value of `aep_version` in all messages of this draft (C1). */
 export const MESSAGE_VERSION = '0.1';
@@ -42,3 +64,118 @@ export interface Message {
 /** The message fields that filters use (§2). */
 export type Routable = Readonly<Pick<Message, 'type' | 'source'>> &
   Readonly<Pick<Message, 'target' | 'topic' | 'session_id' | 'conversation_id' | 'task_id'>>;
+
+/** Default for the maximum size of a message in bytes. */
+export const DEFAULT_MAX_MESSAGE_BYTES = 1_048_576;
+
+/** Maximum nesting of arrays and objects in a filter or message. */
+export const MAX_DEPTH = 64;
+
+/**
+ * Returns whether a type belongs to the protocol itself (`session.*`, `subscription.*`, `capabilities.*`, `event.*`). Such messages are
+ * never routed to subscriptions, because subscriptions would then produce events for themselves (S-O29).
+ */
+export function isControlType(type: string): boolean {
+  return /^(?:session|subscription|capabilities|event)(?:\.|$)/.test(type);
+}
+
+/** Options of {@link parseMessage}. */
+export interface ParseMessageOptions {
+  /** Maximum size in bytes. `Infinity` turns the limit off. Default: 1 MiB. */
+  readonly maxMessageBytes?: number;
+}
+
+/** At least two segments (C1). The expression is unambiguous, so it takes linear time. */
+const TYPE = /^[a-z][a-z0-9]*(?:\.[a-z][a-z0-9_]*)+$/;
+const OPTIONAL_STRINGS = ['target', 'topic', 'session_id', 'conversation_id', 'task_id', 'correlation_id', 'causation_id', 'payload_schema'] as const;
+
+/**
+ * Parses a message (C1). Rejects duplicate members, half surrogate pairs, invalid UTF-8, and more than 64 levels. Keeps unknown fields.
+ *
+ * @throws {@link MessageError}, with the readable parts of the message; RangeError for an invalid limit
+ *
+ * @example
+ * const { type, payload } = parseMessage(line);
+ */
+export function parseMessage(input: string | Uint8Array, options: ParseMessageOptions = {}): Message {
+  const maxBytes = checkLimit('maxMessageBytes', options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES);
+  let value: JsonValue;
+  try {
+    value = parseJson(input, { maxBytes, maxDepth: MAX_DEPTH });
+  } catch (error) {
+    if (!(error instanceof EnvelopeError)) throw error;
+    const code = error.code === 'too-large' ? error.code : 'invalid-json';
+    throw new MessageError(code, error.path, code === 'too-large' ? `more than ${maxBytes} bytes` : `not valid JSON (${error.code})`, {}, { cause: error });
+  }
+  return checkMessage(value);
+}
+
+/** Validates a parsed message and returns it. Throws {@link MessageError}. */
+export function checkMessage(value: unknown): Message {
+  if (!isObject(value)) throw new MessageError('not-an-object', '$', 'a message must be an object');
+  const reject = (code: MessageError['code'], name: string, detail: string): never => {
+    throw new MessageError(code, `$.${name}`, detail, readableParts(value));
+  };
+  const requireString = (name: string): string => {
+    const text = own(value, name);
+    if (text === undefined) reject('missing-field', name, `${name} is missing`);
+    if (typeof text !== 'string' || text === '') reject('invalid-field', name, `${name} must be a string that is not empty`);
+    return text as string;
+  };
+
+  // Check the version first, because another one can have other fields.
+  if (requireString('aep_version') !== MESSAGE_VERSION) reject('unsupported-version', 'aep_version', 'another version of the draft');
+  requireString('id');
+  if (!TYPE.test(requireString('type'))) reject('invalid-type', 'type', 'type must have at least two lower-case segments with dots between them');
+  requireString('source');
+  if (!isRfc3339(requireString('created_at'))) reject('invalid-field', 'created_at', 'created_at must be a date and time in RFC 3339 format');
+  if (own(value, 'payload') === undefined) reject('missing-field', 'payload', 'payload is missing');
+  for (const name of OPTIONAL_STRINGS) {
+    const text = own(value, name);
+    if (text !== undefined && typeof text !== 'string') reject('invalid-field', name, `${name} must be a string`);
+  }
+  const expires = own(value, 'expires_at');
+  if (expires !== undefined && expires !== null && !(typeof expires === 'string' && isRfc3339(expires))) {
+    reject('invalid-field', 'expires_at', 'expires_at must be null or a date and time in RFC 3339 format');
+  }
+  const issue = invalidDeliveryField(own(value, 'delivery'));
+  if (issue !== undefined) reject('invalid-field', issue, `${issue} has an invalid value`);
+  return value as Message;
+}
+
+function invalidDeliveryField(delivery: unknown): string | undefined {
+  if (delivery === undefined) return undefined;
+  if (!isObject(delivery)) return 'delivery';
+  const { mode, sequence, cursor } = delivery;
+  if (mode !== undefined && !isDeliveryMode(mode)) return 'delivery.mode';
+  if (sequence !== undefined && !(typeof sequence === 'number' && Number.isInteger(sequence) && sequence >= 0)) return 'delivery.sequence';
+  return cursor === undefined || typeof cursor === 'string' ? undefined : 'delivery.cursor';
+}
+
+/** Returns the parts of a message that an answer needs. The message may be invalid. */
+function readableParts(value: JsonObject): MessageParts {
+  const names = ['id', 'type', 'session_id', 'correlation_id'].filter((name) => (ownString(value, name) ?? '') !== '');
+  return Object.fromEntries(names.map((name) => [name, value[name]]));
+}
+
+/**
+ * Converts an Event of AEP-0001 to a message of this draft. Returns `undefined` if its type is not valid here, for example because it
+ * contains a hyphen.
+ *
+ * `data` becomes `payload`, `time` `created_at`, `session` `session_id`, `run` `task_id`, and `cause` `causation_id`. The new `id` includes
+ * the source, because Event ids are only unique within a source (C4). Control types get the prefix `agent.`: `session.started` becomes
+ * `agent.session.started` (S-O29).
+ */
+export function messageOfEvent(event: AepEvent): Message | undefined {
+  const type = isControlType(event.type) ? `agent.${event.type}` : event.type;
+  if (!TYPE.test(type)) return undefined;
+  return {
+    aep_version: MESSAGE_VERSION,
+    id: dedupeKey(event),
+    type,
+    source: event.source,
+    created_at: event.time,
+    payload: event.data ?? {},
+    ...defined({ session_id: event.session, task_id: event.run, causation_id: event.cause }),
+  };
+}

@@ -1,3 +1,13 @@
+import { decodeUtf8 } from '@aepkit/envelope';
+import { ignoreErrors, ownString } from '@aepkit/envelope/internal';
+
+import { MessageError, type MessageParts, wireError, type WireError } from './errors.js';
+import { isControlType, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
+import { createMessage, type Incoming, type Outgoing, rejectionMessage } from './peer.js';
+import type { ProducerIncident } from './producer-options.js';
+import { ProducerSession } from './producer-session.js';
+import type { Link, ProducerCore } from './producer-state.js';
+
 /** Options for connecting a consumer to a producer. */
 export interface ConnectOptions<I = unknown> {
   /** Sends the text of one message. Return `false` if the transport is full now, and call `drained` later. If it throws, the connection is closed. */
@@ -19,11 +29,134 @@ export interface ProducerConnection {
    * Handles a received message. Errors in it are answered, never thrown. Pass `{ bad }` with a description if the transport could not read
    * the message.
    */
-  receive(input: string | Uint8Array | { readonly bad: string }): void;
+  receive(input: Incoming): void;
   /** Call this when the transport accepts more data again. */
   drained(): void;
   /** Ends a session and its subscriptions (S-O35). Returns whether it existed. */
   endSession(sessionId: string, reason?: string): boolean;
   /** Call this when the transport has closed. Ends all sessions (C2) and sends nothing. */
   close(): void;
+}
+
+/** Implementation of {@link ProducerConnection}. */
+export class ConnectionCore implements ProducerConnection, Link {
+  readonly options: ConnectOptions;
+  readonly replay: boolean;
+  /** Its sessions, including ended ones. */
+  readonly sessions: Map<string, ProducerSession> = new Map<string, ProducerSession>();
+  closed = false;
+  filterBytes = 0;
+  readonly #core: ProducerCore;
+  readonly #onClose: (connection: ConnectionCore) => void;
+  #full = false;
+  #backlog = 0;
+  #first = -1;
+
+  constructor(core: ProducerCore, options: ConnectOptions, onClose: (connection: ConnectionCore) => void) {
+    this.#core = core;
+    this.#onClose = onClose;
+    this.options = options;
+    this.replay = options.replay ?? options.transport !== 'stdio';
+  }
+
+  get canSend(): boolean {
+    return !this.#full && !this.closed;
+  }
+
+  receive(input: Incoming): void {
+    if (this.closed) return;
+    if (typeof input === 'object' && 'bad' in input) {
+      this.reject({}, wireError('protocol_error', input.bad));
+      return;
+    }
+    let message: Message;
+    try {
+      message = parseMessage(input, this.#core.settings);
+    } catch (error) {
+      if (!(error instanceof MessageError)) throw error;
+      const details = error.wireCode === 'unsupported_version' ? { supported: [MESSAGE_VERSION] } : { reason: error.code, path: error.path };
+      this.reject(error.parts, wireError(error.wireCode, error.message, details));
+      return;
+    }
+    const error = message.type === 'session.opened' ? this.#open(message) : this.#dispatch(message, input);
+    if (error !== undefined) this.reject(message, error);
+  }
+
+  drained(): void {
+    if (this.closed) return;
+    this.#full = false;
+    this.#backlog = 0;
+    // Start with another session each time, so that one with many missed events does not delay the others.
+    const sessions = [...this.sessions.values()];
+    this.#first = (this.#first + 1) % Math.max(1, sessions.length);
+    for (const session of [...sessions.slice(this.#first), ...sessions.slice(0, this.#first)]) session.delivery.drained();
+  }
+
+  endSession(sessionId: string, reason = 'ended by the producer'): boolean {
+    return this.sessions.get(sessionId)?.end({ type: 'session.closed', payload: { session_id: sessionId, reason } }) ?? false;
+  }
+
+  close(): void {
+    if (this.closed) return;
+    this.closed = true;
+    for (const session of this.sessions.values()) session.end();
+    this.#onClose(this);
+  }
+
+  send(outgoing: Outgoing): void {
+    if (this.#full) this.#backlog += 1;
+    if (this.#backlog > this.#core.settings.maxControlBacklog) this.fail({ type: 'overloaded' });
+    else this.sendText(JSON.stringify(createMessage(this.#core.settings, outgoing)));
+  }
+
+  sendText(text: string): void {
+    try {
+      if (!this.closed && !this.options.send(text)) this.#full = true;
+    } catch (error) {
+      this.fail({ type: 'connection-failed', error });
+    }
+  }
+
+  reject({ id, type, session_id, correlation_id }: MessageParts, error: WireError): void {
+    // Rejecting a rejection would never end.
+    if (type === 'session.error' || type?.startsWith('event.') === true) this.#core.counts.ignored += 1;
+    else this.send({ ...rejectionMessage(id, error), session_id, correlation_id });
+  }
+
+  fail(incident: ProducerIncident): void {
+    if (this.closed) return;
+    this.close();
+    this.#core.settings.onIncident(incident);
+    ignoreErrors(() => this.options.close?.());
+  }
+
+  /** Passes a message to its session or to `onMessage`, or returns why it cannot. */
+  #dispatch(message: Message, input: string | Uint8Array): WireError | undefined {
+    const id = message.session_id ?? (message.type.startsWith('session.') ? ownString(message.payload, 'session_id') : undefined);
+    const session = id === undefined ? undefined : this.sessions.get(id);
+    const isControl = isControlType(message.type);
+    if (session === undefined && (isControl || id !== undefined)) return wireError('session_error', 'no such session');
+    if (session?.ended === true) return wireError('session_error', 'the session has ended');
+    if (isControl) session?.receive(message);
+    else this.#core.settings.onMessage(message, { identity: this.options.identity, text: typeof input === 'string' ? input : decodeUtf8(input) });
+    return undefined;
+  }
+
+  /** Opens a session, or returns why it cannot. */
+  #open(message: Message): WireError | undefined {
+    const id = ownString(message.payload, 'session_id') ?? '';
+    const version = ownString(message.payload, 'version');
+    const { maxIdLength, maxSessions } = this.#core.settings;
+    if (id === '' || version === undefined || (message.session_id ?? id) !== id) return wireError('invalid_envelope', 'session.opened carries session_id and version');
+    if (version !== MESSAGE_VERSION) return wireError('unsupported_version', 'another version of the draft', { supported: [MESSAGE_VERSION] });
+    // Both are stored for as long as the connection exists.
+    if (id.length > maxIdLength) return wireError('session_error', 'the session id is too long');
+    if (message.source.length > maxIdLength) return wireError('session_error', 'the source is too long');
+    if (this.sessions.has(id)) return wireError('session_error', 'the session already exists or has ended');
+    if (this.sessions.size >= maxSessions) return wireError('session_error', 'too many sessions on one connection', { reason: 'limit' });
+    const session = new ProducerSession(this.#core, this, id, message.source);
+    this.sessions.set(id, session);
+    session.open(message);
+    return undefined;
+  }
 }

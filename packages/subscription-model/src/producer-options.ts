@@ -1,14 +1,11 @@
-import { createIdFactory } from '@aepkit/envelope';
+import { checkLimit, resolveLimits } from '@aepkit/envelope/internal';
 
-import { systemTimers, type Timers } from './clock.js';
-import { compareDeliveryModes, DELIVERY_MODES, type DeliveryMode } from './delivery-mode.js';
-import type { EventStream } from './event-stream.js';
+import { filterBounds, type FilterLimits } from './compile-filter.js';
+import type { WireError } from './errors.js';
+import { type EventStream, memoryStream } from './event-stream.js';
 import type { Filter } from './filter.js';
-import { bound, DEFAULT_MAX_MESSAGE_BYTES, filterBounds, type FilterBounds, type FilterLimits } from './limits.js';
-import { memoryStream } from './memory-stream.js';
-import type { Message } from './message.js';
-import type { ProducerIncident } from './producer-incident.js';
-import { resolveRetry, type RetryPolicy } from './retry-policy.js';
+import { DELIVERY_MODES, type DeliveryMode, type Message } from './message.js';
+import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
 /** The consumer that requests a subscription, for callbacks. */
 export interface Subscriber<I = unknown> {
@@ -18,9 +15,7 @@ export interface Subscriber<I = unknown> {
 }
 
 /** Options of a {@link SubscriptionProducer}. Limits are positive integers or `Infinity`. */
-export interface ProducerOptions<I = unknown> extends FilterLimits {
-  /** `source` of the messages of this producer, for example `memory:main`. */
-  readonly source: string;
+export interface ProducerOptions<I = unknown> extends PeerOptions, FilterLimits {
   /** The events to deliver and replay. Default: `memoryStream()`. */
   readonly stream?: EventStream;
   /** Supported delivery modes. Must include `best_effort`. Requests for stronger modes are downgraded. Default: all. */
@@ -28,8 +23,6 @@ export interface ProducerOptions<I = unknown> extends FilterLimits {
   /** Lifetime of a subscription in milliseconds. Default: `Infinity`. */
   readonly lifetimeMs?: number;
   readonly retry?: RetryPolicy;
-  /** Time between heartbeats in milliseconds. Default: 0, which turns them off. */
-  readonly heartbeatIntervalMs?: number;
   /**
    * Decides whether a subscriber may use a filter (C7). Return `false` or a reason to reject it as `unauthorized`. Default: all filters are
    * allowed.
@@ -57,89 +50,95 @@ export interface ProducerOptions<I = unknown> extends FilterLimits {
   readonly maxUnacknowledgedBytes?: number;
   /** Maximum number of unread answers before a connection is closed. Default: 1,024. */
   readonly maxControlBacklog?: number;
-  /** Maximum size of a message in bytes. Default: 1 MiB. */
-  readonly maxMessageBytes?: number;
-  /** Clock in milliseconds since 1970. Default: `Date.now`. */
-  readonly now?: () => number;
-  /** Creates ids of messages. Default: `evt_` and a ULID. */
-  readonly createId?: () => string;
-  /** Default: the global timers. */
-  readonly timers?: Timers;
 }
 
 /** {@link ProducerOptions} with defaults. */
-export interface ProducerSettings extends FilterBounds {
-  readonly source: string;
-  readonly stream: EventStream;
-  readonly modes: readonly DeliveryMode[];
-  readonly lifetimeMs: number;
-  readonly retry: Required<RetryPolicy>;
-  readonly heartbeatIntervalMs: number;
-  readonly authorize: (filter: Filter, subscriber: Subscriber) => boolean | string;
-  readonly visible: ((message: Message, subscriber: Subscriber) => boolean) | undefined;
-  readonly onMessage: (message: Message, sender: { readonly identity: unknown; readonly text: string }) => void;
-  readonly onIncident: (incident: ProducerIncident) => void;
-  readonly maxSubscriptionsPerSession: number;
-  readonly maxSubscriptions: number;
-  readonly maxFilterBytesPerConnection: number;
-  readonly maxSessions: number;
-  readonly maxIdLength: number;
-  readonly maxUnacknowledged: number;
-  readonly maxUnacknowledgedBytes: number;
-  readonly maxControlBacklog: number;
-  readonly maxMessageBytes: number;
-  readonly now: () => number;
-  readonly createId: () => string;
-  readonly timers: Timers;
-}
+export type ProducerSettings = Required<ProducerOptions> & { readonly retry: Required<RetryPolicy> };
+
+const DEFAULT_LIMITS = {
+  maxSubscriptionsPerSession: 100,
+  maxSubscriptions: 100_000,
+  maxFilterBytesPerConnection: 1_048_576,
+  maxSessions: 64,
+  maxIdLength: 256,
+  maxUnacknowledged: 256,
+  maxUnacknowledgedBytes: 8_388_608,
+  maxControlBacklog: 1_024,
+};
 
 /** Adds defaults. Throws RangeError or TypeError. */
-export function resolveProducerOptions<I>(options: ProducerOptions<I>): ProducerSettings {
-  if (typeof options.source !== 'string' || options.source === '') throw new TypeError('source must be a string that is not empty');
-  const modes = [...new Set(options.modes ?? DELIVERY_MODES)].toSorted(compareDeliveryModes);
+export function resolveProducerOptions(options: ProducerOptions): ProducerSettings {
+  const modes = DELIVERY_MODES.filter((mode) => options.modes?.includes(mode) ?? true);
   if (!modes.includes('best_effort')) throw new RangeError('modes must include best_effort, because a subscription never gets a stronger mode than requested');
-  const now = options.now ?? Date.now;
-  const createId = options.createId ?? idsOf(now);
   return {
+    ...resolvePeerOptions(options),
     ...filterBounds(options),
-    source: options.source,
+    ...resolveLimits(options, DEFAULT_LIMITS),
+    modes,
     stream: options.stream ?? memoryStream(),
-    modes: Object.freeze(modes),
-    lifetimeMs: bound('lifetimeMs', options.lifetimeMs ?? Infinity),
+    lifetimeMs: checkLimit('lifetimeMs', options.lifetimeMs ?? Infinity),
     retry: resolveRetry(options.retry),
-    heartbeatIntervalMs: count('heartbeatIntervalMs', options.heartbeatIntervalMs ?? 0),
-    authorize: (options.authorize as ProducerSettings['authorize'] | undefined) ?? (() => true),
-    visible: options.visible as ProducerSettings['visible'],
-    onMessage: (options.onMessage as ProducerSettings['onMessage'] | undefined) ?? (() => undefined),
+    authorize: options.authorize ?? (() => true),
+    visible: options.visible ?? (() => true),
+    onMessage: options.onMessage ?? (() => undefined),
     onIncident: options.onIncident ?? (() => undefined),
-    maxSubscriptionsPerSession: bound(
-      'maxSubscriptionsPerSession',
-      options.maxSubscriptionsPerSession ?? 100,
-    ),
-    maxSubscriptions: bound('maxSubscriptions', options.maxSubscriptions ?? 100_000),
-    maxFilterBytesPerConnection: bound(
-      'maxFilterBytesPerConnection',
-      options.maxFilterBytesPerConnection ?? 1_048_576,
-    ),
-    maxSessions: bound('maxSessions', options.maxSessions ?? 64),
-    maxIdLength: bound('maxIdLength', options.maxIdLength ?? 256),
-    maxUnacknowledged: bound('maxUnacknowledged', options.maxUnacknowledged ?? 256),
-    maxUnacknowledgedBytes: bound('maxUnacknowledgedBytes', options.maxUnacknowledgedBytes ?? 8_388_608),
-    maxControlBacklog: bound('maxControlBacklog', options.maxControlBacklog ?? 1_024),
-    maxMessageBytes: bound('maxMessageBytes', options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES),
-    now,
-    createId,
-    timers: options.timers ?? systemTimers,
   };
 }
 
-/** Returns a function that creates ids in the format suggested by the draft (C1). */
-export function idsOf(now: () => number): () => string {
-  const next = createIdFactory({ now });
-  return () => `evt_${next()}`;
+/** When to deliver an event again that was not acknowledged (C4, C5). Retry hints in events are passed on, but not used. */
+export interface RetryPolicy {
+  /** Maximum number of deliveries. `Infinity` means no limit. Default: 3. */
+  readonly maxAttempts?: number;
+  /** Delay before the second delivery in milliseconds. Default: 1,000. */
+  readonly backoffMs?: number;
+  /** Factor for each further delay, at least 1. Default: 2. */
+  readonly backoffMultiplier?: number;
+  /** Longest delay in milliseconds. Default: 30,000. */
+  readonly maxBackoffMs?: number;
+  /** Time for an acknowledgement in milliseconds. With `Infinity`, only rejected events are delivered again. Default: 30,000. */
+  readonly ackTimeoutMs?: number;
 }
 
-function count(name: string, value: number): number {
-  if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new RangeError(`${name} must be an integer, 0 or more`);
+/** Adds defaults. Throws RangeError. */
+function resolveRetry(policy: RetryPolicy = {}): Required<RetryPolicy> {
+  const resolved = {
+    maxAttempts: checkLimit('retry.maxAttempts', policy.maxAttempts ?? 3),
+    backoffMs: checkLimit('retry.backoffMs', policy.backoffMs ?? 1_000, 0),
+    backoffMultiplier: policy.backoffMultiplier ?? 2,
+    maxBackoffMs: checkLimit('retry.maxBackoffMs', policy.maxBackoffMs ?? 30_000, 0),
+    ackTimeoutMs: checkLimit('retry.ackTimeoutMs', policy.ackTimeoutMs ?? 30_000),
+  };
+  if (!(Number.isFinite(resolved.backoffMultiplier) && resolved.backoffMultiplier >= 1)) {
+    throw new RangeError('retry.backoffMultiplier must be a number, 1 or more');
+  }
+  return resolved;
 }
+
+/** Returns the delay between the acknowledgement timeout and delivery `attempt + 1`, in milliseconds (C5). */
+export function retryDelayMs(policy: Required<RetryPolicy>, attempt: number): number {
+  // 0 times Infinity is NaN.
+  if (policy.backoffMs === 0) return 0;
+  return Math.min(policy.backoffMs * policy.backoffMultiplier ** (attempt - 1), policy.maxBackoffMs);
+}
+
+/** Losses and errors for the operator of a producer. */
+export type ProducerIncident =
+  /** A `best_effort` event was dropped, because its consumer reads too slowly. */
+  | { readonly type: 'dropped'; readonly sessionId: string; readonly message: Message }
+  /** The event was rejected or not acknowledged in time, and will not be delivered again (C5). */
+  | {
+      readonly type: 'dead-letter';
+      readonly sessionId: string;
+      readonly subscriptionId: string;
+      readonly message: Message;
+      readonly attempts: number;
+      readonly error: WireError;
+    }
+  /** The subscription was ended, because the stream has dropped events that it still needed. */
+  | { readonly type: 'events-lost'; readonly sessionId: string; readonly subscriptionId: string }
+  /** A peer did not read the answers to its requests. Its connection was closed. */
+  | { readonly type: 'overloaded' }
+  /** `send` or `visible` threw an error for a connection. It was closed. */
+  | { readonly type: 'connection-failed'; readonly error: unknown }
+  /** Reading the stream failed. */
+  | { readonly type: 'stream-failed'; readonly sessionId: string; readonly error: unknown };

@@ -1,21 +1,14 @@
-import { agreedHeartbeat, capabilitiesOf, heartbeatOf, memberOf, textOf } from './capabilities.js';
+import type { JsonObject } from '@aepkit/envelope';
+import { defined, ignoreErrors, own, ownString } from '@aepkit/envelope/internal';
+
 import { compileFilter } from './compile-filter.js';
-import { SessionDelivery, isEvicted } from './session-delivery.js';
-import { effectiveMode, type DeliveryMode } from './delivery-mode.js';
-import { FilterError } from './errors.js';
-import type { StreamEntry, StreamPlace, StreamReader } from './event-stream.js';
+import { FilterError, readWireError, wireError, type WireError } from './errors.js';
+import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
 import type { Filter } from './filter.js';
-import { Heartbeat } from './heartbeat.js';
-import type { Message } from './message.js';
-import { openCursor } from './open-cursor.js';
-import { deadLetter, replayReport, timeOf, type Outgoing } from './outgoing.js';
-import type { ConnectionCore } from './connection-core.js';
-import type { ProducerCore } from './producer-core.js';
-import type { ActiveSubscription, SubscriptionInfo } from './producer-subscription.js';
-import { refusalOf } from './request-refusal.js';
-import { isFinal, nextSessionState, type SessionState, type SessionTrigger } from './session-state.js';
-import { subscriptionId, wasIssued } from './subscription-id.js';
-import { readWireError, wireError, type WireError } from './wire-error.js';
+import { type DeliveryMode, effectiveMode, type Message, MESSAGE_VERSION } from './message.js';
+import { agreedHeartbeat, type Heartbeat, type Outgoing, schedule, startHeartbeat, timeOf } from './peer.js';
+import type { ActiveSubscription, Link, ProducerCore, Session, SubscriptionInfo } from './producer-state.js';
+import { SessionDelivery } from './session-delivery.js';
 
 /** The latest time that a Date can have. */
 const LATEST_MS = 8.64e15;
@@ -24,68 +17,30 @@ const LATEST_MS = 8.64e15;
 type Request = Pick<Message, 'id' | 'source' | 'payload' | 'correlation_id'>;
 
 /** A session at its producer, with its state, subscriptions and undelivered events (§3, §6, C2). */
-export class ProducerSession {
+export class ProducerSession implements Session {
   readonly id: string;
-  readonly #core: ProducerCore;
-  readonly #connection: ConnectionCore;
-  readonly #subscriptions = new Map<string, ActiveSubscription>();
-  readonly #delivery: SessionDelivery;
+  readonly core: ProducerCore;
+  readonly link: Link;
+  readonly subscriptions: Map<string, ActiveSubscription> = new Map<string, ActiveSubscription>();
+  readonly delivery: SessionDelivery;
   /** `source` of the peer. Our messages use it as their target. */
   readonly #peer: string;
-  #state: SessionState = 'created';
+  /** A producer answers `session.opened` immediately, so the session is ready until it ends. */
+  ended = false;
   #issued = 0;
   #opening = 0;
-  /** Size of requests whose cursors are being opened. */
-  #openingBytes = 0;
-  #filterBytes = 0;
   #heartbeat: Heartbeat | undefined;
 
-  constructor(core: ProducerCore, connection: ConnectionCore, id: string, peer: string) {
+  constructor(core: ProducerCore, link: Link, id: string, peer: string) {
     this.id = id;
-    this.#core = core;
-    this.#connection = connection;
+    this.core = core;
+    this.link = link;
     this.#peer = peer;
-    this.#delivery = new SessionDelivery(core.settings, core.clock, {
-      canSend: () => connection.canSend,
-      deliver: (entry, mode) => connection.sendText(this.#encode(entry, mode)),
-      redeliver: (entry, mode, attempt) => {
-        this.#send({ type: 'event.redelivered', payload: { original_event_id: entry.message.id, attempt } });
-        connection.sendText(this.#encode(entry, mode));
-      },
-      deadLetter: ({ entry: { message }, subscriptions, settled, attempts }, error = wireError('internal_error', 'not acknowledged in time')) => {
-        for (const subscription of subscriptions) {
-          if (settled.has(subscription)) continue;
-          core.counts.deadLettered += 1;
-          core.settings.onIncident({ type: 'dead-letter', sessionId: id, subscriptionId: subscription.id, message, attempts, error });
-          this.#send(deadLetter(message.id, subscription.id, attempts, error));
-        }
-      },
-      replayed: ({ id: subscriptionId, filter }, to, count) => this.#send(replayReport(subscriptionId, filter.fromCursor ?? '', to, count)),
-      dropped: (message) => {
-        core.counts.dropped += 1;
-        core.settings.onIncident({ type: 'dropped', sessionId: id, message });
-      },
-      failed: (subscriptions, error) => this.#lost(subscriptions, error),
-      subscriptions: () => this.#subscriptions.values(),
-      visible: (message) => this.visible(message),
-    });
-  }
-
-  get state(): SessionState {
-    return this.#state;
-  }
-
-  get subscriptions(): number {
-    return this.#subscriptions.size;
-  }
-
-  /** Total size of the filters of its subscriptions and of pending requests, in bytes. */
-  get filterBytes(): number {
-    return this.#filterBytes + this.#openingBytes;
+    this.delivery = new SessionDelivery(this);
   }
 
   info(): SubscriptionInfo[] {
-    return [...this.#subscriptions.values()].map((subscription) => ({
+    return [...this.subscriptions.values()].map((subscription) => ({
       sessionId: this.id,
       subscriptionId: subscription.id,
       filter: subscription.filter.source,
@@ -93,74 +48,56 @@ export class ProducerSession {
       expiresAt: subscription.expiresAt,
       lastSequence: subscription.lastSequence,
       acknowledgedCursor: subscription.acknowledgedCursor,
-      pending: this.#delivery.pendingOf(subscription),
+      pending: this.delivery.window.pendingOf(subscription),
     }));
   }
 
-  visible(message: Message): boolean {
-    const { visible } = this.#core.settings;
-    return visible === undefined || visible(message, { identity: this.#connection.identity, sessionId: this.id });
+  isVisible(message: Message): boolean {
+    return this.core.settings.visible(message, { identity: this.link.options.identity, sessionId: this.id });
   }
 
-  offer(entry: StreamEntry, before: StreamPlace, subscriptions: readonly ActiveSubscription[]): void {
-    if (!isFinal(this.#state)) this.#delivery.offer(entry, before, subscriptions);
-  }
-
-  drained(): void {
-    this.#delivery.drained();
-  }
-
-  /** Called after an error of its connection. */
-  fail(error: unknown): void {
-    this.#connection.fail(error);
+  offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void {
+    try {
+      this.#expireDue();
+      const live = subscriptions.filter((subscription) => subscription.live);
+      if (live.length > 0 && this.isVisible(entry.message) && !this.ended) this.delivery.offer(entry, before, live);
+    } catch (error) {
+      // The other connections still get the event.
+      this.link.fail({ type: 'connection-failed', error });
+    }
   }
 
   /** Handles `session.opened` (C2). */
   open(request: Message): void {
-    this.#move('opened');
-    const { settings, clock } = this.#core;
-    const heartbeat = agreedHeartbeat(settings.heartbeatIntervalMs, heartbeatOf(request.payload));
-    const { transport, replay } = this.#connection;
-    const capabilities = { ...capabilitiesOf(transport, this.#modes(), replay, heartbeat) };
-    this.#move('ready');
-    this.#send({ type: 'session.ready', payload: { session_id: this.id, capabilities }, causation_id: request.id, correlation_id: request.correlation_id });
-    // The transport may have closed during the answer.
-    if (heartbeat === 0 || isFinal(this.#state)) return;
-    this.#heartbeat = new Heartbeat(
-      clock,
-      heartbeat,
-      () => this.#send({ type: 'session.heartbeat', payload: { session_id: this.id } }),
-      () => {
-        const error = { ...wireError('session_timeout', 'three heartbeats are missing') };
-        this.end('error', { type: 'session.error', payload: { session_id: this.id, error } });
-      },
-    );
+    const { heartbeatIntervalMs, timers } = this.core.settings;
+    const intervalMs = agreedHeartbeat(heartbeatIntervalMs, request.payload);
+    const payload = { session_id: this.id };
+    const onSilence = (error: WireError): boolean => this.end({ type: 'session.error', payload: { ...payload, error: { ...error } } });
+    if (intervalMs > 0) this.#heartbeat = startHeartbeat(timers, intervalMs, () => this.send({ type: 'session.heartbeat', payload }), onSilence);
+    this.#answer(request, 'session.ready', { ...payload, capabilities: this.#capabilities(intervalMs) });
   }
 
   /** Handles a message of the peer in this session, which has not ended. */
   receive(message: Message): void {
     this.#heartbeat?.heard();
+    this.#expireDue();
+    // Reporting an expiry can close the connection.
+    if (this.ended) return;
     const { type, payload } = message;
     switch (type) {
       case 'session.ready':
-        if (textOf(payload, 'session_id') !== this.id || typeof memberOf(payload, 'capabilities') !== 'object') {
-          this.#connection.refuse(message, wireError('invalid_envelope', 'session.ready carries session_id and capabilities'));
+        if (ownString(payload, 'session_id') !== this.id || typeof own(payload, 'capabilities') !== 'object') {
+          this.link.reject(message, wireError('invalid_envelope', 'session.ready carries session_id and capabilities'));
         }
         return;
       case 'session.heartbeat':
         return;
       case 'session.closed':
-        this.end('closed');
-        return;
       case 'session.error':
-        this.end('error');
+        this.end();
         return;
       case 'capabilities.requested':
-        this.#send({
-          type: 'capabilities.declared',
-          payload: { ...capabilitiesOf(this.#connection.transport, this.#modes(), this.#connection.replay, this.#core.settings.heartbeatIntervalMs) },
-          causation_id: message.id,
-        });
+        this.send({ type: 'capabilities.declared', payload: this.#capabilities(this.core.settings.heartbeatIntervalMs), causation_id: message.id });
         return;
       case 'subscription.requested':
         this.#request(message);
@@ -170,109 +107,130 @@ export class ProducerSession {
         return;
       case 'event.acknowledged':
       case 'event.rejected': {
-        const id = textOf(payload, 'acknowledged_event_id');
-        if (id === undefined) this.#core.counts.ignored += 1;
-        else if (type === 'event.acknowledged') this.#delivery.acknowledge(id);
-        else this.#delivery.reject(id, readWireError(memberOf(payload, 'error')));
+        const id = ownString(payload, 'acknowledged_event_id');
+        if (id === undefined) this.core.counts.ignored += 1;
+        else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
+        else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
         return;
       }
       default:
-        this.#connection.refuse(message, wireError('protocol_error', `${type} is not for a producer`));
+        this.link.reject(message, wireError('protocol_error', `${type} is not for a producer`));
     }
   }
 
-  /** Ends the session and its subscriptions, without a message for each subscription (§6, S-O31, S-O32). */
-  end(trigger: SessionTrigger, last?: Outgoing): void {
-    if (isFinal(this.#state)) return;
-    this.#move(trigger);
+  /** Ends the session and its subscriptions, without a message for each (§6, S-O31, S-O32). Returns `false` if it had ended before. */
+  end(last?: Outgoing): boolean {
+    if (this.ended) return false;
+    this.ended = true;
     this.#heartbeat?.stop();
-    this.#delivery.close();
-    for (const subscription of [...this.#subscriptions.values()]) this.#end(subscription);
-    if (last !== undefined) this.#send(last);
-  }
-
-  #move(trigger: SessionTrigger): void {
-    this.#state = nextSessionState(this.#state, trigger) ?? this.#state;
+    this.delivery.close();
+    for (const subscription of this.subscriptions.values()) this.#end(subscription);
+    if (last !== undefined) this.send(last);
+    return true;
   }
 
   #modes(): readonly DeliveryMode[] {
-    const { modes } = this.#core.settings;
-    return this.#connection.replay ? modes : modes.filter((mode) => mode !== 'replayable');
+    const { modes } = this.core.settings;
+    return this.link.replay ? modes : modes.filter((mode) => mode !== 'replayable');
   }
 
-  #encode(entry: StreamEntry, mode: DeliveryMode): string {
-    return this.#core.encoder.encode(entry, mode, this.#connection.replay && entry.held);
+  #capabilities(heartbeatIntervalMs: number): JsonObject {
+    return {
+      protocol: 'aep',
+      aep_version: MESSAGE_VERSION,
+      transports: [this.link.options.transport],
+      delivery_modes: this.#modes(),
+      features: this.link.replay ? ['replay'] : [],
+      heartbeat_interval_ms: heartbeatIntervalMs,
+    };
   }
 
-  #send(outgoing: Outgoing): void {
-    this.#connection.send({ target: this.#peer, session_id: this.id, ...outgoing });
+  sendEvent(entry: StreamEntry, mode: DeliveryMode): void {
+    this.link.sendText(this.core.encoder.encode(entry, mode, this.link.replay && entry.stored));
+  }
+
+  send(outgoing: Outgoing): void {
+    this.link.send({ target: this.#peer, session_id: this.id, ...outgoing });
   }
 
   #request(request: Message): void {
     let filter: Filter;
     try {
-      filter = compileFilter(request.payload, this.#core.settings);
+      filter = compileFilter(request.payload, this.core.settings);
     } catch (error) {
       if (!(error instanceof FilterError)) throw error;
       const { code, path, detail } = error;
       // Do not send back a filter that was too large to check.
-      const echo = code === 'too-large' || code === 'too-deep' ? {} : { filter: request.payload };
-      this.#reject(request, wireError('subscription_rejected', detail, { reason: code, path }), echo);
+      this.#reject(request, wireError('subscription_rejected', detail, { reason: code, path }), code !== 'too-large' && code !== 'too-deep');
       return;
     }
-    const refusal = refusalOf(filter, this.#core, this.#connection, { id: this.id, count: this.#subscriptions.size + this.#opening });
-    if (refusal !== undefined) {
-      this.#reject(request, refusal, { filter: request.payload });
-      return;
-    }
-    if (filter.fromCursor === undefined) {
-      this.#create(request, filter, []);
-      return;
-    }
-    this.#openCursor(request, filter, filter.fromCursor);
+    const error = this.#check(filter);
+    if (error !== undefined) this.#reject(request, error);
+    else if (filter.fromCursor === undefined) this.#create(request, filter, []);
+    else this.#openCursor(request, filter, filter.fromCursor);
   }
 
+  /** Returns why a valid filter gets no subscription: a limit (S-O33), missing permission (C7), or a cursor without replay support (§5). */
+  #check(filter: Filter): WireError | undefined {
+    const { settings, index, opening } = this.core;
+    const isFull =
+      this.subscriptions.size + this.#opening >= settings.maxSubscriptionsPerSession ||
+      index.size + opening >= settings.maxSubscriptions ||
+      this.link.filterBytes + filter.bytes > settings.maxFilterBytesPerConnection;
+    if (isFull) return wireError('subscription_rejected', 'too many subscriptions', { reason: 'limit' });
+    const allowed = settings.authorize(filter, { identity: this.link.options.identity, sessionId: this.id });
+    if (allowed !== true) return wireError('unauthorized', allowed === false ? 'the filter exceeds what may be seen' : allowed);
+    if (filter.fromCursor === undefined || this.link.replay) return undefined;
+    return wireError('subscription_rejected', 'replay not supported', { reason: 'replay not supported' });
+  }
+
+  /** Opens a cursor, synchronously if the stream can. Meanwhile the request counts against the limits. */
   #openCursor({ id, source, correlation_id, payload }: Message, filter: Filter, cursor: string): void {
-    const echo = { filter: payload };
+    const { stream } = this.core.settings;
     // Do not keep the whole message, because its other fields are not limited.
-    const request: Request = { id, source, payload, ...(correlation_id === undefined ? {} : { correlation_id }) };
-    const bytes = filter.bytes + id.length + source.length + (correlation_id?.length ?? 0);
-    openCursor(this.#core.settings.stream, cursor, {
-      // The session may have ended in the meantime, with its subscriptions.
-      wanted: () => this.#state === 'ready',
-      waiting: (count) => {
-        this.#opening += count;
-        this.#openingBytes += count * bytes;
-        this.#core.opening.count += count;
-      },
-      opened: (readers) => this.#create(request, filter, readers),
-      missing: () => this.#reject(request, wireError('subscription_rejected', 'cursor not available', { reason: 'cursor not available' }), echo),
-      failed: () => this.#reject(request, wireError('internal_error', 'the stream cannot be read'), echo),
-    });
+    const request = defined({ id, source, payload, correlation_id });
+    const count = (change: 1 | -1): void => {
+      this.#opening += change;
+      this.core.opening += change;
+      this.link.filterBytes += change * (filter.bytes + id.length + source.length + (correlation_id?.length ?? 0));
+    };
+    const opened = (reader: StreamReader | undefined, hasFailed = false): void => {
+      count(-1);
+      if (this.ended) reader?.close();
+      else if (hasFailed) this.#reject(request, wireError('internal_error', 'the stream cannot be read'));
+      else if (reader === undefined) this.#reject(request, wireError('subscription_rejected', 'cursor not available', { reason: 'cursor not available' }));
+      // Also read events that arrived in the meantime, because live delivery only starts with the subscription.
+      else this.#create(request, filter, stream.head().order > reader.upTo.order ? [reader, stream.read(reader.upTo)] : [reader]);
+    };
+    count(1);
+    const result = ignoreErrors(() => ({ reader: stream.open(cursor) }));
+    if (result?.reader instanceof Promise) result.reader.then(opened, () => opened(undefined, true));
+    else opened(result?.reader, result === undefined);
+  }
+
+  #reject(request: Request, error: WireError, withFilter = true): void {
+    this.#answer(request, 'subscription.rejected', { ...(withFilter && { filter: request.payload }), error: { ...error } });
   }
 
   #create(request: Request, filter: Filter, readers: readonly StreamReader[]): void {
-    const { settings, clock, index } = this.#core;
+    const { settings, index } = this.core;
     this.#issued += 1;
     const now = settings.now();
+    const expiresAt = now + settings.lifetimeMs > LATEST_MS ? Infinity : now + settings.lifetimeMs;
     const subscription: ActiveSubscription = {
       id: subscriptionId(this.#issued),
       filter,
       mode: effectiveMode(filter.mode, this.#modes()),
       session: this,
-      expiresAt: now + settings.lifetimeMs > LATEST_MS ? Infinity : now + settings.lifetimeMs,
+      expiresAt,
       from: settings.stream.head().order,
       catchingUp: readers.length > 0,
       live: true,
-      indexed: undefined,
-      expiry: undefined,
-      lastSequence: undefined,
-      acknowledgedCursor: undefined,
+      cancelExpiry: schedule(settings.timers, expiresAt - now, () => this.expire(subscription)),
     };
-    this.#subscriptions.set(subscription.id, subscription);
-    this.#filterBytes += filter.bytes;
-    subscription.expiry = clock.at(subscription.expiresAt === Infinity ? Infinity : clock.now() + settings.lifetimeMs, () => this.#expire(subscription));
-    const { id, mode, expiresAt } = subscription;
+    this.subscriptions.set(subscription.id, subscription);
+    this.link.filterBytes += filter.bytes;
+    const { id, mode } = subscription;
     this.#answer(request, 'subscription.created', {
       subscription_id: id,
       filter: request.payload,
@@ -280,7 +238,7 @@ export class ProducerSession {
       expires_at: expiresAt === Infinity ? null : timeOf(expiresAt),
       delivery_mode: mode,
       // The position at which live delivery starts, so that a consumer can resume there before it has received any event.
-      ...(this.#connection.replay && readers.length === 0 ? { cursor: settings.stream.head().cursor } : {}),
+      ...(this.link.replay && readers.length === 0 ? { cursor: settings.stream.head().cursor } : {}),
     });
     // A transport in the same process may already have cancelled it.
     if (!subscription.live) {
@@ -290,20 +248,16 @@ export class ProducerSession {
     // Start after the answer, because the consumer does not know the subscription before (§3).
     subscription.from = Math.max(subscription.from, readers.at(-1)?.upTo.order ?? 0);
     subscription.indexed = index.add(filter, subscription);
-    if (readers.length > 0) this.#delivery.replay(subscription, readers);
+    if (readers.length > 0) this.delivery.replay(subscription, readers);
   }
 
-  #reject(request: Request, error: WireError, echo: { readonly filter?: Message['payload'] }): void {
-    this.#answer(request, 'subscription.rejected', { ...echo, error: { ...error } });
-  }
-
-  #answer(request: Request, type: string, payload: Exclude<Outgoing['payload'], string | number | boolean | null>): void {
-    this.#send({ type, payload, target: request.source, causation_id: request.id, correlation_id: request.correlation_id });
+  #answer(request: Request, type: string, payload: JsonObject): void {
+    this.send({ type, payload, target: request.source, causation_id: request.id, correlation_id: request.correlation_id });
   }
 
   #cancel(request: Message): void {
-    const id = textOf(request.payload, 'subscription_id');
-    const subscription = id === undefined ? undefined : this.#subscriptions.get(id);
+    const id = ownString(request.payload, 'subscription_id');
+    const subscription = id === undefined ? undefined : this.subscriptions.get(id);
     if (subscription !== undefined) {
       this.#end(subscription);
       this.#answer(request, 'subscription.cancelled', { subscription_id: subscription.id });
@@ -311,38 +265,40 @@ export class ProducerSession {
     }
     // A cancellation can cross with the end of the subscription. That is harmless. All other ids were never issued in this session (S-O22).
     if (id === undefined || !wasIssued(id, this.#issued)) {
-      this.#connection.refuse(request, wireError('subscription_error', 'no such subscription in this session'));
+      this.link.reject(request, wireError('subscription_error', 'no such subscription in this session'));
     }
   }
 
-  #expire(subscription: ActiveSubscription, reason?: string): void {
+  expire(subscription: ActiveSubscription, reason?: string): void {
     this.#end(subscription);
-    this.#send({
-      type: 'subscription.expired',
-      payload: { subscription_id: subscription.id, ...(reason === undefined ? {} : { reason }) },
-    });
+    this.send({ type: 'subscription.expired', payload: defined({ subscription_id: subscription.id, reason }) });
+  }
+
+  /** Timers can be late, but an expired subscription must not receive another event (S-O24). The oldest one expires first. */
+  #expireDue(): void {
+    for (const subscription of this.subscriptions.values()) {
+      if (subscription.expiresAt === Infinity || subscription.expiresAt > this.core.settings.now()) return;
+      this.expire(subscription);
+    }
   }
 
   #end(subscription: ActiveSubscription): void {
-    const { clock, index } = this.#core;
     subscription.live = false;
-    this.#subscriptions.delete(subscription.id);
-    this.#filterBytes -= subscription.filter.bytes;
-    clock.cancel(subscription.expiry);
-    if (subscription.indexed !== undefined) index.delete(subscription.indexed);
-    this.#delivery.forget(subscription);
+    this.subscriptions.delete(subscription.id);
+    this.link.filterBytes -= subscription.filter.bytes;
+    subscription.cancelExpiry();
+    if (subscription.indexed !== undefined) this.core.index.delete(subscription.indexed);
+    this.delivery.remove(subscription);
   }
+}
 
-  /** Ends subscriptions whose events were lost, so that the consumer knows about the gap and can subscribe again (S-O18). */
-  #lost(subscriptions: readonly ActiveSubscription[], error: unknown): void {
-    const { onIncident } = this.#core.settings;
-    const evicted = isEvicted(error);
-    if (!evicted) onIncident({ type: 'stream-failed', sessionId: this.id, error });
-    for (const subscription of subscriptions) {
-      // A transport in the same process may have ended it after the previous message.
-      if (!subscription.live) continue;
-      if (evicted) onIncident({ type: 'events-lost', sessionId: this.id, subscriptionId: subscription.id });
-      this.#expire(subscription, evicted ? 'events_lost' : 'stream_failed');
-    }
-  }
+/** Returns the id of the n-th subscription of a session (§6). Ids are never reused (S-O34). */
+function subscriptionId(number: number): string {
+  return `sub_${String(number).padStart(4, '0')}`;
+}
+
+/** Returns whether an id was issued. The number is enough for that, so ended subscriptions need no memory. */
+function wasIssued(id: string, issued: number): boolean {
+  const number = Number(id.slice(id.indexOf('_') + 1));
+  return number >= 1 && number <= issued && subscriptionId(number) === id;
 }

@@ -1,18 +1,11 @@
-import { Clock } from './clock.js';
-import { ConnectionCore } from './connection-core.js';
-import { isControlType } from './control-type.js';
 import { StreamError } from './errors.js';
-import type { StreamEntry, StreamPlace } from './event-stream.js';
-import { onOneLine } from './member-text.js';
-import { MESSAGE_VERSION, type Message } from './message.js';
-import { DeliveryEncoder, messageMaker, timeOf } from './outgoing.js';
-import { parseMessage } from './parse-message.js';
-import type { ConnectOptions, ProducerConnection } from './producer-connection.js';
-import type { ProducerCore } from './producer-core.js';
-import { resolveProducerOptions, type ProducerOptions } from './producer-options.js';
-import type { ProducerSession } from './producer-session.js';
-import type { ActiveSubscription, SubscriptionInfo } from './producer-subscription.js';
-import { isFinal } from './session-state.js';
+import type { StreamEntry, StreamPosition } from './event-stream.js';
+import { DeliveryEncoder, onOneLine } from './message-text.js';
+import { isControlType, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
+import { timeOf } from './peer.js';
+import { ConnectionCore, type ConnectOptions, type ProducerConnection } from './producer-connection.js';
+import { type ProducerOptions, resolveProducerOptions } from './producer-options.js';
+import type { ProducerCore, SubscriptionInfo } from './producer-state.js';
 import { SubscriptionIndex } from './subscription-index.js';
 
 /** An event to publish. Missing fields of the envelope are added. */
@@ -49,23 +42,16 @@ export class SubscriptionProducer<I = unknown> {
   readonly #connections = new Set<ConnectionCore>();
   readonly #unlisten: () => void;
   readonly #arriving: StreamEntry[] = [];
-  #place: StreamPlace;
+  #position: StreamPosition;
   #fanningOut = false;
   #closed = false;
 
   constructor(options: ProducerOptions<I>) {
-    const settings = resolveProducerOptions(options);
-    this.#core = {
-      settings,
-      clock: new Clock(settings.now, settings.timers),
-      index: new SubscriptionIndex<ActiveSubscription>(),
-      encoder: new DeliveryEncoder(),
-      make: messageMaker(settings.source, settings.createId, settings.now),
-      opening: { count: 0 },
-      counts: { dropped: 0, deadLettered: 0, ignored: 0 },
-    };
+    const settings = resolveProducerOptions(options as ProducerOptions);
+    const counts = { dropped: 0, deadLettered: 0, ignored: 0 };
+    this.#core = { settings, counts, index: new SubscriptionIndex(), encoder: new DeliveryEncoder(), opening: 0 };
     this.#unlisten = settings.stream.onAppend((entries) => this.#arrive(entries));
-    this.#place = settings.stream.head();
+    this.#position = settings.stream.head();
   }
 
   /** Adds the connection of a consumer. */
@@ -84,7 +70,7 @@ export class SubscriptionProducer<I = unknown> {
    * @throws `MessageError` for an invalid message; {@link StreamError} `reserved-type` for a control event (S-O29), or `not-appendable` if
    * the stream reads from an event log
    */
-  publish(event: Publication | string): StreamPlace {
+  publish(event: Publication | string): StreamPosition {
     const { settings } = this.#core;
     const filledIn = (fields: Publication): string =>
       JSON.stringify({ aep_version: MESSAGE_VERSION, id: settings.createId(), source: settings.source, created_at: timeOf(settings.now()), ...fields });
@@ -98,28 +84,27 @@ export class SubscriptionProducer<I = unknown> {
 
   /** Returns all active subscriptions. */
   subscriptions(): SubscriptionInfo[] {
-    return [...this.#connections].flatMap((connection) => connection.sessions().flatMap((session) => session.info()));
+    return [...this.#connections].flatMap((connection) => [...connection.sessions.values()].flatMap((session) => session.info()));
   }
 
   stats(): ProducerStats {
-    const sessions = [...this.#connections].flatMap((connection) => connection.sessions());
+    const sessions = [...this.#connections].flatMap((connection) => [...connection.sessions.values()]);
     return {
       connections: this.#connections.size,
-      sessions: sessions.filter(({ state }) => !isFinal(state)).length,
-      subscriptions: sessions.reduce((sum, session) => sum + session.subscriptions, 0),
+      sessions: sessions.filter(({ ended }) => !ended).length,
+      subscriptions: sessions.reduce((sum, session) => sum + session.subscriptions.size, 0),
       ...this.#core.counts,
     };
   }
 
-  /** Closes all sessions with `session.closed`, and releases the stream and the timer. Close the transports yourself. */
+  /** Closes all sessions with `session.closed`, and releases the stream and the timers. Close the transports yourself. */
   close(reason = 'shutdown'): void {
     this.#closed = true;
     this.#unlisten();
     for (const connection of [...this.#connections]) {
-      for (const { id } of connection.sessions()) connection.endSession(id, reason);
+      for (const { id } of connection.sessions.values()) connection.endSession(id, reason);
       connection.close();
     }
-    this.#core.clock.stop();
   }
 
   /** Handles one event at a time. If a transport in the same process publishes another event meanwhile, that one waits. */
@@ -128,8 +113,6 @@ export class SubscriptionProducer<I = unknown> {
     if (this.#fanningOut) return;
     this.#fanningOut = true;
     try {
-      // Expire subscriptions first, because nothing may be delivered after their end (S-O24).
-      this.#core.clock.catchUp();
       // The array can grow during this loop.
       for (const entry of this.#arriving) this.#fanOut(entry);
     } finally {
@@ -139,23 +122,9 @@ export class SubscriptionProducer<I = unknown> {
   }
 
   #fanOut(entry: StreamEntry): void {
-    const before = this.#place;
-    this.#place = { order: entry.order, cursor: entry.cursor };
-    const sessions = new Map<ProducerSession, ActiveSubscription[]>();
-    for (const subscription of this.#core.index.match(entry.message)) {
-      if (entry.held ? entry.order <= subscription.from : entry.order < subscription.from) continue;
-      const known = sessions.get(subscription.session);
-      if (known === undefined) sessions.set(subscription.session, [subscription]);
-      else known.push(subscription);
-    }
-    for (const [session, matching] of sessions) {
-      const live = matching.filter((subscription) => subscription.live);
-      try {
-        if (live.length > 0 && session.visible(entry.message)) session.offer(entry, before, live);
-      } catch (error) {
-        // The other sessions still get the event.
-        session.fail(error);
-      }
-    }
+    const before = this.#position;
+    this.#position = { order: entry.order, cursor: entry.cursor };
+    const matching = this.#core.index.match(entry.message).filter(({ from }) => (entry.stored ? entry.order > from : entry.order >= from));
+    for (const [session, subscriptions] of Map.groupBy(matching, ({ session }) => session)) session.offer(entry, before, subscriptions);
   }
 }

@@ -1,27 +1,8 @@
-import type { Clock } from './clock.js';
-import { strongestMode, type DeliveryMode } from './delivery-mode.js';
-import { DeliveryWindow, type Pending } from './delivery-window.js';
-import { StreamError } from './errors.js';
-import type { EventStream, StreamEntry, StreamPlace, StreamReader } from './event-stream.js';
-import type { Message } from './message.js';
-import type { ProducerSettings } from './producer-options.js';
-import type { ActiveSubscription } from './producer-subscription.js';
-import type { WireError } from './wire-error.js';
-
-/** Functions of the session. */
-export interface SessionActions {
-  /** Whether the connection accepts more data now. */
-  canSend(): boolean;
-  deliver(entry: StreamEntry, mode: DeliveryMode): void;
-  redeliver(entry: StreamEntry, mode: DeliveryMode, attempt: number): void;
-  deadLetter(pending: Pending, error: WireError | undefined): void;
-  replayed(subscription: ActiveSubscription, to: string, count: number): void;
-  dropped(message: Message): void;
-  /** Called if reading failed, so these subscriptions cannot continue. */
-  failed(subscriptions: readonly ActiveSubscription[], error: unknown): void;
-  subscriptions(): Iterable<ActiveSubscription>;
-  visible(message: Message): boolean;
-}
+import { DeliveryWindow } from './delivery-window.js';
+import { isEvicted } from './errors.js';
+import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
+import { strongestMode } from './message.js';
+import type { ActiveSubscription, Session } from './producer-state.js';
 
 interface Replay {
   readonly subscription: ActiveSubscription;
@@ -36,49 +17,40 @@ interface Replay {
  * `best_effort` events are delivered immediately or dropped, unless the subscription is still catching up (S-O16).
  */
 export class SessionDelivery {
-  readonly #stream: EventStream;
-  readonly #actions: SessionActions;
-  readonly #window: DeliveryWindow;
+  readonly #session: Session;
+  readonly window: DeliveryWindow;
   readonly #replays: Replay[] = [];
   /** Position after which events must still be read. `undefined` if the session is up to date. */
-  #behind: StreamPlace | undefined;
+  #catchUpFrom: StreamPosition | undefined;
   /** Order of the last event that was delivered or skipped for all subscriptions. */
   #done = -1;
   #reader: StreamReader | undefined;
   /** The replay that is being read. `undefined` while missed events are read, which a new replay does not interrupt. */
   #reading: Replay | undefined;
-  #rest: readonly StreamEntry[] = [];
-  #at = 0;
+  /** Events that were read, but not delivered yet. The next one is the last. */
+  #rest: StreamEntry[] = [];
   #busy = false;
   #closed = false;
 
-  constructor(settings: ProducerSettings, clock: Clock, actions: SessionActions) {
-    this.#stream = settings.stream;
-    this.#actions = actions;
-    this.#window = new DeliveryWindow(settings, clock, {
-      redeliver: (pending) => {
-        if (!actions.canSend()) return false;
-        actions.redeliver(pending.entry, pending.mode, pending.attempts);
-        return true;
-      },
-      deadLetter: (pending, error) => actions.deadLetter(pending, error),
-    });
+  constructor(session: Session) {
+    this.#session = session;
+    this.window = new DeliveryWindow(session, () => this.pump());
   }
 
   /** Handles a new matching event; `before` is the position before it. Sends one copy, in the strongest mode (S-O25). */
-  offer(entry: StreamEntry, before: StreamPlace, subscriptions: readonly ActiveSubscription[]): void {
+  offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void {
     const following = subscriptions.filter(readsInOrder);
-    if (following.length === 0 || !entry.held) {
-      if (this.#actions.canSend()) this.#send(entry, 'best_effort', subscriptions);
-      else this.#actions.dropped(entry.message);
+    if (following.length === 0 || !entry.stored) {
+      if (this.#session.link.canSend) this.#deliver(entry, subscriptions, 'best_effort');
+      else this.#drop(entry);
       return;
     }
     if (entry.order <= this.#done) return;
-    if (this.#behind === undefined && this.#replays.length === 0 && this.#hasRoom()) {
+    if (this.#catchUpFrom === undefined && this.#replays.length === 0 && this.#hasRoom()) {
       this.#done = entry.order;
       this.#deliver(entry, following);
     } else {
-      this.#behind ??= before;
+      this.#catchUpFrom ??= before;
     }
   }
 
@@ -88,33 +60,19 @@ export class SessionDelivery {
     this.pump();
   }
 
-  acknowledge(id: string): void {
-    this.#window.acknowledge(id);
-    this.pump();
-  }
-
-  reject(id: string, error: WireError): void {
-    this.#window.reject(id, error);
-    this.pump();
-  }
-
-  pendingOf(subscription: ActiveSubscription): number {
-    return this.#window.pendingOf(subscription);
-  }
-
   drained(): void {
-    this.#window.drained();
+    this.window.drained();
     this.pump();
   }
 
-  forget(subscription: ActiveSubscription): void {
-    this.#window.forget(subscription);
+  remove(subscription: ActiveSubscription): void {
+    this.window.remove(subscription);
     const at = this.#replays.findIndex((replay) => replay.subscription === subscription);
     if (at === 0 && this.#reading === this.#replays[0]) this.#stopReading();
     if (at >= 0) for (const replay of this.#replays.splice(at, 1)) for (const reader of replay.readers) reader.close();
-    if (this.#replays.length === 0 && !this.#hasFollowers()) {
+    if (this.#replays.length === 0 && this.#followers().length === 0) {
       this.#stopReading();
-      this.#behind = undefined;
+      this.#catchUpFrom = undefined;
     }
     this.pump();
   }
@@ -124,7 +82,7 @@ export class SessionDelivery {
     this.#stopReading();
     for (const { readers } of this.#replays) for (const reader of readers) reader.close();
     this.#replays.length = 0;
-    this.#window.clear();
+    this.window.clear();
   }
 
   /** Delivers as much as possible. If a reader is asynchronous, it continues after the read. */
@@ -133,9 +91,8 @@ export class SessionDelivery {
     this.#busy = true;
     try {
       while (!this.#closed && this.#hasRoom() && this.#open()) {
-        const entry = this.#rest[this.#at];
+        const entry = this.#rest.pop();
         if (entry !== undefined) {
-          this.#at += 1;
           this.#take(entry);
           continue;
         }
@@ -172,7 +129,7 @@ export class SessionDelivery {
     const [replay] = this.#replays;
     this.#reading = replay;
     if (replay !== undefined) this.#reader = replay.readers[0];
-    else if (this.#behind !== undefined) this.#reader = this.#stream.read(this.#behind);
+    else if (this.#catchUpFrom !== undefined) this.#reader = this.#session.core.settings.stream.read(this.#catchUpFrom);
     return this.#reader !== undefined;
   }
 
@@ -180,43 +137,39 @@ export class SessionDelivery {
     const { message } = entry;
     const replay = this.#reading;
     if (replay !== undefined) {
-      if (!replay.subscription.filter.matches(message) || !this.#actions.visible(message)) return;
+      if (!replay.subscription.filter.matches(message) || !this.#session.isVisible(message)) return;
       replay.count += 1;
       this.#deliver(entry, [replay.subscription]);
       return;
     }
     if (entry.order <= this.#done) return;
     this.#done = entry.order;
-    const following: ActiveSubscription[] = [];
-    for (const subscription of this.#actions.subscriptions()) {
-      const wants = subscription.live && readsInOrder(subscription) && entry.order > subscription.from;
-      if (wants && subscription.filter.matches(message)) following.push(subscription);
-    }
-    if (following.length > 0 && this.#actions.visible(message)) this.#deliver(entry, following);
+    const following = this.#followers().filter(({ from, filter }) => entry.order > from && filter.matches(message));
+    if (following.length > 0 && this.#session.isVisible(message)) this.#deliver(entry, following);
   }
 
   #accept(entries: readonly StreamEntry[] | undefined): void {
-    this.#rest = entries ?? [];
-    this.#at = 0;
-    if (entries === undefined) this.#finish();
+    this.#rest = entries?.toReversed() ?? [];
+    if (entries === undefined && this.#reader !== undefined) this.#finish(this.#reader);
   }
 
   /** Called at the end of a reader. */
-  #finish(): void {
-    const upTo = this.#reader?.upTo;
+  #finish({ upTo }: StreamReader): void {
     this.#reader = undefined;
     const replay = this.#reading;
     if (replay !== undefined) {
       replay.readers.shift();
       if (replay.readers.length > 0) return;
       this.#replays.shift();
-      if (upTo !== undefined) this.#actions.replayed(replay.subscription, upTo.cursor, replay.count);
-    } else if (upTo !== undefined) {
+      const { id, filter } = replay.subscription;
+      const payload = { subscription_id: id, from_cursor: filter.fromCursor ?? '', to_cursor: upTo.cursor, events_replayed: replay.count };
+      this.#session.send({ type: 'event.replayed', payload });
+    } else {
       this.#done = Math.max(this.#done, upTo.order);
-      this.#behind = this.#stream.head().order > upTo.order ? upTo : undefined;
+      this.#catchUpFrom = this.#session.core.settings.stream.head().order > upTo.order ? upTo : undefined;
     }
-    if (this.#replays.length > 0 || this.#behind !== undefined) return;
-    for (const subscription of this.#actions.subscriptions()) {
+    if (this.#replays.length > 0 || this.#catchUpFrom !== undefined) return;
+    for (const subscription of this.#session.subscriptions.values()) {
       if (!subscription.catchingUp) continue;
       subscription.catchingUp = false;
       // New events up to here may still arrive through `offer`.
@@ -224,15 +177,19 @@ export class SessionDelivery {
     }
   }
 
+  /** Ends the subscriptions whose events cannot be read, so that the consumer knows about the gap and can subscribe again (S-O18). */
   #fail(error: unknown): void {
+    const { core, id: sessionId } = this.#session;
     const replay = this.#reading;
     this.#stopReading();
-    if (replay !== undefined) {
-      this.#actions.failed([replay.subscription], error);
-      return;
+    if (replay === undefined) this.#catchUpFrom = undefined;
+    if (!isEvicted(error)) core.settings.onIncident({ type: 'stream-failed', sessionId, error });
+    for (const subscription of replay === undefined ? this.#followers() : [replay.subscription]) {
+      // A transport in the same process may have ended it after the previous message.
+      if (!subscription.live) continue;
+      if (isEvicted(error)) core.settings.onIncident({ type: 'events-lost', sessionId, subscriptionId: subscription.id });
+      this.#session.expire(subscription, isEvicted(error) ? 'events_lost' : 'stream_failed');
     }
-    this.#behind = undefined;
-    this.#actions.failed([...this.#actions.subscriptions()].filter(readsInOrder), error);
   }
 
   #stopReading(): void {
@@ -240,42 +197,30 @@ export class SessionDelivery {
     this.#reader = undefined;
     this.#reading = undefined;
     this.#rest = [];
-    this.#at = 0;
   }
 
-  #deliver(entry: StreamEntry, subscriptions: readonly ActiveSubscription[]): void {
-    const mode = strongestMode(subscriptions.map((subscription) => subscription.mode));
-    // Store it first: a transport in the same process can acknowledge before `deliver` returns.
-    if (mode !== 'best_effort') {
-      this.#window.add(
-        entry,
-        mode,
-        subscriptions.filter((subscription) => subscription.mode !== 'best_effort'),
-      );
-    }
-    this.#send(entry, mode, subscriptions);
-  }
-
-  #send(entry: StreamEntry, mode: DeliveryMode, subscriptions: readonly ActiveSubscription[]): void {
+  #deliver(entry: StreamEntry, subscriptions: readonly ActiveSubscription[], mode = strongestMode(subscriptions)): void {
+    // Store it first: a transport in the same process can acknowledge before `sendEvent` returns.
+    if (mode !== 'best_effort') this.window.add(entry, mode, subscriptions.filter((subscription) => subscription.mode !== 'best_effort'));
     for (const subscription of subscriptions) subscription.lastSequence = entry.sequence;
-    this.#actions.deliver(entry, mode);
+    this.#session.sendEvent(entry, mode);
+  }
+
+  #drop({ message }: StreamEntry): void {
+    const { core, id: sessionId } = this.#session;
+    core.counts.dropped += 1;
+    core.settings.onIncident({ type: 'dropped', sessionId, message });
   }
 
   #hasRoom(): boolean {
-    return this.#actions.canSend() && this.#window.hasRoom;
+    return this.#session.link.canSend && this.window.hasRoom;
   }
 
-  #hasFollowers(): boolean {
-    for (const subscription of this.#actions.subscriptions()) if (readsInOrder(subscription)) return true;
-    return false;
+  #followers(): ActiveSubscription[] {
+    return [...this.#session.subscriptions.values()].filter(readsInOrder);
   }
 }
 
 function readsInOrder({ mode, catchingUp }: ActiveSubscription): boolean {
   return mode !== 'best_effort' || catchingUp;
-}
-
-/** Returns whether an error means that events are gone, not that reading failed. */
-export function isEvicted(error: unknown): boolean {
-  return error instanceof StreamError && error.code === 'evicted';
 }

@@ -1,7 +1,5 @@
-import { clauseMatches, fieldOf, type Filter, type FilterClause } from './filter.js';
-import type { FilterField } from './filter-source.js';
+import { clauseMatches, fieldOf, type Filter, type FilterClause, type FilterField } from './filter.js';
 import type { Routable } from './message.js';
-import { PatternTree } from './pattern-tree.js';
 
 /** An entry of a {@link SubscriptionIndex}, to pass to `delete`. */
 export interface IndexEntry<T> {
@@ -25,26 +23,22 @@ const FREQUENCY: Readonly<Record<FilterField, number>> = {
 /** Factor for each segment that a pattern leaves open. */
 const WILDCARD_FACTOR = 8;
 
-/** Entries with the same value or pattern. */
-export interface Bucket<T> {
-  readonly slots: Slot<T>[];
-}
+/** Stands for a final `.*` in a path. No segment of a type contains a dot. */
+const REST = '.';
 
-interface Slot<T> {
-  readonly entry: Entry<T>;
-  readonly bucket: Bucket<T>;
-  readonly drop: () => void;
-  at: number;
+/** A node of the tree. Its path is a field, followed by a value or by the segments of a type pattern. */
+interface Node<T> {
+  readonly key: string;
+  readonly parent: Node<T> | undefined;
+  children: Map<string, Node<T>> | undefined;
+  entries: Set<Entry<T>> | undefined;
 }
 
 interface Entry<T> extends IndexEntry<T> {
-  readonly index: SubscriptionIndex<T>;
-  /** Clauses that still must be checked for entries of a bucket. */
+  /** Clauses that the path does not check. */
   readonly rest: readonly FilterClause[];
-  slots: Slot<T>[];
-  /** The last event for which this entry was checked. An event can find it in several buckets. */
+  /** The last event for which this entry was checked. An event can find it on several paths. */
   stamp: number;
-  live: boolean;
 }
 
 /**
@@ -58,114 +52,96 @@ interface Entry<T> extends IndexEntry<T> {
  * index.delete(entry);
  */
 export class SubscriptionIndex<T> {
-  readonly #tables: readonly (readonly [Exclude<FilterField, 'types'>, Map<string, Bucket<T>>])[] = (
-    ['source', 'target', 'topic', 'session_id', 'conversation_id', 'task_id'] as const
-  ).map((field) => [field, new Map<string, Bucket<T>>()] as const);
-  readonly #tableOf: ReadonlyMap<FilterField, Map<string, Bucket<T>>> = new Map(this.#tables);
-  readonly #types = new PatternTree<Bucket<T>>();
-  #size = 0;
+  readonly #root = createNode<T>('', undefined);
+  readonly #nodes = new Map<IndexEntry<T>, readonly Node<T>[]>();
   #stamp = 0;
 
   /** Number of entries. */
   get size(): number {
-    return this.#size;
+    return this.#nodes.size;
+  }
+
+  /** Number of fields under which entries are stored. */
+  get fields(): number {
+    return this.#root.children?.size ?? 0;
   }
 
   /** Adds a filter with its value. Adding the same filter again creates another entry. A filter without clauses never matches. */
   add(filter: Filter, value: T): IndexEntry<T> {
-    const chosen = this.#choose(filter.clauses);
-    const rest = filter.clauses.filter((clause) => clause !== chosen);
-    const entry: Entry<T> = { index: this, filter, value, rest, slots: [], stamp: 0, live: true };
-    if (chosen !== undefined) {
-      for (const [bucket, drop] of this.#bucketsOf(chosen)) {
-        const slot = { entry, bucket, drop, at: bucket.slots.length };
-        bucket.slots.push(slot);
-        entry.slots.push(slot);
-      }
-    }
-    this.#size += 1;
+    const costs = filter.clauses.map((clause) => pathsOf(clause).reduce((sum, path) => sum + this.#cost(clause.field, path), 0));
+    const chosen = filter.clauses[costs.indexOf(Math.min(...costs))];
+    const entry = { filter, value, rest: filter.clauses.filter((clause) => clause !== chosen), stamp: 0 };
+    const nodes = chosen === undefined ? [] : pathsOf(chosen).map((path) => path.reduce(childOf, this.#root));
+    for (const node of nodes) (node.entries ??= new Set()).add(entry);
+    this.#nodes.set(entry, nodes);
     return entry;
   }
 
   /** Removes an entry. Returns whether it existed. */
-  delete(handle: IndexEntry<T>): boolean {
-    const entry = handle as Entry<T>;
-    if (entry.index !== this || !entry.live) return false;
-    for (const slot of entry.slots) {
-      const { slots } = slot.bucket;
-      const last = slots.pop();
-      if (last !== undefined && last !== slot) {
-        slots[slot.at] = last;
-        last.at = slot.at;
-      }
-      if (slots.length === 0) slot.drop();
+  delete(entry: IndexEntry<T>): boolean {
+    for (let node of this.#nodes.get(entry) ?? []) {
+      node.entries?.delete(entry as Entry<T>);
+      for (; node.parent !== undefined && !node.entries?.size && !node.children?.size; node = node.parent) node.parent.children?.delete(node.key);
     }
-    entry.slots = [];
-    entry.live = false;
-    this.#size -= 1;
-    return true;
+    return this.#nodes.delete(entry);
   }
 
   /** Returns the values of all entries whose filters match, in no particular order. */
   match(event: Routable): T[] {
     const found: T[] = [];
     const stamp = (this.#stamp += 1);
-    for (const [field, table] of this.#tables) {
-      if (table.size === 0) continue;
-      const value = fieldOf(event, field);
-      const bucket = value === undefined ? undefined : table.get(value);
-      if (bucket !== undefined) take(bucket, event, stamp, found);
+    const collect = (node: Node<T> | undefined): void => {
+      if (node?.entries === undefined) return;
+      for (const entry of node.entries) {
+        if (entry.stamp !== stamp && entry.rest.every((clause) => clauseMatches(clause, event))) found.push(entry.value);
+        entry.stamp = stamp;
+      }
+    };
+    for (const node of this.#root.children?.values() ?? []) {
+      const value = fieldOf(event, node.key as FilterField);
+      if (node.key === 'types') visitPatterns(node, event.type, collect);
+      else if (value !== undefined) collect(node.children?.get(value));
     }
-    this.#types.visit(event.type, (bucket) => take(bucket, event, stamp, found));
     return found;
   }
 
-  /** Number of buckets, for tests and statistics. */
-  get buckets(): number {
-    return this.#tables.reduce((sum, [, table]) => sum + table.size, this.#types.size);
+  #cost(field: FilterField, path: readonly string[]): number {
+    const node = path.reduce<Node<T> | undefined>((parent, key) => parent?.children?.get(key), this.#root);
+    const wildcards = path.filter((key) => key === '*' || key === REST).length;
+    // The pattern `*` matches every event, so every other field is better.
+    const frequency = path[1] === REST ? 1e9 : FREQUENCY[field] * WILDCARD_FACTOR ** Math.min(wildcards, 4);
+    return frequency * (1 + (node?.entries?.size ?? 0));
   }
+}
 
-  #choose(clauses: readonly FilterClause[]): FilterClause | undefined {
-    let best: FilterClause | undefined;
-    let least = Infinity;
-    for (const clause of clauses) {
-      let cost = 0;
-      const table = this.#tableOf.get(clause.field);
-      for (const value of clause.values) {
-        const bucket = table === undefined ? this.#types.get(value.split('.'), false) : table.get(value);
-        cost += FREQUENCY[clause.field] * (1 + (bucket?.slots.length ?? 0));
-      }
-      for (const { segments, open } of clause.patterns) {
-        const wild = segments.reduce((count, segment) => count + (segment === '*' ? 1 : 0), open ? 1 : 0);
-        const weight = segments.length === 0 ? 1e9 : FREQUENCY.types * WILDCARD_FACTOR ** Math.min(wild, 4);
-        cost += weight * (1 + (this.#types.get(segments, open)?.slots.length ?? 0));
-      }
-      if (cost < least) [best, least] = [clause, cost];
+function pathsOf({ field, values, patterns }: FilterClause): string[][] {
+  const exact = [...values].map((value) => (field === 'types' ? [field, ...value.split('.')] : [field, value]));
+  return [...exact, ...patterns.map(({ segments, open }) => [field, ...segments, ...(open ? [REST] : [])])];
+}
+
+function createNode<T>(key: string, parent: Node<T> | undefined): Node<T> {
+  return { key, parent, children: undefined, entries: undefined };
+}
+
+/** Returns a child of a node, and creates it if it is missing. */
+function childOf<T>(parent: Node<T>, key: string): Node<T> {
+  const child = parent.children?.get(key) ?? createNode(key, parent);
+  (parent.children ??= new Map()).set(key, child);
+  return child;
+}
+
+/** Visits the node of each pattern that matches a type (§2.1). Passes each node at most once, so the cost never exceeds their number. */
+function visitPatterns<T>(root: Node<T>, type: string, visit: (node: Node<T> | undefined) => void): void {
+  let nodes: (Node<T> | undefined)[] = [root];
+  for (const segment of type.split('.')) {
+    const next = [];
+    for (const node of nodes) {
+      if (node?.children === undefined) continue;
+      // A final `.*` needs at least one more segment, which is this one (S-O1).
+      visit(node.children.get(REST));
+      next.push(node.children.get('*'), segment === '*' ? undefined : node.children.get(segment));
     }
-    return best;
+    nodes = next;
   }
-
-  #bucketsOf({ field, values, patterns }: FilterClause): (readonly [Bucket<T>, () => void])[] {
-    const table = this.#tableOf.get(field);
-    if (table !== undefined) return [...values].map((value) => [bucketIn(table, value), () => table.delete(value)] as const);
-    const places = [...[...values].map((text) => ({ segments: text.split('.'), open: false })), ...patterns];
-    return places.map(({ segments, open }) => {
-      const bucket = this.#types.getOrAdd(segments, open, () => ({ slots: [] }));
-      return [bucket, () => this.#types.delete(segments, open)] as const;
-    });
-  }
-}
-
-function bucketIn<T>(table: Map<string, Bucket<T>>, value: string): Bucket<T> {
-  let bucket = table.get(value);
-  if (bucket === undefined) table.set(value, (bucket = { slots: [] }));
-  return bucket;
-}
-
-function take<T>(bucket: Bucket<T>, event: Routable, stamp: number, found: T[]): void {
-  for (const { entry } of bucket.slots) {
-    if (entry.stamp === stamp) continue;
-    entry.stamp = stamp;
-    if (entry.rest.every((clause) => clauseMatches(clause, event))) found.push(entry.value);
-  }
+  nodes.forEach(visit);
 }

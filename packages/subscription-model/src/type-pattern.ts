@@ -34,8 +34,8 @@ export interface PatternOptions {
  */
 export function compilePattern(text: string, options: PatternOptions = {}): TypePattern {
   const { maxSegments = Infinity, path = '$' } = options;
-  const fault = patternFault(text);
-  if (fault !== undefined) throw new FilterError('invalid-pattern', path, fault);
+  const issue = patternIssue(text);
+  if (issue !== undefined) throw new FilterError('invalid-pattern', path, issue);
   const segments = text.split('.');
   if (segments.length > maxSegments) {
     throw new FilterError('too-many-segments', path, `a type pattern has more than ${maxSegments} segments`);
@@ -48,17 +48,13 @@ export function compilePattern(text: string, options: PatternOptions = {}): Type
 
 /** Returns whether a pattern matches a type. An invalid pattern matches nothing (S-O3). */
 export function matchesType(pattern: string, type: string): boolean {
-  return patternFault(pattern) === undefined && compilePattern(pattern).matches(type);
+  return patternIssue(pattern) === undefined && compilePattern(pattern).matches(type);
 }
 
-function patternFault(text: string): string | undefined {
+export function patternIssue(text: string): string | undefined {
   if (text === '') return 'the type pattern is empty';
   if (text.startsWith('.') || text.endsWith('.') || text.includes('..')) return 'the type pattern has an empty segment';
-  for (let at = text.indexOf(WILDCARD); at >= 0; at = text.indexOf(WILDCARD, at + 1)) {
-    const whole = (at === 0 || text[at - 1] === '.') && (at === text.length - 1 || text[at + 1] === '.');
-    if (!whole) return 'a * in a type pattern must be a whole segment';
-  }
-  return undefined;
+  return /[^.]\*|\*[^.]/.test(text) ? 'a * in a type pattern must be a whole segment' : undefined;
 }
 
 function matcherOf(text: string, segments: readonly string[], open: boolean): (type: string) => boolean {

@@ -148,6 +148,16 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     expect(clock.pending()).toBe(0);
   });
 
+  it('producer continues with waiting events after it has given up on a full window', async () => {
+    const { peer, publish, clock } = rig({ maxUnacknowledged: 1, retry: { maxAttempts: 1 } });
+    const one = peer().open();
+    one.subscribe({ types: '*', delivery_mode: mode });
+    publish('e1');
+    publish('e2');
+    await clock.advance(30_000);
+    expect(events(one.take())).toEqual(['e1', 'e2']);
+  });
+
   it('producer accepts one acknowledgement at any time [S-135, S-137]', async () => {
     const { peer, publish, clock } = rig();
     const one = peer().open();

@@ -283,7 +283,7 @@ describe('what the stream does not give out again', () => {
     say('e2');
     say('e3');
     const head = stream.head();
-    const ahead = { ...head, sequence: head.order, bytes: 1, held: false };
+    const ahead = { ...head, sequence: head.order, bytes: 1, stored: false };
         for (const listener of listeners) listener([{ ...ahead, message: message({ id: 'x' }) }]);
     expect(given).toEqual(['e1', 'x']);
     if (first !== undefined) consumer.processed(first);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { memberText, onOneLine, withMember } from '../src/member-text.js';
+import { memberText, onOneLine, withMember } from '../src/message-text.js';
 import { eventLogStream, SubscriptionConsumer, SubscriptionProducer, type EventItem, type EventLogLike, type LogBatch } from '../src/index.js';
 import { message, rig } from './support.js';
 

@@ -40,7 +40,7 @@ describe('the index', () => {
           expect(index.match(event).toSorted((a, b) => a - b)).toEqual(expected);
         }
         for (const entry of held.values()) index.delete(entry);
-        expect([index.size, index.buckets]).toEqual([0, 0]);
+        expect([index.size, index.fields]).toEqual([0, 0]);
       }),
       { numRuns: 300 },
     );

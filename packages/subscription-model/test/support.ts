@@ -62,7 +62,7 @@ export class Peer {
 
   /** Messages received since the last call. */
   take(): Message[] {
-    const fresh = this.all.slice(this.#read);
+    const fresh = this.texts.slice(this.#read).map((text) => JSON.parse(text) as Message);
     this.#read = this.texts.length;
     return fresh;
   }

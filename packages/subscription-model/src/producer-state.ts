@@ -1,0 +1,86 @@
+import type { MessageParts, WireError } from './errors.js';
+import type { StreamEntry, StreamPosition } from './event-stream.js';
+import type { Filter } from './filter.js';
+import type { DeliveryEncoder } from './message-text.js';
+import type { DeliveryMode, Message } from './message.js';
+import type { Outgoing } from './peer.js';
+import type { ProducerIncident, ProducerSettings } from './producer-options.js';
+import type { IndexEntry, SubscriptionIndex } from './subscription-index.js';
+
+/** Shared state of a producer. */
+export interface ProducerCore {
+  readonly settings: ProducerSettings;
+  readonly index: SubscriptionIndex<ActiveSubscription>;
+  readonly encoder: DeliveryEncoder;
+  /** Number of requests whose cursors are being opened. */
+  opening: number;
+  readonly counts: { dropped: number; deadLettered: number; ignored: number };
+}
+
+/** A connection, as its sessions use it. */
+export interface Link {
+  readonly options: { readonly transport: string; readonly identity?: unknown };
+  readonly replay: boolean;
+  /** Whether events can be sent now. */
+  readonly canSend: boolean;
+  /** Total size of the filters of its subscriptions and of pending requests, in bytes. */
+  filterBytes: number;
+  /** Sends a message of the producer. Unlike events, it is never delayed. */
+  send(outgoing: Outgoing): void;
+  sendText(text: string): void;
+  /** Answers a message with `event.rejected` (C3). */
+  reject(message: MessageParts, error: WireError): void;
+  /** Closes the connection and reports why. */
+  fail(incident: ProducerIncident): void;
+}
+
+/** A session, as the delivery of its events uses it. */
+export interface Session {
+  readonly id: string;
+  readonly core: ProducerCore;
+  readonly link: Link;
+  readonly subscriptions: ReadonlyMap<string, ActiveSubscription>;
+  /** Handles a new event that matches these subscriptions. `before` is the position before it. */
+  offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void;
+  isVisible(message: Message): boolean;
+  send(outgoing: Outgoing): void;
+  sendEvent(entry: StreamEntry, mode: DeliveryMode): void;
+  expire(subscription: ActiveSubscription, reason?: string): void;
+}
+
+/** The state of a subscription at its producer (§3, C5). */
+export interface ActiveSubscription {
+  readonly id: string;
+  readonly filter: Filter;
+  /** Delivery mode (§4). */
+  readonly mode: DeliveryMode;
+  readonly session: Session;
+  readonly expiresAt: number;
+  /** Events up to this position are not delivered live. They are older, or part of a replay. */
+  from: number;
+  /** Whether the subscription has not reached the end of the stream yet. Until then, `best_effort` events wait instead of being dropped. */
+  catchingUp: boolean;
+  live: boolean;
+  indexed?: IndexEntry<ActiveSubscription>;
+  readonly cancelExpiry: () => void;
+  lastSequence?: number;
+  /** Cursor after the last event that was acknowledged together with all earlier ones (C4). */
+  acknowledgedCursor?: string;
+}
+
+/** Information about a subscription of a producer. */
+export interface SubscriptionInfo {
+  readonly sessionId: string;
+  readonly subscriptionId: string;
+  readonly filter: Filter['source'];
+  /** Delivery mode (§4). */
+  readonly mode: DeliveryMode;
+  /** Time in milliseconds since 1970, or `Infinity`. */
+  readonly expiresAt: number;
+  /** `delivery.sequence` of the last delivered event. */
+  readonly lastSequence: number | undefined;
+  /** Cursor after the last event that was acknowledged together with all earlier ones (C4). */
+  readonly acknowledgedCursor: string | undefined;
+  /** Number of events without acknowledgement. */
+  readonly pending: number;
+}
