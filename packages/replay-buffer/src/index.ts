@@ -1,6 +1,5 @@
-export { ReplayEvictedError } from './errors.js';
+export { ReplayEvictedError } from './contracts.js';
 export { ReplayBuffer } from './replay-buffer.js';
 
-export type { ReplayBufferOptions } from './options.js';
+export type { Admission, ReplayBufferOptions, Replayed, ReplayFrom, ReplayHint } from './contracts.js';
 export type { ReplayBufferStats } from './replay-buffer.js';
-export type { Admission, Replayed, ReplayFrom, ReplayHint } from './replayed.js';

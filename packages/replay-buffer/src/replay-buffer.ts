@@ -1,10 +1,8 @@
-import { comparePositions, type Position, type WireEvent } from '@aepkit/envelope';
-import { Chunk } from './chunk.js';
-import { resolveOptions, type ReplayBufferOptions, type ResolvedOptions } from './options.js';
-import { replayLog } from './replay-log.js';
-import type { Admission, Replayed, ReplayFrom, ReplayHint } from './replayed.js';
-import { replaySessions, type SessionStart } from './replay-sessions.js';
-import type { SeqPosition } from './session-buffer.js';
+import type { Position, WireEvent } from '@aepkit/envelope';
+import { lowestPositions } from '@aepkit/envelope/internal';
+
+import { type Admission, type ReplayBufferOptions, type Replayed, type ReplayFrom, type ReplayHint, resolveOptions } from './contracts.js';
+import { Replay, type SessionStart } from './replay.js';
 import { Store } from './store.js';
 
 /** Current size of a {@link ReplayBuffer}. */
@@ -32,17 +30,15 @@ export interface ReplayBufferStats {
  * for (const chunk of buffer.replay({ positions: [{ session: 's1', epoch: 0, seq: 7 }] }, buffer.order)) send(chunk);
  */
 export class ReplayBuffer {
-  readonly #options: ResolvedOptions;
   readonly #store: Store;
 
   constructor(options: ReplayBufferOptions = {}) {
-    this.#options = resolveOptions(options);
-    this.#store = new Store(this.#options);
+    this.#store = new Store(resolveOptions(options));
   }
 
   /** Number of Events that each session can replay. Announce it as `replay.buffer`. */
   get perSession(): number {
-    return this.#options.perSession;
+    return this.#store.options.perSession;
   }
 
   /** The highest order number so far, 0 at the start. Each admitted Event gets the next one. */
@@ -63,12 +59,9 @@ export class ReplayBuffer {
    * @throws ReplayEvictedError from the iterator, if its next Event was evicted between two chunks
    */
   replay(from: ReplayFrom, upTo: number, hint: ReplayHint = {}): Generator<readonly Replayed[], void, void> {
-    const { sessions } = hint;
-    const chunk = new Chunk(this.#options.chunk, this.#options.chunkText);
-    const bound = Math.min(upTo, this.order);
-    if (from === 'all') return replaySessions(this.#store, this.#heldSessions(sessions), bound, sessions, chunk);
-    if ('after' in from) return replayLog(this.#store, from.after, bound, sessions, chunk);
-    return replaySessions(this.#store, lowestPositions(from.positions), bound, sessions, chunk);
+    const replay = new Replay(this.#store, upTo, hint);
+    if (from === 'all') return replay.bySession(this.#storedSessions(hint.sessions));
+    return 'after' in from ? replay.byArrival(from.after) : replay.bySession(lowestPositions(from.positions));
   }
 
   /**
@@ -85,19 +78,9 @@ export class ReplayBuffer {
   }
 
   /** Sessions that will be evicted first come first, so that fewer are lost during the replay. */
-  #heldSessions(wanted: ReadonlySet<string> | undefined): Iterable<SessionStart> {
+  #storedSessions(wanted: ReadonlySet<string> | undefined): Iterable<SessionStart> {
     const names = new Set<string>();
     for (const { group } of this.#store.recency.values()) if (wanted === undefined || wanted.has(group.name)) names.add(group.name);
     return [...names].map((name) => [name, undefined] as const);
   }
-}
-
-/** If a session is named twice, the replay starts at the lower position. */
-function lowestPositions(positions: readonly ({ readonly session: string } & SeqPosition)[]): Iterable<SessionStart> {
-  const lowest = new Map<string, SeqPosition>();
-  for (const position of positions) {
-    const known = lowest.get(position.session);
-    if (known === undefined || comparePositions(position, known) < 0) lowest.set(position.session, position);
-  }
-  return lowest;
 }

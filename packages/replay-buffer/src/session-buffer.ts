@@ -1,15 +1,9 @@
-import { comparePositions, type AepEvent } from '@aepkit/envelope';
-import type { Anchor } from './foreign-event.js';
-import type { HeldEvent, Owner } from './held-event.js';
-import { SESSION_OVERHEAD_BYTES } from './overhead.js';
-import { comparePlaces } from './place.js';
-import { SortedList } from './sorted-list.js';
+import { type AepEvent, comparePositions, sessionKey } from '@aepkit/envelope';
+import { BoundedMap, type SeqPosition } from '@aepkit/envelope/internal';
 
-/** A position without its session. */
-export interface SeqPosition {
-  readonly epoch: number;
-  readonly seq: number;
-}
+import { detached, EVICTED_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES } from './memory.js';
+import { SortedList } from './sorted-list.js';
+import { type Anchor, compareOrdered, type Owner, type StoredEvent } from './stored-event.js';
 
 /** All buffers of one session name. Sources that use the same name own different sessions (AEP-0001 §4.1). */
 export interface SessionGroup {
@@ -26,23 +20,19 @@ export class SessionBuffer {
   /** Unique among all buffers. */
   readonly key: string;
   readonly owner: Owner;
-  readonly events: SortedList<HeldEvent> = new SortedList<HeldEvent>(comparePlaces);
-  readonly anchors: SortedList<Anchor> = new SortedList<Anchor>(comparePlaces);
-  #evictedTo: SeqPosition | undefined;
+  readonly events: SortedList<StoredEvent> = new SortedList<StoredEvent>(compareOrdered);
+  readonly anchors: SortedList<Anchor> = new SortedList<Anchor>(compareOrdered);
+  evictedTo: SeqPosition | undefined;
   readonly #startKnown: boolean;
 
-  constructor(group: SessionGroup, owner: Owner, evictedTo: SeqPosition | undefined, first: AepEvent, place: SeqPosition) {
+  constructor(group: SessionGroup, owner: Owner, evictedTo: SeqPosition | undefined, first: AepEvent, position: SeqPosition) {
     this.group = group;
     this.source = owner.source;
-    this.key = `${String(owner.source.length)}:${owner.source}${group.name}`;
+    this.key = sessionKey(owner);
     this.owner = owner;
-    this.#evictedTo = evictedTo;
+    this.evictedTo = evictedTo;
     // Nothing can precede such an Event. If it was the first one, no Event before it is missing (AEP-0003 §5).
-    this.#startKnown = first.type === 'session.started' || (place.epoch === 0 && place.seq === 0);
-  }
-
-  get evictedTo(): SeqPosition | undefined {
-    return this.#evictedTo;
+    this.#startKnown = first.type === 'session.started' || (position.epoch === 0 && position.seq === 0);
   }
 
   /** Memory of the buffer itself, in bytes. */
@@ -51,9 +41,9 @@ export class SessionBuffer {
   }
 
   /** Marks positions up to this one as evicted. The limit never decreases. */
-  raiseEvicted(place: SeqPosition): void {
-    if (this.#evictedTo === undefined || comparePositions(place, this.#evictedTo) > 0) {
-      this.#evictedTo = { epoch: place.epoch, seq: place.seq };
+  raiseEvicted(position: SeqPosition): void {
+    if (this.evictedTo === undefined || comparePositions(position, this.evictedTo) > 0) {
+      this.evictedTo = { epoch: position.epoch, seq: position.seq };
     }
   }
 
@@ -61,10 +51,10 @@ export class SessionBuffer {
    * Whether Events after a position are missing. If nothing was evicted and the start of the session is unknown, that is the case unless
    * the position directly precedes the earliest stored Event.
    */
-  predates(place: SeqPosition): boolean {
-    if (this.#evictedTo !== undefined) return comparePositions(place, this.#evictedTo) < 0;
+  predates(position: SeqPosition): boolean {
+    if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;
     const { first } = this.events;
-    return !this.#startKnown && first !== undefined && comparePositions(place, first) < 0 && !precedes(place, first);
+    return !this.#startKnown && first !== undefined && comparePositions(position, first) < 0 && !(position.epoch === first.epoch && position.seq + 1 === first.seq);
   }
 }
 
@@ -73,7 +63,84 @@ export function sessionBytes(session: string, source: string): number {
   return SESSION_OVERHEAD_BYTES + 2 * (session.length + source.length);
 }
 
-function precedes(a: SeqPosition, b: SeqPosition): boolean {
-  return a.epoch === b.epoch && a.seq + 1 === b.seq;
+interface EvictedSession {
+  readonly bySource: Map<string, SeqPosition>;
+  order: number;
 }
 
+/**
+ * The highest positions of sessions that were evicted completely. A resume into such a session gets a gap marker, and its late Events are
+ * not admitted (AEP-0003 §5). Bounded: the session that was evicted first is forgotten first.
+ */
+export class EvictedSessions {
+  readonly #count: number;
+  readonly #maxBytes: number;
+  readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
+  #size = 0;
+  bytes = 0;
+  #forgottenOrder = 0;
+
+  constructor(count: number, maxBytes: number) {
+    this.#count = count;
+    this.#maxBytes = maxBytes;
+  }
+
+  /** Returns the highest evicted position of one `(source, session)`. */
+  get(session: string, source: string): SeqPosition | undefined {
+    return this.#sessions.get(session)?.bySource.get(source);
+  }
+
+  /** Whether a position is remembered for this session name. */
+  has(session: string): boolean {
+    return this.#sessions.has(session);
+  }
+
+  /** Returns the highest evicted positions of one session name. */
+  positions(session: string): Iterable<SeqPosition> {
+    return this.#sessions.get(session)?.bySource.values() ?? [];
+  }
+
+  /** Returns an order number that no evicted Event of the session exceeds. */
+  order(session: string): number {
+    return Math.max(this.#sessions.get(session)?.order ?? 0, this.#forgottenOrder);
+  }
+
+  /** Remembers a position, unless a higher one is known. */
+  remember(session: string, source: string, position: SeqPosition, order = 0): void {
+    const before = this.get(session, source);
+    if (before !== undefined && comparePositions(before, position) >= 0) return;
+    const known = this.#sessions.get(session) ?? { bySource: new Map<string, SeqPosition>(), order: 0 };
+    if (before === undefined) {
+      this.#size += 1;
+      this.bytes += costOf(session, source);
+    }
+    known.bySource.set(detached(source), { epoch: position.epoch, seq: position.seq });
+    known.order = Math.max(known.order, order);
+    this.#sessions.set(detached(session), known);
+    // One is kept even if its name alone exceeds the limit.
+    while (this.#size > this.#count || (this.bytes > this.#maxBytes && this.#size > 1)) this.#forgetFirst();
+  }
+
+  /** Removes and returns the position, because the session is stored again and its buffer has the position now. */
+  take(session: string, source: string): SeqPosition | undefined {
+    const known = this.#sessions.get(session);
+    const position = known?.bySource.get(source);
+    if (known === undefined || position === undefined) return undefined;
+    known.bySource.delete(source);
+    this.#size -= 1;
+    this.bytes -= costOf(session, source);
+    if (known.bySource.size === 0) this.#sessions.delete(session);
+    return position;
+  }
+
+  #forgetFirst(): void {
+    const [session = ''] = this.#sessions.keys();
+    const [source = ''] = this.#sessions.get(session)?.bySource.keys() ?? [];
+    this.#forgottenOrder = this.order(session);
+    this.take(session, source);
+  }
+}
+
+function costOf(session: string, source: string): number {
+  return EVICTED_OVERHEAD_BYTES + 2 * (session.length + source.length);
+}

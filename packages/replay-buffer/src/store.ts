@@ -1,16 +1,11 @@
 import { comparePositions, positionOf, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
-import { AdmissionLog } from './admission-log.js';
-import { EvictedSessions } from './evicted-sessions.js';
-import { ForeignEvent } from './foreign-event.js';
-import { HeldEvent, type Owner } from './held-event.js';
-import { detached } from './held-text.js';
-import type { ResolvedOptions } from './options.js';
-import { ANCHOR_OVERHEAD_BYTES } from './overhead.js';
-import type { Admission } from './replayed.js';
-import { SeenIds } from './seen-ids.js';
-import { SessionBuffer, sessionBytes, type SeqPosition, type SessionGroup } from './session-buffer.js';
-import { TypeNames } from './type-names.js';
+import { BoundedMap, type SeqPosition } from '@aepkit/envelope/internal';
+
+import type { Admission, ResolvedOptions } from './contracts.js';
+import { AdmissionLog, SeenIds } from './event-indexes.js';
+import { ANCHOR_OVERHEAD_BYTES, detached, TypeNames } from './memory.js';
+import { EvictedSessions, SessionBuffer, sessionBytes, type SessionGroup } from './session-buffer.js';
+import { ForeignEvent, type Owner, StoredEvent } from './stored-event.js';
 
 /** Stands for an unknown source. No Event has an empty one. */
 const NO_SOURCE = '';
@@ -25,31 +20,23 @@ export class Store {
   readonly recency: BoundedMap<SessionBuffer> = new BoundedMap<SessionBuffer>(Infinity);
   readonly evicted: EvictedSessions;
   /** All stored Events, by order number. */
-  readonly log: AdmissionLog<HeldEvent> = new AdmissionLog<HeldEvent>();
-  readonly #options: ResolvedOptions;
+  readonly log: AdmissionLog<StoredEvent> = new AdmissionLog<StoredEvent>();
+  readonly options: ResolvedOptions;
   readonly #ids = new SeenIds();
   readonly #types = new TypeNames();
   /** Result of the last search, since Events arrive in runs of one session. */
   #latest: SessionBuffer | undefined;
-  #order = 0;
+  order = 0;
   #bytes = 0;
-  #evictedEvents = 0;
+  evictedEvents = 0;
 
   constructor(options: ResolvedOptions) {
-    this.#options = options;
+    this.options = options;
     this.evicted = new EvictedSessions(options.evictedSessions, options.bytes * EVICTED_SHARE);
-  }
-
-  get order(): number {
-    return this.#order;
   }
 
   get bytes(): number {
     return this.#bytes + this.#ids.bytes + this.evicted.bytes;
-  }
-
-  get evictedEvents(): number {
-    return this.#evictedEvents;
   }
 
   admit(wire: WireEvent): Admission {
@@ -58,25 +45,21 @@ export class Store {
     // Agent-scoped Events are not part of a session.
     if (session === undefined) return 'unbuffered';
     if (this.#ids.has(event.source, event.id)) return 'duplicate';
-    const place = positionOf(event);
-    return place === undefined ? this.#admitForeign(session, wire) : this.#admitPlaced(session, place, wire);
+    const position = positionOf(event);
+    return position === undefined ? this.#admitForeign(session, wire) : this.#admitNumbered(session, position, wire);
   }
 
   /**
    * Events of a session before a position are missing, here and where they came from. Stored Events before it are evicted. Otherwise a
    * replay would return them and skip the missing ones silently.
    */
-  missed(session: string, place: SeqPosition): void {
-    const gone = before(place);
+  missed(session: string, position: SeqPosition): void {
+    const gone = before(position);
     if (gone === undefined) return;
     const buffers = [...(this.groups.get(session)?.buffers.values() ?? [])];
-    for (const buffer of buffers) {
-      while (isBelow(buffer.events.first, place)) this.#evictLowest(buffer);
-      buffer.raiseEvicted(gone);
-      if (buffer.events.size === 0) this.#evictWhole(buffer);
-    }
+    for (const buffer of buffers) this.#evictBefore(buffer, position, gone);
     // The source is unknown until the next Event of the session.
-    if (buffers.length === 0) this.evicted.raise(session, NO_SOURCE, gone);
+    if (buffers.length === 0) this.evicted.remember(session, NO_SOURCE, gone);
   }
 
   /** Whether Events of a session are stored, or are remembered as evicted. */
@@ -85,9 +68,9 @@ export class Store {
   }
 
   /** Whether Events after a position are missing, in any session of this name. */
-  predates(session: string, place: SeqPosition): boolean {
-    for (const buffer of this.groups.get(session)?.buffers.values() ?? []) if (buffer.predates(place)) return true;
-    for (const evictedTo of this.evicted.places(session)) if (comparePositions(place, evictedTo) < 0) return true;
+  predates(session: string, position: SeqPosition): boolean {
+    for (const buffer of this.groups.get(session)?.buffers.values() ?? []) if (buffer.predates(position)) return true;
+    for (const evictedTo of this.evicted.positions(session)) if (comparePositions(position, evictedTo) < 0) return true;
     return false;
   }
 
@@ -96,51 +79,53 @@ export class Store {
     return Math.max(this.groups.get(session)?.evictedOrder ?? 0, this.evicted.order(session));
   }
 
-  #admitPlaced(session: string, place: SeqPosition, wire: WireEvent): Admission {
+  #admitNumbered(session: string, position: SeqPosition, wire: WireEvent): Admission {
     const { source } = wire.event;
     const known = this.#find(session, source);
     const evictedTo = known === undefined ? this.evicted.get(session, source) : known.evictedTo;
     // If late backfill were stored, replays would start before a gap (AEP-0003 §5).
-    if (evictedTo !== undefined && comparePositions(place, evictedTo) <= 0) return 'late';
-    if (known !== undefined && known.events.size >= this.#options.perSession && isBelow(place, known.events.first)) {
+    if (evictedTo !== undefined && comparePositions(position, evictedTo) <= 0) return 'late';
+    if (known !== undefined && known.events.size >= this.options.perSession && isBelow(position, known.events.first)) {
       // It would be evicted first. It is never replayed, so it counts as evicted for consumers that resume from before it.
-      known.raiseEvicted(place);
+      known.raiseEvicted(position);
       return 'late';
     }
     const owner = known?.owner ?? { session: this.groups.get(session)?.name ?? detached(session), source: detached(source) };
-    const event = new HeldEvent(owner, place, this.#order + 1, wire, this.#options.copy, this.#types.of(wire.event.type));
-    if (event.bytes + sessionBytes(session, source) > this.#options.bytes * (1 - EVICTED_SHARE)) {
-      this.#giveUp(session, source, place);
+    const event = new StoredEvent(owner, position, this.order + 1, wire, this.options.copy, this.#types.of(wire.event.type));
+    if (event.bytes + sessionBytes(session, source) > this.options.bytes * (1 - EVICTED_SHARE)) {
+      // An Event that is too large counts as evicted, with all before it. Otherwise a replay would return those and skip it silently.
+      if (known === undefined) this.evicted.remember(session, source, position);
+      else this.#evictBefore(known, position, position);
       return 'unbuffered';
     }
-    const buffer = known ?? this.#open(owner, wire, place);
+    const buffer = known ?? this.#open(owner, wire, position);
     this.recency.touch(buffer.key);
     buffer.events.add(event);
     this.#ids.add(source, event.id);
     this.#bytes += event.bytes;
-    if (buffer.events.size > this.#options.perSession) this.#evictLowest(buffer);
+    if (buffer.events.size > this.options.perSession) this.#evictLowest(buffer);
     this.#makeRoom(buffer);
-    return event.held ? this.#number(event) : 'late';
+    return event.isStored ? this.#number(event) : 'late';
   }
 
   #admitForeign(session: string, wire: WireEvent): Admission {
     const group = this.groups.get(session);
     if (group === undefined) return 'unbuffered';
     const { source } = wire.event;
-    const event = new ForeignEvent({ session: group.name, source: detached(source) }, this.#order + 1, wire, this.#options.copy);
+    const event = new ForeignEvent({ session: group.name, source: detached(source) }, { epoch: 0, seq: 0 }, this.order + 1, wire, this.options.copy);
     const owners = [...group.buffers.values()];
     const cost = event.bytes + owners.length * ANCHOR_OVERHEAD_BYTES;
-    if (cost > this.#options.bytes * (1 - EVICTED_SHARE)) return 'unbuffered';
+    if (cost > this.options.bytes * (1 - EVICTED_SHARE)) return 'unbuffered';
     this.#ids.add(source, event.id);
     this.#bytes += cost;
     const anchors = event.anchorAt(owners.flatMap(({ events }) => events.last ?? []));
     for (const [index, buffer] of owners.entries()) {
       const anchor = anchors[index];
       if (anchor !== undefined) buffer.anchors.add(anchor);
-      if (buffer.anchors.size > this.#options.perSession) this.#liftLowest(buffer);
+      if (buffer.anchors.size > this.options.perSession) this.#removeLowestAnchor(buffer);
     }
     this.#makeRoomForForeign(group);
-    return event.held ? this.#number(event) : 'unbuffered';
+    return event.isStored ? this.#number(event) : 'unbuffered';
   }
 
   #find(session: string, source: string): SessionBuffer | undefined {
@@ -149,19 +134,19 @@ export class Store {
     return (this.#latest = this.groups.get(session)?.buffers.get(source));
   }
 
-  #number(event: HeldEvent): Admission {
-    this.#order = event.order;
+  #number(event: StoredEvent): Admission {
+    this.order = event.order;
     this.log.add(event);
     return 'admitted';
   }
 
-  #open(owner: Owner, wire: WireEvent, place: SeqPosition): SessionBuffer {
+  #open(owner: Owner, wire: WireEvent, position: SeqPosition): SessionBuffer {
     const { session, source } = owner;
     const [oldest] = this.recency.values();
-    if (this.recency.size >= this.#options.sessions && oldest !== undefined) this.#evictWhole(oldest);
+    if (this.recency.size >= this.options.sessions && oldest !== undefined) this.#evictWhole(oldest);
     const evictedOrder = this.evictedOrder(session);
     const group = this.groups.get(session) ?? { name: session, buffers: new Map<string, SessionBuffer>(), evictedOrder };
-    const buffer = new SessionBuffer(group, owner, this.evicted.take(session, source), wire.event, place);
+    const buffer = new SessionBuffer(group, owner, this.evicted.take(session, source), wire.event, position);
     this.groups.set(group.name, group);
     group.buffers.set(source, buffer);
     this.recency.set(buffer.key, buffer);
@@ -169,24 +154,16 @@ export class Store {
     return buffer;
   }
 
-  /**
-   * An Event that is too large counts as evicted, together with all stored Events before it. Otherwise a replay would return those and skip
-   * the large one silently.
-   */
-  #giveUp(session: string, source: string, place: SeqPosition): void {
-    const buffer = this.groups.get(session)?.buffers.get(source);
-    if (buffer === undefined) {
-      this.evicted.remember(session, source, place, 0);
-      return;
-    }
-    while (isBelow(buffer.events.first, place)) this.#evictLowest(buffer);
-    buffer.raiseEvicted(place);
+  /** Evicts the Events before a position, and marks all positions up to `gone` as evicted. */
+  #evictBefore(buffer: SessionBuffer, position: SeqPosition, gone: SeqPosition): void {
+    while (isBelow(buffer.events.first, position)) this.#evictLowest(buffer);
+    buffer.raiseEvicted(gone);
     if (buffer.events.size === 0) this.#evictWhole(buffer);
   }
 
   /** Evicts the sessions without new Events for longest, but never the one being written. */
   #makeRoom(writing: SessionBuffer): void {
-    while (this.bytes > this.#options.bytes) {
+    while (this.bytes > this.options.bytes) {
       const [oldest] = this.recency.values();
       if (oldest !== undefined && oldest !== writing) this.#evictWhole(oldest);
       else this.#evictLowest(writing);
@@ -199,12 +176,11 @@ export class Store {
 
   /** New commands about a session evict older commands about it, but never Events of the session itself. */
   #makeRoomForForeign(group: SessionGroup): void {
-    while (this.bytes > this.#options.bytes) {
-      const other = this.#oldestOutside(group);
-      if (other !== undefined) {
-        this.#evictWhole(other);
-        continue;
-      }
+    for (const buffer of this.recency.values()) {
+      if (this.bytes <= this.options.bytes) return;
+      if (buffer.group !== group) this.#evictWhole(buffer);
+    }
+    while (this.bytes > this.options.bytes) {
       let oldest: ForeignEvent | undefined;
       for (const { anchors } of group.buffers.values()) {
         const event = anchors.first?.event;
@@ -212,37 +188,33 @@ export class Store {
       }
       if (oldest === undefined) return;
       // Anchors are in the order of arrival, so the oldest Event is the first in every session where it is anchored.
-      for (const buffer of group.buffers.values()) if (buffer.anchors.first?.event === oldest) this.#liftLowest(buffer);
+      for (const buffer of group.buffers.values()) if (buffer.anchors.first?.event === oldest) this.#removeLowestAnchor(buffer);
     }
-  }
-
-  #oldestOutside(group: SessionGroup): SessionBuffer | undefined {
-    for (const buffer of this.recency.values()) if (buffer.group !== group) return buffer;
-    return undefined;
   }
 
   #evictLowest(buffer: SessionBuffer): void {
     const event = buffer.events.shift();
     if (event === undefined) return;
     buffer.raiseEvicted(event);
-    this.#release(event, buffer.source);
+    this.#release(event);
     // An anchored Event is evicted with its position, unless another Event has the same one.
-    while (isBelow(buffer.anchors.first, buffer.events.first)) this.#liftLowest(buffer);
+    while (isBelow(buffer.anchors.first, buffer.events.first)) this.#removeLowestAnchor(buffer);
   }
 
-  #liftLowest(buffer: SessionBuffer): void {
+  #removeLowestAnchor(buffer: SessionBuffer): void {
     const anchor = buffer.anchors.shift();
     if (anchor === undefined) return;
     this.#bytes -= ANCHOR_OVERHEAD_BYTES;
-    if (anchor.event.lift(anchor)) this.#release(anchor.event, anchor.event.owner.source);
+    anchor.isStored = false;
+    if (anchor.event.last === undefined) this.#release(anchor.event);
   }
 
   #evictWhole(buffer: SessionBuffer): void {
     const { group, source } = buffer;
     const { last } = buffer.events;
     if (last !== undefined) buffer.raiseEvicted(last);
-    for (const event of buffer.events) this.#release(event, source);
-    while (buffer.anchors.size > 0) this.#liftLowest(buffer);
+    for (const event of buffer.events) this.#release(event);
+    while (buffer.anchors.size > 0) this.#removeLowestAnchor(buffer);
     this.recency.delete(buffer.key);
     if (this.#latest === buffer) this.#latest = undefined;
     this.#bytes -= buffer.bytes;
@@ -251,15 +223,15 @@ export class Store {
     if (buffer.evictedTo !== undefined) this.evicted.remember(group.name, source, buffer.evictedTo, group.evictedOrder);
   }
 
-  #release(event: HeldEvent, source: string): void {
+  #release(event: StoredEvent): void {
     this.#bytes -= event.bytes;
-    this.#ids.delete(source, event.id);
+    this.#ids.delete(event.owner.source, event.id);
     event.release();
     // An Event that is evicted by its own admission has no number yet.
-    if (event.order > this.#order) return;
-    this.#evictedEvents += 1;
+    if (event.order > this.order) return;
+    this.evictedEvents += 1;
     this.log.remove(event);
-    const group = this.groups.get(event.session);
+    const group = this.groups.get(event.owner.session);
     if (group !== undefined) group.evictedOrder = Math.max(group.evictedOrder, event.order);
   }
 }
@@ -270,6 +242,6 @@ function before({ epoch, seq }: SeqPosition): SeqPosition | undefined {
   return epoch > 0 ? { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER } : undefined;
 }
 
-function isBelow(place: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
-  return place !== undefined && other !== undefined && comparePositions(place, other) < 0;
+function isBelow(position: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
+  return position !== undefined && other !== undefined && comparePositions(position, other) < 0;
 }

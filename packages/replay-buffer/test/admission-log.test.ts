@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { AdmissionLog } from '../src/admission-log.js';
+import { AdmissionLog } from '../src/event-indexes.js';
 
 it('AdmissionLog finds the next stored item, whichever were removed in between', () => {
   const range = fc.record({ from: fc.nat(400), count: fc.nat(300) });

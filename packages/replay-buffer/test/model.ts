@@ -1,6 +1,6 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
 import type { Admission, ReplayBufferOptions } from '../src/index.js';
-import { ANCHOR_OVERHEAD_BYTES, EVENT_OVERHEAD_BYTES, EVICTED_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES, SOURCE_OVERHEAD_BYTES } from '../src/overhead.js';
+import { ANCHOR_OVERHEAD_BYTES, EVENT_OVERHEAD_BYTES, EVICTED_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES, SOURCE_OVERHEAD_BYTES } from '../src/memory.js';
 import { word } from './events.js';
 
 interface Held {

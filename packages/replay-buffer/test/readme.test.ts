@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { resolveOptions } from '../src/options.js';
+import { resolveOptions } from '../src/contracts.js';
 import { wire } from './events.js';
 import { resume } from './example.js';
 

@@ -33,23 +33,14 @@ describe('a sorted list', () => {
     list.remove(5000);
     expect([list.size, list.first, list.last]).toEqual([1995, 3, 1999]);
     const empty = listOf([]);
-    expect([empty.shift(), empty.first, empty.last, empty.size, empty.seek(() => false).item]).toEqual([undefined, undefined, undefined, 0, undefined]);
+    expect([empty.shift(), empty.first, empty.last, empty.size, empty.from(() => false).next().value]).toEqual([undefined, undefined, undefined, 0, undefined]);
   });
 
   it('SortedList finds a place and continues from there', () => {
     const list = listOf(range(0, 1500).map((item) => item * 2));
-    const cursor = list.seek((item) => item < 1023);
-    expect(cursor.item).toBe(1024);
-    cursor.next();
-    expect(cursor.item).toBe(1026);
-    expect(list.seek((item) => item < 9999).item).toBeUndefined();
-    const walked: (number | undefined)[] = [];
-    const walk = list.seek(() => false);
-    while (walk.item !== undefined) {
-      walked.push(walk.item);
-      walk.next();
-    }
-    expect(walked).toEqual([...list]);
+    expect([...list.from((item) => item < 1023)].slice(0, 2)).toEqual([1024, 1026]);
+    expect(list.from((item) => item < 9999).next().value).toBeUndefined();
+    expect([...list.from(() => false)]).toEqual([...list]);
   });
 
   it('SortedList behaves like a sorted array', () => {
@@ -79,7 +70,7 @@ describe('a sorted list', () => {
             for (const item of each.backwards ? gone.reverse() : gone) list.remove(item);
             plain = plain.filter((_, index) => index % each.every !== 0);
           } else {
-            expect(list.seek((item) => item < each.to).item).toBe(plain.find((item) => item >= each.to));
+            expect(list.from((item) => item < each.to).next().value).toBe(plain.find((item) => item >= each.to));
           }
           expect([list.size, list.first, list.last]).toEqual([plain.length, plain[0], plain.at(-1)]);
         }

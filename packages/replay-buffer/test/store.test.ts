@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ReplayBuffer } from '../src/index.js';
-import { EVENT_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES, SOURCE_OVERHEAD_BYTES } from '../src/overhead.js';
+import { EVENT_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES, SOURCE_OVERHEAD_BYTES } from '../src/memory.js';
 import { at, command, fill, ids, range, wire, words } from './events.js';
 
 describe('dedupe', () => {

@@ -1,59 +1,26 @@
-import { headOf } from '@aepkit/envelope';
-import fc from 'fast-check';
-import { expect, it } from 'vitest';
-import { ReplayBuffer } from '../src/index.js';
-import { TypeNames } from '../src/type-names.js';
-import { command, wire } from './events.js';
+import { describe, expect, it } from 'vitest';
+import { EVENT_OVERHEAD_BYTES } from '../src/memory.js';
+import { StoredEvent } from '../src/stored-event.js';
+import { wire } from './events.js';
 
-it('replayed Events have the head that their text says, parsed or not', () => {
-  const members = fc.record({
-    session: fc.constantFrom('s', 't', 'größe'),
-    seq: fc.nat(30),
-    epoch: fc.option(fc.nat(2), { nil: undefined }),
-    type: fc.constantFrom('tool.completed', 'run.started', 'x.acme.session.synced'),
-    data: fc.constantFrom(undefined, { text: '漢字 …' }, { seq: 99, type: 'nested' }),
+const place = { epoch: 0, seq: 3 };
+const owner = { session: 's', source: 'aep://h/s' };
+
+describe('a stored Event', () => {
+  it.each(['x', 'id-1', '01J9ZK3V5M0000000000000000', 'x'.repeat(64), 'y'.repeat(65), 'é…😀', 'a"b'])('StoredEvent returns its id %j, and counts memory for a copied one', (id) => {
+    const came = wire({ id, seq: 3 });
+    for (const copy of [true, false]) expect(new StoredEvent(owner, place, 1, came, copy).id).toBe(id);
+    const stored = new StoredEvent(owner, place, 1, came, true);
+    const isView = came.json.includes(id) && id.length <= 64 && !/[\u0100-\uffff]/.test(id);
+    expect(stored.bytes).toBe(new StoredEvent(owner, place, 1, came, false).bytes + (isView ? 0 : 2 * id.length));
+    expect(stored.bytes).toBeGreaterThanOrEqual(came.json.length + EVENT_OVERHEAD_BYTES);
   });
-  fc.assert(
-    fc.property(fc.array(members, { maxLength: 30 }), fc.boolean(), (list, copy) => {
-      const buffer = new ReplayBuffer({ perSession: 10, copy });
-      for (const [at, each] of list.entries()) {
-        buffer.admit(wire(each));
-        if (at % 5 === 4) buffer.admit(command({ session: each.session }));
-      }
-      for (const from of ['all', { after: 0 }] as const) {
-        let events = 0;
-        try {
-          for (const chunk of buffer.replay(from, buffer.order)) {
-            for (const step of chunk) {
-              if (step.type !== 'event') continue;
-              const { event, json } = step.event;
-              expect(headOf(step.event)).toEqual(headOf({ event: JSON.parse(json) as typeof event, json }));
-              expect(event).toEqual(JSON.parse(json));
-              events += 1;
-            }
-          }
-          expect(events).toBe(buffer.stats().events);
-        } catch (error) {
-          expect(error).toMatchObject({ code: 'replay-evicted' });
-        }
-      }
-    }),
-  );
-});
 
-it('TypeNames stores one string per type, up to its limits', () => {
-  const names = new TypeNames();
-  const first = names.of('x.acme.a.b');
-  expect(names.of(['x', 'acme', 'a', 'b'].join('.'))).toBe(first);
-  expect(names.of(`x.acme.${'a'.repeat(300)}.b`)).toBeUndefined();
-  for (let at = 1; at < 1_000; at += 1) expect(names.of(`x.acme.a.b${at}`)).toBe(`x.acme.a.b${at}`);
-  expect(names.of('x.acme.a.other')).toBeUndefined();
-  expect(names.of('x.acme.a.b')).toBe('x.acme.a.b');
-});
-
-it('buffer returns Events of more types than it stores', () => {
-  const buffer = new ReplayBuffer({});
-  for (let seq = 0; seq < 1_100; seq += 1) buffer.admit(wire({ seq, type: `x.acme.a.b${seq}` }));
-  const types = [...buffer.replay('all', buffer.order)].flat().flatMap((step) => (step.type === 'event' ? headOf(step.event).type : []));
-  expect(types).toEqual(Array.from({ length: 1_100 }, (_, seq) => `x.acme.a.b${seq}`));
+  it('StoredEvent drops its text when it is evicted', () => {
+    const stored = new StoredEvent(owner, place, 1, wire({ seq: 3 }), true);
+    expect([stored.isStored, stored.wire().event.seq]).toEqual([true, 3]);
+    stored.release();
+    expect(stored.isStored).toBe(false);
+    expect(() => stored.wire()).toThrow(SyntaxError);
+  });
 });

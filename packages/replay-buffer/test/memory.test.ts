@@ -1,20 +1,20 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { detached, holdText, restoreText } from '../src/held-text.js';
+import { detached, restoreText, storeText } from '../src/memory.js';
 
-it('holdText and detached keep every string as it is', () => {
+it('storeText and detached keep every string as it is', () => {
   const text = fc.oneof(fc.string({ unit: 'binary', maxLength: 300 }), fc.string({ unit: 'grapheme', maxLength: 300 }), fc.json(), fc.constantFrom('\ufeff{}', '\ud83d', 'x\ude00…', `"${'…x'.repeat(40_000)}"`));
   fc.assert(
     fc.property(text, fc.boolean(), (json, copy) => {
-      expect(restoreText(holdText(json, copy).text)).toBe(json);
+      expect(restoreText(storeText(json, copy).text)).toBe(json);
       expect(detached(json)).toBe(json);
     }),
     { numRuns: 2000, seed: 8 },
   );
 });
 
-it('holdText stores wide characters as UTF-8', () => {
+it('storeText stores wide characters as UTF-8', () => {
   const ascii = `{"a":"${'x'.repeat(600)}"}`;
-  expect(holdText(ascii, true)).toEqual({ text: ascii, bytes: ascii.length });
-  expect(holdText(`${ascii}…`, true).text).toHaveLength(ascii.length + 3);
+  expect(storeText(ascii, true)).toEqual({ text: ascii, bytes: ascii.length });
+  expect(storeText(`${ascii}…`, true).text).toHaveLength(ascii.length + 3);
 });

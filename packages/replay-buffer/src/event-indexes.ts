@@ -1,35 +1,25 @@
-import { detached } from './held-text.js';
-import { SOURCE_OVERHEAD_BYTES } from './overhead.js';
+import { detached, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 
 /** `(source, id)` of the stored Events (AEP-0003 §5). Each source is stored once, each id as a part of a stored text. */
 export class SeenIds {
   readonly #bySource = new Map<string, SourceIds>();
-  #bytes = 0;
+  /** Memory for the sources, in bytes. */
+  bytes = 0;
   // Events arrive in runs of one source, and comparing two strings is cheaper than hashing one.
   #source = '';
   #ids: SourceIds | undefined;
-
-  /** Memory for the sources, in bytes. */
-  get bytes(): number {
-    return this.#bytes;
-  }
 
   has(source: string, id: string): boolean {
     return this.#of(source)?.has(id) === true;
   }
 
   add(source: string, id: string): void {
-    const known = this.#of(source);
-    if (known !== undefined) {
-      known.add(id);
-      return;
+    if (this.#of(source) === undefined) {
+      this.#bySource.set(detached(source), new SourceIds());
+      this.bytes += costOf(source);
     }
-    this.#source = detached(source);
-    this.#ids = new SourceIds();
-    this.#ids.add(id);
-    this.#bySource.set(this.#source, this.#ids);
-    this.#bytes += costOf(source);
+    this.#of(source)?.add(id);
   }
 
   delete(source: string, id: string): void {
@@ -38,15 +28,13 @@ export class SeenIds {
     if (ids === undefined || ids.size > 0) return;
     this.#bySource.delete(source);
     this.#ids = undefined;
-    this.#bytes -= costOf(source);
+    this.bytes -= costOf(source);
   }
 
   #of(source: string): SourceIds | undefined {
     if (this.#ids !== undefined && this.#source === source) return this.#ids;
-    const ids = this.#bySource.get(source);
-    if (ids === undefined) return undefined;
     this.#source = source;
-    return (this.#ids = ids);
+    return (this.#ids = this.#bySource.get(source));
   }
 }
 
@@ -69,7 +57,7 @@ export class SourceIds {
 
   has(id: string): boolean {
     const { last } = this.#rising;
-    if (last !== undefined && id <= last && this.#rising.seek((other) => other < id).item === id) return true;
+    if (last !== undefined && id <= last && this.#rising.has(id)) return true;
     return this.#others?.has(id) === true;
   }
 
@@ -82,11 +70,50 @@ export class SourceIds {
 
   /** Removes an id that is in it. */
   delete(id: string): void {
-    if (this.#rising.first === id) this.#rising.shift();
-    else if (this.#others?.delete(id) !== true) this.#rising.remove(id);
+    if (this.#others?.delete(id) !== true) this.#rising.remove(id);
   }
 }
 
 function compareIds(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
+}
+
+/** Order numbers per chunk. Small, because a single remaining Event keeps its whole chunk in memory. */
+const CHUNK = 64;
+
+/** Stored Events by order number. The numbers increase by one, so the place of each Event is known and no search is needed. */
+export class AdmissionLog<T extends { readonly order: number }> {
+  readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
+  size = 0;
+
+  add(item: T): void {
+    const number = Math.floor(item.order / CHUNK);
+    let chunk = this.#chunks.get(number);
+    if (chunk === undefined) this.#chunks.set(number, (chunk = { items: [], count: 0 }));
+    chunk.items[item.order % CHUNK] = item;
+    chunk.count += 1;
+    this.size += 1;
+  }
+
+  remove({ order }: T): void {
+    const number = Math.floor(order / CHUNK);
+    const chunk = this.#chunks.get(number);
+    if (chunk === undefined) return;
+    chunk.items[order % CHUNK] = undefined;
+    chunk.count -= 1;
+    this.size -= 1;
+    if (chunk.count === 0) this.#chunks.delete(number);
+  }
+
+  /** Returns the first item after an order number, up to another. */
+  after(order: number, upTo: number): T | undefined {
+    for (let next = order + 1; next <= upTo; next++) {
+      const chunk = this.#chunks.get(Math.floor(next / CHUNK));
+      const item = chunk?.items[next % CHUNK];
+      if (item !== undefined) return item;
+      // Skip the rest of an empty chunk.
+      if (chunk === undefined) next += CHUNK - 1 - (next % CHUNK);
+    }
+    return undefined;
+  }
 }

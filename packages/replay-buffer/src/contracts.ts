@@ -1,0 +1,90 @@
+import type { Position, WireEvent } from '@aepkit/envelope';
+import { checkLimit, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
+
+const DEFAULT_LIMITS = { perSession: 10_000, sessions: 1_000, bytes: 256 * 1024 * 1024, chunk: 256, chunkText: 256 * 1024 };
+
+/** Options of {@link ReplayBuffer}. `Infinity` turns a limit off. */
+export interface ReplayBufferOptions {
+  /** Maximum number of Events per `(source, session)`, and of commands about it. Announce it as `replay.buffer`. Default 10,000. */
+  readonly perSession?: number;
+  /** Maximum number of sessions, counted per `(source, session)`. Default 1,000. */
+  readonly sessions?: number;
+  /** Maximum memory for the Events and everything stored with them, in bytes. Default 256 MiB. */
+  readonly bytes?: number;
+  /** Maximum number of steps in a chunk of a replay. Default 256. */
+  readonly chunk?: number;
+  /** Text after which a chunk of a replay ends, in UTF-16 units. Default 256 Ki. */
+  readonly chunkText?: number;
+  /**
+   * Maximum number of completely evicted sessions whose last position is remembered. Default 10,000. With 0, a consumer that asks for an
+   * evicted session gets no gap marker.
+   */
+  readonly evictedSessions?: number;
+  /**
+   * Whether `admit` copies the text of an Event. Default true. A part of a larger string keeps the whole string in memory. `false` is faster,
+   * and right if each text was decoded separately.
+   */
+  readonly copy?: boolean;
+}
+
+/** {@link ReplayBufferOptions} with all defaults. */
+export type ResolvedOptions = Required<ReplayBufferOptions>;
+
+/** Fills in the defaults. Throws RangeError for an invalid limit. */
+export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
+  return {
+    ...resolveLimits(options, DEFAULT_LIMITS),
+    evictedSessions: checkLimit('evictedSessions', options.evictedSessions ?? 10_000, 0),
+    copy: options.copy ?? true,
+  };
+}
+
+/**
+ * Result of {@link ReplayBuffer.admit}. Live consumers get the Event in any case (AEP-0003 §5).
+ *
+ * - `admitted`: stored. Its order number is the current value of `order`.
+ * - `duplicate`: an Event with the same `(source, id)` is stored already.
+ * - `late`: not after the highest evicted position of its session, or evicted immediately.
+ * - `unbuffered`: agent-scoped, a foreign-emitter Event of a session without stored Events, or larger than the buffer.
+ */
+export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
+
+/**
+ * Start of a replay: the lowest position of every stored session, named positions, or an order number. With an order number the Events of
+ * all sessions come in the order of arrival.
+ */
+export type ReplayFrom = 'all' | { readonly positions: readonly Position[] } | { readonly after: number };
+
+/** Tells the buffer which Events are wanted. */
+export interface ReplayHint {
+  /** Only Events of these sessions are wanted. */
+  readonly sessions?: ReadonlySet<string>;
+}
+
+/**
+ * One step of a replay.
+ *
+ * - `exhausted`: Events after the requested position are missing. `epoch` and `seq` are those of the next one. Comes before the Events of its
+ *   session.
+ * - `session-end`: comes after the last Event of a session, also if it has none.
+ *   `gap`: Events are missing, and there is no later one to name. Send the marker before the next live Event of the session, with its position.
+ *   `after`: the requested position, if the buffer has never had an Event of the session. Then Events are missing unless the next one starts
+ *   the session, directly follows that position, or is not after it.
+ */
+export type Replayed =
+  | { readonly type: 'event'; readonly event: WireEvent }
+  | { readonly type: 'exhausted'; readonly session: string; readonly epoch: number; readonly seq: number }
+  | { readonly type: 'session-end'; readonly session: string; readonly gap?: true; readonly after?: SeqPosition };
+
+/**
+ * The next Event of a running replay has been evicted (AEP-0003 §5). Disconnect the consumer as a slow one. Its next resume gets the gap
+ * marker.
+ */
+export class ReplayEvictedError extends Error {
+  override readonly name: string = 'ReplayEvictedError';
+  readonly code = 'replay-evicted';
+
+  constructor() {
+    super('the next Event of this replay has been evicted');
+  }
+}

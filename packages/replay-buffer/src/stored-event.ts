@@ -1,0 +1,128 @@
+import { type AepEvent, type EventHead, parseEvent, type WireEvent } from '@aepkit/envelope';
+import type { SeqPosition } from '@aepkit/envelope/internal';
+
+import { detached, EVENT_OVERHEAD_BYTES, restoreText, type StoredText, storeText } from './memory.js';
+
+/** An item in the order of a session. */
+export interface Ordered extends SeqPosition {
+  /** Order of arrival. Decides between two Events at one position (AEP-0001 §7.2). */
+  readonly order: number;
+  /** `false` after it was evicted. */
+  readonly isStored: boolean;
+}
+
+/** Compares by position, then by arrival. */
+export function compareOrdered(a: Ordered, b: Ordered): number {
+  return a.epoch - b.epoch || a.seq - b.seq || a.order - b.order;
+}
+
+/** Longer ids are copied, because searching the text for them takes too long. */
+const ID_CHARS_TO_SEEK = 64;
+
+/** Owner of an Event. All Events of a session share one object. */
+export interface Owner {
+  readonly session: string;
+  readonly source: string;
+}
+
+/** A stored Event: its text, and the members that are needed to find it again. */
+export class StoredEvent implements Ordered {
+  readonly owner: Owner;
+  readonly id: string;
+  readonly epoch: number;
+  readonly seq: number;
+  readonly order: number;
+  /** Memory that it needs, in bytes. */
+  readonly bytes: number;
+  isStored = true;
+  #text: StoredText;
+  readonly #type: string | undefined;
+
+  /** @param type type of the Event. Without it, the Event is parsed when it is read. */
+  constructor(owner: Owner, position: SeqPosition, order: number, wire: WireEvent, copy: boolean, type?: string) {
+    const { text, bytes } = storeText(wire.json, copy);
+    this.owner = owner;
+    this.epoch = position.epoch;
+    this.seq = position.seq;
+    this.order = order;
+    // An id that is a part of the stored text needs no memory of its own.
+    const { id } = wire.event;
+    const at = copy && typeof text === 'string' && id.length <= ID_CHARS_TO_SEEK ? text.indexOf(id) : -1;
+    if (at >= 0) this.id = restoreText(text).slice(at, at + id.length);
+    else this.id = copy ? detached(id) : id;
+    this.bytes = bytes + EVENT_OVERHEAD_BYTES + (copy && at < 0 ? 2 * id.length : 0);
+    this.#text = text;
+    this.#type = type;
+  }
+
+  /** Returns the Event as it was received. */
+  wire(): WireEvent {
+    const json = restoreText(this.#text);
+    if (this.#type === undefined) return { event: parseStored(json), json };
+    const { session, source } = this.owner;
+    return new ReplayedEvent(json, { type: this.#type, source, session, epoch: this.epoch, seq: this.seq });
+  }
+
+  /** Drops the text. A running replay may still refer to this object. */
+  release(): void {
+    this.isStored = false;
+    this.#text = '';
+  }
+}
+
+/** An Event of a replay. It is parsed only when `event` is read. A consumer without a filter needs just the text and the head. */
+class ReplayedEvent implements WireEvent {
+  readonly json: string;
+  readonly head: EventHead;
+  #event: AepEvent | undefined;
+
+  constructor(json: string, head: EventHead) {
+    this.json = json;
+    this.head = head;
+  }
+
+  get event(): AepEvent {
+    return (this.#event ??= parseStored(this.json));
+  }
+}
+
+const NO_LIMITS = { maxBytes: Infinity, maxDepth: Infinity } as const;
+
+/** Parses a stored text. It was checked when it arrived. */
+function parseStored(json: string): AepEvent {
+  const event = JSON.parse(json) as AepEvent;
+  // An Event keeps extension attributes beyond ±(2^53−1) exactly. JSON.parse rounds them.
+  for (const name in event) {
+    const value = event[name];
+    if (typeof value === 'number' && !Number.isSafeInteger(value)) return parseEvent(json, NO_LIMITS).event;
+  }
+  return event;
+}
+
+/** Place of a foreign-emitter Event in the session of one owner: after the highest position at its arrival (AEP-0003 §5). */
+export interface Anchor extends Ordered {
+  isStored: boolean;
+  readonly event: ForeignEvent;
+}
+
+/**
+ * A command or `attention.routed`. It has the source of its author and no position. So it gets an anchor in each session of that name, and
+ * stays as long as one of its anchors.
+ */
+export class ForeignEvent extends StoredEvent {
+  /** In ascending order. */
+  #anchors: Anchor[] = [];
+
+  /** Creates one anchor per position. */
+  anchorAt(positions: readonly SeqPosition[]): readonly Anchor[] {
+    const anchors = positions.map(({ epoch, seq }) => ({ epoch, seq, order: this.order, isStored: true, event: this }));
+    this.#anchors = anchors.toSorted(compareOrdered);
+    return anchors;
+  }
+
+  /** The highest remaining anchor. A replay merges the sessions of one name, and returns the Event once, at this anchor. */
+  get last(): Anchor | undefined {
+    while (this.#anchors.at(-1)?.isStored === false) this.#anchors.pop();
+    return this.#anchors.at(-1);
+  }
+}
