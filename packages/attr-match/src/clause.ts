@@ -1,7 +1,52 @@
-import type { AepEvent } from '@aepkit/envelope';
-import { ATTRIBUTE_DEFAULTS, attributeValue } from './attribute-value.js';
-import type { FilterPredicate, FilterScalar } from './filter-source.js';
-import { canonicalScalar } from './scalar.js';
+import type { AepEvent, Severity } from '@aepkit/envelope';
+
+/** A string, an integer or a boolean. Integers beyond ±(2^53−1) are bigints. */
+export type FilterScalar = string | number | bigint | boolean;
+
+/** Inclusive bounds on `severity` (AEP-0003 §6.2.4). At least one is set. */
+export interface SeverityRange {
+  readonly gte?: Severity;
+  readonly lte?: Severity;
+}
+
+/** Value of one member of a filter: a scalar, several of them, or bounds on `severity`. */
+export type FilterPredicate = FilterScalar | readonly FilterScalar[] | SeverityRange;
+
+/** A filter as data (AEP-0003 §6.1). Every member must match. `{}` matches every Event. */
+export type FilterSource = Readonly<Record<string, FilterPredicate>>;
+
+/**
+ * Returns one JavaScript value for each JSON scalar, so that `===` and `Map` compare type and exact value (AEP-0003 §6.2.2). Integers
+ * beyond ±(2^53−1) are bigints. Returns `undefined` for anything that is not a scalar.
+ */
+export function canonicalScalar(value: unknown): FilterScalar | undefined {
+  if (typeof value === 'string' || typeof value === 'boolean') return value;
+  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+  if (typeof value !== 'number' || !Number.isInteger(value)) return undefined;
+  return Number.isSafeInteger(value) ? value + 0 : BigInt(value);
+}
+
+/** Returns the JSON type of a scalar. */
+export function scalarKind(scalar: FilterScalar): 'string' | 'number' | 'boolean' {
+  const kind = typeof scalar;
+  return kind === 'bigint' ? 'number' : (kind as 'string' | 'number' | 'boolean');
+}
+
+/** Default values of absent attributes (AEP-0003 §6.2.5). */
+export const ATTRIBUTE_DEFAULTS: ReadonlyMap<string, FilterScalar> = new Map<string, FilterScalar>([
+  ['severity', 'info'],
+  ['capture', 'metadata'],
+  ['epoch', 0],
+]);
+
+/**
+ * Returns the value of an attribute for matching: its own value, or the default, or `undefined`. Inherited properties are not attributes,
+ * so a polluted `Object.prototype` cannot change the result.
+ */
+export function attributeValue(event: AepEvent, key: string): FilterScalar | undefined {
+  const own = Object.hasOwn(event, key) ? event[key] : undefined;
+  return own === undefined ? ATTRIBUTE_DEFAULTS.get(key) : canonicalScalar(own);
+}
 
 /** One compiled member of a filter. A severity comparison is stored as the set of levels within its bounds. */
 export interface Clause {
@@ -18,26 +63,17 @@ export interface Clause {
 /** Returns whether an Event matches. */
 export type EventTest = (event: AepEvent) => boolean;
 
-const always: EventTest = () => true;
-
 /** Returns the test of a single clause. */
 export function clauseTest(key: string, values: ReadonlySet<FilterScalar>, prefixes: readonly string[]): EventTest {
   if (prefixes.length > 0) return typeTest(values, prefixes);
-  const fallback = ATTRIBUTE_DEFAULTS.get(key);
-  if (fallback !== undefined) {
-    return (event) => {
-      const value = attributeValue(event, key);
-      return value !== undefined && values.has(value);
-    };
-  }
   const [only] = values;
   // Compare the value first. The check for an own member takes longer, and matters only if the value is equal.
-  if (values.size === 1 && (typeof only === 'string' || typeof only === 'boolean')) {
+  if (values.size === 1 && typeof only === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {
     return (event) => event[key] === only && Object.hasOwn(event, key);
   }
   return (event) => {
-    const value = canonicalScalar(event[key]);
-    return value !== undefined && values.has(value) && Object.hasOwn(event, key);
+    const value = attributeValue(event, key);
+    return value !== undefined && values.has(value);
   };
 }
 
@@ -51,11 +87,8 @@ function typeTest(values: ReadonlySet<FilterScalar>, prefixes: readonly string[]
 
 /** Returns a test that is true if every clause matches, also if there is none. */
 export function everyClause(clauses: readonly Clause[]): EventTest {
-  const [first, second, third] = clauses.map((clause) => clause.test);
-  if (first === undefined) return always;
-  if (second === undefined) return first;
-  if (third === undefined) return (event) => first(event) && second(event);
-  if (clauses.length === 3) return (event) => first(event) && second(event) && third(event);
   const tests = clauses.map((clause) => clause.test);
-  return (event) => tests.every((test) => test(event));
+  const [first = () => true, second] = tests;
+  if (second === undefined) return first;
+  return tests.length === 2 ? (event) => first(event) && second(event) : (event) => tests.every((test) => test(event));
 }

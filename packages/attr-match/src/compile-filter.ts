@@ -1,13 +1,27 @@
-import { SEVERITIES, type Severity } from '@aepkit/envelope';
-import { resolveLimits } from '@aepkit/envelope/internal';
-import { clauseTest, type Clause } from './clause.js';
+import { CORE_ATTRIBUTES, EnvelopeError, isExtensionName, parseJson, SEVERITIES, type Severity } from '@aepkit/envelope';
+import { isObject, isSeverity, memberPath, resolveLimits, utf8Length } from '@aepkit/envelope/internal';
+
+import { canonicalScalar, type Clause, clauseTest, type FilterScalar, scalarKind, type SeverityRange } from './clause.js';
 import { FilterError, type FilterErrorCode } from './errors.js';
-import { filterKeyClass } from './filter-key.js';
-import { compareText, filterOf, type Filter } from './filter.js';
-import type { FilterPredicate, FilterScalar, SeverityRange } from './filter-source.js';
-import { DEFAULT_LIMITS, type FilterLimits } from './limits.js';
-import { canonicalScalar, scalarKind } from './scalar.js';
-import { patternPrefix } from './type-pattern.js';
+import { compareText, type Filter, filterOf } from './filter.js';
+
+/** Limits of a filter. `Infinity` turns one off. */
+export interface FilterLimits {
+  /** Maximum size of the filter text in bytes of UTF-8. Without text, the keys and strings count. Default 64 KiB. A larger filter throws `too-large`. */
+  readonly maxTextBytes?: number;
+  /** Maximum number of members. Default 64. More throw `too-many-keys`. */
+  readonly maxKeys?: number;
+  /** Maximum number of values and patterns in all members together. Default 1,000. More throw `too-many-values`. */
+  readonly maxValues?: number;
+}
+
+const DEFAULT_LIMITS: Required<FilterLimits> = { maxTextBytes: 65_536, maxKeys: 64, maxValues: 1_000 };
+
+/**
+ * Core attributes that a filter cannot use (AEP-0003 §6.2.1). Positions are for resuming, trace context is only passed on, and routing never
+ * reads payloads.
+ */
+const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'traceparent', 'data']);
 
 /**
  * Compiles an `attr-match` filter (AEP-0003 §6) from a JSON value or from an object built in code. Use bigints for integers beyond ±(2^53−1).
@@ -20,60 +34,54 @@ import { patternPrefix } from './type-pattern.js';
  * filter.matches(event);
  */
 export function compileFilter(value: unknown, limits: FilterLimits = {}): Filter {
-  const { maxTextBytes, maxKeys, maxValues } = resolveLimits(limits, DEFAULT_LIMITS);
-  if (!isPlainObject(value)) refuse('not-an-object', '$', 'a filter must be a plain JSON object');
+  const budget = { ...resolveLimits(limits, DEFAULT_LIMITS), bytes: 0, values: 0 };
+  if (!isPlainObject(value)) reject('not-an-object', '$', 'a filter must be a plain JSON object');
   const keys = Reflect.ownKeys(value);
-  if (keys.length > maxKeys) refuse('too-many-keys', '$', `more than ${maxKeys} keys`);
-  const budget = new Budget(maxTextBytes, maxValues);
+  if (keys.length > budget.maxKeys) reject('too-many-keys', '$', `more than ${budget.maxKeys} keys`);
   return filterOf(keys.map((key) => compileMember(key, value, budget)));
 }
 
 function compileMember(key: string | symbol, filter: Record<string, unknown>, budget: Budget): Clause {
-  if (typeof key === 'symbol') refuse('invalid-key', '$', 'a symbol cannot be the name of an attribute');
-  const path = `$${keyPath(key)}`;
-  budget.text(key, path);
-  switch (filterKeyClass(key)) {
-    case 'not-filterable':
-      return refuse('not-filterable', path, 'this core attribute is not filterable');
-    case 'invalid':
-      return refuse('invalid-key', path, 'neither a filterable core attribute nor a valid extension name');
-    default:
-      return compilePredicate(key, filter[key], path, budget);
-  }
+  if (typeof key === 'symbol') reject('invalid-key', '$', 'a symbol cannot be the name of an attribute');
+  const path = memberPath(key);
+  countText(budget, key, path);
+  if (NOT_FILTERABLE.has(key)) reject('not-filterable', path, 'this core attribute is not filterable');
+  if (!CORE_ATTRIBUTES.includes(key) && !isExtensionName(key)) reject('invalid-key', path, 'neither a filterable core attribute nor a valid extension name');
+  return compilePredicate(key, filter[key], path, budget);
 }
 
 function compilePredicate(key: string, predicate: unknown, path: string, budget: Budget): Clause {
   if (Array.isArray(predicate)) {
     const length = predicate.length;
-    if (length === 0) refuse('empty-inclusion', path, 'the array must not be empty');
-    budget.values(length, path);
+    if (length === 0) reject('empty-inclusion', path, 'the array must not be empty');
+    countValues(budget, length, path);
     // A hole in a sparse array is not an element, even if the prototype of arrays has one.
     return listClause(key, Array.from({ length }, (_, i) =>
       readScalar(key, Object.hasOwn(predicate, i) ? predicate[i] : undefined, `${path}[${i}]`, budget, 'inside an array')));
   }
   if (isPlainObject(predicate)) {
-    if (key !== 'severity') refuse(comparisonOr(predicate), path, 'only severity can have a comparison');
+    if (key !== 'severity') reject(comparisonOr(predicate), path, 'only severity can have a comparison');
     return rangeClause(predicate, path);
   }
-  budget.values(1, path);
+  countValues(budget, 1, path);
   return listClause(key, [readScalar(key, predicate, path, budget)]);
 }
 
 function readScalar(key: string, value: unknown, path: string, budget: Budget, where = 'here'): FilterScalar {
-  if (isPlainObject(value)) refuse(comparisonOr(value), path, `an object is not allowed ${where}`);
+  if (isPlainObject(value)) reject(comparisonOr(value), path, `an object is not allowed ${where}`);
   const scalar = canonicalScalar(value);
-  if (scalar === undefined) refuse('invalid-predicate', path, 'must be a string, an integer or a boolean');
+  if (scalar === undefined) reject('invalid-predicate', path, 'must be a string, an integer or a boolean');
   if (typeof value === 'number' && !Number.isSafeInteger(value)) {
     // This number may have been rounded. Two different integers must not match because of that (AEP-0003 §6.2.2).
-    refuse('inexact-integer', path, 'pass an integer beyond ±(2^53−1) as text or as a bigint');
+    reject('inexact-integer', path, 'pass an integer beyond ±(2^53−1) as text or as a bigint');
   }
-  if (typeof scalar === 'bigint') budget.text(scalar.toString(), path);
+  if (typeof scalar === 'bigint') countText(budget, scalar.toString(), path);
   if (typeof scalar === 'string') {
-    budget.text(scalar, path);
-    if (!scalar.isWellFormed()) refuse('invalid-predicate', path, 'contains a lone surrogate');
-    if (scalar.includes('*') && key !== 'type') refuse('pattern-not-allowed', path, 'only type can have a pattern');
+    countText(budget, scalar, path);
+    if (!scalar.isWellFormed()) reject('invalid-predicate', path, 'contains a lone surrogate');
+    if (scalar.includes('*') && key !== 'type') reject('pattern-not-allowed', path, 'only type can have a pattern');
     if (scalar.includes('*') && patternPrefix(scalar) === undefined) {
-      refuse('invalid-pattern', path, 'a pattern consists of type tokens and .* at the end');
+      reject('invalid-pattern', path, 'a pattern consists of type tokens and .* at the end');
     }
   }
   return scalar;
@@ -81,15 +89,12 @@ function readScalar(key: string, value: unknown, path: string, budget: Budget, w
 
 function listClause(key: string, read: readonly FilterScalar[]): Clause {
   const scalars = [...new Set(read)].sort(compareScalars);
-  const prefixes = new Map<FilterScalar, string>();
-  for (const scalar of scalars) {
-    const prefix = key === 'type' && typeof scalar === 'string' ? patternPrefix(scalar) : undefined;
-    if (prefix !== undefined) prefixes.set(scalar, prefix);
-  }
-  const values = new Set(scalars.filter((scalar) => !prefixes.has(scalar)));
+  const prefixOf = (scalar: FilterScalar): string | undefined => patternPrefix(String(scalar));
+  const prefixes = scalars.flatMap((scalar) => prefixOf(scalar) ?? []);
+  const values = new Set(scalars.filter((scalar) => prefixOf(scalar) === undefined));
   const [only, ...others] = scalars;
   const predicate = only !== undefined && others.length === 0 ? only : Object.freeze(scalars);
-  return clause(key, predicate, values, [...prefixes.values()]);
+  return { key, predicate, values, prefixes, test: clauseTest(key, values, prefixes) };
 }
 
 function rangeClause(range: Record<string, unknown>, path: string): Clause {
@@ -97,85 +102,87 @@ function rangeClause(range: Record<string, unknown>, path: string): Clause {
   const operators = Reflect.ownKeys(range);
   for (const operator of operators) {
     if (operator !== 'gte' && operator !== 'lte') {
-      const at = typeof operator === 'symbol' ? path : `${path}${keyPath(operator)}`;
-      refuse('invalid-comparison', at, 'the operators are gte and lte');
+      const at = typeof operator === 'symbol' ? path : memberPath(operator, path);
+      reject('invalid-comparison', at, 'the operators are gte and lte');
     }
     const level = range[operator];
-    if (!isSeverity(level)) refuse('invalid-comparison', `${path}.${operator}`, 'unknown severity');
+    if (!isSeverity(level)) reject('invalid-comparison', `${path}.${operator}`, 'unknown severity');
     bounds[operator] = level;
   }
-  if (operators.length === 0) refuse('invalid-comparison', path, 'a comparison needs gte, lte or both');
+  if (operators.length === 0) reject('invalid-comparison', path, 'a comparison needs gte, lte or both');
   const { gte, lte } = bounds;
   const normal: SeverityRange = Object.assign(Object.create(null) as SeverityRange, gte && { gte }, lte && { lte });
   const low = gte === undefined ? 0 : SEVERITIES.indexOf(gte);
   const high = lte === undefined ? SEVERITIES.length : SEVERITIES.indexOf(lte) + 1;
-  return clause('severity', Object.freeze(normal), new Set<FilterScalar>(SEVERITIES.slice(low, Math.max(low, high))), []);
-}
-
-function clause(
-  key: string,
-  predicate: FilterPredicate,
-  values: ReadonlySet<FilterScalar>,
-  prefixes: readonly string[],
-): Clause {
-  return { key, predicate, values, prefixes, test: clauseTest(key, values, prefixes) };
+  const values = new Set(SEVERITIES.slice(low, high));
+  return { key: 'severity', predicate: Object.freeze(normal), values, prefixes: [], test: clauseTest('severity', values, []) };
 }
 
 /** Limits on the size of one filter, counted while it is read. */
-class Budget {
-  #bytes: number;
-  #values: number;
-  readonly #maxBytes: number;
-  readonly #maxValues: number;
-
-  constructor(maxBytes: number, maxValues: number) {
-    this.#bytes = this.#maxBytes = maxBytes;
-    this.#values = this.#maxValues = maxValues;
-  }
-
-  text(text: string, path: string): void {
-    // A UTF-16 unit needs at least one byte of UTF-8. So a string with too many units need not be encoded.
-    this.#bytes -= text.length > this.#bytes ? text.length : encoder.encode(text).length;
-    if (this.#bytes < 0) refuse('too-large', path, `more than ${this.#maxBytes} bytes`);
-  }
-
-  values(count: number, path: string): void {
-    this.#values -= count;
-    if (this.#values < 0) refuse('too-many-values', path, `more than ${this.#maxValues} values`);
-  }
+interface Budget extends Required<FilterLimits> {
+  bytes: number;
+  values: number;
 }
 
-const encoder = new TextEncoder();
+function countText(budget: Budget, text: string, path: string): void {
+  // A UTF-16 unit needs at least one byte of UTF-8. So a string with too many units need not be read.
+  budget.bytes += text.length > budget.maxTextBytes ? text.length : utf8Length(text);
+  if (budget.bytes > budget.maxTextBytes) reject('too-large', path, `more than ${budget.maxTextBytes} bytes`);
+}
+
+function countValues(budget: Budget, count: number, path: string): void {
+  budget.values += count;
+  if (budget.values > budget.maxValues) reject('too-many-values', path, `more than ${budget.maxValues} values`);
+}
 
 function isPlainObject(value: unknown): value is Record<string, unknown> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
+  if (!isObject(value)) return false;
   // Inherited members would be dropped silently, and the filter would match more than it should.
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
-}
-
-function isSeverity(value: unknown): value is Severity {
-  return typeof value === 'string' && (SEVERITIES as readonly string[]).includes(value);
 }
 
 function comparisonOr(value: object): FilterErrorCode {
   return Object.hasOwn(value, 'gte') || Object.hasOwn(value, 'lte') ? 'comparison-not-allowed' : 'invalid-predicate';
 }
 
-const TYPE_ORDER = ['boolean', 'number', 'string'];
-
 function compareScalars(a: FilterScalar, b: FilterScalar): number {
-  if (typeof a === 'string' && typeof b === 'string') return compareText(a, b);
-  const [kindA, kindB] = [scalarKind(a), scalarKind(b)];
-  if (kindA === kindB) return a < b ? -1 : 1;
-  return TYPE_ORDER.indexOf(kindA) - TYPE_ORDER.indexOf(kindB);
+  return compareText(scalarKind(a), scalarKind(b)) || (a < b ? -1 : 1);
 }
 
-function keyPath(key: string): string {
-  const shown = key.length > 64 ? `${key.slice(0, 64)}…` : key;
-  return /^[A-Za-z_$][\w$]*$/.test(key) && shown === key ? `.${key}` : `[${JSON.stringify(shown)}]`;
-}
-
-function refuse(code: FilterErrorCode, path: string, detail: string): never {
+function reject(code: FilterErrorCode, path: string, detail: string): never {
   throw new FilterError(code, path, detail);
+}
+
+/**
+ * Compiles an `attr-match` filter from JSON text, such as the decoded `filter` parameter of an SSE request. Reads it as strictly as an Event:
+ * duplicate members are rejected, and integers stay exact.
+ *
+ * Throws {@link FilterError} like {@link compileFilter}, and with `invalid-json`, `duplicate-key` or `too-large` for the text itself.
+ */
+export function parseFilter(text: string, limits: FilterLimits = {}): Filter {
+  const { maxTextBytes } = resolveLimits(limits, DEFAULT_LIMITS);
+  return compileFilter(readJson(text, maxTextBytes), limits);
+}
+
+function readJson(text: string, maxBytes: number): unknown {
+  try {
+    return parseJson(text, { maxBytes, maxDepth: MAX_FILTER_DEPTH, bigints: true });
+  } catch (error) {
+    if (!(error instanceof EnvelopeError)) throw error;
+    if (error.code === 'too-large') throw new FilterError('too-large', '$', `more than ${maxBytes} bytes`, { cause: error });
+    if (error.code === 'duplicate-member') throw new FilterError('duplicate-key', error.path, 'the member occurs twice', { cause: error });
+    throw new FilterError('invalid-json', error.path, `not strict JSON (${error.code})`, { cause: error });
+  }
+}
+
+// A valid filter has two levels. More are allowed here, so that the error can name the real problem.
+const MAX_FILTER_DEPTH = 16;
+
+// Tokens of a type, separated by dots (AEP-0001 §6), then `.*`. Vendor tokens may contain a hyphen.
+const PATTERN = /^([a-z0-9_-]+(?:\.[a-z0-9_-]+)*)\.\*$/;
+
+/** Returns the `p` of a type pattern `p.*` (AEP-0003 §6.2.3), or `undefined` for anything else, including a bare `*`. */
+export function patternPrefix(text: string): string | undefined {
+  return PATTERN.exec(text)?.[1];
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { patternPrefix } from '../src/type-pattern.js';
+import { patternPrefix } from '../src/compile-filter.js';
 
 describe('patternPrefix', () => {
   it.each([
