@@ -1,24 +1,14 @@
-import { after } from '@aepkit/envelope/internal';
+import { after, isObject, Wakeup } from '@aepkit/envelope/internal';
 
-import type { CloseReason, DeliveredPosition, EventLog, Exhausted, LogOffset, ReplayFrom, Sink } from './contracts.js';
-import { JoinedBatch, type SharedBatch, sourcePositionOf } from './delivery.js';
-import type { Consumer } from './fanout.js';
-import type { ResolvedOptions } from './options.js';
+import type { CloseReason, DeliveredPosition, DeliveryBatch, Sink } from './contracts.js';
+import { joinBatches, sourcePositionOf } from './delivery.js';
+import type { Exhausted, LogOffset, ReplayFrom } from './event-log.js';
+import type { Consumer, LiveSubscription, QueuedBatch } from './fanout.js';
+import type { HubState } from './hub-state.js';
 import { type GapCondition, PendingGapMarkers } from './pending-gap-markers.js';
 import { DeliveredPositions } from './positions.js';
-import { catchUpSelection, replaySelection, type ReplayTarget, sendReplay } from './replayer.js';
-import { type CatchUpSegment, LiveSegment, type QueuedBatch, type ReplaySegment, type Segment } from './segments.js';
+import { type CatchUpSegment, LiveSegment, readReplay, type ReplaySegment, type Segment } from './segments.js';
 import type { Counters } from './stats.js';
-import type { LiveSubscription } from './subscription.js';
-
-/** Parts of the hub that a queue uses. */
-export interface QueueHost {
-  readonly log: EventLog;
-  readonly options: ResolvedOptions;
-  readonly counters: Counters;
-  /** The offset of fan-out. Later Events have not been handed to any consumer. */
-  offset(): LogOffset;
-}
 
 /** The connection that a queue belongs to. */
 export interface QueueOwner {
@@ -65,7 +55,7 @@ export class ConsumerQueue implements Consumer {
   readonly #delivered: DeliveredPositions | undefined;
   #full = false;
   #pumping = false;
-  readonly #host: QueueHost;
+  readonly #hub: HubState;
   readonly #owner: QueueOwner;
   readonly #gaps: PendingGapMarkers;
   readonly #segments: Segment[] = [];
@@ -75,28 +65,24 @@ export class ConsumerQueue implements Consumer {
   #whole = false;
   /** The sink has drained since the previous commit. */
   #moved = false;
-  #dropped = 0;
+  dropped = 0;
   #cancelStall: (() => void) | undefined;
-  #waiting: (() => void)[] = [];
+  readonly #flushed = new Wakeup();
 
-  constructor(sink: Sink, host: QueueHost, owner: QueueOwner, positions: boolean) {
+  constructor(sink: Sink, hub: HubState, owner: QueueOwner, positions: boolean) {
     this.#sink = sink;
-    this.#counters = host.counters;
-    this.#host = host;
+    this.#counters = hub.counters;
+    this.#hub = hub;
     this.#owner = owner;
-    this.#gaps = new PendingGapMarkers(host.options.maxPositions);
-    this.#delivered = positions ? new DeliveredPositions(host.options.maxDeliveredPositions) : undefined;
-    this.#last = this.#open(host.offset());
+    this.#gaps = new PendingGapMarkers(hub.options.maxPositions);
+    this.#delivered = positions ? new DeliveredPositions(hub.options.maxDeliveredPositions) : undefined;
+    this.#last = this.#open(hub.offset);
   }
 
   get queuedBytes(): number {
     let bytes = 0;
     for (const segment of this.#segments) if (segment.type === 'live') bytes += segment.bytes;
     return bytes;
-  }
-
-  get dropped(): number {
-    return this.#dropped;
   }
 
   /** Number of segments. */
@@ -111,7 +97,7 @@ export class ConsumerQueue implements Consumer {
       // A consumer that keeps up gets a commit whole, since no sink can drain between two slices of it. Events that still wait when
       // the next commit comes count against the consumer.
       this.#commit = commit;
-      this.#whole = this.#idle || (this.#moved && this.queuedBytes * KEEPS_UP <= this.#host.options.maxQueueBytes);
+      this.#whole = this.#idle || (this.#moved && this.queuedBytes * KEEPS_UP <= this.#hub.options.maxQueueBytes);
       this.#moved = false;
     }
     if (this.#idle) {
@@ -129,7 +115,7 @@ export class ConsumerQueue implements Consumer {
 
   /** Appends a replay up to the offset, and a segment for the live Events after it. `from` undefined: nothing to replay. */
   replay(subscription: LiveSubscription, from: ReplayFrom | undefined): void {
-    const offset = this.#host.offset();
+    const offset = this.#hub.offset;
     this.#idle = false;
     this.#last.to = offset;
     this.#segments.push({ type: 'replay', subscription, from, upTo: offset });
@@ -140,7 +126,7 @@ export class ConsumerQueue implements Consumer {
 
   /** A subscription without a replay joins: a later catch-up must not send it anything from before this offset. */
   join(): void {
-    const offset = this.#host.offset();
+    const offset = this.#hub.offset;
     if (this.#segments.length === 1 || (this.#last.from === offset && this.#last.empty && !this.#last.incomplete)) return;
     this.#last.to = offset;
     this.#last = this.#open(offset);
@@ -155,7 +141,7 @@ export class ConsumerQueue implements Consumer {
 
   /** Removes everything that waits for this subscription. */
   remove(subscription: LiveSubscription): void {
-    this.#delivered?.forget(subscription.id);
+    this.#delivered?.remove(subscription.id);
     this.#gaps.remove(subscription);
     for (const segment of this.#segments) if (segment.type === 'live') segment.remove(subscription);
   }
@@ -168,15 +154,15 @@ export class ConsumerQueue implements Consumer {
   /** Resolves when everything that was fanned out is written, or immediately if a replay comes first. */
   flushed(): Promise<void> {
     if (this.#closed || this.#segments.length > 1 || this.#last.empty) return Promise.resolve();
-    return new Promise((resolve) => this.#waiting.push(resolve));
+    return this.#flushed.wait();
   }
 
   /** Drops everything that waits. */
   close(): void {
     this.#closed = true;
     this.#disarmStall();
-    for (const segment of this.#segments) if (segment.type === 'live') segment.clear();
-    this.#release();
+    for (const segment of this.#segments) if (segment.type === 'live') segment.take(Infinity);
+    this.#flushed.wake();
   }
 
   #open(from: LogOffset): LiveSegment {
@@ -212,53 +198,39 @@ export class ConsumerQueue implements Consumer {
   /** Sends the next part of the first segment, which is live. Returns `false` if nothing is left. */
   #advance(segment: LiveSegment): boolean {
     if (segment.incomplete) {
-      const upTo = segment.to ?? this.#host.offset();
+      const upTo = segment.to ?? this.#hub.offset;
       this.#segments.unshift({ type: 'catch-up', from: segment.from, upTo });
       segment.incomplete = false;
       segment.from = upTo;
     } else if (!segment.empty) {
-      this.#send(segment.take(this.#host.options.replayWriteBytes));
+      this.#send(segment.take(this.#hub.options.replayWriteBytes));
     } else if (segment !== this.#last) {
       this.#segments.shift();
     } else {
       this.#idle = true;
-      this.#release();
+      this.#flushed.wake();
       return false;
     }
     return true;
   }
 
   async #replay(segment: ReplaySegment | CatchUpSegment): Promise<void> {
-    const { log, options } = this.#host;
     const asked = segment.type === 'replay' ? segment.subscription : undefined;
     const wanted = segment.type === 'replay' ? [segment.subscription] : this.live.filter(({ since }) => since <= segment.from);
-    const selection = asked === undefined ? catchUpSelection(wanted) : replaySelection(asked);
     const from: ReplayFrom | undefined = segment.type === 'replay' ? segment.from : { type: 'offset', offset: segment.from };
     const stopped = (): boolean => this.#closed || wanted.every((each) => each.closed);
-    const target: ReplayTarget = {
-      stopped,
-      send: async (queued) => {
-        this.#send([queued]);
+    try {
+      for await (const step of from === undefined || stopped() ? [] : readReplay(this.#hub.options, from, segment.upTo, wanted)) {
+        if (stopped()) break;
+        if (step.type === 'events' && step.batch.deliveries.length > 0) this.#send([step]);
+        if (step.type === 'exhausted' && asked !== undefined) this.#sendGap({ session: step.session, epoch: step.epoch, seq: step.seq }, asked);
+        if (step.type === 'session-end' && asked?.live === true) this.addGap(step.session, asked, step.after && { after: step.after });
         while (this.#full && !this.#closed) await this.#drain();
-      },
-      exhausted: (marker) => {
-        if (asked !== undefined) this.#sendGap(marker, asked);
-      },
-      gap: (session, position) => {
-        if (asked?.live === true) this.addGap(session, asked, position && { after: position });
-      },
-    };
-    if (from !== undefined && !stopped()) {
-      const pace = { writeBytes: options.replayWriteBytes, yieldTick: options.yieldTick };
-      try {
-        await sendReplay(log.replay(from, segment.upTo, selection.hint), selection, target, pace);
-      } catch (error) {
-        if (!stopped()) {
-          if (isEviction(error)) this.#owner.end('replay-evicted');
-          else this.#owner.end('unavailable', error);
-          return;
-        }
+        if (stopped()) break;
       }
+    } catch (error) {
+      const isEviction = isObject(error) && error.code === 'replay-evicted';
+      if (!stopped()) this.#owner.end(isEviction ? 'replay-evicted' : 'unavailable', isEviction ? undefined : error);
     }
     this.#segments.shift();
     if (asked !== undefined && !stopped()) this.#owner.replayed(asked);
@@ -267,28 +239,26 @@ export class ConsumerQueue implements Consumer {
   #send(batches: readonly QueuedBatch[]): void {
     const [only] = batches;
     if (only === undefined) return;
-    this.#write(batches.length === 1 ? only.batch : new JoinedBatch(batches.map(({ batch }) => batch)));
+    this.#write(batches.length === 1 ? only.batch : joinBatches(batches.map(({ batch }) => batch)));
     for (const queued of batches) this.#note(queued);
   }
 
-  #write(batch: SharedBatch | JoinedBatch): void {
+  #write(batch: DeliveryBatch): void {
     if (this.#hasGaps) this.#announce(batch);
     if (this.#closed) return;
-    let room: boolean;
     try {
-      room = this.#sink.write(batch);
+      if (this.#sink.write(batch)) return;
     } catch (error) {
       this.fail(error);
       return;
     }
-    if (room) return;
     this.#full = true;
     this.#idle = false;
     this.#kick();
   }
 
-  #announce(batch: SharedBatch | JoinedBatch): void {
-    for (const { marker, subscription } of this.#gaps.due(batch.deliveries.map(({ event }) => event))) this.#sendGap(marker, subscription);
+  #announce(batch: DeliveryBatch): void {
+    for (const { marker, subscription } of this.#gaps.due(batch.deliveries)) this.#sendGap(marker, subscription);
     this.#hasGaps = !this.#gaps.empty;
   }
 
@@ -310,7 +280,7 @@ export class ConsumerQueue implements Consumer {
 
   #sendGap(marker: Exhausted, subscription: LiveSubscription): void {
     if (this.#closed || subscription.closed) return;
-    this.#host.counters.gaps++;
+    this.#hub.counters.gaps++;
     try {
       this.#sink.exhausted(marker, subscription.id);
     } catch (error) {
@@ -320,7 +290,7 @@ export class ConsumerQueue implements Consumer {
 
   /** Reduces the queue to its limit (AEP-0003 §8.4). */
   #relieve(): void {
-    const { maxQueueBytes } = this.#host.options;
+    const { maxQueueBytes } = this.#hub.options;
     let excess = this.queuedBytes - maxQueueBytes;
     if (excess <= 0) return;
     // The log can deliver these Events later, so this loses nothing. The first segment is being written: a catch-up would send it twice.
@@ -334,7 +304,7 @@ export class ConsumerQueue implements Consumer {
       if (excess <= 0) return;
       if (segment.type !== 'live') continue;
       const dropped = segment.thin(segment.bytes - excess);
-      this.#dropped += dropped;
+      this.dropped += dropped;
       this.#counters.dropped += dropped;
       excess = this.queuedBytes - maxQueueBytes;
     }
@@ -351,7 +321,7 @@ export class ConsumerQueue implements Consumer {
 
   /** A replay drops nothing. So a consumer that accepts nothing is closed after a while (AEP-0003 §8.4). */
   #armStall(): void {
-    const { replayStallMs, timers } = this.#host.options;
+    const { replayStallMs, timers } = this.#hub.options;
     if (this.#segments.length === 1 || this.#closed) return;
     this.#cancelStall ??= after(timers, replayStallMs, () => this.#owner.end('replay-stalled'));
   }
@@ -360,12 +330,4 @@ export class ConsumerQueue implements Consumer {
     this.#cancelStall?.();
     this.#cancelStall = undefined;
   }
-
-  #release(): void {
-    for (const resolve of this.#waiting.splice(0)) resolve();
-  }
-}
-
-function isEviction(error: unknown): boolean {
-  return typeof error === 'object' && error !== null && 'code' in error && error.code === 'replay-evicted';
 }

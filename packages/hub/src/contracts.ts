@@ -1,101 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import type { Capture, Position, WireEvent } from '@aepkit/envelope';
 
-/**
- * Result of {@link EventLog.append} for one Event.
- *
- * - `admitted`: stored, and part of replays.
- * - `duplicate`: an Event with the same `(source, id)` is stored already. Still forwarded live (AEP-0003 §5).
- * - `late`: older than the highest evicted position of its session. Forwarded live, but not replayed.
- * - `unbuffered`: has no place in the history of a session: an agent-scoped Event, or one of a foreign emitter in a session without stored
- * Events. Forwarded live, but not replayed.
- */
-export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
-
-/** Place of an Event in an {@link EventLog}. Offsets rise with each commit of the same log. Otherwise they are opaque. */
-export type LogOffset = number;
-
-/** Events that were committed together, in the order of the log. */
-export interface CommittedBatch {
-  /** All Events of the commit, duplicates and late ones included, since live consumers get them as received. */
-  readonly events: readonly WireEvent[];
-  /** One per Event, in the same order. */
-  readonly admissions: readonly Admission[];
-  /** The offset after this batch. A replay up to it includes the batch. */
-  readonly offset: LogOffset;
-}
-
-/** Start of a replay: after the named positions, at the start of every stored session, or after an older offset. */
-export type ReplayFrom =
-  | { readonly type: 'positions'; readonly positions: readonly Position[] }
-  | { readonly type: 'all' }
-  | { readonly type: 'offset'; readonly offset: LogOffset };
-
-/** The earliest position that can be replayed, if the requested one has been evicted (AEP-0003 §5). */
-export interface Exhausted {
-  readonly session: string;
-  readonly epoch: number;
-  readonly seq: number;
-}
-
-/**
- * One step of a replay. `exhausted` comes before the Events of its session, `session-end` after the last of them.
- *
- * `gap`: Events after the requested position were evicted, and nothing of the session is left. So there is no earliest position to name
- * yet, and the hub sends the marker before the session's next Event (AEP-0003 §5).
- *
- * `after`: the requested position, if the log started empty and has never had an Event of the session. Then the marker is sent unless the
- * next Event starts the session, directly follows that position, or is not after it.
- */
-export type Replayed =
-  | { readonly type: 'event'; readonly event: WireEvent }
-  | ({ readonly type: 'exhausted' } & Exhausted)
-  | {
-      readonly type: 'session-end';
-      readonly session: string;
-      readonly gap?: true;
-      readonly after?: { readonly epoch: number; readonly seq: number };
-    };
-
-/** Tells a log which Events are wanted, so that it can read less. A log may ignore it. */
-export interface ReplayHint {
-  /** Only Events of these sessions are wanted. */
-  readonly sessions?: ReadonlySet<string>;
-}
-
-/**
- * The history of an endpoint: `memoryLog` in memory, or `@aepkit/history` on disk.
- *
- * Order: `append` calls are committed in the order of the calls, several of them in one group. For each group the log first calls its
- * commit listeners synchronously. In the same tick it then settles the promises of the group's `append` calls. If a group fails, all its
- * `append` calls reject, no listener is called, and other groups are not affected. A batch is never split. An `append` by a listener
- * belongs to a later group.
- */
-export interface EventLog {
-  /** Stores a batch, or rejects it as a whole. Returns one {@link Admission} per Event, in the same order. */
-  append(batch: readonly WireEvent[]): Promise<readonly Admission[]>;
-  /** Registers the listener that starts fan-out. Returns a function that removes it. */
-  onCommit(listener: (batch: CommittedBatch) => void): () => void;
-  /**
-   * Reads stored Events in chunks. For `positions` and `all`: session by session, each in the order of its positions. For `offset`: in the
-   * order of the log. Returns nothing that was committed after `upTo`.
-   *
-   * A chunk stays in memory until the consumer has taken it, so its size in bytes is bounded.
-   *
-   * Throws an error with the code `replay-evicted` if the next Event has been evicted, and never skips one. For `offset` this includes
-   * Events that were evicted before the call.
-   */
-  replay(from: ReplayFrom, upTo: LogOffset, hint?: ReplayHint): AsyncIterable<readonly Replayed[]>;
-  /**
-   * Treats all Events of a session before a position as evicted, stored or not. Optional for a log that only emitters fill, and for one
-   * that loses nothing.
-   */
-  missed?(earliest: Exhausted): void;
-  /** The offset after the last committed batch. */
-  offset(): LogOffset;
-  /** Events that each session can replay. The endpoint announces it as `replay.buffer`. */
-  readonly buffer: number;
-}
+import type { Exhausted } from './event-log.js';
 
 /**
  * Encodes one Event for one binding, framing included. Encoded bytes are shared between consumers that use the same function, so create it
@@ -203,3 +109,74 @@ export interface Commands {
 
 /** Capture ceiling of a subscription. `undefined`: Events are sent as stored. */
 export type Ceiling = Capture | undefined;
+
+/** A filter as text from a URL, or as a JSON value that the caller parsed. */
+export type FilterRequest = { readonly text: string } | { readonly value: unknown };
+
+/** Start of a subscription: `'all'`, positions, or either of them as text or as a parsed JSON value. */
+export type FromRequest = 'all' | readonly Position[] | { readonly text: string } | { readonly value: unknown };
+
+/** Request of a consumer. `subscribe` checks all of it. */
+export interface SubscribeRequest {
+  /** Name of the subscription on its connection. Must not be empty. */
+  readonly id: string;
+  /** A filter of attr-match (AEP-0003 §6). Default: every Event. */
+  readonly filter?: FilterRequest;
+  /** Capture ceiling (AEP-0003 §6.4). Default: Events as stored. */
+  readonly capture?: string;
+  /** Default, and if the list is empty: no replay. */
+  readonly from?: FromRequest;
+  /** `false` ends the subscription after the replay. Default true. */
+  readonly live?: boolean;
+}
+
+/** A running subscription. */
+export interface Subscription {
+  readonly id: string;
+  /** Resolves when the subscription ends: its replay is finished with `live: false`, it was unsubscribed, or the connection closed. Never rejects. */
+  readonly done: Promise<void>;
+}
+
+/** Options of `Hub.connect`. */
+export interface ConnectOptions {
+  readonly sink: Sink;
+  readonly principal: Principal;
+  /** Default: the role of `peer`, otherwise `consumer`. An `emitter` may not subscribe. */
+  readonly role?: 'emitter' | 'consumer' | 'both';
+  /**
+   * Remember the last position written per session, for `Sink.close`. Default true. `false` saves memory if the transport cannot report
+   * them (SSE).
+   */
+  readonly positions?: boolean;
+  /** The peer, if the connection is duplex. It is passed to `Commands`. */
+  readonly peer?: PeerConnection;
+}
+
+/** One peer of the hub. */
+export interface Connection {
+  readonly id: string;
+  readonly principal: Principal;
+  /** Number of `debug` and `info` Events that were dropped because this consumer was slow (AEP-0003 §8.4). */
+  readonly dropped: number;
+  /** Size of the Events that wait for this consumer, in bytes. */
+  readonly queuedBytes: number;
+  /**
+   * Starts a subscription. Returns before anything is written for it.
+   * @throws HubError `invalid-filter`, `limit-exceeded`, `unauthorized` or `closing`. Other subscriptions continue.
+   */
+  subscribe(request: SubscribeRequest): Subscription;
+  /** Ends a subscription. Nothing is written for it afterwards. Ignores an unknown id. */
+  unsubscribe(id: string): void;
+  /**
+   * Returns the live claims, or `undefined` if the endpoint has no roster (AEP-0003 §4.1).
+   * @throws HubError `unauthorized`, as `subscribe` does.
+   */
+  roster(): readonly RosterEntry[] | undefined;
+  /**
+   * Returns the positions that `Sink.close` would get, latest session first. Use it if the binding closes the connection itself (AEP-0003
+   * §3.5). Empty after the connection has closed.
+   */
+  delivered(): readonly DeliveredPosition[];
+  /** Call this when the peer has disconnected. The sink is not called afterwards. */
+  close(): void;
+}

@@ -1,15 +1,13 @@
-import { comparePositions, headOf, isCommand, severityOf, type WireEvent } from '@aepkit/envelope';
+import { comparePositions, headOf, isCommand, type Position, sessionKey, severityOf, type WireEvent } from '@aepkit/envelope';
+
 import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';
 
 /** Memory that an Event in a queue needs besides its text, in bytes. */
 export const DELIVERY_OVERHEAD_BYTES = 128;
 
 /** Position of an Event, with its emitter. */
-export interface SourcePosition {
+export interface SourcePosition extends Position {
   readonly source: string;
-  readonly session: string;
-  readonly epoch: number;
-  readonly seq: number;
 }
 
 /** One Event at one ceiling. Created once per commit, and shared by every connection that gets it in this form. */
@@ -21,7 +19,7 @@ export class SharedDelivery implements Delivery {
   readonly number: number;
   /** Number of batches that contain it. Its frame is cached only if there is more than one. */
   shares = 0;
-  #bytes = -1;
+  #bytes: number | undefined;
   #frames: Map<Encoder, Uint8Array> | undefined;
 
   constructor(event: WireEvent, admitted: boolean, number = 0) {
@@ -32,8 +30,7 @@ export class SharedDelivery implements Delivery {
 
   /** Memory that it needs in a queue, in bytes. */
   get bytes(): number {
-    if (this.#bytes < 0) this.#bytes = Buffer.byteLength(this.event.json) + DELIVERY_OVERHEAD_BYTES;
-    return this.#bytes;
+    return (this.#bytes ??= Buffer.byteLength(this.event.json) + DELIVERY_OVERHEAD_BYTES);
   }
 
   /** Whether it may be dropped if the consumer is slow (AEP-0003 §8.4). Commands and acks may not. */
@@ -44,8 +41,8 @@ export class SharedDelivery implements Delivery {
   }
 
   frame(encoder: Encoder): Uint8Array {
-    const kept = this.#frames?.get(encoder);
-    if (kept !== undefined) return kept;
+    const cached = this.#frames?.get(encoder);
+    if (cached !== undefined) return cached;
     const frame = encoder(this.event);
     if (this.shares > 1) (this.#frames ??= new Map()).set(encoder, frame);
     return frame;
@@ -55,7 +52,7 @@ export class SharedDelivery implements Delivery {
 /** Events that one or more connections get together. */
 export class SharedBatch implements DeliveryBatch {
   readonly deliveries: readonly SharedDelivery[];
-  #bytes = -1;
+  #bytes: number | undefined;
   #latest: readonly SourcePosition[] | undefined;
   #essential: SharedBatch | undefined;
   #unreadable: SharedBatch | undefined;
@@ -68,12 +65,7 @@ export class SharedBatch implements DeliveryBatch {
 
   /** Memory that it needs in a queue, in bytes. */
   get bytes(): number {
-    if (this.#bytes < 0) {
-      let bytes = 0;
-      for (const delivery of this.deliveries) bytes += delivery.bytes;
-      this.#bytes = bytes;
-    }
-    return this.#bytes;
+    return (this.#bytes ??= this.deliveries.reduce((sum, { bytes }) => sum + bytes, 0));
   }
 
   /** The highest position of every `(source, session)` in it. */
@@ -92,8 +84,8 @@ export class SharedBatch implements DeliveryBatch {
   }
 
   encoded(encoder: Encoder): Uint8Array {
-    const kept = this.#encoded?.get(encoder);
-    if (kept !== undefined) return kept;
+    const cached = this.#encoded?.get(encoder);
+    if (cached !== undefined) return cached;
     const bytes = this.#encode(encoder);
     (this.#encoded ??= new Map()).set(encoder, bytes);
     return bytes;
@@ -106,7 +98,7 @@ export class SharedBatch implements DeliveryBatch {
     if (text !== undefined && this.deliveries.every(({ shares }) => shares === 1)) {
       return Buffer.from(this.deliveries.map(({ event }) => text(event)).join(''));
     }
-    return joinBytes(this.deliveries.map((each) => each.frame(encoder)));
+    return Buffer.concat(this.deliveries.map((each) => each.frame(encoder)));
   }
 
   #part(keep: (delivery: SharedDelivery) => boolean): SharedBatch {
@@ -115,22 +107,9 @@ export class SharedBatch implements DeliveryBatch {
   }
 }
 
-/** Several batches in one write. Joins bytes that are encoded already, so sending a queue encodes nothing again. */
-export class JoinedBatch implements DeliveryBatch {
-  readonly #parts: readonly SharedBatch[];
-  #deliveries: readonly SharedDelivery[] | undefined;
-
-  constructor(parts: readonly SharedBatch[]) {
-    this.#parts = parts;
-  }
-
-  get deliveries(): readonly SharedDelivery[] {
-    return (this.#deliveries ??= this.#parts.flatMap((part) => part.deliveries));
-  }
-
-  encoded(encoder: Encoder): Uint8Array {
-    return joinBytes(this.#parts.map((part) => part.encoded(encoder)));
-  }
+/** Returns several batches as one write. Joins bytes that are encoded already, so sending a queue encodes nothing again. */
+export function joinBatches(parts: readonly SharedBatch[]): DeliveryBatch {
+  return { deliveries: parts.flatMap((part) => part.deliveries), encoded: (encoder) => Buffer.concat(parts.map((part) => part.encoded(encoder))) };
 }
 
 /** Returns the position of an Event and its source, or `undefined` if it has no place in the order of a session. */
@@ -144,22 +123,10 @@ function latestOf(deliveries: readonly SharedDelivery[]): readonly SourcePositio
   for (const { event } of deliveries) {
     const position = sourcePositionOf(event);
     if (position === undefined) continue;
-    const key = `${String(position.source.length)}:${position.source}${position.session}`;
-    const held = latest.get(key);
-    if (held !== undefined && comparePositions(position, held) < 0) continue;
+    const key = sessionKey(position);
+    const known = latest.get(key);
+    if (known !== undefined && comparePositions(position, known) < 0) continue;
     latest.set(key, position);
   }
   return [...latest.values()];
-}
-
-function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
-  let length = 0;
-  for (const part of parts) length += part.length;
-  const bytes = new Uint8Array(length);
-  let offset = 0;
-  for (const part of parts) {
-    bytes.set(part, offset);
-    offset += part.length;
-  }
-  return bytes;
 }

@@ -1,14 +1,14 @@
 import { CAPTURES, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { after } from '@aepkit/envelope/internal';
-import type { Connection, ConnectOptions } from './connection.js';
-import type { CloseReason, Commands, CommittedBatch, EventLog, Exhausted, Ingress, LogOffset, PeerConnection } from './contracts.js';
+import { within } from '@aepkit/envelope/internal';
+
+import type { CloseReason, Connection, ConnectOptions, Ingress } from './contracts.js';
 import { HubError } from './errors.js';
-import type { EndpointInfo } from './info.js';
+import type { CommittedBatch, Exhausted } from './event-log.js';
 import { Fanout } from './fanout.js';
-import { type ConnectionHost, HubConnection } from './hub-connection.js';
+import { HubConnection } from './hub-connection.js';
+import { type HubOptions, type HubState, notifyCommands, resolveOptions } from './hub-state.js';
 import { Ingest, type IngestReceipt } from './ingest.js';
-import { type HubIncident, type HubOptions, resolveOptions, type ResolvedOptions } from './options.js';
-import { type Counters, countCommit, type HubStats, newCounters } from './stats.js';
+import { countCommit, type EndpointInfo, type HubStats, newCounters } from './stats.js';
 
 /**
  * The core of an endpoint. It stores Events in its log and sends them to the subscriptions that match, live or as a replay. A binding
@@ -21,48 +21,17 @@ import { type Counters, countCommit, type HubStats, newCounters } from './stats.
  * await hub.ingest([parseEvent(line)], { principal, via: 'post' });
  */
 export class Hub {
-  readonly #options: ResolvedOptions;
-  readonly #log: EventLog;
-  readonly #commands: Commands | undefined;
-  readonly #counters: Counters = newCounters();
-  readonly #fanout = new Fanout();
+  readonly #state: HubState;
   readonly #ingest: Ingest;
   readonly #connections = new Map<string, HubConnection>();
-  readonly #connectionHost: ConnectionHost;
-  readonly #forget: () => void;
-  #offset: LogOffset;
+  readonly #unlisten: () => void;
   #made = 0;
-  #closing: Promise<void> | undefined;
 
   /** Throws a `TypeError` or `RangeError` for invalid options. */
   constructor(options: HubOptions) {
-    this.#options = resolveOptions(options);
-    this.#log = options.log;
-    this.#commands = options.commands;
-    const shared = {
-      log: options.log,
-      commands: options.commands,
-      counters: this.#counters,
-      closing: () => this.#closing !== undefined,
-      incident: (incident: HubIncident) => {
-        this.#counters.incidents++;
-        this.#options.onIncident(incident);
-      },
-    };
-    this.#ingest = new Ingest({ ...shared, maxUncommittedBytes: this.#options.maxUncommittedBytes });
-    this.#connectionHost = {
-      ...shared,
-      options: this.#options,
-      fanout: this.#fanout,
-      offset: () => this.#offset,
-      gone: (connection) => {
-        this.#gone(connection);
-      },
-    };
-    this.#offset = options.log.offset();
-    this.#forget = options.log.onCommit((batch) => {
-      this.#committed(batch);
-    });
+    this.#state = { options: resolveOptions(options), counters: newCounters(), fanout: new Fanout(), offset: options.log.offset(), closing: undefined };
+    this.#ingest = new Ingest(this.#state);
+    this.#unlisten = options.log.onCommit((batch) => this.#committed(batch));
   }
 
   /**
@@ -82,15 +51,15 @@ export class Hub {
    * @throws HubError `limit-exceeded`, `closing`.
    */
   connect(options: ConnectOptions): Connection {
-    if (this.#closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down');
-    if (this.#connections.size >= this.#options.maxConnections) {
-      throw new HubError('limit-exceeded', `more than ${String(this.#options.maxConnections)} connections`);
+    if (this.#state.closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down');
+    if (this.#connections.size >= this.#state.options.maxConnections) {
+      throw new HubError('limit-exceeded', `more than ${String(this.#state.options.maxConnections)} connections`);
     }
     const id = options.peer?.id ?? `c${String(++this.#made)}`;
     if (this.#connections.has(id)) throw new TypeError(`peer.id: ${id} is in use`);
-    const connection = new HubConnection(id, options, this.#connectionHost);
+    const connection = new HubConnection(id, options, this.#state, () => this.#connections.delete(id));
     this.#connections.set(id, connection);
-    if (options.peer !== undefined) this.#announce(options.peer, (commands, peer) => commands.hello(peer));
+    notifyCommands(this.#state, options.peer, (commands, peer) => commands.hello(peer));
     return connection;
   }
 
@@ -100,24 +69,24 @@ export class Hub {
    * later ones.
    */
   missed(earliest: Exhausted): void {
-    this.#log.missed?.(earliest);
+    this.#state.options.log.missed?.(earliest);
     for (const connection of [...this.#connections.values()]) connection.missed(earliest);
   }
 
   /** Returns the description of this endpoint for discovery and `hello` (AEP-0003 §3.4, §4). */
   info(): EndpointInfo {
-    const { id, role, replayAll, control, experimental } = this.#options;
+    const { id, role, replayAll, log, commands, control, experimental = {} } = this.#state.options;
     return {
       id,
       versions: [...SUPPORTED_VERSIONS],
       role,
       capabilities: {
         filters: ['attr-match'],
-        replay: replayAll ? { buffer: this.#log.buffer, all: true } : { buffer: this.#log.buffer },
+        replay: replayAll ? { buffer: log.buffer, all: true } : { buffer: log.buffer },
         capture: [...CAPTURES],
-        ...(control === undefined || this.#commands === undefined ? {} : { control }),
-        ...(this.#commands === undefined ? {} : { roster: {} }),
-        experimental: experimental(),
+        ...(control === undefined || commands === undefined ? {} : { control }),
+        ...(commands === undefined ? {} : { roster: {} }),
+        experimental: typeof experimental === 'function' ? experimental() : experimental,
       },
     };
   }
@@ -129,14 +98,8 @@ export class Hub {
       queuedBytes += connection.queuedBytes;
       subscriptions += connection.subscriptions;
     }
-    return {
-      ...this.#counters,
-      closed: { ...this.#counters.closed },
-      connections: this.#connections.size,
-      subscriptions,
-      queuedBytes,
-      uncommittedBytes: this.#ingest.uncommittedBytes,
-    };
+    const { counters } = this.#state;
+    return { ...counters, closed: { ...counters.closed }, connections: this.#connections.size, subscriptions, queuedBytes };
   }
 
   /**
@@ -144,17 +107,14 @@ export class Hub {
    * `closeTimeoutMs`. A second call returns the same promise.
    */
   close(reason: CloseReason = 'shutdown'): Promise<void> {
-    return (this.#closing ??= this.#shutDown(reason));
+    return (this.#state.closing ??= this.#shutDown(reason));
   }
 
   async #shutDown(reason: CloseReason): Promise<void> {
-    const { closeTimeoutMs, timers } = this.#options;
-    let cancel = (): void => undefined;
-    const expired = new Promise<void>((resolve) => (cancel = after(timers, closeTimeoutMs, resolve)));
-    await Promise.race([expired, this.#ingest.idle()]);
-    await Promise.race([expired, Promise.all([...this.#connections.values()].map((each) => each.flushed()))]);
-    cancel();
-    this.#forget();
+    const { closeTimeoutMs, timers } = this.#state.options;
+    const flushed = this.#ingest.idle().then(() => Promise.all([...this.#connections.values()].map((each) => each.flushed())));
+    await within(timers, closeTimeoutMs, flushed);
+    this.#unlisten();
     for (const connection of [...this.#connections.values()]) connection.end(reason);
   }
 
@@ -163,23 +123,9 @@ export class Hub {
    * was not matched for the new subscription. So the batch is in the replay, and is not sent live as well.
    */
   #committed(batch: CommittedBatch): void {
-    this.#fanout.run(batch, () => {
-      this.#offset = batch.offset;
-      countCommit(this.#counters, batch);
+    this.#state.fanout.run(batch, () => {
+      this.#state.offset = batch.offset;
+      countCommit(this.#state.counters, batch);
     });
-  }
-
-  #gone(connection: HubConnection): void {
-    this.#connections.delete(connection.id);
-    if (connection.peer !== undefined) this.#announce(connection.peer, (commands, peer) => commands.closed(peer));
-  }
-
-  #announce(peer: PeerConnection, tell: (commands: Commands, peer: PeerConnection) => void): void {
-    if (this.#commands === undefined) return;
-    try {
-      tell(this.#commands, peer);
-    } catch (error) {
-      this.#connectionHost.incident({ type: 'commands-failed', connection: peer.id, error });
-    }
   }
 }

@@ -1,34 +1,30 @@
 export { HubError } from './errors.js';
+export { memoryLog } from './event-log.js';
 export { Hub } from './hub.js';
-export { memoryLog } from './memory-log.js';
 
-export type { Connection, ConnectOptions, FilterRequest, FromRequest, SubscribeRequest, Subscription } from './connection.js';
 export type {
-  Admission,
   Ceiling,
   CloseReason,
   Commands,
-  CommittedBatch,
+  Connection,
+  ConnectOptions,
   DeliveredPosition,
   Delivery,
   DeliveryBatch,
   Encoder,
-  EventLog,
-  Exhausted,
+  FilterRequest,
+  FromRequest,
   Handed,
   Ingress,
-  LogOffset,
   PeerConnection,
   Refused,
-  Replayed,
-  ReplayFrom,
-  ReplayHint,
   RosterEntry,
   Sink,
+  SubscribeRequest,
+  Subscription,
 } from './contracts.js';
 export type { HubErrorCode, HubErrorContext } from './errors.js';
-export type { EndpointCapabilities, EndpointInfo } from './info.js';
+export type { Admission, CommittedBatch, EventLog, Exhausted, LogOffset, MemoryLogOptions, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
+export type { HubIncident, HubOptions } from './hub-state.js';
 export type { IngestReceipt } from './ingest.js';
-export type { MemoryLogOptions } from './memory-log.js';
-export type { HubIncident, HubOptions } from './options.js';
-export type { HubStats } from './stats.js';
+export type { EndpointCapabilities, EndpointInfo, HubStats } from './stats.js';

@@ -1,9 +1,11 @@
 import { mayAccess } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import type { Admission, Commands, EventLog, Ingress, PeerConnection } from './contracts.js';
+import { isObject, Wakeup } from '@aepkit/envelope/internal';
+
+import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
-import type { HubIncident } from './options.js';
-import type { Counters } from './stats.js';
+import type { Admission } from './event-log.js';
+import { type HubState, notifyCommands } from './hub-state.js';
 
 /** Result of a batch. */
 export interface IngestReceipt {
@@ -11,35 +13,19 @@ export interface IngestReceipt {
   readonly admissions: readonly Admission[];
 }
 
-/** Parts of the hub that accept Events. */
-export interface IngestHost {
-  readonly log: EventLog;
-  readonly commands: Commands | undefined;
-  readonly counters: Counters;
-  readonly maxUncommittedBytes: number;
-  closing(): boolean;
-  incident(incident: HubIncident): void;
-}
-
 /** Accepts Events: checks all of a batch, then appends it to the log. */
 export class Ingest {
-  readonly #host: IngestHost;
-  #uncommitted = 0;
+  readonly #hub: HubState;
   #running = 0;
-  #idle: (() => void)[] = [];
+  readonly #idle = new Wakeup();
 
-  constructor(host: IngestHost) {
-    this.#host = host;
-  }
-
-  /** Bytes of Events that wait for their commit. */
-  get uncommittedBytes(): number {
-    return this.#uncommitted;
+  constructor(hub: HubState) {
+    this.#hub = hub;
   }
 
   /** Resolves when no batch waits for its commit. */
   idle(): Promise<void> {
-    return this.#running === 0 ? Promise.resolve() : new Promise((resolve) => this.#idle.push(resolve));
+    return this.#running === 0 ? Promise.resolve() : this.#idle.wait();
   }
 
   /** See `Hub.ingest`. Everything up to the append happens synchronously, so batches keep their order. */
@@ -50,7 +36,7 @@ export class Ingest {
       this.#claim(events, from);
       this.#route(events, from);
     } catch (error) {
-      this.#host.counters.refused++;
+      this.#hub.counters.refused++;
       throw error;
     }
     const receipt = events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#append(events, bytes);
@@ -59,22 +45,22 @@ export class Ingest {
   }
 
   async #append(events: readonly WireEvent[], bytes: number): Promise<IngestReceipt> {
-    this.#uncommitted += bytes;
+    this.#hub.counters.uncommittedBytes += bytes;
     this.#running++;
     try {
-      return { admissions: await this.#host.log.append(events) };
+      return { admissions: await this.#hub.options.log.append(events) };
     } catch (error) {
-      this.#host.counters.refused++;
+      this.#hub.counters.refused++;
       throw new HubError('unavailable', 'the log could not store the batch', { cause: error });
     } finally {
-      this.#uncommitted -= bytes;
-      if (--this.#running === 0) for (const resolve of this.#idle.splice(0)) resolve();
+      this.#hub.counters.uncommittedBytes -= bytes;
+      if (--this.#running === 0) this.#idle.wake();
     }
   }
 
   /** Returns the size of the batch, or throws if it has to be rejected. Changes nothing. */
   #check(events: readonly WireEvent[], from: Ingress): number {
-    if (this.#host.closing()) throw new HubError('closing', 'the endpoint is shutting down');
+    if (this.#hub.closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down');
     const mayEmit = from.principal.scopes.has('emit');
     let bytes = 0;
     let index = 0;
@@ -87,8 +73,8 @@ export class Ingest {
       index++;
     }
     // A single batch above the limit could never be accepted, so it only has to be alone.
-    if (this.#uncommitted > 0 && this.#uncommitted + bytes > this.#host.maxUncommittedBytes) {
-      throw new HubError('overloaded', `more than ${String(this.#host.maxUncommittedBytes)} bytes wait for their commit`);
+    if (this.#hub.counters.uncommittedBytes > 0 && this.#hub.counters.uncommittedBytes + bytes > this.#hub.options.maxUncommittedBytes) {
+      throw new HubError('overloaded', `more than ${String(this.#hub.options.maxUncommittedBytes)} bytes wait for their commit`);
     }
     return bytes;
   }
@@ -98,11 +84,11 @@ export class Ingest {
     if (from.via !== 'connection' || from.connection === undefined) {
       throw new HubError('command-refused', 'commands are taken on a duplex connection only', { index });
     }
-    if (this.#host.commands === undefined) {
-      throw refusedCommand('no-route', 'this endpoint routes no commands', index);
+    if (this.#hub.options.commands === undefined) {
+      throw rejectedCommand('no-route', 'this endpoint routes no commands', index);
     }
     if (!from.principal.authenticated || !from.principal.scopes.has('control')) {
-      throw refusedCommand('unauthorized', 'commands need authentication and the scope control', index);
+      throw rejectedCommand('unauthorized', 'commands need authentication and the scope control', index);
     }
     // A command must be rejected before anything is passed on, and a batch is accepted whole or not at all.
     if (events.length > 1) throw new HubError('command-refused', 'a command comes alone, not in a batch', { index });
@@ -111,36 +97,26 @@ export class Ingest {
   /** Passes a command to its target. `ingest` appends it to the log in the same tick, and only if it was not rejected (AEP-0004 §4.5). */
   #route(events: readonly WireEvent[], from: Ingress): void {
     const [command] = events;
-    const { commands } = this.#host;
+    const { commands } = this.#hub.options;
     if (command === undefined || commands === undefined || from.via !== 'connection' || from.connection === undefined) return;
     if (!isCommand(command.event.type)) return;
     const answer = commands.route(command, from.connection);
-    if (answer.type === 'refused') throw refusedCommand(answer.code, answer.detail, 0);
+    if (answer.type === 'refused') throw rejectedCommand(answer.code, answer.detail, 0);
   }
 
   /** Only Events of an emitter on its own connection claim a session, not those of a POST or a link (AEP-0003 §4.1). */
   #claim(events: readonly WireEvent[], from: Ingress): void {
-    const { commands } = this.#host;
+    const { commands } = this.#hub.options;
     const { connection } = from;
     if (commands === undefined || from.via !== 'connection' || connection === undefined || connection.role === 'consumer') return;
-    for (const wire of events) if (Object.hasOwn(wire.event, 'seq')) this.#seen(commands, connection, wire);
-  }
-
-  #seen(commands: Commands, connection: PeerConnection, wire: WireEvent): void {
-    try {
-      commands.seen(connection, wire);
-    } catch (error) {
-      this.#host.incident({ type: 'commands-failed', connection: connection.id, error });
-    }
+    for (const wire of events) if (Object.hasOwn(wire.event, 'seq')) notifyCommands(this.#hub, connection, () => commands.seen(connection, wire));
   }
 }
 
-function refusedCommand(code: 'unauthorized' | 'no-route' | 'unsupported' | 'ambiguous', detail: string, index: number): HubError {
+function rejectedCommand(code: Refused['code'], detail: string, index: number): HubError {
   return new HubError('command-refused', detail, { index, refusal: { type: 'refused', code, detail } });
 }
 
 function isWire(wire: unknown): wire is WireEvent {
-  if (typeof wire !== 'object' || wire === null) return false;
-  const { event, json } = wire as { readonly event?: { readonly type?: unknown } | null; readonly json?: unknown };
-  return typeof json === 'string' && typeof event === 'object' && event !== null && typeof event.type === 'string';
+  return isObject(wire) && typeof wire.json === 'string' && isObject(wire.event) && typeof wire.event.type === 'string';
 }

@@ -1,14 +1,9 @@
-import { comparePositions, positionOf, type AepEvent, type WireEvent } from '@aepkit/envelope';
-import type { Exhausted } from './contracts.js';
-import type { LiveSubscription } from './subscription.js';
+import { type AepEvent, comparePositions, positionOf } from '@aepkit/envelope';
+import type { SeqPosition } from '@aepkit/envelope/internal';
 
-/** A gap marker that has to be sent now. */
-export interface DueMarker {
-  readonly marker: Exhausted;
-  readonly subscription: LiveSubscription;
-}
-
-type SeqPosition = Pick<Exhausted, 'epoch' | 'seq'>;
+import type { Delivery } from './contracts.js';
+import type { Exhausted } from './event-log.js';
+import type { LiveSubscription } from './fanout.js';
 
 /** Condition on the Event that a marker waits for. */
 export interface GapCondition {
@@ -57,17 +52,14 @@ export class PendingGapMarkers {
     if (waiting === undefined && (this.#bySession.size >= MAX_GAP_SESSIONS || this.#length + session.length > MAX_GAP_LENGTH)) return isUncertain;
     if (isUncertain) this.#uncertain++;
     else if (known?.after !== undefined) this.#uncertain--;
-    if (waiting === undefined) {
-      this.#bySession.set(session, new Map([[subscription, condition]]));
-      this.#length += session.length;
-    } else waiting.set(subscription, condition);
+    if (waiting === undefined) this.#length += session.length;
+    this.#bySession.set(session, (waiting ?? new Map<LiveSubscription, GapCondition>()).set(subscription, condition));
     return true;
   }
 
   /** Removes and returns the markers that have to be sent before these Events. */
-  due(events: Iterable<WireEvent>): readonly DueMarker[] {
-    const due: DueMarker[] = [];
-    for (const { event } of events) {
+  *due(deliveries: readonly Delivery[]): Generator<{ readonly marker: Exhausted; readonly subscription: LiveSubscription }> {
+    for (const { event } of deliveries.map((delivery) => delivery.event)) {
       if (this.#bySession.size === 0) break;
       const position = positionOf(event);
       const waiting = position === undefined ? undefined : this.#bySession.get(position.session);
@@ -75,10 +67,9 @@ export class PendingGapMarkers {
       for (const [subscription, { from, after }] of waiting) {
         if (from !== undefined && comparePositions(position, from) < 0) continue;
         this.#delete(position.session, waiting, subscription);
-        if (after === undefined || isMissing(event, position, after)) due.push({ marker: position, subscription });
+        if (after === undefined || isMissing(event, position, after)) yield { marker: position, subscription };
       }
     }
-    return due;
   }
 
   /** Removes the markers of a subscription that has ended. */

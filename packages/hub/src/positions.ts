@@ -1,4 +1,6 @@
 import { comparePositions } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/envelope/internal';
+
 import type { DeliveredPosition } from './contracts.js';
 import type { SourcePosition } from './delivery.js';
 
@@ -6,6 +8,7 @@ import type { SourcePosition } from './delivery.js';
 const MAX_SOURCES = 64;
 
 interface SessionEntry {
+  readonly sub: string;
   readonly session: string;
   stamp: number;
   /** The first source, with its position as numbers: an update then creates no objects for the garbage collector. */
@@ -13,11 +16,8 @@ interface SessionEntry {
   epoch: number;
   seq: number;
   /** Further sources that use the same session name. Rare. */
-  others: Map<string, SourcePosition> | undefined;
+  others: BoundedMap<SourcePosition> | undefined;
 }
-
-/** Sessions above `cap` that are tolerated until the silent ones are removed together. */
-const SLACK = 64;
 
 /**
  * The last position written per subscription and session, for `closing.delivered` (AEP-0003 §3.5). If there are more sessions than `cap`,
@@ -25,11 +25,9 @@ const SLACK = 64;
  */
 export class DeliveredPositions {
   readonly #cap: number;
-  readonly #bySubscription = new Map<string, Map<string, SessionEntry>>();
+  readonly #bySubscription = new Map<string, BoundedMap<SessionEntry>>();
   #stamp = 0;
   // The next Event usually belongs to the same session and subscription.
-  #subscription = '';
-  #sessions: Map<string, SessionEntry> | undefined;
   #entry: SessionEntry | undefined;
 
   constructor(cap: number) {
@@ -37,13 +35,16 @@ export class DeliveredPositions {
   }
 
   /** Records the highest position of each `(source, session)` that was written for a subscription. */
-  note(subscription: string, latest: readonly SourcePosition[]): void {
-    for (const position of latest) this.#enter(subscription, position);
+  note(sub: string, latest: readonly SourcePosition[]): void {
+    for (const position of latest) {
+      if (this.#entry?.sub !== sub || this.#entry.session !== position.session) this.#entry = this.#touch(sub, position);
+      this.#entry.stamp = ++this.#stamp;
+      raise(this.#entry, position);
+    }
   }
 
-  forget(subscription: string): void {
+  remove(subscription: string): void {
     this.#bySubscription.delete(subscription);
-    this.#sessions = undefined;
     this.#entry = undefined;
   }
 
@@ -52,37 +53,19 @@ export class DeliveredPositions {
    * names only the session.
    */
   list(): readonly DeliveredPosition[] {
-    const all: { readonly stamp: number; readonly position: DeliveredPosition }[] = [];
-    for (const [sub, sessions] of this.#bySubscription) {
-      for (const [session, { stamp, epoch, seq, others }] of sessions) {
-        let lowest: { readonly epoch: number; readonly seq: number } = { epoch, seq };
-        for (const other of others?.values() ?? []) if (comparePositions(other, lowest) < 0) lowest = other;
-        all.push({ stamp, position: { sub, session, epoch: lowest.epoch, seq: lowest.seq } });
-      }
-    }
-    all.sort((a, b) => b.stamp - a.stamp);
-    return all.slice(0, this.#cap).map(({ position }) => position);
+    const entries = [...this.#bySubscription.values()].flatMap((sessions) => [...sessions.values()]).sort((a, b) => b.stamp - a.stamp);
+    return entries.slice(0, this.#cap).map((entry) => {
+      const [{ epoch, seq } = entry] = [entry, ...(entry.others?.values() ?? [])].sort(comparePositions);
+      return { sub: entry.sub, session: entry.session, epoch, seq };
+    });
   }
 
-  #enter(subscription: string, position: SourcePosition): void {
-    const stamp = ++this.#stamp;
-    if (this.#sessions === undefined || this.#subscription !== subscription) {
-      let sessions = this.#bySubscription.get(subscription);
-      if (sessions === undefined) this.#bySubscription.set(subscription, (sessions = new Map<string, SessionEntry>()));
-      this.#subscription = subscription;
-      this.#sessions = sessions;
-      this.#entry = undefined;
-    }
-    let entry = this.#entry?.session === position.session ? this.#entry : this.#sessions.get(position.session);
-    if (entry === undefined) {
-      entry = { ...position, stamp, others: undefined };
-      this.#sessions.set(position.session, entry);
-      if (this.#sessions.size > this.#cap + SLACK) forgetSilent(this.#sessions, this.#cap);
-    } else {
-      entry.stamp = stamp;
-      raise(entry, position);
-    }
-    this.#entry = entry;
+  #touch(sub: string, { session, source, epoch, seq }: SourcePosition): SessionEntry {
+    let sessions = this.#bySubscription.get(sub);
+    if (sessions === undefined) this.#bySubscription.set(sub, (sessions = new BoundedMap(this.#cap)));
+    let entry = sessions.touch(session);
+    if (entry === undefined) sessions.set(session, (entry = { sub, session, source, epoch, seq, stamp: 0, others: undefined }));
+    return entry;
   }
 }
 
@@ -94,17 +77,7 @@ function raise(entry: SessionEntry, position: SourcePosition): void {
     entry.seq = position.seq;
     return;
   }
-  const others = (entry.others ??= new Map<string, SourcePosition>());
+  const others = (entry.others ??= new BoundedMap(MAX_SOURCES));
   const known = others.get(position.source);
   if (known === undefined || comparePositions(position, known) > 0) others.set(position.source, position);
-  if (others.size <= MAX_SOURCES) return;
-  for (const oldest of others.keys()) {
-    others.delete(oldest);
-    return;
-  }
-}
-
-function forgetSilent(sessions: Map<string, SessionEntry>, keep: number): void {
-  const byAge = [...sessions].sort(([, a], [, b]) => a.stamp - b.stamp);
-  for (const [session] of byAge.slice(0, sessions.size - keep)) sessions.delete(session);
 }

@@ -1,15 +1,9 @@
-import type { LogOffset, ReplayFrom } from './contracts.js';
-import { SharedBatch } from './delivery.js';
-import type { LiveSubscription } from './subscription.js';
+import { Fifo } from '@aepkit/envelope/internal';
 
-/** Events for one connection, with the subscriptions that want them. */
-export interface QueuedBatch {
-  readonly batch: SharedBatch;
-  /** The only subscription of the connection at that time; otherwise see {@link QueuedBatch.matched}. */
-  readonly sole: LiveSubscription | undefined;
-  /** The subscriptions that each delivery matched. Empty if there is a sole subscription. */
-  readonly matched: readonly (readonly LiveSubscription[])[];
-}
+import { SharedBatch, SharedDelivery } from './delivery.js';
+import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
+import { type LiveSubscription, lower, type QueuedBatch, widest } from './fanout.js';
+import type { ResolvedOptions } from './hub-state.js';
 
 /** One part of a consumer's queue. */
 export type Segment = LiveSegment | ReplaySegment | CatchUpSegment;
@@ -37,10 +31,9 @@ export class LiveSegment {
   to: LogOffset | undefined;
   /** Its admitted Events were dropped: a catch-up reads them from the log, `from` to `to`. */
   incomplete = false;
-  #batches: QueuedBatch[] = [];
-  #head = 0;
-  /** Batches at the front without droppable Events. `thin` skips them. */
-  #thinned = 0;
+  /** The oldest batches, from which `thin` has removed all droppable Events. */
+  readonly #thinned = new Fifo<QueuedBatch>();
+  readonly #batches = new Fifo<QueuedBatch>();
   #bytes = 0;
 
   constructor(from: LogOffset) {
@@ -53,7 +46,7 @@ export class LiveSegment {
   }
 
   get empty(): boolean {
-    return this.#head === this.#batches.length;
+    return this.#bytes === 0;
   }
 
   push(queued: QueuedBatch): void {
@@ -66,18 +59,14 @@ export class LiveSegment {
   /** Takes batches from the front: at least one, and more while they stay within `maxBytes`. */
   take(maxBytes: number): readonly QueuedBatch[] {
     const taken: QueuedBatch[] = [];
-    let bytes = 0;
-    for (let queued = this.#batches[this.#head]; queued !== undefined; queued = this.#batches[this.#head]) {
-      if (taken.length > 0 && bytes + queued.batch.bytes > maxBytes) break;
-      taken.push(queued);
-      bytes += queued.batch.bytes;
-      this.#head++;
-    }
-    this.#bytes -= bytes;
-    this.#thinned = Math.max(0, this.#thinned - taken.length);
-    if (this.#head === this.#batches.length || this.#head > 1024) {
-      this.#batches = this.#batches.slice(this.#head);
-      this.#head = 0;
+    const before = this.#bytes;
+    for (const batches of [this.#thinned, this.#batches]) {
+      for (let queued = batches.first; queued !== undefined; queued = batches.first) {
+        if (taken.length > 0 && before - this.#bytes + queued.batch.bytes > maxBytes) return taken;
+        batches.shift();
+        taken.push(queued);
+        this.#bytes -= queued.batch.bytes;
+      }
     }
     return taken;
   }
@@ -85,53 +74,27 @@ export class LiveSegment {
   /** Drops `debug` and `info`, oldest first, until at most `target` bytes are left. Returns the number of dropped Events. */
   thin(target: number): number {
     let dropped = 0;
-    let place = this.#head + this.#thinned;
-    let emptied = false;
-    for (let queued = this.#batches[place]; queued !== undefined && this.#bytes > target; queued = this.#batches[++place]) {
+    while (this.#bytes > target) {
+      const queued = this.#batches.shift();
+      if (queued === undefined) break;
       const { essential } = queued.batch;
-      if (essential === queued.batch) continue;
       dropped += queued.batch.deliveries.length - essential.deliveries.length;
       this.#bytes -= queued.batch.bytes - essential.bytes;
-      emptied ||= essential.deliveries.length === 0;
-      this.#batches[place] = withBatch(queued, essential) ?? { ...queued, batch: essential, matched: [] };
+      const rest = withBatch(queued, essential);
+      if (rest !== undefined) this.#thinned.push(rest);
     }
-    this.#thinned = place - this.#head;
-    if (emptied) this.#compact();
     return dropped;
   }
 
   /** Drops the Events that the log can deliver again later, now and from now on. */
   dropAdmitted(): void {
     this.incomplete = true;
-    this.#rewrite((queued) => queued);
+    for (const queued of this.take(Infinity)) this.push(queued);
   }
 
   /** Removes the Events that only the given subscription wanted. */
   remove(subscription: LiveSubscription): void {
-    this.#rewrite((queued) => withoutSubscription(queued, subscription));
-  }
-
-  clear(): void {
-    this.#batches = [];
-    this.#head = 0;
-    this.#thinned = 0;
-    this.#bytes = 0;
-  }
-
-  #compact(): void {
-    const front = this.#batches.slice(this.#head, this.#head + this.#thinned).filter(({ batch }) => batch.deliveries.length > 0);
-    this.#batches = [...front, ...this.#batches.slice(this.#head + this.#thinned)];
-    this.#head = 0;
-    this.#thinned = front.length;
-  }
-
-  #rewrite(change: (queued: QueuedBatch) => QueuedBatch | undefined): void {
-    const batches = this.#batches.slice(this.#head);
-    this.clear();
-    for (const queued of batches) {
-      const changed = change(queued);
-      if (changed !== undefined) this.push(changed);
-    }
+    for (const rest of this.take(Infinity).flatMap((queued) => withoutSubscription(queued, subscription) ?? [])) this.push(rest);
   }
 }
 
@@ -154,4 +117,47 @@ function withoutSubscription(queued: QueuedBatch, subscription: LiveSubscription
   if (deliveries.length === 0) return undefined;
   const part = deliveries.length === batch.deliveries.length ? batch : new SharedBatch(deliveries);
   return { batch: part, sole, matched: others.filter(({ length }) => length > 0) };
+}
+
+/** Events for one write, or a step of the log that is not an Event. */
+type ReplayStep = (QueuedBatch & { readonly type: 'events' }) | Exclude<Replayed, { readonly type: 'event' }>;
+
+/**
+ * Reads a replay in batches of bounded size. Selects Events as fan-out would: once, at the widest ceiling of the subscriptions that match
+ * (AEP-0003 §5, §6.5). Lets other work run between batches, also if the filters reject most Events. Throws the errors of the log.
+ */
+export async function* readReplay(options: ResolvedOptions, from: ReplayFrom, upTo: LogOffset, wanted: readonly LiveSubscription[]): AsyncGenerator<ReplayStep> {
+  const sole = wanted.length === 1 ? wanted[0] : undefined;
+  // A log may parse an Event only when it is read. The empty filter does not read it.
+  const wantsAll = sole?.filter.text === '{}';
+  const deliveries: SharedDelivery[] = [];
+  const matched: (readonly LiveSubscription[])[] = [];
+  const take = (): ReplayStep => ({ type: 'events', batch: new SharedBatch(deliveries.splice(0)), sole, matched: matched.splice(0) });
+  let scanned = 0;
+  for await (const chunk of options.log.replay(from, upTo, hintOf(wanted))) {
+    for (const step of chunk) {
+      if (step.type !== 'event') {
+        // The marker has to come after the Events of the previous session and before those of its own (AEP-0003 §5).
+        if (step.type === 'exhausted') yield take();
+        if (step.type === 'exhausted' || step.gap === true) yield step;
+        continue;
+      }
+      const matching = wantsAll ? wanted : wanted.filter(({ closed, filter }) => !closed && filter.matches(step.event.event));
+      if (matching.length > 0) {
+        deliveries.push(new SharedDelivery(lower(step.event, widest(matching)), true));
+        if (sole === undefined) matched.push(matching);
+      }
+      scanned += step.event.json.length;
+      if (scanned < options.replayWriteBytes) continue;
+      scanned = 0;
+      yield take();
+      await options.yieldTick();
+    }
+  }
+  yield take();
+}
+
+function hintOf(subscriptions: readonly LiveSubscription[]): ReplayHint {
+  if (subscriptions.some(({ filter }) => filter.sessions === undefined)) return {};
+  return { sessions: new Set(subscriptions.flatMap(({ filter }) => [...(filter.sessions ?? [])])) };
 }

@@ -1,4 +1,7 @@
-import type { CloseReason, CommittedBatch } from './contracts.js';
+import type { Capture, JsonObject } from '@aepkit/envelope';
+
+import type { CloseReason } from './contracts.js';
+import type { CommittedBatch } from './event-log.js';
 
 /** Counters and current sizes of a hub. Counters never decrease. */
 export interface HubStats {
@@ -26,20 +29,10 @@ export interface HubStats {
   readonly uncommittedBytes: number;
 }
 
-export interface Counters {
-  ingested: number;
-  admitted: number;
-  duplicates: number;
-  late: number;
-  unbuffered: number;
-  refused: number;
-  delivered: number;
-  dropped: number;
-  replays: number;
-  gaps: number;
-  incidents: number;
+/** The numbers that are counted as things happen. The others are added up on request. */
+export type Counters = Record<Exclude<keyof HubStats, 'closed' | 'connections' | 'subscriptions' | 'queuedBytes'>, number> & {
   readonly closed: Record<CloseReason | 'peer', number>;
-}
+};
 
 export function newCounters(): Counters {
   return {
@@ -54,6 +47,7 @@ export function newCounters(): Counters {
     replays: 0,
     gaps: 0,
     incidents: 0,
+    uncommittedBytes: 0,
     closed: {
       shutdown: 0,
       'slow-consumer': 0,
@@ -70,20 +64,27 @@ export function newCounters(): Counters {
 /** Adds a committed batch to the counters. */
 export function countCommit(counters: Counters, batch: CommittedBatch): void {
   counters.ingested += batch.events.length;
-  for (const admission of batch.admissions) {
-    switch (admission) {
-      case 'admitted':
-        counters.admitted++;
-        break;
-      case 'duplicate':
-        counters.duplicates++;
-        break;
-      case 'late':
-        counters.late++;
-        break;
-      case 'unbuffered':
-        counters.unbuffered++;
-        break;
-    }
-  }
+  for (const admission of batch.admissions) counters[admission === 'duplicate' ? 'duplicates' : admission]++;
+}
+
+/** Capabilities that the endpoint announces, both in `hello` and in discovery (AEP-0003 §3.4, §4). */
+export interface EndpointCapabilities {
+  readonly filters: readonly string[];
+  /** `buffer` counts Events per session. */
+  readonly replay: { readonly buffer: number; readonly all?: true };
+  readonly capture: readonly Capture[];
+  /** Present if the endpoint routes commands. */
+  readonly control?: JsonObject;
+  /** Present if the endpoint answers roster requests. */
+  readonly roster?: Record<string, never>;
+  readonly experimental: JsonObject;
+}
+
+/** Description of an endpoint for the discovery document and for `hello`. */
+export interface EndpointInfo {
+  readonly id: string;
+  /** Supported protocol versions. */
+  readonly versions: readonly string[];
+  readonly role: 'collector' | 'relay';
+  readonly capabilities: EndpointCapabilities;
 }

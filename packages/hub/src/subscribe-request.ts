@@ -1,13 +1,15 @@
 import type { Principal, Restriction } from '@aepkit/access';
 import { compileFilter, type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
-import { type Capture, captureRank, CAPTURES, comparePositions, parseJson, type Position } from '@aepkit/envelope';
-import type { FilterRequest, SubscribeRequest } from './connection.js';
-import type { Ceiling, ReplayFrom } from './contracts.js';
+import { captureRank, CAPTURES, parseJson, type Position } from '@aepkit/envelope';
+import { isCapture, isObject, lowestPositions, own } from '@aepkit/envelope/internal';
+
+import type { Ceiling, FilterRequest, SubscribeRequest } from './contracts.js';
 import { HubError } from './errors.js';
-import type { ResolvedOptions } from './options.js';
+import type { ReplayFrom } from './event-log.js';
+import type { ResolvedOptions } from './hub-state.js';
 
 /** A valid subscription request. */
-export interface CheckedRequest {
+interface CheckedRequest {
   readonly id: string;
   readonly filter: Filter;
   readonly ceiling: Ceiling;
@@ -62,10 +64,9 @@ function restrict(filter: Filter, only: Restriction | undefined): Filter {
 }
 
 function checkCapture(capture: unknown): Ceiling {
-  if (capture === undefined) return undefined;
+  if (capture === undefined || isCapture(capture)) return capture;
   // If an unknown ceiling were ignored, the consumer would get more than it asked for.
-  if (!CAPTURES.includes(capture as Capture)) throw new HubError('invalid-filter', `capture: expected one of ${CAPTURES.join(', ')}`);
-  return capture as Capture;
+  throw new HubError('invalid-filter', `capture: expected one of ${CAPTURES.join(', ')}`);
 }
 
 function lowestCeiling(a: Ceiling, b: Ceiling): Ceiling {
@@ -76,8 +77,8 @@ function lowestCeiling(a: Ceiling, b: Ceiling): Ceiling {
 function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefined {
   if (from === undefined) return undefined;
   let value: unknown = from;
-  if (isRecord(from) && typeof from.text === 'string') value = from.text === 'all' ? 'all' : parsePositions(from.text);
-  else if (isRecord(from) && Object.hasOwn(from, 'value')) value = from.value;
+  if (isObject(from) && typeof from.text === 'string') value = from.text === 'all' ? 'all' : parsePositions(from.text);
+  else if (isObject(from) && Object.hasOwn(from, 'value')) value = from.value;
   if (value === 'all') {
     if (!options.replayAll) throw new HubError('invalid-filter', 'from: "all" is not offered here');
     return { type: 'all' };
@@ -86,7 +87,7 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
   if (value.length > options.maxPositions) {
     throw new HubError('limit-exceeded', `from: ${String(value.length)} positions, at most ${String(options.maxPositions)}`);
   }
-  return { type: 'positions', positions: lowest(value.map(checkPosition)) };
+  return { type: 'positions', positions: [...lowestPositions(value.map(checkPosition)).values()] };
 }
 
 /** In a URL, `all` has no quotes. The JSON string `"all"` is not a list of positions. */
@@ -100,31 +101,21 @@ function parsePositions(text: string): unknown {
 }
 
 function checkPosition(member: unknown, i: number): Position {
-  const place = `from[${String(i)}]`;
-  if (!isRecord(member)) throw new HubError('invalid-filter', `${place}: expected an object`);
+  const path = `from[${String(i)}]`;
+  if (!isObject(member)) throw new HubError('invalid-filter', `${path}: expected an object`);
   const session = own(member, 'session');
   if (typeof session !== 'string' || session === '') {
-    throw new HubError('invalid-filter', `${place}.session: expected a string that is not empty`);
+    throw new HubError('invalid-filter', `${path}.session: expected a string that is not empty`);
   }
-  return { session, epoch: checkCount(member, 'epoch', place), seq: checkCount(member, 'seq', place) };
+  return { session, epoch: checkCount(member, 'epoch', path), seq: checkCount(member, 'seq', path) };
 }
 
-function checkCount(member: Record<string, unknown>, name: 'epoch' | 'seq', place: string): number {
+function checkCount(member: Record<string, unknown>, name: 'epoch' | 'seq', path: string): number {
   const value = own(member, name);
   if (!Number.isSafeInteger(value) || (value as number) < 0) {
-    throw new HubError('invalid-filter', `${place}.${name}: expected an integer of at least 0`);
+    throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
   }
   return (value as number) + 0;
-}
-
-/** If a session is named twice, the replay starts at the lower position. Too many Events are legal, a loss is not. */
-function lowest(positions: readonly Position[]): readonly Position[] {
-  const bySession = new Map<string, Position>();
-  for (const position of positions) {
-    const known = bySession.get(position.session);
-    if (known === undefined || comparePositions(position, known) < 0) bySession.set(position.session, position);
-  }
-  return [...bySession.values()];
 }
 
 /** Sessions that the filter excludes are not replayed. Their gap markers would reveal that they exist, so these are not sent either. */
@@ -133,12 +124,4 @@ function pinned(from: ReplayFrom | undefined, filter: Filter): ReplayFrom | unde
   const { sessions } = filter;
   const positions = sessions === undefined ? from.positions : from.positions.filter(({ session }) => sessions.has(session));
   return positions.length === 0 ? undefined : { type: 'positions', positions };
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function own(record: Record<string, unknown>, name: string): unknown {
-  return Object.hasOwn(record, name) ? record[name] : undefined;
 }

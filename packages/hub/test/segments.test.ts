@@ -2,8 +2,8 @@ import { buildSession, buildWire } from '@aepkit/testkit';
 import type { WireEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 import { SharedBatch, SharedDelivery } from '../src/delivery.js';
-import { LiveSegment, type QueuedBatch } from '../src/segments.js';
-import type { LiveSubscription } from '../src/subscription.js';
+import type { LiveSubscription, QueuedBatch } from '../src/fanout.js';
+import { LiveSegment } from '../src/segments.js';
 
 const [a, b] = [{ id: 'a' }, { id: 'b' }] as unknown as [LiveSubscription, LiveSubscription];
 

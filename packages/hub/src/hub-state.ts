@@ -1,6 +1,10 @@
 import type { JsonObject } from '@aepkit/envelope';
 import { backgroundTimers, checkDuration, resolveLimits, type Timers } from '@aepkit/envelope/internal';
-import type { Commands, EventLog } from './contracts.js';
+
+import type { Commands, PeerConnection } from './contracts.js';
+import type { EventLog, LogOffset } from './event-log.js';
+import type { Fanout } from './fanout.js';
+import type { Counters } from './stats.js';
 
 const DEFAULT_LIMITS = {
   maxConnections: 10_000,
@@ -63,25 +67,45 @@ export interface HubOptions {
 }
 
 /** Every option with its default filled in. */
-export type ResolvedOptions = Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'log'>> & {
-  readonly control: JsonObject | undefined;
-  readonly experimental: () => JsonObject;
-};
+export type ResolvedOptions = HubOptions & Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'onIncident'>>;
+
+/** The state that all parts of a hub share. */
+export interface HubState {
+  readonly options: ResolvedOptions;
+  readonly counters: Counters;
+  readonly fanout: Fanout;
+  /** The offset of fan-out. Later Events have not been handed to any consumer. */
+  offset: LogOffset;
+  /** Set when the shutdown has started. */
+  closing: Promise<void> | undefined;
+}
+
+/** Counts an incident and passes it to `onIncident`. */
+export function reportIncident({ counters, options }: HubState, incident: HubIncident): void {
+  counters.incidents++;
+  options.onIncident?.(incident);
+}
+
+/** Calls `Commands` about a peer, if there are both. An error becomes an incident. */
+export function notifyCommands(hub: HubState, peer: PeerConnection | undefined, call: (commands: Commands, peer: PeerConnection) => void): void {
+  if (peer === undefined || hub.options.commands === undefined) return;
+  try {
+    call(hub.options.commands, peer);
+  } catch (error) {
+    reportIncident(hub, { type: 'commands-failed', connection: peer.id, error });
+  }
+}
 
 /** Fills in the defaults. Throws a `TypeError` or `RangeError` for invalid options. */
 export function resolveOptions(options: HubOptions): ResolvedOptions {
   if (typeof options.id !== 'string' || options.id === '') throw new TypeError('id: a hub needs an identity');
-  const { experimental = {} } = options;
   return {
+    ...options,
     ...resolveLimits(options, DEFAULT_LIMITS),
     closeTimeoutMs: checkDuration('closeTimeoutMs', options.closeTimeoutMs ?? 2_000, 0),
-    id: options.id,
     role: options.role ?? 'collector',
     replayAll: options.replayAll ?? true,
-    experimental: typeof experimental === 'function' ? experimental : () => experimental,
-    control: options.control,
     timers: options.timers ?? backgroundTimers,
     yieldTick: options.yieldTick ?? (() => new Promise<void>((resolve) => setImmediate(resolve))),
-    onIncident: options.onIncident ?? (() => undefined),
   };
 }

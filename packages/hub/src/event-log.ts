@@ -1,0 +1,160 @@
+import type { Position, WireEvent } from '@aepkit/envelope';
+import type { SeqPosition } from '@aepkit/envelope/internal';
+import type { ReplayBuffer } from '@aepkit/replay-buffer';
+
+/**
+ * Result of {@link EventLog.append} for one Event.
+ *
+ * - `admitted`: stored, and part of replays.
+ * - `duplicate`: an Event with the same `(source, id)` is stored already. Still forwarded live (AEP-0003 §5).
+ * - `late`: older than the highest evicted position of its session. Forwarded live, but not replayed.
+ * - `unbuffered`: has no place in the history of a session: an agent-scoped Event, or one of a foreign emitter in a session without stored
+ * Events. Forwarded live, but not replayed.
+ */
+export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
+
+/** Place of an Event in an {@link EventLog}. Offsets rise with each commit of the same log. Otherwise they are opaque. */
+export type LogOffset = number;
+
+/** Events that were committed together, in the order of the log. */
+export interface CommittedBatch {
+  /** All Events of the commit, duplicates and late ones included, since live consumers get them as received. */
+  readonly events: readonly WireEvent[];
+  /** One per Event, in the same order. */
+  readonly admissions: readonly Admission[];
+  /** The offset after this batch. A replay up to it includes the batch. */
+  readonly offset: LogOffset;
+}
+
+/** Start of a replay: after the named positions, at the start of every stored session, or after an older offset. */
+export type ReplayFrom =
+  | { readonly type: 'positions'; readonly positions: readonly Position[] }
+  | { readonly type: 'all' }
+  | { readonly type: 'offset'; readonly offset: LogOffset };
+
+/** The earliest position that can be replayed, if the requested one has been evicted (AEP-0003 §5). */
+export type Exhausted = Position;
+
+/**
+ * One step of a replay. `exhausted` comes before the Events of its session, `session-end` after the last of them.
+ *
+ * `gap`: Events after the requested position were evicted, and nothing of the session is left. So there is no earliest position to name
+ * yet, and the hub sends the marker before the session's next Event (AEP-0003 §5).
+ *
+ * `after`: the requested position, if the log started empty and has never had an Event of the session. Then the marker is sent unless the
+ * next Event starts the session, directly follows that position, or is not after it.
+ */
+export type Replayed =
+  | { readonly type: 'event'; readonly event: WireEvent }
+  | ({ readonly type: 'exhausted' } & Exhausted)
+  | { readonly type: 'session-end'; readonly session: string; readonly gap?: true; readonly after?: SeqPosition };
+
+/** Tells a log which Events are wanted, so that it can read less. A log may ignore it. */
+export interface ReplayHint {
+  /** Only Events of these sessions are wanted. */
+  readonly sessions?: ReadonlySet<string>;
+}
+
+/**
+ * The history of an endpoint: `memoryLog` in memory, or `@aepkit/history` on disk.
+ *
+ * Order: `append` calls are committed in the order of the calls, several of them in one group. For each group the log first calls its
+ * commit listeners synchronously. In the same tick it then settles the promises of the group's `append` calls. If a group fails, all its
+ * `append` calls reject, no listener is called, and other groups are not affected. A batch is never split. An `append` by a listener
+ * belongs to a later group.
+ */
+export interface EventLog {
+  /** Stores a batch, or rejects it as a whole. Returns one {@link Admission} per Event, in the same order. */
+  append(batch: readonly WireEvent[]): Promise<readonly Admission[]>;
+  /** Registers the listener that starts fan-out. Returns a function that removes it. */
+  onCommit(listener: (batch: CommittedBatch) => void): () => void;
+  /**
+   * Reads stored Events in chunks. For `positions` and `all`: session by session, each in the order of its positions. For `offset`: in the
+   * order of the log. Returns nothing that was committed after `upTo`.
+   *
+   * A chunk stays in memory until the consumer has taken it, so its size in bytes is bounded.
+   *
+   * Throws an error with the code `replay-evicted` if the next Event has been evicted, and never skips one. For `offset` this includes
+   * Events that were evicted before the call.
+   */
+  replay(from: ReplayFrom, upTo: LogOffset, hint?: ReplayHint): AsyncIterable<readonly Replayed[]>;
+  /**
+   * Treats all Events of a session before a position as evicted, stored or not. Optional for a log that only emitters fill, and for one
+   * that loses nothing.
+   */
+  missed?(earliest: Exhausted): void;
+  /** The offset after the last committed batch. */
+  offset(): LogOffset;
+  /** Events that each session can replay. The endpoint announces it as `replay.buffer`. */
+  readonly buffer: number;
+}
+
+/** Options of {@link memoryLog}. */
+export interface MemoryLogOptions {
+  /** Starts the commit of everything that was appended in this tick. Default: `setImmediate`, so after all input of the tick. */
+  readonly schedule?: (commit: () => void) => void;
+}
+
+interface Waiting {
+  readonly events: readonly WireEvent[];
+  readonly resolve: (admissions: readonly Admission[]) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/**
+ * Creates an {@link EventLog} from a replay buffer, for an endpoint without a disk. Everything that is appended in one tick is committed as
+ * one group.
+ *
+ * @example
+ * const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 1_000 })), id: 'relay-1' });
+ */
+export function memoryLog(buffer: ReplayBuffer, options: MemoryLogOptions = {}): EventLog {
+  const schedule = options.schedule ?? ((commit: () => void) => void setImmediate(commit));
+  const listeners = new Set<(batch: CommittedBatch) => void>();
+  let waiting: Waiting[] = [];
+
+  const commit = (): void => {
+    const group = waiting;
+    waiting = [];
+    const events: WireEvent[] = [];
+    const admissions: Admission[] = [];
+    const answers: (() => void)[] = [];
+    for (const batch of group) {
+      try {
+        const admitted = batch.events.map((wire) => buffer.admit(wire));
+        for (const wire of batch.events) events.push(wire);
+        for (const admission of admitted) admissions.push(admission);
+        answers.push(() => batch.resolve(admitted));
+      } catch (error) {
+        answers.push(() => batch.reject(error));
+      }
+    }
+    if (events.length > 0) for (const listener of [...listeners]) listener({ events, admissions, offset: buffer.order });
+    for (const answer of answers) answer();
+  };
+
+  return {
+    buffer: buffer.perSession,
+    append(events) {
+      return new Promise((resolve, reject) => {
+        if (waiting.length === 0) schedule(commit);
+        waiting.push({ events, resolve, reject });
+      });
+    },
+    onCommit(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    offset: () => buffer.order,
+    missed: (earliest) => buffer.missed(earliest),
+    replay(from, upTo, hint) {
+      if (from.type === 'offset') return toAsync(buffer.replay({ after: from.offset }, upTo, hint));
+      return toAsync(buffer.replay(from.type === 'all' ? 'all' : from, upTo, hint));
+    },
+  };
+}
+
+/** Errors that the iterator throws become rejections. */
+async function* toAsync<T>(chunks: Iterable<T>): AsyncIterable<T> {
+  for (const chunk of chunks) yield await Promise.resolve(chunk);
+}
