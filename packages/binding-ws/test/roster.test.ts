@@ -111,7 +111,7 @@ describe('the roster', () => {
   });
 
   it('roster above maxRosterBytes is rejected completely', async () => {
-    const commands: Commands = { ...createRouter(), roster: () => Array.from({ length: 50 }, (_, i) => ({ session: `s${String(i)}`, agent: 'x'.repeat(40) })) };
+    const commands: Commands = Object.assign(createRouter(), { roster: () => Array.from({ length: 50 }, (_, i) => ({ session: `s${String(i)}`, agent: 'x'.repeat(40) })) });
     const hub = newHub({ hubOptions: { commands } });
     const peer = await opened({ hub, hello: CONSUMER, binding: { maxRosterBytes: 2_000 } });
     await peer.say({ type: 'roster', id: 'r' });

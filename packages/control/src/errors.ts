@@ -10,16 +10,6 @@
  */
 export type ControlErrorCode = 'not-a-command' | 'invalid-command' | 'content-above-capture' | 'unknown-command' | 'too-many-commands' | 'closed';
 
-/** Every {@link ControlErrorCode}. */
-export const CONTROL_ERROR_CODES: readonly ControlErrorCode[] = Object.freeze([
-  'not-a-command',
-  'invalid-command',
-  'content-above-capture',
-  'unknown-command',
-  'too-many-commands',
-  'closed',
-]);
-
 /** Thrown for wrong use of this package. Rejected commands are outcomes, not errors. */
 export class ControlError extends Error {
   override readonly name = 'ControlError';

@@ -1,10 +1,8 @@
 import { type AepEvent, type Capture, captureRank, dedupeKey, isCommand, type WireEvent } from '@aepkit/envelope';
 import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers, type Timers } from '@aepkit/envelope/internal';
 
-import { DEFAULT_ACK_WINDOW_MS } from './accepts.js';
-import { checkCommand } from './check-command.js';
-import { isAck } from './correlation.js';
-import type { RejectReason } from './outcome.js';
+import { DEFAULT_ACK_WINDOW_MS, isAck, type RejectReason } from './acks.js';
+import { checkCommand } from './command.js';
 
 /** Maximum number of remembered decisions. */
 export const MAX_DECISIONS = 10_000;
@@ -63,7 +61,7 @@ export type Received =
 
 /** An error that no caller waits for. */
 export interface InboxIncident {
-  readonly type: 'decide-failed' | 'mint-failed' | 'emit-failed' | 'execute-failed';
+  readonly type: 'decide-failed' | 'ack-failed' | 'emit-failed' | 'execute-failed';
   /** `id` of the command. */
   readonly command: string;
   readonly error: unknown;
@@ -85,7 +83,7 @@ export interface InboxOptions {
    */
   readonly decide: (command: AepEvent) => Decision | Promise<Decision>;
   /** Creates the Event of an ack, with the next position of its session. */
-  readonly mint: (draft: AckDraft) => WireEvent;
+  readonly createAck: (draft: AckDraft) => WireEvent;
   /** Sends an ack, also one that was sent before, unchanged. */
   readonly emit: (ack: WireEvent) => void | Promise<void>;
   /** Maximum capture level of acks. Default `metadata`. */
@@ -100,27 +98,10 @@ export interface InboxOptions {
   readonly timers?: Timers;
 }
 
-/** Receives the commands of a target. */
-export interface Inbox {
-  /** `capabilities.control` for the `hello` of the target. */
-  readonly control: { readonly accepts: readonly string[]; readonly ack_window_ms: number };
-  /** Receives a command. Do not pass copies from a subscription. */
-  receive(command: WireEvent): Received;
-  /**
-   * Drops a decision whose ack could not be stored, so that no receiver has it. The next copy of the command counts as new. A pending
-   * decision stays.
-   */
-  forget(command: WireEvent): void;
-  /** Number of pending decisions. */
-  readonly pending: number;
-  /** Number of remembered decisions, including pending ones. */
-  readonly remembered: number;
-  /** Drops pending decisions without ack or effect, and accepts no more commands. */
-  close(): void;
-}
-
 /** A decision of the target or of the inbox itself. */
-type Made = Decision | { readonly type: 'rejected'; readonly reason: 'unsupported' };
+type AnyDecision = Decision | { readonly type: 'rejected'; readonly reason: 'unsupported'; readonly detail?: undefined };
+
+const BUSY: Rejection = { type: 'rejected', reason: 'busy' };
 
 interface Entry {
   ack: WireEvent | undefined;
@@ -136,175 +117,154 @@ interface Entry {
  * @throws RangeError for an invalid `ackWindowMs`; TypeError if `accepts` contains other types than commands.
  *
  * @example
- * const inbox = createInbox({ accepts: ['control.cancel'], owns: (session) => session === mine, mint, emit,
+ * const inbox = createInbox({ accepts: ['control.cancel'], owns: (session) => session === mine, createAck, emit,
  *   decide: () => ({ type: 'accepted', execute: (ack) => cancel(ack.event.id) }) });
  */
 export function createInbox(options: InboxOptions): Inbox {
-  const windowMs = checkInteger('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS, 1, MAX_TIMER_MS);
-  const { owns, mint, redact } = options;
-  const capture = options.capture ?? 'metadata';
-  const now = options.now ?? (() => performance.now());
-  const timers = options.timers ?? systemTimers;
-  if (!options.accepts.every((type) => isCommand(type))) throw new TypeError('accepts: must contain only command types');
-  const accepts = new Set(options.accepts);
-  const keptMs = KEPT_WINDOWS * windowMs;
-  const entries = new BoundedMap<Entry>(MAX_DECISIONS, {
-    maxSize: MAX_DECISION_LENGTH,
-    canEvict: ({ ack, at }) => ack !== undefined && now() - at >= keptMs,
-  });
-  let pending = 0;
-  let closed = false;
+  return new Inbox(options);
+}
 
-  const incident = (type: InboxIncident['type'], { id }: AepEvent, error: unknown): void => options.onIncident?.({ type, command: id, error });
+/** Receives the commands of a target. */
+export class Inbox {
+  /** `capabilities.control` for the `hello` of the target. */
+  readonly control: { readonly accepts: readonly string[]; readonly ack_window_ms: number };
+  readonly #options: InboxOptions;
+  readonly #now: () => number;
+  readonly #entries: BoundedMap<Entry>;
+  #pending = 0;
+  #closed = false;
 
-  const emit = (command: AepEvent, ack: WireEvent): void => {
-    watch(() => options.emit(ack), (error) => {
-      incident('emit-failed', command, error);
-    });
-  };
+  constructor(options: InboxOptions) {
+    const windowMs = checkInteger('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS, 1, MAX_TIMER_MS);
+    if (!options.accepts.every((type) => isCommand(type))) throw new TypeError('accepts: must contain only command types');
+    const canEvict = ({ ack, at }: Entry): boolean => ack !== undefined && this.#now() - at >= KEPT_WINDOWS * windowMs;
+    this.control = { accepts: [...new Set(options.accepts)], ack_window_ms: windowMs };
+    this.#options = options;
+    this.#now = options.now ?? (() => performance.now());
+    this.#entries = new BoundedMap(MAX_DECISIONS, { maxSize: MAX_DECISION_LENGTH, canEvict });
+  }
 
-  const failed = (command: AepEvent, error: unknown): Rejection => {
-    incident('decide-failed', command, error);
-    return { type: 'rejected', reason: 'busy' };
-  };
-
-  const confirmed = (command: AepEvent, made: Made): Made => {
-    try {
-      return made.type === 'accepted' ? (made.confirm?.() ?? made) : made;
-    } catch (error) {
-      return failed(command, error);
+  /** Receives a command. Do not pass copies from a subscription. */
+  receive({ event }: WireEvent): Received {
+    const { session, type } = event;
+    if (this.#closed) return 'closed';
+    if (session === undefined || !isControl(type)) return 'not-a-command';
+    const key = dedupeKey(event);
+    const known = this.#entries.get(key);
+    // Check known commands first, because a retry may arrive after the session has ended.
+    if (known !== undefined) {
+      if (known.ack === undefined) return 'pending';
+      this.#emit(event, known.ack);
+      return 'repeated';
     }
-  };
+    if (!this.#options.owns(session)) return 'not-owned';
+    const entry: Entry = { ack: undefined, at: 0, cancelTimeout: () => undefined };
+    if (!this.#entries.set(key, entry, key.length)) return 'overloaded';
+    return this.#decide(key, entry, event);
+  }
+
+  /**
+   * Drops a decision whose ack could not be stored, so that no receiver has it. The next copy of the command counts as new. A pending
+   * decision stays.
+   */
+  forget({ event }: WireEvent): void {
+    const key = dedupeKey(event);
+    if (this.#entries.get(key)?.ack !== undefined) this.#entries.delete(key);
+  }
+
+  /** Number of pending decisions. */
+  get pending(): number {
+    return this.#pending;
+  }
+
+  /** Number of remembered decisions, including pending ones. */
+  get remembered(): number {
+    return this.#entries.size;
+  }
+
+  /** Drops pending decisions without ack or effect, and accepts no more commands. */
+  close(): void {
+    this.#closed = true;
+    for (const entry of this.#entries.values()) entry.cancelTimeout();
+  }
+
+  /** Calls a function of the target. If it throws or rejects, that is an incident. Returns `undefined` if it throws. */
+  #attempt<T>(type: InboxIncident['type'], { id }: AepEvent, call: () => T): T | undefined {
+    const report = (error: unknown): void => this.#options.onIncident?.({ type, command: id, error });
+    try {
+      const result = call();
+      if (result instanceof Promise) result.catch(report);
+      return result;
+    } catch (error) {
+      report(error);
+      return undefined;
+    }
+  }
+
+  #emit(command: AepEvent, ack: WireEvent): void {
+    void this.#attempt('emit-failed', command, () => this.#options.emit(ack));
+  }
 
   /** Ends a decision with its ack. */
-  const settle = (key: string, entry: Entry, command: AepEvent, made: Made): void => {
-    const decision = confirmed(command, made);
-    let ack: WireEvent;
-    try {
-      ack = mint(draftOf(command, decision));
-    } catch (error) {
+  #settle(key: string, entry: Entry, command: AepEvent, made: AnyDecision): void {
+    const decision = made.type === 'accepted' ? (this.#attempt('decide-failed', command, () => made.confirm?.() ?? made) ?? BUSY) : made;
+    const ack = this.#attempt('ack-failed', command, () => this.#options.createAck(this.#draftOf(command, decision)));
+    if (ack === undefined) {
       // Without an ack there is no decision. Nothing is executed, and the next copy of the command gets a new one.
-      entries.delete(key);
-      incident('mint-failed', command, error);
+      this.#entries.delete(key);
       return;
     }
     // Store the ack first, because sending it may lead to another copy of the command.
     entry.ack = ack;
-    entry.at = now();
-    entries.set(key, entry, key.length + ack.json.length);
-    emit(command, ack);
-    if (decision.type !== 'accepted' || decision.execute === undefined) return;
-    const { execute } = decision;
-    watch(() => execute(ack), (error) => {
-      incident('execute-failed', command, error);
-    });
-  };
+    entry.at = this.#now();
+    this.#entries.set(key, entry, key.length + ack.json.length);
+    this.#emit(command, ack);
+    if (decision.type === 'accepted') void this.#attempt('execute-failed', command, () => decision.execute?.(ack));
+  }
 
-  const draftOf = (command: AepEvent, decision: { readonly type: 'accepted' | 'rejected'; readonly reason?: RejectReason; readonly detail?: string }): AckDraft => {
-    const draft = { session: command.session ?? '', cause: command.id };
-    const none = capture === 'none' ? { capture } : {};
-    if (decision.type === 'accepted') return { type: 'control.accepted', ...draft, ...none };
-    const { reason = 'refused' } = decision;
-    if (capture === 'none') return { type: 'control.rejected', ...draft, capture };
+  #draftOf(command: AepEvent, decision: AnyDecision): AckDraft {
+    const { capture = 'metadata', redact } = this.#options;
+    const draft = { type: `control.${decision.type}` as const, session: command.session ?? '', cause: command.id };
+    if (capture === 'none') return { ...draft, capture };
+    if (decision.type === 'accepted') return draft;
+    const { reason } = decision;
     const text = captureRank(capture) < captureRank('redacted') ? undefined : decision.detail;
-    const detail = text === undefined ? undefined : capture === 'full' ? text : redact?.(text);
-    if (detail === undefined) return { type: 'control.rejected', ...draft, data: { reason } };
-    return { type: 'control.rejected', ...draft, capture, data: { reason, detail } };
-  };
+    const detail = text === undefined || capture === 'full' ? text : redact?.(text);
+    return detail === undefined ? { ...draft, data: { reason } } : { ...draft, capture, data: { reason, detail } };
+  }
 
   /** Returns the decision if `decide` need not be called. */
-  const atOnce = (command: AepEvent): Made | undefined => {
-    if (!accepts.has(command.type)) return { type: 'rejected', reason: 'unsupported' };
-    try {
-      if (options.authorize !== undefined && !options.authorize(command)) return { type: 'rejected', reason: 'unauthorized' };
-    } catch (error) {
-      incident('decide-failed', command, error);
-      return { type: 'rejected', reason: 'unauthorized' };
-    }
-    const fault = checkCommand(command);
-    if (fault !== undefined) return { type: 'rejected', reason: 'invalid', detail: fault };
-    return pending >= MAX_PENDING ? { type: 'rejected', reason: 'busy' } : undefined;
-  };
+  #precheck(command: AepEvent): AnyDecision | undefined {
+    if (!this.control.accepts.includes(command.type)) return { type: 'rejected', reason: 'unsupported' };
+    const { authorize = () => true } = this.#options;
+    if (!this.#attempt('decide-failed', command, () => authorize(command))) return { type: 'rejected', reason: 'unauthorized' };
+    const issue = checkCommand(command);
+    if (issue !== undefined) return { type: 'rejected', reason: 'invalid', detail: issue };
+    return this.#pending >= MAX_PENDING ? BUSY : undefined;
+  }
 
-  const decide = (key: string, entry: Entry, command: AepEvent): Received => {
-    let decision: Decision | Promise<Decision>;
-    try {
-      decision = options.decide(command);
-    } catch (error) {
-      decision = failed(command, error);
-    }
+  #decide(key: string, entry: Entry, command: AepEvent): Received {
+    const decision = this.#precheck(command) ?? this.#attempt('decide-failed', command, () => this.#options.decide(command)) ?? BUSY;
     if (!(decision instanceof Promise)) {
-      settle(key, entry, command, decision);
+      this.#settle(key, entry, command, decision);
       return 'decided';
     }
-    pending++;
+    this.#pending++;
     let open = true;
     const finish = (found: Decision): void => {
       if (!open) return;
       open = false;
-      pending--;
+      this.#pending--;
       entry.cancelTimeout();
-      if (!closed) settle(key, entry, command, found);
+      if (!this.#closed) this.#settle(key, entry, command, found);
     };
-    entry.cancelTimeout = after(timers, Math.floor(windowMs * 0.8), () => finish({ type: 'rejected', reason: 'busy' }));
-    decision.catch((error: unknown) => failed(command, error)).then(finish, () => undefined);
+    entry.cancelTimeout = after(this.#options.timers ?? systemTimers, Math.floor(this.control.ack_window_ms * 0.8), () => finish(BUSY));
+    decision.then(finish, () => finish(BUSY));
     return 'pending';
-  };
-
-  return {
-    control: { accepts: [...accepts], ack_window_ms: windowMs },
-
-    receive(wire) {
-      const { event } = wire;
-      const { session, type } = event;
-      if (closed) return 'closed';
-      if (session === undefined || !isControl(type)) return 'not-a-command';
-      const key = dedupeKey(event);
-      const known = entries.get(key);
-      // Check known commands first, because a retry may arrive after the session has ended.
-      if (known !== undefined) {
-        if (known.ack === undefined) return 'pending';
-        emit(event, known.ack);
-        return 'repeated';
-      }
-      if (!owns(session)) return 'not-owned';
-      const entry: Entry = { ack: undefined, at: 0, cancelTimeout: () => undefined };
-      if (!entries.set(key, entry, key.length)) return 'overloaded';
-      const decision = atOnce(event);
-      if (decision === undefined) return decide(key, entry, event);
-      settle(key, entry, event, decision);
-      return 'decided';
-    },
-
-    forget({ event }) {
-      const key = dedupeKey(event);
-      if (entries.get(key)?.ack !== undefined) entries.delete(key);
-    },
-
-    get pending() {
-      return pending;
-    },
-
-    get remembered() {
-      return entries.size;
-    },
-
-    close() {
-      closed = true;
-      for (const entry of entries.values()) entry.cancelTimeout();
-    },
-  };
+  }
 }
 
 /** Whether a type can be a command for this target. Includes verbs that AEP 0.1 does not define, which get a nack (AEP-0004 §7). */
 function isControl(type: string): boolean {
   return isCommand(type) || (type.startsWith('control.') && !isAck(type));
-}
-
-function watch(act: () => void | Promise<void>, failed: (error: unknown) => void): void {
-  try {
-    act()?.catch(failed);
-  } catch (error) {
-    failed(error);
-  }
 }

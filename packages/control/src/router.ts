@@ -1,9 +1,10 @@
 import { mayAccess, type Principal } from '@aepkit/access/principal';
-import { type AepEvent, comparePositions, dedupeKey, epochOf, isCommand, type Position, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { type AepEvent, comparePositions, dedupeKey, epochOf, isCommand, type WireEvent } from '@aepkit/envelope';
+import { BoundedMap, defined, ignoreErrors, own, type SeqPosition } from '@aepkit/envelope/internal';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 
-import { acceptsOf, member } from './accepts.js';
+import { acceptsOf } from './acks.js';
+
 /** Maximum number of sessions that one connection claims, and of ended ones that are remembered. */
 export const MAX_CLAIMS = 10_000;
 /** Maximum number of commands that the router remembers per connection. */
@@ -36,7 +37,7 @@ export interface RouterOptions {
    */
   readonly probe?: (connection: PeerConnection) => void;
   /** Called for each command that was not passed on. Must not throw. */
-  readonly onRefusal?: (refusal: Refusal) => void;
+  readonly onRefusal?: (rejection: Refusal) => void;
 }
 
 /** Current size of a router. */
@@ -46,13 +47,6 @@ export interface RouterStats {
   readonly handed: number;
   readonly refused: number;
 }
-
-/** Handles the commands of an endpoint: claims, routing and roster. */
-export interface Router extends Commands {
-  stats(): RouterStats;
-}
-
-type SeqPosition = Pick<Position, 'epoch' | 'seq'>;
 
 /** A connection that has sent its `hello`. */
 interface Peer {
@@ -79,175 +73,157 @@ interface Peer {
  * const hub = new Hub({ log, id: 'relay-1', commands: router });
  */
 export function createRouter(options: RouterOptions = {}): Router {
-  const peers = new Map<string, Peer>();
+  return new Router(options);
+}
+
+/** Handles the commands of an endpoint: claims, routing and roster. */
+export class Router implements Commands {
+  readonly #options: RouterOptions;
+  readonly #peers = new Map<string, Peer>();
   /** Connections by the session that they claim. The counterpart of `Peer.claims`. */
-  const claimants = new Map<string, Set<Peer>>();
-  let handed = 0;
-  let refused = 0;
+  readonly #claimants = new Map<string, Set<Peer>>();
+  readonly #counts = { handed: 0, refused: 0 };
 
-  const release = (peer: Peer, session: string): void => {
-    const owners = claimants.get(session);
+  constructor(options: RouterOptions) {
+    this.#options = options;
+  }
+
+  hello(connection: PeerConnection): void {
+    const peer: Peer = {
+      connection,
+      accepts: acceptsOf(connection.capabilities),
+      claims: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH, onEvict: (_, session) => this.#release(peer, session) }),
+      ended: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH }),
+      handed: new BoundedMap(MAX_HANDED, { maxSize: MAX_LENGTH }),
+      last: undefined,
+    };
+    this.#peers.set(connection.id, peer);
+  }
+
+  seen(connection: PeerConnection, { event }: WireEvent): void {
+    const peer = this.#peers.get(connection.id);
+    const { session, type } = event;
+    if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
+    if (!Object.hasOwn(event, 'seq') || !Object.hasOwn(event, 'session')) return;
+    if (type === 'session.ended') {
+      const [before, now] = [peer.ended.get(session), seqPositionOf(event)];
+      // An Event that is sent again does not end a session that has continued since.
+      if (before !== undefined && comparePositions(now, before) <= 0) return;
+      if (peer.claims.delete(session)) this.#release(peer, session);
+      peer.ended.set(session, now, session.length);
+      peer.last = undefined;
+      return;
+    }
+    if (peer.last === session) return;
+    if (!peer.claims.has(session)) {
+      // Agents resume sessions under their old names. Only `session.started` shows that, because acks also come after the end.
+      const end = peer.ended.get(session);
+      if (end !== undefined && (type !== 'session.started' || comparePositions(seqPositionOf(event), end) <= 0)) return;
+      const others = [...(this.#claimants.get(session) ?? [])];
+      if (!this.#claim(peer, session)) return;
+      // The older connections may be half-open ones of the same emitter. Merging or choosing is forbidden (AEP-0004 §4.5).
+      this.#probe(others);
+    }
+    peer.last = session;
+  }
+
+  closed(connection: PeerConnection): void {
+    const peer = this.#peers.get(connection.id);
+    if (peer === undefined) return;
+    this.#peers.delete(connection.id);
+    for (const session of peer.claims.keys()) this.#release(peer, session);
+  }
+
+  route(command: WireEvent, from: PeerConnection): Handed | Refused {
+    const target = this.#decide(command, from);
+    const result = 'type' in target ? target : this.#send(command, target);
+    this.#counts[result.type]++;
+    if (result.type === 'refused') this.#options.onRefusal?.({ ...result, command, from });
+    return result;
+  }
+
+  roster(): readonly RosterEntry[] {
+    return [...this.#peers.values()].flatMap(({ connection, claims }) => {
+      const { agent, instance, capabilities } = connection;
+      const declared = defined({ agent, instance, control: own(capabilities, 'control'), emits: own(capabilities, 'emits') });
+      return [...claims.keys()].map((session) => ({ session, ...declared }));
+    });
+  }
+
+  stats(): RouterStats {
+    return { connections: this.#peers.size, claims: [...this.#peers.values()].reduce((sum, { claims }) => sum + claims.size, 0), ...this.#counts };
+  }
+
+  #release(peer: Peer, session: string): void {
+    const owners = this.#claimants.get(session);
     owners?.delete(peer);
-    if (owners?.size === 0) claimants.delete(session);
-  };
+    if (owners?.size === 0) this.#claimants.delete(session);
+  }
 
-  const claim = (peer: Peer, session: string): boolean => {
+  #claim(peer: Peer, session: string): boolean {
     if (!peer.claims.set(session, true, session.length)) return false;
-    const owners = claimants.get(session) ?? new Set();
-    claimants.set(session, owners.add(peer));
+    const owners = this.#claimants.get(session) ?? new Set();
+    this.#claimants.set(session, owners.add(peer));
     return true;
-  };
+  }
 
   /** Finds the connection for a retry after the end of the session. The one that got the first copy still has the ack (AEP-0004 §2.3). */
-  const handedTo = (key: string): Peer[] => {
+  #handedTo(key: string): Peer[] {
     let first: { readonly peer: Peer; readonly at: number } | undefined;
-    for (const peer of peers.values()) {
+    for (const peer of this.#peers.values()) {
       const at = peer.handed.get(key);
       if (at !== undefined && (first === undefined || at < first.at)) first = { peer, at };
     }
     return first === undefined ? [] : [first.peer];
-  };
+  }
 
-  const probe = (those: Iterable<Peer>): void => {
-    for (const { connection } of those) options.probe?.(connection);
-  };
+  #probe(those: Iterable<Peer>): void {
+    for (const { connection } of those) this.#options.probe?.(connection);
+  }
 
-  const allowed = (command: WireEvent, from: PeerConnection, session: string, owners: readonly Peer[]): boolean => {
-    if (options.allow === undefined) return true;
-    const { run } = command.event;
-    const target = { session, ...(run === undefined ? {} : { run }), claimants: owners.map(({ connection }) => connection) };
-    try {
-      return options.allow({ principal: from.principal, command, target }) === 'allow';
-    } catch {
-      return false;
-    }
-  };
+  #allowed(command: WireEvent, from: PeerConnection, session: string, owners: readonly Peer[]): boolean {
+    if (this.#options.allow === undefined) return true;
+    const target = defined({ session, run: command.event.run, claimants: owners.map(({ connection }) => connection) });
+    return ignoreErrors(() => this.#options.allow?.({ principal: from.principal, command, target })) === 'allow';
+  }
 
   /** Checks in the order of AEP-0004 §4: sender, command, policy, claims, `accepts`. */
-  const decide = (command: WireEvent, from: PeerConnection): Peer | Refused => {
+  #decide(command: WireEvent, from: PeerConnection): Peer | Refused {
     const { type, session } = command.event;
     if (!from.principal.authenticated || !from.principal.scopes.has('control')) {
-      return refusal('unauthorized', 'commands need authentication and the scope control');
+      return rejection('unauthorized', 'commands need authentication and the scope control');
     }
-    if (!isCommand(type) || !Object.hasOwn(command.event, 'session') || session === undefined || Object.hasOwn(command.event, 'seq')) return refusal('no-route', 'the Event is not a command for a session');
-    const live = claimants.get(session);
-    const owners = live === undefined ? handedTo(handedKey(command.event)) : [...live];
-    if (!allowed(command, from, session, owners)) return refusal('unauthorized', 'the policy of this endpoint does not allow it');
+    if (!isCommand(type) || !Object.hasOwn(command.event, 'session') || session === undefined || Object.hasOwn(command.event, 'seq')) return rejection('no-route', 'the Event is not a command for a session');
+    const live = this.#claimants.get(session);
+    const owners = live === undefined ? this.#handedTo(handedKey(command.event)) : [...live];
+    if (!this.#allowed(command, from, session, owners)) return rejection('unauthorized', 'the policy of this endpoint does not allow it');
     const [target] = owners;
-    if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) return refusal('unauthorized', 'the token is restricted to other agents or sessions');
-    if (target === undefined) return refusal('no-route', 'no connected emitter owns the session');
+    if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) return rejection('unauthorized', 'the token is restricted to other agents or sessions');
+    if (target === undefined) return rejection('no-route', 'no connected emitter owns the session');
     if (owners.length > 1) {
-      probe(owners);
-      return refusal('ambiguous', `${String(owners.length)} connections claim the session`);
+      this.#probe(owners);
+      return rejection('ambiguous', `${String(owners.length)} connections claim the session`);
     }
-    if (!target.connection.principal.authenticated) return refusal('unauthorized', 'the owner of the session is not authenticated');
-    if (target.accepts === undefined) return refusal('unsupported', 'the owner of the session does not accept commands');
-    if (!target.accepts.has(type)) return refusal('unsupported', 'the owner of the session does not accept this type');
+    if (!target.connection.principal.authenticated) return rejection('unauthorized', 'the owner of the session is not authenticated');
+    if (target.accepts === undefined) return rejection('unsupported', 'the owner of the session does not accept commands');
+    if (!target.accepts.has(type)) return rejection('unsupported', 'the owner of the session does not accept this type');
     return target;
-  };
+  }
 
-  return {
-    hello(connection) {
-      const peer: Peer = {
-        connection,
-        accepts: acceptsOf(connection.capabilities),
-        claims: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH, onEvict: (_, session) => release(peer, session) }),
-        ended: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH }),
-        handed: new BoundedMap(MAX_HANDED, { maxSize: MAX_LENGTH }),
-        last: undefined,
-      };
-      peers.set(connection.id, peer);
-    },
-
-    seen(connection, { event }) {
-      const peer = peers.get(connection.id);
-      const { session, type } = event;
-      if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
-      if (!Object.hasOwn(event, 'seq') || !Object.hasOwn(event, 'session')) return;
-      if (type === 'session.ended') {
-        const [before, now] = [peer.ended.get(session), placeOf(event)];
-        // An Event that is sent again does not end a session that has continued since.
-        if (before !== undefined && comparePositions(now, before) <= 0) return;
-        if (peer.claims.delete(session)) release(peer, session);
-        peer.ended.set(session, now, session.length);
-        peer.last = undefined;
-        return;
-      }
-      if (peer.last === session) return;
-      if (!peer.claims.has(session)) {
-        // Agents resume sessions under their old names. Only `session.started` shows that, because acks also come after the end.
-        const end = peer.ended.get(session);
-        if (end !== undefined && (type !== 'session.started' || comparePositions(placeOf(event), end) <= 0)) return;
-        const others = [...(claimants.get(session) ?? [])];
-        if (!claim(peer, session)) return;
-        // The older connections may be half-open ones of the same emitter. Merging or choosing is forbidden (AEP-0004 §4.5).
-        probe(others);
-      }
-      peer.last = session;
-    },
-
-    closed(connection) {
-      const peer = peers.get(connection.id);
-      if (peer === undefined) return;
-      peers.delete(connection.id);
-      for (const session of peer.claims.keys()) release(peer, session);
-    },
-
-    route(command, from): Handed | Refused {
-      const target = decide(command, from);
-      if ('type' in target) {
-        refused++;
-        options.onRefusal?.({ ...target, command, from });
-        return target;
-      }
-      // Remember the command first, because a peer may answer within the call.
-      const key = handedKey(command.event);
-      const known = target.handed.has(key);
-      if (!known) target.handed.set(key, handed, key.length);
-      let written: boolean;
-      try {
-        written = target.connection.send(command);
-      } catch {
-        // It is unknown whether the command was written. If it were rejected, it could be executed without being stored. So its sender
-        // waits for the ack.
-        written = true;
-      }
-      if (!written) {
-        if (!known) target.handed.delete(key);
-        refused++;
-        const answer = refusal('no-route', 'the connection of the owner no longer accepts commands');
-        options.onRefusal?.({ ...answer, command, from });
-        return answer;
-      }
-      handed++;
-      return { type: 'handed', connection: target.connection.id };
-    },
-
-    roster(): readonly RosterEntry[] {
-      return [...peers.values()].flatMap(({ connection, claims }) => {
-        const { agent, instance, capabilities } = connection;
-        const control = member(capabilities, 'control');
-        const emits = member(capabilities, 'emits');
-        const declared = {
-          ...(agent === undefined ? {} : { agent }),
-          ...(instance === undefined ? {} : { instance }),
-          ...(control === undefined ? {} : { control }),
-          ...(emits === undefined ? {} : { emits }),
-        };
-        return [...claims.keys()].map((session) => ({ session, ...declared }));
-      });
-    },
-
-    stats: () => ({
-      connections: peers.size,
-      claims: [...peers.values()].reduce((sum, { claims }) => sum + claims.size, 0),
-      handed,
-      refused,
-    }),
-  };
+  #send(command: WireEvent, { connection, handed }: Peer): Handed | Refused {
+    // Remember the command first, because a peer may answer within the call.
+    const key = handedKey(command.event);
+    const known = handed.has(key);
+    if (!known) handed.set(key, this.#counts.handed, key.length);
+    // After an error it is unknown whether the command was written. If it were rejected, it could be executed without being stored. So its
+    // sender waits for the ack.
+    if (ignoreErrors(() => connection.send(command)) !== false) return { type: 'handed', connection: connection.id };
+    if (!known) handed.delete(key);
+    return rejection('no-route', 'the connection of the owner no longer accepts commands');
+  }
 }
 
-function placeOf(event: AepEvent): SeqPosition {
+function seqPositionOf(event: AepEvent): SeqPosition {
   return { epoch: epochOf(event), seq: event.seq ?? 0 };
 }
 
@@ -256,6 +232,6 @@ function handedKey(command: WireEvent['event']): string {
   return dedupeKey({ source: command.session ?? '', id: dedupeKey(command) });
 }
 
-function refusal(code: Refused['code'], detail: string): Refused {
+function rejection(code: Refused['code'], detail: string): Refused {
   return { type: 'refused', code, detail };
 }

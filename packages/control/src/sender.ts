@@ -1,12 +1,10 @@
-import { type AepEvent, type Capture, createId, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { after, BoundedMap, checkDuration, systemTimers, type Timers } from '@aepkit/envelope/internal';
+import { type AepEvent, createId, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { after, BoundedMap, checkDuration, defined, own, ownString, systemTimers, type Timers } from '@aepkit/envelope/internal';
 import type { FieldSpec } from '@aepkit/taxonomy';
 
-import { DEFAULT_ACK_WINDOW_MS, member } from './accepts.js';
-import { type CommandRequest, draftCommand } from './command-draft.js';
-import { createCorrelation, isAck, type Link, MAX_COMMANDS } from './correlation.js';
+import { type CommandOutcome, createCorrelation, DEFAULT_ACK_WINDOW_MS, isAck, type Link, MAX_COMMANDS, REJECT_REASONS } from './acks.js';
+import { type CommandRequest, draftCommand } from './command.js';
 import { ControlError } from './errors.js';
-import { type CommandOutcome, REJECT_REASONS, type RejectReason } from './outcome.js';
 
 /** Options of {@link createSender}. */
 export interface SenderOptions {
@@ -63,42 +61,12 @@ export interface RefusalFrame {
   readonly detail?: unknown;
 }
 
-/** Creates commands and follows their results. */
-export interface Sender {
-  /**
-   * Creates a command. Send its `wire` immediately.
-   * @throws ControlError `not-a-command`, `invalid-command`, `content-above-capture`, `too-many-commands` or `closed`.
-   */
-  command(type: string, request: SendRequest): SentCommand;
-  /**
-   * Answers an `attention.requested` Event with `control.attention.respond`. Session, `subject`, `cause` and target come from the request.
-   * @throws ControlError like `command`.
-   */
-  respond(request: AepEvent, answer: JsonObject, options?: { readonly capture?: Capture; readonly ackWindowMs?: number }): SentCommand;
-  /**
-   * Returns the same command again: same `id`, same `source`, same bytes, but a new ack window (AEP-0004 §2.3).
-   * @throws ControlError `unknown-command` or `closed`.
-   */
-  retry(id: string): SentCommand;
-  /** Receives an Event of the addressed session, in any order, also several times. */
-  observe(event: AepEvent): Observation | undefined;
-  /** Receives an `error` frame. Returns whether it is about a command of this sender. Any code ends the wait (AEP-0004 §4.2). */
-  refused(frame: RefusalFrame): boolean;
-  /** Returns the result of a command so far, or `undefined` if there is none or the command is unknown. */
-  outcome(id: string): CommandOutcome | undefined;
-  /** Number of commands that wait for an ack. */
-  readonly pending: number;
-  /** Ends all waiting commands as `timeout`, and accepts no more. */
-  close(): void;
-}
-
-interface Followed {
+interface TrackedCommand {
   readonly wire: WireEvent;
   readonly target: string | undefined;
   readonly windowMs: number;
   state: CommandOutcome | undefined;
-  promise: Promise<CommandOutcome>;
-  settle: (outcome: CommandOutcome) => void;
+  result: PromiseWithResolvers<CommandOutcome>;
   cancelTimeout: () => void;
 }
 
@@ -114,139 +82,147 @@ interface Followed {
  * if ((await outcome).type === 'timeout') socket.send(sender.retry(wire.event.id).wire);
  */
 export function createSender(options: SenderOptions): Sender {
-  const { source, agent, redact } = options;
-  const windowMs = checkDuration('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS);
-  const timers = options.timers ?? systemTimers;
-  const now = options.now ?? Date.now;
-  const makeId = options.createId ?? (() => createId());
-  const followed = new BoundedMap<Followed>(MAX_COMMANDS, { canEvict: ({ state }) => state !== undefined });
-  const correlation = createCorrelation();
-  let closed = false;
-  let pending = 0;
+  return new Sender(options);
+}
 
-  const open = (): void => {
-    if (closed) throw new ControlError('closed', 'the sender is closed');
-  };
+/** Creates commands and follows their results. */
+export class Sender {
+  readonly #options: SenderOptions;
+  readonly #windowMs: number;
+  readonly #commands = new BoundedMap<TrackedCommand>(MAX_COMMANDS, { canEvict: ({ state }) => state !== undefined });
+  readonly #correlation = createCorrelation();
+  #closed = false;
+
+  constructor(options: SenderOptions) {
+    this.#options = options;
+    this.#windowMs = checkDuration('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS);
+  }
+
+  /**
+   * Creates a command. Send its `wire` immediately.
+   * @throws ControlError `not-a-command`, `invalid-command`, `content-above-capture`, `too-many-commands` or `closed`.
+   */
+  command(type: string, request: SendRequest): SentCommand {
+    this.#checkOpen();
+    const { source, agent, redact, now = Date.now, createId: nextId = createId } = this.#options;
+    const wire = draftCommand(type, request, { source, agent, redact, id: nextId(), time: new Date(now()).toISOString() });
+    const command: TrackedCommand = {
+      wire,
+      target: request.target,
+      windowMs: checkDuration('ackWindowMs', request.ackWindowMs ?? this.#windowMs),
+      state: undefined,
+      result: Promise.withResolvers(),
+      cancelTimeout: () => undefined,
+    };
+    if (!this.#commands.set(wire.event.id, command)) throw new ControlError('too-many-commands', `${String(MAX_COMMANDS)} commands wait for their answer`);
+    this.#correlation.push(wire.event);
+    return this.#begin(command);
+  }
+
+  /**
+   * Answers an `attention.requested` Event with `control.attention.respond`. Session, `subject`, `cause` and target come from the request.
+   * @throws ControlError like `command`.
+   */
+  respond(request: AepEvent, answer: JsonObject, { capture, ackWindowMs }: Pick<SendRequest, 'capture' | 'ackWindowMs'> = {}): SentCommand {
+    const { type, session, id } = request;
+    if (type !== 'attention.requested' || session === undefined) throw new ControlError('invalid-command', 'request: expected an attention.requested Event');
+    const fields = own(request.data, 'fields');
+    const optional = defined({ fields: Array.isArray(fields) ? (fields as readonly FieldSpec[]) : undefined, capture, ackWindowMs });
+    return this.command('control.attention.respond', { session, subject: id, cause: id, target: request.source, data: { answer }, ...optional });
+  }
+
+  /**
+   * Returns the same command again: same `id`, same `source`, same bytes, but a new ack window (AEP-0004 §2.3).
+   * @throws ControlError `unknown-command` or `closed`.
+   */
+  retry(id: string): SentCommand {
+    this.#checkOpen();
+    const command = this.#commands.get(id);
+    if (command === undefined) throw new ControlError('unknown-command', 'there is no command with this id');
+    // An answered command stays answered. Its copy only makes the target send the ack again.
+    if (ackOf(command.state) !== undefined) return { id, wire: command.wire, outcome: command.result.promise };
+    return this.#begin(command);
+  }
+
+  /** Receives an Event of the addressed session, in any order, also several times. */
+  observe(event: AepEvent): Observation | undefined {
+    if (isAck(event.type)) {
+      const command = event.cause === undefined ? undefined : this.#commands.get(event.cause);
+      if (command === undefined) return undefined;
+      const observation = this.#observeAck(command, event);
+      // A misrouted ack does not lead to a result either.
+      if (observation.type === 'ack') this.#correlation.push(event);
+      return observation;
+    }
+    const link = this.#correlation.push(event);
+    return link?.role === 'outcome' && this.#commands.has(link.command) ? { type: 'outcome', command: link.command, via: link.via } : undefined;
+  }
+
+  /** Receives an `error` frame. Returns whether it is about a command of this sender. Any code ends the wait (AEP-0004 §4.2). */
+  refused({ cause, code, detail }: RefusalFrame): boolean {
+    const command = typeof cause === 'string' ? this.#commands.get(cause) : undefined;
+    if (command === undefined) return false;
+    // An ack of the target is final, whatever happened to a retry.
+    if (ackOf(command.state) !== undefined || command.state?.type === 'refused') return true;
+    this.#settle(command, {
+      type: 'refused',
+      code: typeof code === 'string' ? code : 'unknown',
+      ...(typeof detail === 'string' ? { detail } : {}),
+    });
+    return true;
+  }
+
+  /** Returns the result of a command so far, or `undefined` if there is none or the command is unknown. */
+  outcome(id: string): CommandOutcome | undefined {
+    return this.#commands.get(id)?.state;
+  }
+
+  /** Number of commands that wait for an ack. */
+  get pending(): number {
+    return [...this.#commands.values()].filter(({ state }) => state === undefined).length;
+  }
+
+  /** Ends all waiting commands as `timeout`, and accepts no more. */
+  close(): void {
+    this.#closed = true;
+    for (const command of this.#commands.values()) if (command.state === undefined) this.#settle(command, { type: 'timeout' });
+  }
+
+  #checkOpen(): void {
+    if (this.#closed) throw new ControlError('closed', 'the sender is closed');
+  }
 
   /** Starts an ack window, with a new promise if the previous one is settled. */
-  const begin = (command: Followed): SentCommand => {
+  #begin(command: TrackedCommand): SentCommand {
     command.cancelTimeout();
-    if (command.state !== undefined) {
-      ({ promise: command.promise, resolve: command.settle } = Promise.withResolvers<CommandOutcome>());
-      command.state = undefined;
-      pending++;
-    }
-    command.cancelTimeout = after(timers, command.windowMs, () => settle(command, { type: 'timeout' }));
-    return { id: command.wire.event.id, wire: command.wire, outcome: command.promise };
-  };
+    if (command.state !== undefined) command.result = Promise.withResolvers();
+    command.state = undefined;
+    command.cancelTimeout = after(this.#options.timers ?? systemTimers, command.windowMs, () => this.#settle(command, { type: 'timeout' }));
+    return { id: command.wire.event.id, wire: command.wire, outcome: command.result.promise };
+  }
 
-  const settle = (command: Followed, outcome: CommandOutcome): void => {
+  #settle(command: TrackedCommand, outcome: CommandOutcome): void {
     command.cancelTimeout();
     const before = command.state;
     command.state = outcome;
     if (before === undefined) {
-      pending--;
-      command.settle(outcome);
+      command.result.resolve(outcome);
     } else if (outcome.type !== 'timeout') {
-      command.promise = Promise.resolve(outcome);
-      options.onLate?.(command.wire.event.id, outcome);
+      command.result.promise = Promise.resolve(outcome);
+      this.#options.onLate?.(command.wire.event.id, outcome);
     }
-  };
+  }
 
-  const observeAck = (command: Followed, ack: AepEvent): Observation => {
+  #observeAck(command: TrackedCommand, ack: AepEvent): Observation {
     const { id, session } = command.wire.event;
     const known = ackOf(command.state);
     if (ack.session !== session || (command.target !== undefined && ack.source !== command.target)) return { type: 'misrouted', command: id };
     if (known !== undefined) return { type: known.source === ack.source && known.id === ack.id ? 'repeated' : 'misrouted', command: id };
     const outcome = outcomeOf(ack);
     const late = command.state !== undefined;
-    settle(command, outcome);
+    this.#settle(command, outcome);
     return { type: 'ack', command: id, outcome, late };
-  };
-
-  const sender: Sender = {
-    command(type, request) {
-      open();
-      const wire = draftCommand(type, request, { source, agent, redact, id: makeId(), time: new Date(now()).toISOString() });
-      const { promise, resolve } = Promise.withResolvers<CommandOutcome>();
-      const command: Followed = {
-        wire,
-        target: request.target,
-        windowMs: checkDuration('ackWindowMs', request.ackWindowMs ?? windowMs),
-        state: undefined,
-        promise,
-        settle: resolve,
-        cancelTimeout: () => undefined,
-      };
-      if (!followed.set(wire.event.id, command)) throw new ControlError('too-many-commands', `${String(MAX_COMMANDS)} commands wait for their answer`);
-      pending++;
-      correlation.push(wire.event);
-      return begin(command);
-    },
-
-    respond(request, answer, { capture, ackWindowMs } = {}) {
-      const { type, session, id } = request;
-      if (type !== 'attention.requested' || session === undefined) throw new ControlError('invalid-command', 'request: expected an attention.requested Event');
-      const fields = member(request.data, 'fields');
-      return sender.command('control.attention.respond', {
-        session,
-        subject: id,
-        cause: id,
-        target: request.source,
-        data: { answer },
-        ...(Array.isArray(fields) ? { fields: fields as readonly FieldSpec[] } : {}),
-        ...(capture === undefined ? {} : { capture }),
-        ...(ackWindowMs === undefined ? {} : { ackWindowMs }),
-      });
-    },
-
-    retry(id) {
-      open();
-      const command = followed.get(id);
-      if (command === undefined) throw new ControlError('unknown-command', 'there is no command with this id');
-      // An answered command stays answered. Its copy only makes the target send the ack again.
-      if (ackOf(command.state) !== undefined) return { id, wire: command.wire, outcome: command.promise };
-      return begin(command);
-    },
-
-    observe(event) {
-      if (isAck(event.type)) {
-        const command = event.cause === undefined ? undefined : followed.get(event.cause);
-        if (command === undefined) return undefined;
-        const observation = observeAck(command, event);
-        // A misrouted ack does not lead to a result either.
-        if (observation.type === 'ack') correlation.push(event);
-        return observation;
-      }
-      const link = correlation.push(event);
-      return link?.role === 'outcome' && followed.has(link.command) ? { type: 'outcome', command: link.command, via: link.via } : undefined;
-    },
-
-    refused({ cause, code, detail }) {
-      const command = typeof cause === 'string' ? followed.get(cause) : undefined;
-      if (command === undefined) return false;
-      // An ack of the target is final, whatever happened to a retry.
-      if (ackOf(command.state) !== undefined || command.state?.type === 'refused') return true;
-      settle(command, {
-        type: 'refused',
-        code: typeof code === 'string' ? code : 'unknown',
-        ...(typeof detail === 'string' ? { detail } : {}),
-      });
-      return true;
-    },
-
-    outcome: (id) => followed.get(id)?.state,
-
-    get pending() {
-      return pending;
-    },
-
-    close() {
-      closed = true;
-      for (const command of followed.values()) if (command.state === undefined) settle(command, { type: 'timeout' });
-    },
-  };
-  return sender;
+  }
 }
 
 function ackOf(state: CommandOutcome | undefined): AepEvent | undefined {
@@ -255,12 +231,6 @@ function ackOf(state: CommandOutcome | undefined): AepEvent | undefined {
 
 function outcomeOf(ack: AepEvent): CommandOutcome {
   if (ack.type === 'control.accepted') return { type: 'accepted', ack };
-  const reason = member(ack.data, 'reason');
-  const detail = member(ack.data, 'detail');
-  return {
-    type: 'rejected',
-    reason: REJECT_REASONS.includes(reason as RejectReason) ? (reason as RejectReason) : undefined,
-    ...(typeof detail === 'string' ? { detail } : {}),
-    ack,
-  };
+  const reason = REJECT_REASONS.find((known) => known === own(ack.data, 'reason'));
+  return { type: 'rejected', reason, ...defined({ detail: ownString(ack.data, 'detail') }), ack };
 }

@@ -6,7 +6,7 @@ export const expected = ['control.rejected', 'control.accepted', 'allow'];
 
 export async function run({ programs: [{ answerable }] }) {
   const seen = [];
-  const wiring = { mint: (draft) => ({ event: draft, json: JSON.stringify(draft) }), emit: ({ event }) => void seen.push(event.type) };
+  const wiring = { createAck: (draft) => ({ event: draft, json: JSON.stringify(draft) }), emit: ({ event }) => void seen.push(event.type) };
   const inbox = answerable(request, (option) => seen.push(option), wiring);
   for (const option of ['perhaps', 'allow']) {
     const event = { ...common, id: option, type: 'control.attention.respond', source: 'aep://d/agent/d', agent: 'd', subject: 'r', data: { answer: { option } } };

@@ -1,9 +1,9 @@
 import { buildEvent, buildWire, manualClock } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 
-import { MAX_COMMANDS } from '../src/correlation.js';
-import { checkAnswer, createCorrelation, createInbox, createRouter, createSender } from '../src/index.js';
+import { MAX_COMMANDS } from '../src/acks.js';
 import { MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../src/router.js';
+import { checkAnswer, createCorrelation, createInbox, createRouter, createSender } from '../src/index.js';
 import { commandOf, CORE, peer, requestOf } from './support.js';
 
 const desk = () => peer({ role: 'consumer' });
@@ -40,7 +40,7 @@ describe('hostile names', () => {
       accepts: CORE,
       owns: () => true,
       decide: () => (decided++, { type: 'accepted' }),
-      mint: () => buildWire({ type: 'control.accepted', data: undefined }),
+      createAck: () => buildWire({ type: 'control.accepted', data: undefined }),
       emit: () => undefined,
       now: clock.now,
       timers: clock,

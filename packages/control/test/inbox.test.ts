@@ -16,7 +16,7 @@ function testTarget(options: Partial<InboxOptions> = {}) {
   const asked: AepEvent[] = [];
   const executed: string[] = [];
   let seq = 0;
-  const mint = (draft: AckDraft | Record<string, unknown>): WireEvent =>
+  const createAck = (draft: AckDraft | Record<string, unknown>): WireEvent =>
     wireEvent({ aep: '0.1', id: `t-${String(seq)}`, time: new Date(clock.now()).toISOString(), source: 'aep://test/agent/a1/session/s1', agent: 'a1', seq: seq++, ...draft } as AepEvent);
   const inbox = createInbox({
     accepts: CORE,
@@ -25,14 +25,14 @@ function testTarget(options: Partial<InboxOptions> = {}) {
       asked.push(command);
       return { type: 'accepted', execute: () => void executed.push(command.id) };
     },
-    mint,
+    createAck,
     emit: (ack) => void sent.push(ack),
     onIncident: (incident) => incidents.push(incident),
     now: clock.now,
     timers: clock,
     ...options,
   });
-  return { inbox, clock, sent, incidents, asked, executed, mint };
+  return { inbox, clock, sent, incidents, asked, executed, createAck };
 }
 
 type TestTarget = ReturnType<typeof testTarget>;
@@ -357,15 +357,15 @@ describe('failures', () => {
 
   it('inbox executes nothing if the ack cannot be created, and decides again for the next copy [C-016]', () => {
     let broken = true;
-    const { mint } = testTarget();
-    const target = testTarget({ mint: (draft) => (broken ? boom() : mint(draft)) });
+    const { createAck } = testTarget();
+    const target = testTarget({ createAck: (draft) => (broken ? boom() : createAck(draft)) });
     const command = commandOf();
     target.inbox.receive(command);
     expect([target.sent, target.executed]).toEqual([[], []]);
     broken = false;
     expect(target.inbox.receive(command)).toBe('decided');
     expect([target.sent.length, target.executed.length]).toEqual([1, 1]);
-    expect(target.incidents.map(({ type }) => type)).toEqual(['mint-failed']);
+    expect(target.incidents.map(({ type }) => type)).toEqual(['ack-failed']);
   });
 
   it.each([

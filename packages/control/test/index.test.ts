@@ -3,9 +3,8 @@ import { describe, expect, it } from 'vitest';
 import * as control from '../src/index.js';
 
 describe('the public surface', () => {
-  it('control has exactly these defaults, codes and reasons', () => {
+  it('control has exactly these defaults and reasons', () => {
     expect(control.DEFAULT_ACK_WINDOW_MS).toBe(10_000);
-    expect(control.CONTROL_ERROR_CODES).toEqual(['not-a-command', 'invalid-command', 'content-above-capture', 'unknown-command', 'too-many-commands', 'closed']);
     expect(control.REJECT_REASONS).toEqual(['unsupported', 'unauthorized', 'busy', 'refused', 'invalid']);
   });
 

@@ -32,16 +32,16 @@ function startRelay(options: RouterOptions = {}) {
   /** A target of one session, in the same process. */
   const target = (decide: (command: AepEvent, emit: (draft: Record<string, unknown>) => WireEvent) => Decision) => {
     let seq = 0;
-    const mint = (draft: AckDraft | Record<string, unknown>): WireEvent =>
+    const createAck = (draft: AckDraft | Record<string, unknown>): WireEvent =>
       wireEvent({ aep: '0.1', id: `t${String(count)}-${String(seq)}`, time: '2026-01-01T00:00:00Z', source: 'aep://test/agent/a1/session/s1', agent: 'a1', session: 's1', seq: seq++, ...draft } as AepEvent);
     const inbox: Inbox = createInbox({
       accepts: CORE,
       owns: (session) => session === 's1',
-      mint,
+      createAck,
       emit: (ack) => void peer.say(ack),
       decide: (command) =>
         decide(command, (draft) => {
-          const wire = mint(draft);
+          const wire = createAck(draft);
           void peer.say(wire);
           return wire;
         }),
@@ -57,7 +57,7 @@ function startRelay(options: RouterOptions = {}) {
         return true;
       },
     });
-    return { ...peer, mint, got };
+    return { ...peer, createAck, got };
   };
 
   const replay = async (session = 's1'): Promise<WireEvent[]> => {
@@ -95,7 +95,7 @@ describe('the loop of a request', () => {
         },
       };
     });
-    target.mint({ type: 'progress.status' });
+    target.createAck({ type: 'progress.status' });
     const { sender, seen, send } = desk(relay);
     await target.say(request);
     const wrong = sender.respond(request.event, { text: 'perhaps' }, { capture: 'full' });
@@ -127,7 +127,7 @@ describe('the loop of a request', () => {
     let executed = 0;
     const target = relay.target(() => ({ type: 'accepted', execute: () => { executed++; } }));
     await target.say(buildWire({ seq: 0, source: 'aep://test/agent/a1/session/s1' }));
-    target.mint({ type: 'progress.status' });
+    target.createAck({ type: 'progress.status' });
     const { sender, seen, send } = desk(relay);
     const { wire, id } = sender.command('control.pause', { session: 's1' });
     await send(wire);

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { CONTROL_ERROR_CODES } from '../src/index.js';
 import { answerable } from './example.js';
+import pins from './pins.json' with { type: 'json' };
 import { commandOf, requestOf } from './support.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -19,7 +19,7 @@ describe('the README', () => {
     const applied: (string | undefined)[] = [];
     const acks: string[] = [];
     const inbox = answerable(request.event, (option) => applied.push(option), {
-      mint: (draft) => buildWire({ data: undefined, ...draft }),
+      createAck: (draft) => buildWire({ data: undefined, ...draft }),
       emit: ({ event }) => void acks.push(event.type),
     });
     const answer = (subject: string, option: string) => inbox.receive(commandOf({ type: 'control.attention.respond', subject, data: { answer: { option } } }));
@@ -30,7 +30,7 @@ describe('the README', () => {
   });
 
   it('README explains every error code', () => {
-    for (const code of CONTROL_ERROR_CODES) expect(readme).toContain(`\`${code}\``);
+    for (const code of pins.codes.ControlErrorCode) expect(readme).toContain(`\`${code}\``);
   });
 
   it('README has at most 8 KB', () => {

@@ -3,7 +3,7 @@ import { buildEvent, manualClock, turn } from '@aepkit/testkit';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
 import { describe, expect, it } from 'vitest';
 
-import { MAX_COMMANDS } from '../src/correlation.js';
+import { MAX_COMMANDS } from '../src/acks.js';
 import { type CommandOutcome, ControlError, createSender, REJECT_REASONS, type Sender, type SenderOptions, type SendRequest } from '../src/index.js';
 import { CORE, requestOf } from './support.js';
 

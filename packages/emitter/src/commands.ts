@@ -67,7 +67,7 @@ export function commandInbox(settings: EmitterSettings, host: CommandHost): Inbo
       const decision = onCommand(command, owned, respond);
       return decision instanceof Promise ? decision.then(prepare) : prepare(decision);
     },
-    mint: (draft) => session(draft.session).makeAck(draft.type, emissionOf(draft)).wire,
+    createAck: (draft) => session(draft.session).makeAck(draft.type, emissionOf(draft)).wire,
     emit: (ack) => session(ack.event.session).offerAck({ wire: ack, bytes: utf8Length(ack.json) }),
     onIncident: ({ error }) => ignoreThrow(() => onTrouble?.({ type: 'command', error })),
     timers: settings.timers,

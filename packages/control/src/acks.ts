@@ -1,5 +1,46 @@
 import { type AepEvent, dedupeKey, isCommand } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
+
+/** Default time for an ack, in milliseconds, if the `hello` of the target does not state one (AEP-0004 §3). */
+export const DEFAULT_ACK_WINDOW_MS = 10_000;
+
+/** Returns the command types that a `hello` lists in `capabilities.control.accepts`, or `undefined` if there is no list. */
+export function acceptsOf(capabilities: unknown): ReadonlySet<string> | undefined {
+  const accepts = own(own(capabilities, 'control'), 'accepts');
+  if (!Array.isArray(accepts)) return undefined;
+  return new Set((accepts as readonly unknown[]).filter((type) => typeof type === 'string'));
+}
+
+/**
+ * Returns the ack window of a `hello` or a roster entry, `control.ack_window_ms`, in whole milliseconds and limited to what a timer can
+ * count. Default {@link DEFAULT_ACK_WINDOW_MS}, also for an invalid value (AEP-0004 §3).
+ *
+ * @param control the `control` object as received
+ */
+export function ackWindowOf(control: unknown): number {
+  const window = own(control, 'ack_window_ms');
+  return typeof window === 'number' && Number.isFinite(window) && window > 0 ? Math.min(Math.ceil(window), MAX_TIMER_MS) : DEFAULT_ACK_WINDOW_MS;
+}
+
+/** Reason of a nack (AEP-0004 §3). Never `timeout`. */
+export type RejectReason = 'unsupported' | 'unauthorized' | 'busy' | 'refused' | 'invalid';
+
+/** Every {@link RejectReason}. */
+export const REJECT_REASONS: readonly RejectReason[] = Object.freeze(['unsupported', 'unauthorized', 'busy', 'refused', 'invalid']);
+
+/**
+ * Result of a command (AEP-0004 §3, §4.2).
+ *
+ * - `accepted`: the target will try. A later Event shows the result.
+ * - `rejected`: the target will not. `reason` is missing if a capture ceiling removed it.
+ * - `refused`: the endpoint did not pass the command on. `code` may be unknown to this version.
+ * - `timeout`: there was no ack in time. The command may still be executed.
+ */
+export type CommandOutcome =
+  | { readonly type: 'accepted'; readonly ack: AepEvent }
+  | { readonly type: 'rejected'; readonly reason: RejectReason | undefined; readonly detail?: string; readonly ack: AepEvent }
+  | { readonly type: 'refused'; readonly code: string; readonly detail?: string }
+  | { readonly type: 'timeout' };
 
 /** Maximum number of remembered commands, and of Events between them and their results. */
 export const MAX_COMMANDS = 1_000;

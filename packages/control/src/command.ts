@@ -1,7 +1,7 @@
 import { type AepEvent, type Capture, captureRank, isCommand, type JsonObject, type JsonValue, type Severity, wireEvent, type WireEvent } from '@aepkit/envelope';
+import { defined, isObject, own } from '@aepkit/envelope/internal';
 import { type FieldSpec, gateData, validatePayload } from '@aepkit/taxonomy';
 
-import { member } from './accepts.js';
 import { ControlError } from './errors.js';
 
 /** Content of a command, besides its type (AEP-0004 §2, §5). */
@@ -27,7 +27,7 @@ export interface CommandRequest {
 }
 
 /** Properties of the sender. */
-export interface DraftContext {
+interface DraftContext {
   readonly source: string;
   readonly agent: string;
   readonly id: string;
@@ -41,28 +41,15 @@ export function draftCommand(type: string, request: CommandRequest, context: Dra
   if (type === 'control.attention.respond' && (request.subject === undefined || request.subject === '')) {
     throw new ControlError('invalid-command', 'subject: expected the id of the request');
   }
-  if (type === 'control.cancel' && member(request.data, 'scope') === 'run' && request.run === undefined) {
+  if (type === 'control.cancel' && own(request.data, 'scope') === 'run' && request.run === undefined) {
     throw new ControlError('invalid-command', 'run: required if the scope is run');
   }
   const capture = captureFor(type, request, context);
   const data = request.data === undefined || capture === 'none' ? undefined : capture === 'redacted' ? redacted(type, request, context) : request.data;
   const { run, subject, cause, severity, traceparent, session } = request;
-  const event: AepEvent = {
-    aep: '0.1',
-    id: context.id,
-    type,
-    ...(subject === undefined ? {} : { subject }),
-    time: context.time,
-    source: context.source,
-    agent: context.agent,
-    session,
-    ...(run === undefined ? {} : { run }),
-    ...(cause === undefined ? {} : { cause }),
-    ...(traceparent === undefined ? {} : { traceparent }),
-    ...(severity === undefined ? {} : { severity }),
-    ...(capture === 'metadata' ? {} : { capture }),
-    ...(data === undefined ? {} : { data }),
-  };
+  const { id, time, source, agent } = context;
+  const attributes = { id, type, subject, time, source, agent, session, run, cause, traceparent, severity };
+  const event = defined({ aep: '0.1', ...attributes, capture: capture === 'metadata' ? undefined : capture, data });
   let wire: WireEvent;
   try {
     wire = wireEvent(event);
@@ -108,6 +95,20 @@ function mapped(object: JsonObject, change: (name: string, value: JsonValue) => 
   return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(name, value)]));
 }
 
-function isObject(value: JsonValue): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+/** Returns the problem of a command's payload, for a nack with the reason `invalid`, or `undefined` (AEP-0004 §5). */
+export function checkCommand(command: AepEvent): string | undefined {
+  const { type, data } = command;
+  const [issue] = validatePayload(command);
+  if (issue !== undefined) return `${issue.path}: ${issue.code}`;
+  if (type === 'control.attention.respond') {
+    if (command.subject === undefined || command.subject === '') return 'subject: expected the id of the request';
+    const answer = own(data, 'answer');
+    if (['option', 'text', 'values'].every((name) => own(answer, name) === undefined)) return 'answer: expected option, text or values';
+  }
+  if (type === 'control.cancel') {
+    const scope = own(data, 'scope');
+    if (scope !== 'run' && scope !== 'session') return 'scope: expected run or session';
+    if (scope === 'run' && command.run === undefined) return 'run: required if the scope is run';
+  }
+  return undefined;
 }
