@@ -1,3 +1,5 @@
+import type { Span } from './rule.js';
+
 /** Replaces a secret. */
 export const SECRET = '[REDACTED:secret]';
 /** Replaces a home folder. */
@@ -34,4 +36,59 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
     at = end;
   }
   return result + text.slice(at);
+}
+
+/** A string without one level of escapes. */
+interface Decoded {
+  readonly text: string;
+  /** A quotation mark as the original writes it. */
+  readonly quote: string;
+  /** Returns the same place in the original. */
+  original(span: Span): Span;
+}
+
+/** Escapes in JSON strings. */
+const JSON_STRING = /\\u([0-9a-fA-F]{4})|\\(["\\/bfnrt])/g;
+/** Escapes of strings, addresses and HTML, colours, invisible characters, and marks and numbers in front of lines. */
+const ANY = /\\u([0-9a-fA-F]{4})|\\(["'`\\/nrt])|%([2-7][0-9a-fA-F])|&(quot|amp|lt|gt|#34|#39);|\u001b\[[\d;]{0,16}[mK]|[\u200b-\u200d\u2060\ufeff]|(?<=\n|^)(?:[+>] ?|[ \t]{0,8}\d{1,6}(?:→|\t))/g;
+const CHARACTERS: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', quot: '"', amp: '&', lt: '<', gt: '>', '#34': '"', '#39': "'" };
+
+/** Decodes the source of a JSON string, or any string. Returns undefined if it contains no escapes. */
+export function decode(text: string, kind: 'json' | 'any'): Decoded | undefined {
+  /** The ends of each escape and of its character in both strings. Colours and the like have no character. */
+  const pieces: { readonly end: number; readonly original: number; readonly length: number }[] = [];
+  let result = '';
+  let at = 0;
+  let quote = '"';
+  for (const match of text.matchAll(kind === 'json' ? JSON_STRING : ANY)) {
+    const [all, unicode, escaped, percent, entity] = match;
+    const code = unicode ?? percent;
+    const character = code === undefined ? (CHARACTERS[escaped ?? entity ?? ''] ?? escaped ?? '') : String.fromCharCode(parseInt(code, 16));
+    if (character === '"') quote = all;
+    result += text.slice(at, match.index) + character;
+    at = match.index + all.length;
+    pieces.push({ end: result.length, original: at, length: character.length });
+  }
+  if (pieces.length === 0) return undefined;
+  const piecesUntil = (place: number): number => {
+    let low = 0;
+    for (let high = pieces.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if ((pieces[middle]?.end ?? 0) <= place) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  };
+  const placeOf = (place: number): number => {
+    const last = pieces[piecesUntil(place) - 1];
+    return last === undefined ? place : last.original + place - last.end;
+  };
+  return {
+    text: result + text.slice(at),
+    quote,
+    original({ start, end }) {
+      const next = pieces[piecesUntil(end - 1)];
+      return { start: placeOf(start), end: next?.end === end && next.length > 0 ? next.original : placeOf(end - 1) + 1 };
+    },
+  };
 }

@@ -1,8 +1,6 @@
-import { decode } from './decode.js';
-import { applyEdits, type Edit, uniteEdits } from './edit.js';
+import { applyEdits, decode, type Edit, uniteEdits } from './edit.js';
 import { JsonReader } from './json-reader.js';
-import type { Rule } from './rule.js';
-import { matchAt, type Span, writtenValue } from './written-value.js';
+import { matchAt, type Rule, type Span, writtenValue } from './rule.js';
 
 /** Rules with the same replacement, grouped by what they need. */
 export interface Step {

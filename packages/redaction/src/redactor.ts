@@ -1,12 +1,21 @@
 import type { JsonValue } from '@aepkit/envelope';
 
-import { homeRules, nameRules } from './configured.js';
 import { applyEdits, HOME, PII, SECRET } from './edit.js';
-import { JsonReader } from './json-reader.js';
 import { findEdits, type Pipeline, type Step } from './find-edits.js';
+import { JsonReader } from './json-reader.js';
 import type { Rule } from './rule.js';
-import { RULES } from './rules.js';
-import { tokenRule, TOKENS } from './rules/tokens.js';
+import { ADDRESSES } from './rules/addresses.js';
+import { COMMANDS } from './rules/commands.js';
+import { NAMED_VALUES } from './rules/named.js';
+import { HOMES, PATH_START, PERSONAL } from './rules/personal.js';
+import { FORMS, tokenRule, TOKENS } from './rules/tokens.js';
+
+/** All rules and their replacements, in the order of AEP-0003 §9.4. */
+export const RULES: readonly { readonly replacement: string; readonly rules: readonly Rule[] }[] = [
+  { replacement: SECRET, rules: [...TOKENS, ...FORMS, ...NAMED_VALUES, ...ADDRESSES, ...COMMANDS] },
+  { replacement: HOME, rules: HOMES },
+  { replacement: PII, rules: PERSONAL },
+];
 
 /** Tokens are longer, and a word alone has no name. */
 const SHORT_WORD = /^(?=.{0,13}$)[A-Za-z_-]*\d{0,6}$/;
@@ -67,4 +76,26 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
       return reader.edits.length === 0 ? value : (JSON.parse(applyEdits(source, reader.edits)) as JsonValue);
     },
   };
+}
+
+const MIN_NAME_LENGTH = 4;
+const MAX_LENGTH = 8192;
+
+/** Returns rules for secret values that the user lists. */
+function nameRules(names: readonly string[]): Rule[] {
+  return rulesFor('configured values', names.map((name) => name.trim()).filter((name) => name.length >= MIN_NAME_LENGTH), '', '');
+}
+
+/** Returns rules for home folders that the user lists. */
+function homeRules(homes: readonly string[]): Rule[] {
+  const folders = homes.map((home) => home.replace(/[\\/]+$/, '')).filter((home) => home.length > 1 && !/^[A-Za-z]:$/.test(home));
+  return rulesFor('configured home folders', folders.flatMap((home) => [home, home.replaceAll('\\', '/')]), PATH_START, String.raw`(?![\w-]|\.\w)`);
+}
+
+/** Returns a rule for all strings, or none if the list is empty. */
+function rulesFor(finds: string, strings: readonly string[], before: string, after: string): Rule[] {
+  if (strings.some((string) => string.length > MAX_LENGTH)) throw new RangeError(`names and homes must have at most ${MAX_LENGTH} characters`);
+  // The longest string comes first.
+  const sources = strings.toSorted((a, b) => b.length - a.length).map((string) => string.replace(/[\\^$.*+?()[\]{}|/-]/g, String.raw`\$&`));
+  return sources.length === 0 ? [] : [{ finds, match: new RegExp(`${before}(?:${sources.join('|')})${after}`, 'g'), secret: [], harmless: [] }];
 }

@@ -13,7 +13,7 @@ interface Examples {
   /** The same command must contain this before the match. */
   readonly command?: RegExp;
   /** Decides about a value that was found. Default: every value is a secret. */
-  readonly accepts?: (value: string, place: Place) => boolean;
+  readonly accepts?: (value: string, place: Context) => boolean;
 }
 
 interface Matched {
@@ -31,9 +31,95 @@ interface Followed {
 }
 
 /** The surroundings of a value, up to 400 characters on each side. */
-export interface Place {
+interface Context {
   /** The text that `match` or `before` matched. */
   readonly match: string;
   readonly before: string;
   readonly after: string;
+}
+
+/** The place of a value in a string. */
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+interface Value extends Span {
+  /** The end with the closing mark. */
+  readonly next: number;
+}
+
+const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?(["'`“‘«])/y;
+const CLOSING: Readonly<Record<string, string>> = { '“': '”', '‘': '’', '«': '»' };
+/** Ends a value without quotes: the next pair of a list, or a mark that ends the text around. */
+const STOP = /(?:[&;,]\s?|\\[nrt])["']?[\w.$-]{1,40}["']?\s?[=:]|["'`](?=[\s,;)}\]:>]|$)|\\+[nrt](?![\w-])|\\+["'`]|<\/?\w/iy;
+const PLAIN = /[\w.+/=~\uE000-]+/y;
+const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
+const CONTINUED = /\\\r?\n/y;
+/** A block of YAML: all lines indented like the first one. */
+const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n[ \t]*(?=\r?\n))*/y;
+/** Joins a value to the next part: `"a" + "b"`, `a: string = "b"`. */
+const JOINT = /[ \t]*(?:(?:\+|\.{1,2}|->|\|\||\?\?|\bor\b|\\\r?\n)[ \t]*(?=["'`])|=[ \t]*(?![=>]))/y;
+const MAX_PARTS = 16;
+
+/** Matches a sticky expression at a place. */
+export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
+  pattern.lastIndex = at;
+  return pattern.exec(text);
+}
+
+/** Returns the value at `at` as shells, code and settings files write it, with all parts that are joined to it. Reads each character once. */
+export function writtenValue(text: string, at: number): Span[] {
+  const block = matchAt(BLOCK, text, at);
+  if (block !== null) return [{ start: text.indexOf('\n', at) + 1 + (block[1] ?? '').length, end: BLOCK.lastIndex }];
+  let part = partAt(text, at);
+  const parts = [part];
+  while (parts.length < MAX_PARTS && part.next > part.start && matchAt(JOINT, text, part.next) !== null) {
+    part = partAt(text, JOINT.lastIndex);
+    parts.push(part);
+  }
+  return parts;
+}
+
+function partAt(text: string, at: number): Value {
+  let mark = matchAt(OPENING, text, at)?.[1];
+  if (mark === undefined) return wordAt(text, at, at);
+  let start = OPENING.lastIndex;
+  if (text.startsWith(mark + mark, start)) {
+    start += 2;
+    mark = mark.repeat(3);
+  }
+  const end = closingAt(text, start, mark);
+  const next = end + (text.startsWith(CLOSING[mark] ?? mark, end) ? mark.length : 0);
+  // A shell reads `"a b"c` as one word.
+  return mark.length === 1 && next > end && /[\w$]/.test(text.charAt(next)) ? wordAt(text, at, next) : { start, end, next };
+}
+
+/** Returns the start of the closing mark. Without one, the value ends with its line. */
+function closingAt(text: string, from: number, mark: string): number {
+  const close = CLOSING[mark] ?? mark;
+  for (let at = from; at < text.length; at += 1) {
+    if (text[at] === '\\') at += 1;
+    else if (text.startsWith(close, at) || (text[at] === '\n' && mark.length === 1)) return at;
+  }
+  return text.length;
+}
+
+/** Reads a value without quotes from `from` on. */
+function wordAt(text: string, start: number, from: number): Value {
+  let at = from;
+  while (at < text.length && !/\s/.test(text.charAt(at))) {
+    const character = text.charAt(at);
+    const skipped = matchAt(PLAIN, text, at) ?? matchAt(CONTINUED, text, at);
+    if (skipped !== null) {
+      at += skipped[0].length;
+      continue;
+    }
+    if ((at > from || character === '\\') && matchAt(STOP, text, at) !== null) break;
+    // `str("a b")`
+    const closing = at > from && /["'`]/.test(character) ? closingAt(text, at + 1, character) : -1;
+    at = closing > 0 && text[closing] === character ? closing + 1 : at + 1;
+  }
+  const end = at - (TRAILING.exec(text.slice(Math.max(from + 1, at - 8), at))?.[0].length ?? 0);
+  return { start, end, next: end };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
 import { createRedactor } from '../src/index.js';
-import { RULES } from '../src/rules.js';
+import { RULES } from '../src/redactor.js';
 import { example } from './examples.js';
 
 const redactor = createRedactor({ names: ['aaaa', 'abab'] });

@@ -1,5 +1,4 @@
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { wireEvent } from '@aepkit/envelope';
+import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
 
 /** What a test wants to differ from the default Event; `undefined` removes a member. */
 export type EventOverrides = Readonly<Record<string, unknown>>;

@@ -1,21 +1,14 @@
-export { manualClock, turn } from './clock.js';
-export { cuttingProxy } from './cutting-proxy.js';
-export { ENDPOINT_REQUESTS, ENDPOINT_VARYING } from './endpoint-requests.js';
 export { buildEvent, buildSession, buildWire } from './events.js';
 export { describeHookEvents, describeRecordEvents } from './hook-events.js';
-export { launch, launchNode } from './process.js';
-export { rawClient } from './raw-client.js';
-export { clientFrame, httpRequest, recordAnswers, upgradeRequest } from './record-answers.js';
+export { launch, launchNode, tempDir } from './process.js';
+export { clientFrame, ENDPOINT_REQUESTS, ENDPOINT_VARYING, httpRequest, recordAnswers, upgradeRequest } from './record-answers.js';
 export { selfSigned } from './self-signed.js';
-export { tempDir } from './temp-dir.js';
-export { watchLog } from './watch-log.js';
+export { cuttingProxy, rawClient } from './sockets.js';
+export { manualClock, turn, watchLog } from './waiting.js';
 
-export type { ManualClock } from './clock.js';
-export type { CuttingProxy } from './cutting-proxy.js';
 export type { EventOverrides } from './events.js';
 export type { RecordedCall, TestedAdapter } from './hook-events.js';
-export type { Exit, Launched, LaunchOptions } from './process.js';
-export type { RawClient } from './raw-client.js';
+export type { Exit, Launched, LaunchOptions, TempDir } from './process.js';
 export type { Step, Varying } from './record-answers.js';
-export type { TempDir } from './temp-dir.js';
-export type { WatchedLog } from './watch-log.js';
+export type { CuttingProxy, RawClient } from './sockets.js';
+export type { ManualClock, WatchedLog } from './waiting.js';

@@ -1,5 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { Wakeup } from '@aepkit/envelope/internal';
 
 /** How to start a program. */
 export interface LaunchOptions {
@@ -61,24 +66,21 @@ export function launch(command: string, options: LaunchOptions = {}): Launched {
   let stdout = '';
   let stderr = '';
   let ended = false;
-  const watchers = new Set<() => void>();
-  const changed = (): void => {
-    for (const watcher of watchers) watcher();
-  };
+  const changed = new Wakeup();
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     stdout += text;
-    changed();
+    changed.wake();
   });
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     stderr += text;
-    changed();
+    changed.wake();
   });
   child.stdin.on('error', () => undefined);
   if (options.input !== undefined) child.stdin.end(options.input);
   const exit = once(child, 'close').then(([code, signal]): Exit => {
     running.delete(child);
     ended = true;
-    changed();
+    changed.wake();
     return { code: code as number | null, signal: signal as NodeJS.Signals | null, stdout, stderr };
   });
   exit.catch(() => undefined);
@@ -87,24 +89,31 @@ export function launch(command: string, options: LaunchOptions = {}): Launched {
     exit,
     stdout: () => stdout,
     stderr: () => stderr,
-    output: (pattern) =>
-      new Promise((resolve, reject) => {
-        const look = (): void => {
-          const match = pattern.exec(stdout) ?? pattern.exec(stderr);
-          if (match !== null) {
-            watchers.delete(look);
-            resolve(match);
-          } else if (ended) {
-            watchers.delete(look);
-            reject(new Error(`ended before its output matched ${String(pattern)}:\n${stdout}\n${stderr}`));
-          }
-        };
-        watchers.add(look);
-        look();
-      }),
+    async output(pattern) {
+      for (;;) {
+        const match = pattern.exec(stdout) ?? pattern.exec(stderr);
+        if (match !== null) return match;
+        if (ended) throw new Error(`ended before its output matched ${String(pattern)}:\n${stdout}\n${stderr}`);
+        await changed.wait();
+      }
+    },
     stop: async (signal = 'SIGTERM') => {
       child.kill(signal);
       return exit;
     },
   };
+}
+
+/** A fresh folder that is removed on `await using` or `remove()`. */
+export interface TempDir extends AsyncDisposable {
+  readonly path: string;
+  file(...parts: string[]): string;
+  remove(): Promise<void>;
+}
+
+/** Makes a {@link TempDir}. */
+export async function tempDir(): Promise<TempDir> {
+  const path = await mkdtemp(join(tmpdir(), 'aepkit-'));
+  const remove = (): Promise<void> => rm(path, { recursive: true, force: true });
+  return { path, file: (...parts) => join(path, ...parts), remove, [Symbol.asyncDispose]: remove };
 }

@@ -1,7 +1,7 @@
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 
 /** Certificate and private key. */
-export interface SelfSigned {
+interface SelfSigned {
   /** PEM. */
   readonly cert: string;
   /** PEM. */

@@ -14,18 +14,11 @@ describe('manualClock', () => {
     expect([clock.now(), clock.pending()]).toEqual([30, 1]);
   });
 
-  it('repeats an interval and stops what is cleared', async () => {
+  it('manualClock does not run a timer that was cleared', async () => {
     const clock = manualClock();
-    let ticks = 0;
-    const interval = clock.setInterval(() => {
-      ticks += 1;
-    }, 10);
-    const never = clock.setTimeout(() => expect.unreachable(), 5);
-    clock.clearTimeout(never);
+    clock.clearTimeout(clock.setTimeout(() => expect.unreachable(), 5));
+    expect(clock.pending()).toBe(0);
     await clock.advance(35);
-    clock.clearInterval(interval);
-    await clock.advance(100);
-    expect([ticks, clock.pending()]).toEqual([3, 0]);
   });
 
   it('lets promises run between two timers, and runs timers that timers make', async () => {
