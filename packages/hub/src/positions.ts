@@ -6,6 +6,10 @@ import type { SourcePosition } from './delivery.js';
 
 /** Maximum number of further sources for one session name. */
 const MAX_SOURCES = 64;
+/** Sessions above `cap` that are tolerated until the silent ones are removed together. An LRU cache would slow each delivery. */
+const SLACK = 64;
+
+const latestFirst = (a: SessionEntry, b: SessionEntry): number => b.stamp - a.stamp;
 
 interface SessionEntry {
   readonly sub: string;
@@ -25,7 +29,7 @@ interface SessionEntry {
  */
 export class DeliveredPositions {
   readonly #cap: number;
-  readonly #bySubscription = new Map<string, BoundedMap<SessionEntry>>();
+  readonly #bySubscription = new Map<string, Map<string, SessionEntry>>();
   #stamp = 0;
   // The next Event usually belongs to the same session and subscription.
   #entry: SessionEntry | undefined;
@@ -37,7 +41,7 @@ export class DeliveredPositions {
   /** Records the highest position of each `(source, session)` that was written for a subscription. */
   note(sub: string, latest: readonly SourcePosition[]): void {
     for (const position of latest) {
-      if (this.#entry?.sub !== sub || this.#entry.session !== position.session) this.#entry = this.#touch(sub, position);
+      if (this.#entry?.sub !== sub || this.#entry.session !== position.session) this.#entry = this.#entryOf(sub, position);
       this.#entry.stamp = ++this.#stamp;
       raise(this.#entry, position);
     }
@@ -53,18 +57,23 @@ export class DeliveredPositions {
    * names only the session.
    */
   list(): readonly DeliveredPosition[] {
-    const entries = [...this.#bySubscription.values()].flatMap((sessions) => [...sessions.values()]).sort((a, b) => b.stamp - a.stamp);
+    const entries = [...this.#bySubscription.values()].flatMap((sessions) => [...sessions.values()]).sort(latestFirst);
     return entries.slice(0, this.#cap).map((entry) => {
       const [{ epoch, seq } = entry] = [entry, ...(entry.others?.values() ?? [])].sort(comparePositions);
       return { sub: entry.sub, session: entry.session, epoch, seq };
     });
   }
 
-  #touch(sub: string, { session, source, epoch, seq }: SourcePosition): SessionEntry {
+  #entryOf(sub: string, { session, source, epoch, seq }: SourcePosition): SessionEntry {
     let sessions = this.#bySubscription.get(sub);
-    if (sessions === undefined) this.#bySubscription.set(sub, (sessions = new BoundedMap(this.#cap)));
-    let entry = sessions.touch(session);
-    if (entry === undefined) sessions.set(session, (entry = { sub, session, source, epoch, seq, stamp: 0, others: undefined }));
+    if (sessions === undefined) this.#bySubscription.set(sub, (sessions = new Map<string, SessionEntry>()));
+    const known = sessions.get(session);
+    if (known !== undefined) return known;
+    if (sessions.size >= this.#cap + SLACK) {
+      for (const silent of [...sessions.values()].sort(latestFirst).slice(this.#cap)) sessions.delete(silent.session);
+    }
+    const entry = { sub, session, source, epoch, seq, stamp: 0, others: undefined };
+    sessions.set(session, entry);
     return entry;
   }
 }

@@ -132,16 +132,18 @@ function childOf<T>(parent: Node<T>, key: string): Node<T> {
 
 /** Visits the node of each pattern that matches a type (§2.1). Passes each node at most once, so the cost never exceeds their number. */
 function visitPatterns<T>(root: Node<T>, type: string, visit: (node: Node<T> | undefined) => void): void {
-  let nodes: (Node<T> | undefined)[] = [root];
-  for (const segment of type.split('.')) {
-    const next = [];
-    for (const node of nodes) {
-      if (node?.children === undefined) continue;
-      // A final `.*` needs at least one more segment, which is this one (S-O1).
-      visit(node.children.get(REST));
-      next.push(node.children.get('*'), segment === '*' ? undefined : node.children.get(segment));
-    }
-    nodes = next;
+  const waiting = [{ node: root, from: 0 }];
+  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    const { node, from } = next;
+    if (from > type.length) visit(node);
+    if (from > type.length || node.children === undefined) continue;
+    const dot = type.indexOf('.', from);
+    const end = dot < 0 ? type.length : dot;
+    // A final `.*` needs at least one more segment, which is this one (S-O1).
+    visit(node.children.get(REST));
+    const exact = node.children.get(type.slice(from, end));
+    const any = node.children.get('*');
+    if (exact !== undefined) waiting.push({ node: exact, from: end + 1 });
+    if (any !== undefined && any !== exact) waiting.push({ node: any, from: end + 1 });
   }
-  nodes.forEach(visit);
 }

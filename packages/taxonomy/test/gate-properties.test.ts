@@ -38,36 +38,29 @@ function wires(member: typeof likeSchema): fc.Arbitrary<WireEvent> {
 }
 
 const ceiling = fc.constantFrom(...LEVELS);
+/** Creating the cases takes much longer than checking them, so the tests share them. */
+const CASES = fc.sample(fc.tuple(wires(likeSchema), ceiling, ceiling), RUNS);
 
 describe('gate, on any Event', () => {
   it('gate agrees with a second implementation that follows the annotations [T-028, T-031, T-032, T-033, B-139, B-145]', () => {
-    fc.assert(
-      fc.property(wires(likeSchema), ceiling, (wire, level) => {
-        expect(gate(wire, level).event).toEqual(lowerPlainly(wire.event, level));
-      }),
-      RUNS,
-    );
+    for (const [wire, level] of CASES) {
+      expect(gate(wire, level).event).toEqual(lowerPlainly(wire.event, level));
+    }
   });
 
   it('gate returns text and Event that agree', () => {
-    fc.assert(
-      fc.property(wires(likeSchema), ceiling, (wire, level) => {
-        const gated = gate(wire, level);
-        expect(JSON.parse(gated.json)).toEqual(gated.event);
-        expect(parseEvent(gated.json)).toEqual(gated);
-      }),
-      RUNS,
-    );
+    for (const [wire, level] of CASES) {
+      const gated = gate(wire, level);
+      expect(JSON.parse(gated.json)).toEqual(gated.event);
+      expect(parseEvent(gated.json)).toEqual(gated);
+    }
   });
 
   it('gate returns the same object, or another text', () => {
-    fc.assert(
-      fc.property(wires(likeSchema), ceiling, (wire, level) => {
-        const gated = gate(wire, level);
-        expect(gated === wire).toBe(gated.json === wire.json);
-      }),
-      RUNS,
-    );
+    for (const [wire, level] of CASES) {
+      const gated = gate(wire, level);
+      expect(gated === wire).toBe(gated.json === wire.json);
+    }
   });
 
   it('gate keeps the text of everything that stays exactly as it was [B-210]', () => {
@@ -85,36 +78,27 @@ describe('gate, on any Event', () => {
   });
 
   it('gate changes no attribute except capture, and never raises that [E-003, E-058, E-099, B-005, B-140]', () => {
-    fc.assert(
-      fc.property(wires(likeSchema), ceiling, (wire, level) => {
-        const { data: _before, capture: from = 'metadata', ...attributes } = wire.event;
-        const { data: _after, capture: to = 'metadata', ...left } = gate(wire, level).event;
-        expect(left).toEqual(attributes);
-        expect(LEVELS.indexOf(to)).toBeLessThanOrEqual(LEVELS.indexOf(from));
-        expect(LEVELS.indexOf(to)).toBeLessThanOrEqual(LEVELS.indexOf(level));
-      }),
-      RUNS,
-    );
+    for (const [wire, level] of CASES) {
+      const { data: _before, capture: from = 'metadata', ...attributes } = wire.event;
+      const { data: _after, capture: to = 'metadata', ...left } = gate(wire, level).event;
+      expect(left).toEqual(attributes);
+      expect(LEVELS.indexOf(to)).toBeLessThanOrEqual(LEVELS.indexOf(from));
+      expect(LEVELS.indexOf(to)).toBeLessThanOrEqual(LEVELS.indexOf(level));
+    }
   });
 
   it('gate changes nothing when called a second time', () => {
-    fc.assert(
-      fc.property(wires(likeSchema), ceiling, (wire, level) => {
-        const once = gate(wire, level);
-        expect(gate(once, level)).toBe(once);
-      }),
-      RUNS,
-    );
+    for (const [wire, level] of CASES) {
+      const once = gate(wire, level);
+      expect(gate(once, level)).toBe(once);
+    }
   });
 
   it('gate returns the same text over any number of relays, also if full becomes metadata [B-142]', () => {
-    fc.assert(
-      fc.property(wires(likeSchema), ceiling, ceiling, (wire, first, second) => {
-        const low = LEVELS.indexOf(first) < LEVELS.indexOf(second) ? first : second;
-        const landsLower = wire.event.capture === 'full' && low === 'redacted';
-        expect(gate(gate(wire, first), second).json).toBe(gate(wire, landsLower ? 'metadata' : low).json);
-      }),
-      RUNS,
-    );
+    for (const [wire, first, second] of CASES) {
+      const low = LEVELS.indexOf(first) < LEVELS.indexOf(second) ? first : second;
+      const landsLower = wire.event.capture === 'full' && low === 'redacted';
+      expect(gate(gate(wire, first), second).json).toBe(gate(wire, landsLower ? 'metadata' : low).json);
+    }
   });
 });
