@@ -18,7 +18,7 @@ export type Decision =
   /**
    * The target will try. `execute` runs once, after the ack was sent. The Events that it emits name the command or the ack as their cause.
    *
-   * `confirm` is called in the tick of the ack. It can return a rejection if the decision is no longer right, for example because somebody else
+   * `confirm` is called in the tick of the ack. It can return a rejection if the decision is no longer right, for example because another client
    * has answered the request.
    */
   | { readonly type: 'accepted'; readonly confirm?: () => Rejection | undefined; readonly execute?: (ack: WireEvent) => void | Promise<void> }
@@ -227,7 +227,8 @@ export class Inbox {
     const draft = { type: `control.${decision.type}` as const, session: command.session ?? '', cause: command.id };
     if (capture === 'none') return { ...draft, capture };
     if (decision.type === 'accepted') return draft;
-    const { reason } = decision;
+    // Callers without TypeScript may leave the reason out.
+    const { reason = 'refused' } = decision as { readonly reason?: RejectReason };
     const text = captureRank(capture) < captureRank('redacted') ? undefined : decision.detail;
     const detail = text === undefined || capture === 'full' ? text : redact?.(text);
     return detail === undefined ? { ...draft, data: { reason } } : { ...draft, capture, data: { reason, detail } };

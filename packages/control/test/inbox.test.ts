@@ -402,7 +402,7 @@ describe('the detail of a nack', () => {
     ['full', undefined, 'full', 'hunter2'],
     ['redacted', (): string => '***', 'redacted', '***'],
     ['metadata', (): string => '***', undefined, undefined],
-  ] as const)('at ceiling %s is what that level allows [C-015]', (capture, redact, level, detail) => {
+  ] as const)('a nack at ceiling %s contains only what that level allows [C-015]', (capture, redact, level, detail) => {
     const target = testTarget({ decide, ...(capture === undefined ? {} : { capture }), ...(redact === undefined ? {} : { redact }) });
     target.inbox.receive(commandOf());
     expect(target.sent[0]?.event.capture).toBe(level);

@@ -119,6 +119,6 @@ function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
  */
 export function oneLine(text: string): string {
   const trimmed = text.trim();
-  // The look-behind allows one attempt per run of blanks, which keeps the time linear.
+  // The lookbehind allows one attempt per run of blanks, which keeps the time linear.
   return trimmed.includes('\n') || trimmed.includes('\r') ? trimmed.replaceAll(/(?<![ \t])[ \t]*[\r\n][ \t\r\n]*/g, '') : trimmed;
 }

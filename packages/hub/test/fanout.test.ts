@@ -123,7 +123,7 @@ describe('fan-out', () => {
 });
 
 describe('a ceiling', () => {
-  it('of a consumer limits its subscriptions, live and replayed, whatever they ask for [B-139]', async () => {
+  it('the ceiling of a consumer limits its subscriptions, live and replayed, whatever they ask for [B-139]', async () => {
     const endpoint = testEndpoint();
     const sinks = [undefined, 'none', 'full'].map((capture) => {
       const sink = new TestSink();

@@ -126,7 +126,7 @@ export class JsonReader {
         if (end <= item.start) continue;
         if (item.start < start && end < item.end && !this.#text.slice(item.start, item.end).includes('\\')) this.edits.push({ start, end, text: edit.text });
         else this.#hide(item);
-        // The edit may go on in the next item.
+        // The edit may continue in the next item.
         if (end > item.end) break;
       }
     }

@@ -214,7 +214,7 @@ describe('subscription.cancelled', () => {
 });
 
 describe('subscription.expired', () => {
-  it('producer ends a subscription when its lifetime is over [S-074, S-075, S-076, S-051]', async () => {
+  it('producer ends a subscription when its lifetime has ended [S-074, S-075, S-076, S-051]', async () => {
     const { peer, producer, publish, clock } = rig({ lifetimeMs: 1_000 });
     const one = peer().open();
     const id = one.subscribe({ types: '*' });

@@ -56,7 +56,7 @@ interface Lowering {
 /** Edits the text of an Event. Without a tree, all of `data` is removed. Without `capture`, the Event keeps its level. */
 function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: number, capture?: Capture): WireEvent {
   const editor = new JsonEditor(json);
-  let lowered = capture === undefined ? event : { ...event, capture };
+  let data: JsonObject | undefined;
   try {
     editor.filter('{', (name) => {
       if (name === 'capture' && capture !== undefined) editor.replace(`"${capture}"`);
@@ -64,7 +64,7 @@ function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: num
       if (tree === undefined) return false;
       const start = editor.result().length;
       lowerMembers({ editor, event, rank, degrade: capture !== undefined }, tree, event.data, 0);
-      lowered = { ...lowered, data: JSON.parse(editor.result().slice(start)) as JsonObject };
+      data = JSON.parse(editor.result().slice(start)) as JsonObject;
       return true;
     });
   } catch {
@@ -72,8 +72,9 @@ function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: num
   }
   // Without `capture` an Event is at `metadata`, so another level has to be written.
   if (capture === 'none' && own(event, 'capture') === undefined) editor.append('capture', '"none"');
+  const lowered = data === undefined ? withoutData(event) : { ...event, data };
   // `received` may contain content above the ceiling, so it is left out.
-  return { event: tree === undefined ? withoutData(lowered) : lowered, json: editor.result() };
+  return { event: capture === undefined ? lowered : { ...lowered, capture }, json: editor.result() };
 }
 
 function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {

@@ -313,6 +313,11 @@ describe('gate, on the text', () => {
     expect(JSON.stringify(gated)).not.toContain('SECRET');
   });
 
+  it('gate returns no data that is missing in the text', () => {
+    const parsed = event('run.started', { capture: 'full', data: { prompt: 'SECRET' } });
+    expect(gate({ event: parsed, json: '{"capture":"full"}' }, 'metadata').event.data).toBeUndefined();
+  });
+
   it.each(['', '[]', '{', '{"a"', '{"a":', '{"a":1', '{"a":1,', '{"a":"x', '{"a":[1', '{"capture":"full","data":"text"}', '{"a":1;"b":2}', '{"data":{"tool":1', '{a:1}', '{"a":}'])(
     'gate throws if the text does not belong to the Event: %s',
     (json) => {

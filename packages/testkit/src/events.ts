@@ -1,6 +1,6 @@
 import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
 
-/** What a test wants to differ from the default Event; `undefined` removes a member. */
+/** Members that differ from the default Event. `undefined` removes a member. */
 export type EventOverrides = Readonly<Record<string, unknown>>;
 
 let counter = 0;

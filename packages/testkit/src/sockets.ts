@@ -13,7 +13,7 @@ export interface RawClient {
   end(): void;
   /** Waits until what was received matches; rejects when the peer closes first. A function in place of a pattern says `null` for "not yet". */
   until<T = RegExpExecArray>(pattern: { exec(text: string): T | null }): Promise<T>;
-  /** Waits for the end of the connection and gives everything received. */
+  /** Waits for the end of the connection and returns everything received. */
   closed(): Promise<string>;
   /** Stops reading: the kernel's buffers fill, then the peer's. */
   stall(): void;

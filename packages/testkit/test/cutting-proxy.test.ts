@@ -18,7 +18,7 @@ async function sender(text: string, pieces: number): Promise<{ port: number; clo
 }
 
 describe('cuttingProxy', () => {
-  it.each([1, 7, 24])('cuts right behind the marker that is due, sent in %i pieces', async (pieces) => {
+  it.each([1, 7, 24])('cuts right after the marker that is due, sent in %i pieces', async (pieces) => {
     const server = await sender('one;;two;;three;;four;;', pieces);
     const proxy = await cuttingProxy(server.port, ';;', 2);
     expect(await (await rawClient(proxy.port)).closed()).toBe('one;;two;;');

@@ -11,7 +11,7 @@ async function run(source: string, use: (script: string) => Promise<void>): Prom
 }
 
 describe('launchNode', () => {
-  it('gives output, code and what was written to standard input', () =>
+  it('returns output, code and what was written to standard input', () =>
     run('for await (const chunk of process.stdin) process.stdout.write(chunk); console.error("done"); process.exitCode = 3;', async (script) => {
       expect(await launchNode(script, { input: 'hello' }).exit).toEqual({ code: 3, signal: null, stdout: 'hello', stderr: 'done\n' });
     }));

@@ -7,7 +7,7 @@ import { cut, type KeyedPosition, keyOf, quoted, type RequestState, sessionOf, t
 
 const LATER: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
 
-/** Checks that an attention Event names its request, whoever sent it (AEP-0002 §7.1, AEP-0004 §6). */
+/** Checks that an attention Event names its request, from any source (AEP-0002 §7.1, AEP-0004 §6). */
 export function checkAttentionLinks(finding: Finding): void {
   const { event } = finding;
   const later = LATER.has(event.type) || event.type === 'attention.routed';

@@ -10,7 +10,7 @@ import { cut, fingerprint, type KeyedPosition, keyOf, type KnownEvent, sessionOf
  * Checks rules that concern several Events: order, ends, requests to people, answers to forms, and acks (AEP-0001 §7.4, AEP-0002 §2.5 and §7,
  * AEP-0004 §3). Parse the Events before. For single payloads, see {@link validatePayload} and {@link checkEmission}.
  *
- * An Event that is sent again is no problem if it equals the first copy as a JSON value. Sessions are identified by `(source, session)`. A check is
+ * An Event that is sent again is valid if it equals the first copy as a JSON value. Sessions are identified by `(source, session)`. A check is
  * skipped if it needs an Event that is not in the stream.
  *
  * Memory is limited, see {@link StreamOptions}. Throws RangeError or TypeError for invalid options.
