@@ -44,7 +44,7 @@ interface Bench {
 
 async function bench(use: (it: Bench) => Promise<void>, parts: Partial<ApprovalsParts> & { ceiling?: Capture } = {}): Promise<void> {
   await using dir = await tempDir();
-  const history = await openHistory({ path: dir.file('history.sqlite'), buffer: 1_000, writer: 'inline' });
+  const history = await openHistory({ path: dir.file('history.sqlite'), buffer: 1_000 });
   const { ceiling, ...more } = parts;
   const clock = manualClock();
   const log: EventLog = {

@@ -31,7 +31,7 @@ function intakeOf(history: Pick<History, 'events' | 'sessions' | 'append'> & Par
 
 async function withHistory(use: (history: History) => Promise<void>): Promise<void> {
   await using dir = await tempDir();
-  const history = await openHistory({ path: dir.file('history.sqlite'), buffer: 1_000_000, writer: 'inline' });
+  const history = await openHistory({ path: dir.file('history.sqlite'), buffer: 1_000_000 });
   try {
     await use(history);
   } finally {

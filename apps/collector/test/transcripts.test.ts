@@ -52,7 +52,7 @@ async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, 
   vi.stubEnv(variable, dir.path);
   const past = dir.file(folder);
   cpSync(recordingsOf(adapter.agent), past, { recursive: true });
-  const history = await openHistory({ path: dir.file('history.sqlite'), writer: 'inline' });
+  const history = await openHistory({ path: dir.file('history.sqlite') });
   const options = { host: 'box', ceiling: 'redacted' } as const;
   const ingest = async (events: readonly WireEvent[]) => ({ admissions: await history.append(events) });
   const intake = createIntake({ adapters: new Map([[adapter.agent, adapter.create(options)]]), history, hub: { ingest } });

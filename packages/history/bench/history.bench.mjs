@@ -78,14 +78,14 @@ for (const sessions of size([1, 16, 100], [16])) {
   const bodies = makeBodies(sessions);
   const best = new Map();
   for (let round = 0; round < ROUNDS; round += 1) {
-    for (const kind of ['bare', 'worker', 'inline']) {
+    for (const kind of ['bare', 'worker']) {
       const result = await ingest(kind, sessions, bodies);
       if (result.ms < (best.get(kind)?.ms ?? Infinity)) best.set(kind, result);
     }
   }
   const bare = best.get('bare');
   say(`ingest, ${BATCH} per batch, ${sessions} sessions taking turns: bare ${us(bare.ms, EVENTS)}`);
-  for (const kind of ['worker', 'inline']) {
+  for (const kind of ['worker']) {
     const { ms, utilization, cpuMs } = best.get(kind);
     const busy = `main thread ${(utilization * 100).toFixed(0)} % busy, processor ${us(cpuMs, EVENTS)}`;
     row(`append of 100 over bare HTTP, ${kind}, ${sessions} sessions, of the limit`, bare.ms / ms, { note: `${us(ms, EVENTS)}, ${busy}` });

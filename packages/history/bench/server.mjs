@@ -1,10 +1,10 @@
-// One way to take NDJSON by POST: `bare` parses each line and forgets it; `worker` and `inline` keep it.
+// One way to take NDJSON by POST: `bare` parses each line and forgets it; `worker` stores it.
 import { createServer } from 'node:http';
 import { parseEvent } from '@aepkit/envelope';
 import { openHistory } from '../dist/index.js';
 
 const [kind, path] = process.argv.slice(2);
-const history = kind === 'bare' ? undefined : await openHistory({ path, writer: kind });
+const history = kind === 'bare' ? undefined : await openHistory({ path });
 const started = performance.eventLoopUtilization();
 
 const server = createServer((request, response) => {

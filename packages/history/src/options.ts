@@ -20,8 +20,6 @@ export interface HistoryOptions {
    * sync of the disk per commit.
    */
   readonly synchronous?: 'NORMAL' | 'FULL';
-  /** `worker` (default): commits run in their own thread. `inline`: in the calling thread, for programs bundled into one file. */
-  readonly writer?: 'worker' | 'inline';
   /** Maximum size of the database file. Appends that would exceed it are `unavailable`. At least 1 MiB. Default: no limit. */
   readonly maxBytes?: number;
 }
@@ -31,19 +29,17 @@ export type ResolvedOptions = Required<HistoryOptions>;
 
 /** Checks the options and fills in defaults. Throws RangeError or TypeError. */
 export function resolveOptions(options: HistoryOptions): ResolvedOptions {
-  const { path, buffer = DEFAULT_BUFFER_EVENTS, sessions = DEFAULT_SESSIONS, synchronous = 'NORMAL', writer = 'worker', maxBytes = Infinity } = options;
+  const { path, buffer = DEFAULT_BUFFER_EVENTS, sessions = DEFAULT_SESSIONS, synchronous = 'NORMAL', maxBytes = Infinity } = options;
   // SQLite reads these as "no file" and as a file in another place.
   if (typeof path !== 'string' || path === '' || path === ':memory:' || path.startsWith('file:') || path.includes('\0')) {
     throw new TypeError('path must be the name of a file');
   }
   if (!['NORMAL', 'FULL'].includes(synchronous)) throw new RangeError('synchronous must be NORMAL or FULL');
-  if (!['worker', 'inline'].includes(writer)) throw new RangeError('writer must be worker or inline');
   return {
     path,
     buffer: checkLimit('buffer', buffer),
     sessions: checkLimit('sessions', sessions),
     synchronous,
-    writer,
     maxBytes: checkLimit('maxBytes', maxBytes, LEAST_MAX_BYTES),
   };
 }

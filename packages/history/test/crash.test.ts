@@ -36,7 +36,7 @@ it('keeps every acknowledged batch whole and once, with the same tables as a reb
     expect(stderr.replace(/.*(?:Experimental|trace-warnings).*\n/g, '')).toBe('');
     for (const line of stdout.split('\n').slice(0, -1)) acknowledged.add(line);
 
-    const history = await openHistory({ path, buffer: 50, writer: 'inline' });
+    const history = await openHistory({ path, buffer: 50 });
     const kept = await keptBatches(history, `round-${round}`);
     for (const line of stdout.split('\n').slice(0, -1)) {
       expect(kept.has(line), line).toBe(true);
@@ -49,7 +49,7 @@ it('keeps every acknowledged batch whole and once, with the same tables as a reb
     expect(served.filter((step) => step.type === 'event')).toHaveLength(Math.min(total, 50));
     await history.close();
   }
-  const history = await openHistory({ path, writer: 'inline' });
+  const history = await openHistory({ path });
   const kept = await keptBatches(history);
   for (const batch of acknowledged) expect(kept.has(batch), batch).toBe(true);
   await history.caughtUp();
@@ -60,7 +60,7 @@ it('keeps every acknowledged batch whole and once, with the same tables as a reb
   const tables = (): unknown => ['* FROM calls', '* FROM turns', 'session, json FROM activities'].map((rows) => db.prepare(`SELECT ${rows}`).all());
   const afterCrashes = tables();
   db.exec('DELETE FROM calls; DELETE FROM turns; DELETE FROM activities; UPDATE state SET activities = 0');
-  const rebuilt = await openHistory({ path, writer: 'inline' });
+  const rebuilt = await openHistory({ path });
   await rebuilt.caughtUp();
   await rebuilt.close();
   expect(tables()).toEqual(afterCrashes);

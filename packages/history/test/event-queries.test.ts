@@ -3,7 +3,7 @@ import type { EventQuery, History } from '../src/index.js';
 import { at, command, query, testStore, type TestStore } from './support.js';
 
 async function filled(): Promise<TestStore> {
-  const store = await testStore({ writer: 'inline', buffer: 2 });
+  const store = await testStore({ buffer: 2 });
   await store.history.append([
     command('s1', { id: 'early' }),
     at(2, { id: 'a2', time: '2026-01-01T10:00:02Z' }),
@@ -67,14 +67,14 @@ describe('events', () => {
   });
 
   it('merges the sources of one name', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     for (const source of [1, 2, 3]) await store.history.append([0, 1, 2].map((seq) => at(seq, { id: `${source}:${seq}`, source: `aep://test/${source}` })));
     expect(await ids(store.history, { session: 's1' })).toBe('1:0 2:0 3:0 1:1 2:1 3:1 1:2 2:2 3:2');
     expect(await ids(store.history, { session: 's1', source: 'aep://test/2', order: 'descending' })).toBe('2:2 2:1 2:0');
   });
 
   it('can be left in the middle, and looks at long stretches step by step', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     for (let first = 0; first < 3000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
     let seen = 0;
     for await (const event of store.history.events({ session: 's1' })) {
@@ -102,7 +102,7 @@ describe('has', () => {
 });
 
 it('gaps says when Events of a session are missing, and how many', async () => {
-  await using store = await testStore({ writer: 'inline' });
+  await using store = await testStore();
   const second = (seconds: number): string => new Date(Date.UTC(2026, 0, 1, 10, 0, seconds)).toISOString();
   await store.history.append([0, 1, 5, 6, 8].map((seq) => at(seq, { id: `g${String(seq)}`, time: second(seq) })));
   const time = (seconds: number): number => Date.parse(second(seconds));

@@ -1,7 +1,7 @@
 import type { WireEvent } from '@aepkit/envelope';
 import type { CommittedBatch } from '@aepkit/hub';
 import { describe, expect, it } from 'vitest';
-import type { Engine } from '../src/engine.js';
+import type { Engine } from '../src/worker-engine.js';
 import { HistoryError } from '../src/errors.js';
 import { GroupCommit } from '../src/group-commit.js';
 import type { Failure, Group, Outcome } from '../src/group.js';

@@ -177,7 +177,7 @@ it('keeps names apart, whatever they are, and writes nowhere but beside its file
 });
 
 it('forgets sources and sessions that are many or have endless names, and still knows them', async () => {
-  await using store = await testStore({ writer: 'inline', buffer: 2 });
+  await using store = await testStore({ buffer: 2 });
   const name = (index: number): string => `${String(index)}-${'n'.repeat(100_000)}`;
   const events = (seq: number, from: number, to: number): WireEvent[] =>
     Array.from({ length: to - from }, (_, index) => at(seq, { session: name(from + index), source: `aep://test/${name(from + index)}` }));
@@ -193,7 +193,7 @@ it('forgets sources and sessions that are many or have endless names, and still 
 });
 
 it('reads own properties only', async () => {
-  await using store = await testStore({ writer: 'inline' });
+  await using store = await testStore();
   const prototype = Object.prototype as unknown as Record<string, unknown>;
   try {
     Object.assign(prototype, { session: 's1', seq: 7, epoch: 9 });

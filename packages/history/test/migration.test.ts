@@ -123,7 +123,7 @@ it('a store is complete, old or upgraded, after any statement of an upgrade at w
     done = exit.stdout === 'done\n';
     expect(exit.signal).toBe(done ? null : 'SIGKILL');
     versions.add(inFile(path, 'PRAGMA user_version')[0]?.user_version);
-    const history = await openHistory({ path, buffer: 3, writer: 'inline' });
+    const history = await openHistory({ path, buffer: 3 });
     for (const question of ['sessions', 's1 0:0']) expect(await ask(history, question)).toEqual(ANSWERS_1[question]);
     await history.close();
     const copies = readdirSync(dirname(path)).filter((name) => name.includes('.bak'));

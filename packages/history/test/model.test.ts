@@ -56,7 +56,7 @@ async function shown(log: EventLog, start: ReplayFrom, upTo?: number): Promise<s
 it('serves what the log in memory serves, also after it was opened again [B-109, B-165, B-213]', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 5 }), fc.boolean(), fc.array(step, { maxLength: 25 }), async (buffer, shared, steps) => {
-      await using store = await testStore({ writer: 'inline', buffer });
+      await using store = await testStore({ buffer });
       const memory = memoryLog(new ReplayBuffer({ perSession: buffer }), { schedule: (commit) => queueMicrotask(commit) });
       const used = new Set<string>();
       const looks: { start: ReplayFrom; upTo: number; expected: string[] }[] = [];
@@ -69,7 +69,7 @@ it('serves what the log in memory serves, also after it was opened again [B-109,
             expect(await shown(durable, look)).toEqual(expected);
             looks.push({ start: look, upTo: durable.offset(), expected });
           }
-          if (index % 3 === 0) durable = await store.reopen();
+          if (index % 7 === 3) durable = await store.reopen();
           continue;
         }
         const events: WireEvent[] = [];

@@ -18,7 +18,7 @@ const ODD_TEXTS: readonly string[] = [
   `{"id":"wide","seq":3,${HEAD},"data":{"x":"é😀\u2028\u007f漢"}}`,
 ];
 
-describe.each<Partial<HistoryOptions>>([{ writer: 'worker' }, { writer: 'inline' }, { synchronous: 'FULL' }])('a store with %o', (options) => {
+describe.each<Partial<HistoryOptions>>([{}, { synchronous: 'FULL' }])('a store with %o', (options) => {
   it('gives back every text byte for byte, also after it was opened again', async () => {
     await using store = await testStore(options);
     const wires = ODD_TEXTS.map((text) => parseEvent(text));

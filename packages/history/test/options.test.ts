@@ -10,7 +10,6 @@ describe('options', () => {
       buffer: 10_000,
       sessions: 1000,
       synchronous: 'NORMAL',
-      writer: 'worker',
       maxBytes: Infinity,
     });
   });
@@ -22,7 +21,6 @@ describe('options', () => {
     { sessions: 0 },
     { maxBytes: 1024 ** 2 - 1 },
     { synchronous: 'OFF' },
-    { writer: 'process' },
   ])('openHistory rejects %o', async (bad) => {
     await expect(openHistory({ path: '/nonexistent/history.db', ...bad } as HistoryOptions)).rejects.toThrow(RangeError);
   });

@@ -4,7 +4,7 @@ import { at, command, replay, testStore, told } from './support.js';
 const OTHER = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
 
 it('replayLog returns the Events between two offsets in the order of the log', async () => {
-  await using store = await testStore({ writer: 'inline', buffer: 2 });
+  await using store = await testStore({ buffer: 2 });
   await store.history.append([at(0), at(1)]);
   const older = store.history.offset();
   await store.history.append([at(5), at(3, OTHER), at(4), command(), at(6)]);
@@ -15,7 +15,7 @@ it('replayLog returns the Events between two offsets in the order of the log', a
 });
 
 it('replayLog returns Events older than the buffer, but no late, duplicate or unanchored ones', async () => {
-  await using store = await testStore({ writer: 'inline', buffer: 2 });
+  await using store = await testStore({ buffer: 2 });
   const first = at(5);
   await store.history.append([first, at(6), at(7), at(8)]);
   expect(await store.history.append([at(4), first, command('nobody')])).toEqual(['late', 'duplicate', 'unbuffered']);
@@ -23,7 +23,7 @@ it('replayLog returns Events older than the buffer, but no late, duplicate or un
 });
 
 it('reads long stretches that nobody wants step by step', async () => {
-  await using store = await testStore({ writer: 'inline' });
+  await using store = await testStore();
   for (let first = 0; first < 3000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
   await store.history.append([at(0, OTHER)]);
   const hint = { sessions: new Set(['s2']) };
@@ -36,7 +36,7 @@ it('reads long stretches that nobody wants step by step', async () => {
 });
 
 it('cuts chunks by size, so that large Events do not pile up', async () => {
-  await using store = await testStore({ writer: 'inline' });
+  await using store = await testStore();
   const large = 'x'.repeat(200 * 1024);
   await store.history.append(Array.from({ length: 20 }, (_, seq) => at(seq, { data: { large } })));
   for (const start of [{ type: 'offset', offset: 0 }, { type: 'all' }] as const) {

@@ -6,7 +6,7 @@ const SECOND = { source: 'aep://test/agent/a2/session/s1' };
 
 describe('a resume from a position', () => {
   it('starts after that position, by epoch and seq [B-165]', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     await store.history.append([at(0), at(1), at(2), at(0, { epoch: 1 }), at(1, { epoch: 1 })]);
     expect(await told(store.history, from(position(1)))).toEqual(['s1 0:2', 's1 1:0', 's1 1:1', '/s1']);
     // All positions of a later epoch are after those of an earlier one.
@@ -16,7 +16,7 @@ describe('a resume from a position', () => {
   });
 
   it('compares positions that no packed number holds', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     const epoch = Number.MAX_SAFE_INTEGER;
     await store.history.append([at(epoch - 1, { epoch }), at(epoch, { epoch }), at(5, { epoch: 1_767_225_600_000 })]);
     expect(await told(store.history, from(position(epoch - 1, epoch)))).toEqual([`s1 ${epoch}:${epoch}`, '/s1']);
@@ -24,14 +24,14 @@ describe('a resume from a position', () => {
   });
 
   it('returns late Events at their position', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     await store.history.append([at(0), at(1), at(4)]);
     await store.history.append([at(3), at(2)]);
     expect(await told(store.history, from(position(0)))).toEqual(['s1 0:1', 's1 0:2', 's1 0:3', 's1 0:4', '/s1']);
   });
 
   it('serves one copy of a redelivered Event, and duplicates move no window [B-109]', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 3 });
+    await using store = await testStore({ buffer: 3 });
     const events = [at(0), at(1), at(2)];
     await store.history.append(events);
     for (let round = 0; round < 3; round += 1) {
@@ -42,25 +42,25 @@ describe('a resume from a position', () => {
   });
 
   it('says that an unknown session may have a gap', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     expect(await told(store.history, from(position(3, 0, 'nobody')))).toEqual(['/nobody gap']);
   });
 
   it('takes the lower of two positions of one session', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     await store.history.append([at(0), at(1), at(2)]);
     expect(await told(store.history, from(position(1), position(0)))).toEqual(['s1 0:1', 's1 0:2', '/s1']);
   });
 
   it('replays each named session after its own position', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     const other = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
     await store.history.append([at(0), at(0, other), at(1), at(1, other), at(2)]);
     expect(await told(store.history, from(position(0, 0, 's2'), position(1)))).toEqual(['s2 0:1', '/s2', 's1 0:2', '/s1']);
   });
 
   it('reads only the Events that it returns', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 10 });
+    await using store = await testStore({ buffer: 10 });
     for (let first = 0; first < 10_000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
     expect(await told(store.history, from(position(9998)))).toEqual(['s1 0:9999', '/s1']);
   });
@@ -68,7 +68,7 @@ describe('a resume from a position', () => {
 
 describe('the marker', () => {
   it('is sent first if the position is older than the buffer [B-100, B-213]', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 3 });
+    await using store = await testStore({ buffer: 3 });
     await store.history.append([0, 1, 2, 3, 4, 5].map((seq) => at(seq)));
     expect(await told(store.history, from(position(0)))).toEqual(['!s1 0:3', 's1 0:3', 's1 0:4', 's1 0:5', '/s1']);
     expect(await told(store.history, from(position(1)))).toEqual(['!s1 0:3', 's1 0:3', 's1 0:4', 's1 0:5', '/s1']);
@@ -78,7 +78,7 @@ describe('the marker', () => {
   });
 
   it('never comes where nothing was lost, whatever gaps there are [B-213]', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 3 });
+    await using store = await testStore({ buffer: 3 });
     await store.history.append([at(0), at(7), at(5, { epoch: 4 })]);
     for (const behind of [position(0), position(3), position(7), position(0, 1), position(4, 4)]) {
       expect(await told(store.history, from(behind))).not.toContainEqual(expect.stringMatching(/^!/));
@@ -86,7 +86,7 @@ describe('the marker', () => {
   });
 
   it('follows the depth in force when the store is opened again, larger or smaller', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 3 });
+    await using store = await testStore({ buffer: 3 });
     await store.history.append([0, 1, 2, 3, 4, 5].map((seq) => at(seq)));
     const larger = await store.reopen({ buffer: 5 });
     expect(await told(larger, from(position(1)))).toEqual(['s1 0:2', 's1 0:3', 's1 0:4', 's1 0:5', '/s1']);
@@ -100,7 +100,7 @@ describe('the marker', () => {
     ['one that began with session.started', 5, { type: 'session.started' }, [4, 3, 0], []],
     ['one that began at 0:0', 0, {}, [0, 1], []],
   ])('for %s', async (_, first, overrides, fine, exhausted) => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     await store.history.append([at(first, overrides), at(first + 1), at(first + 2)]);
     for (const seq of fine) expect(await told(store.history, from(position(seq)))).not.toContainEqual(expect.stringMatching(/^!/));
     for (const seq of exhausted) {
@@ -109,7 +109,7 @@ describe('the marker', () => {
   });
 
   it('goes by the first Event ever admitted, also when the store was opened again since', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     await store.history.append([at(5)]);
     await store.history.append([at(2, { type: 'session.started' })]);
     const again = await store.reopen();
@@ -119,7 +119,7 @@ describe('the marker', () => {
   });
 
   it('says late to what is below the depth, keeps it, and serves it to no replay', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 2 });
+    await using store = await testStore({ buffer: 2 });
     await store.history.append([at(1), at(4), at(6), at(8)]);
     expect(await store.history.append([at(0), at(3), at(5), at(7)])).toEqual(['late', 'late', 'late', 'admitted']);
     expect(await told(store.history, ALL)).toEqual(['s1 0:7', 's1 0:8', '/s1']);
@@ -129,7 +129,7 @@ describe('the marker', () => {
   });
 
   it('keeps two Events on one position, in order of arrival, and counts both', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 2 });
+    await using store = await testStore({ buffer: 2 });
     const [first, second] = [at(1, { id: 'first' }), at(1, { id: 'second' })];
     expect(await store.history.append([at(0), first, second])).toEqual(['admitted', 'admitted', 'admitted']);
     const ids = (await replay(store.history, from(position(0)))).flatMap((step) => (step.type === 'event' ? [step.event.event.id] : []));
@@ -143,14 +143,14 @@ describe('the marker', () => {
 
 describe('replay of everything', () => {
   it('starts each session at its earliest position without a marker, also after eviction [B-101, B-106]', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 2 });
+    await using store = await testStore({ buffer: 2 });
     const other = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
     await store.history.append([at(5), at(6), at(7), at(9, other), at(10, other)]);
     expect(await told(store.history, ALL)).toEqual(['s1 0:6', 's1 0:7', '/s1', 's2 0:9', 's2 0:10', '/s2']);
   });
 
   it('covers only the sessions with the latest commits, and any session by name [B-105]', async () => {
-    await using store = await testStore({ writer: 'inline', sessions: 2 });
+    await using store = await testStore({ sessions: 2 });
     for (const session of ['s1', 's2', 's3']) await store.history.append([at(0, { session, source: `aep://test/${session}` })]);
     expect(await told(store.history, ALL)).toEqual(['s2 0:0', '/s2', 's3 0:0', '/s3']);
     await store.history.append([at(1, { session: 's1', source: 'aep://test/s1' })]);
@@ -159,7 +159,7 @@ describe('replay of everything', () => {
   });
 
   it('leaves Events of agents out, which belong to no session', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     const agent = at(0, { type: 'agent.started', session: undefined, seq: undefined });
     expect(await store.history.append([agent, at(0)])).toEqual(['unbuffered', 'admitted']);
     expect(await store.history.append([agent])).toEqual(['duplicate']);
@@ -168,7 +168,7 @@ describe('replay of everything', () => {
   });
 
   it('skips sessions that the hint excludes', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 1 });
+    await using store = await testStore({ buffer: 1 });
     const other = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
     await store.history.append([at(0), at(1), at(0, other), at(1, other)]);
     const hint = { sessions: new Set(['s2']) };
@@ -180,7 +180,7 @@ describe('replay of everything', () => {
 
 describe('two sources under one name', () => {
   it('are merged by position, with one marker that has the lowest position that follows', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 2 });
+    await using store = await testStore({ buffer: 2 });
     await store.history.append([0, 1, 2, 3].map((seq) => at(seq)));
     await store.history.append([at(0, SECOND), at(10, SECOND)]);
     expect(await told(store.history, from(position(0)))).toEqual(['!s1 0:2', 's1 0:2', 's1 0:3', 's1 0:10', '/s1']);
@@ -188,7 +188,7 @@ describe('two sources under one name', () => {
   });
 
   it('have a depth each, and one id may belong to both', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 1 });
+    await using store = await testStore({ buffer: 1 });
     expect(await store.history.append([at(0, { id: 'x' }), at(0, { id: 'x', ...SECOND })])).toEqual(['admitted', 'admitted']);
     expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 0:0', '/s1']);
   });
@@ -196,7 +196,7 @@ describe('two sources under one name', () => {
 
 describe('Events without a position', () => {
   it('are replayed after the highest position at their arrival', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     expect(await store.history.append([at(0), at(1), command(), at(2)])).toEqual(['admitted', 'admitted', 'admitted', 'admitted']);
     await store.history.append([at(5), at(4)]);
     expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 0:1', 's1 control.cancel', 's1 0:2', 's1 0:4', 's1 0:5', '/s1']);
@@ -206,7 +206,7 @@ describe('Events without a position', () => {
   });
 
   it('go out live only where nothing is held; they open no session', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     const early = command();
     expect(await store.history.append([early])).toEqual(['unbuffered']);
     expect(await told(store.history, ALL)).toEqual([]);
@@ -216,7 +216,7 @@ describe('Events without a position', () => {
   });
 
   it('are counted apart, so that nobody pushes a history out by writing about it', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 2 });
+    await using store = await testStore({ buffer: 2 });
     await store.history.append([at(0), at(1)]);
     const about = [command(), command(), command(), command()];
     await store.history.append(about);
@@ -231,7 +231,7 @@ describe('Events without a position', () => {
   });
 
   it('leave with their anchor', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 2 });
+    await using store = await testStore({ buffer: 2 });
     await store.history.append([at(0), command(), at(1), command()]);
     expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 control.cancel', 's1 0:1', 's1 control.cancel', '/s1']);
     await store.history.append([at(2)]);
@@ -242,7 +242,7 @@ describe('Events without a position', () => {
 
 describe('a replay up to an offset', () => {
   it('ignores later commits', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 3 });
+    await using store = await testStore({ buffer: 3 });
     await store.history.append([0, 1, 2, 4].map((seq) => at(seq)));
     const then = store.history.offset();
     await store.history.append([at(3), command(), at(5), at(6), at(7)]);
@@ -253,7 +253,7 @@ describe('a replay up to an offset', () => {
   });
 
   it('is whole however much is written while it runs: no hole, no double [B-218]', async () => {
-    await using store = await testStore({ writer: 'inline', buffer: 1000 });
+    await using store = await testStore({ buffer: 1000 });
     const names = ['s1', 's2'];
     const write = (first: number) =>
       store.history.append(names.flatMap((session) => Array.from({ length: 500 }, (_, index) => at(first + index, { session, id: `${session}-${first + index}` }))));
@@ -284,7 +284,7 @@ describe('a replay up to an offset', () => {
 });
 
 it('brings along the head that the text of an Event says', async () => {
-  await using store = await testStore({ writer: 'inline' });
+  await using store = await testStore();
   await store.history.append([at(0), at(1, { epoch: 2, type: 'x.acme.session.synced' }), at(5, SECOND), command(), at(0, { session: 'größe', source: 'aep://test/agent/a3' })]);
   const events = (await replay(store.history, ALL)).flatMap((step) => (step.type === 'event' ? step.event : []));
   expect(events).toHaveLength(5);

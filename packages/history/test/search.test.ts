@@ -109,7 +109,7 @@ describe('search', () => {
   });
 
   it('ends a page after bounded work', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     for (let from = 0; from < 21_000; from += 3000) await store.history.append(Array.from({ length: 3000 }, (_, index) => prompt(from + index, from + index === 0 ? 'да' : 'no')));
     const { hits, next } = await store.history.search({ text: 'да' });
     expect(hits).toEqual([]);

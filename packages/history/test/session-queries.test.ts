@@ -3,7 +3,7 @@ import { at, command, testStore } from './support.js';
 
 describe('sessions', () => {
   it('sums up what is kept of each, the latest Event first, whenever it arrived', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     await store.history.append([
       at(0, { type: 'session.started', time: '2026-01-01T10:00:00Z' }),
       at(0, { session: 's2', source: 'aep://test/2', agent: 'a2', time: '2026-01-01T11:00:00Z' }),
@@ -37,7 +37,7 @@ describe('sessions', () => {
   });
 
   it('stays right over many commits and openings, ended for good', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     await store.history.append([at(0), at(1, { type: 'session.ended' })]);
     await store.history.sessions();
     await store.history.append([at(2)]);
@@ -47,7 +47,7 @@ describe('sessions', () => {
   });
 
   it('comes in pages, and by source and name', async () => {
-    await using store = await testStore({ writer: 'inline' });
+    await using store = await testStore();
     for (let index = 0; index < 5; index += 1) {
       await store.history.append([at(0, { session: `s${index % 4}`, source: `aep://test/${index % 2}`, id: `e${index}`, time: `2026-01-0${index === 4 ? 2 : 1}T00:00:00Z` })]);
     }
@@ -66,7 +66,7 @@ describe('sessions', () => {
 });
 
 it('counts Events and sessions', async () => {
-  await using store = await testStore({ writer: 'inline' });
+  await using store = await testStore();
   expect(await store.history.stats()).toMatchObject({ events: 0, sessions: 0, commits: 0, appended: 0 });
   const first = at(0);
   await store.history.append([first, first, at(0, { session: 's2', source: 'aep://test/2' }), command('s3')]);
