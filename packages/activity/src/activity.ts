@@ -1,7 +1,4 @@
-import type { Call } from './calls.js';
-import type { Request } from './requests.js';
-import type { Turn } from './turns.js';
-import { NO_TOKENS, type Tokens, type Usage } from './usage.js';
+import { type Call, NO_TOKENS, type Request, type Tokens, type Turn, type Usage } from './rows.js';
 
 /**
  * State of one session after the Events read so far. It is plain JSON: store it, and continue from it later.

@@ -3,39 +3,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { changedLines, exitCodeOf } from './call-results.js';
 import { memberOf, numberOf, type Step, textOf } from './payload.js';
 import { turnOf } from './turns.js';
-
-/** One use of a tool. */
-export interface Call {
-  readonly number: number;
-  /** Number in `Turn`. Null outside of turns. */
-  readonly turn: number | null;
-  readonly tool: string;
-  /** Command, file or query that the agent gave to the tool. Null if the input was not stored. */
-  readonly text: string | null;
-  /** Id of the helper (subagent) that made the call. Null: the agent itself. */
-  readonly helper: string | null;
-  readonly callId: string | null;
-  startedAt: number;
-  /** Null if no end was reported. */
-  endedAt: number | null;
-  ms: number | null;
-  /** `unfinished`: no end was reported, and the turn has ended. */
-  outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
-  error: string | null;
-  /** Exit code of a command that failed. Null unless the stored output says it. */
-  exitCode: number | null;
-  /** Changes to files. Null unless the stored input or result says them. */
-  linesAdded: number | null;
-  linesRemoved: number | null;
-  readonly inputDigest: string | null;
-  resultDigest: string | null;
-  /** Number of the first recent call with the same input, which may be this one. Null without a digest. */
-  readonly sameInputAs: number | null;
-  /** How many recent calls had this input, this one included. */
-  readonly timesSeen: number;
-  startEvent: string | null;
-  endEvent: string | null;
-}
+import type { Call } from './rows.js';
 
 const MAX_OPEN_CALLS = 100;
 const MAX_UNCLEAR_CALLS = 100;

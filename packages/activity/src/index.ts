@@ -6,11 +6,8 @@ export { readPermission } from './requests.js';
 export { QUIET_AFTER_MS, statusOf } from './status.js';
 export { textOfEvent } from './texts.js';
 
-export type { Call } from './calls.js';
 export type { Change, SessionActivity } from './activity.js';
-export type { Request } from './requests.js';
 export type { SessionOverview } from './session-overview.js';
 export type { SessionStatus } from './status.js';
 export type { EventText, TextPlace } from './texts.js';
-export type { Tokens, Usage } from './usage.js';
-export type { Turn } from './turns.js';
+export type { Call, Request, Tokens, Turn, Usage } from './rows.js';

@@ -2,33 +2,7 @@ import { timeMs } from '@aepkit/envelope/internal';
 
 import { memberOf, type Step, textOf } from './payload.js';
 import { turnOf } from './turns.js';
-
-/** A question of the agent to a person: a permission prompt, a form, a sign-in. */
-export interface Request {
-  readonly number: number;
-  readonly turn: number | null;
-  /** Id of its Event, which has the whole question. Answers name it. */
-  readonly event: string;
-  /** `permission`, `input`, `auth`, `review`, `form` or `other`. */
-  readonly kind: string;
-  /** Name of the tool, for a permission prompt. */
-  readonly tool: string | null;
-  /** Command, file or address that the agent wants to use, or its question. */
-  readonly text: string | null;
-  /** `control`: aepkit can take the answer. `terminal`: people answer in the agent's terminal. */
-  readonly respondVia: 'control' | 'terminal';
-  readonly askedAt: number;
-  /** When the agent stops to wait for an answer from elsewhere. */
-  readonly expiresAt: number | null;
-  settledAt: number | null;
-  /** `auto`: the agent continued without an answer. `expired`: nobody answered in time. */
-  outcome: 'open' | 'answered' | 'dismissed' | 'auto' | 'expired';
-  /** Id of the option that was chosen, or the text that was given. */
-  answer: string | null;
-  answeredBy: string | null;
-  /** `control`: over AEP. `oob`: in the agent's own terminal. */
-  answeredVia: string | null;
-}
+import type { Request } from './rows.js';
 
 const MAX_OPEN_REQUESTS = 50;
 

@@ -1,9 +1,6 @@
 import type { SessionActivity } from './activity.js';
-import type { Call } from './calls.js';
-import type { Request } from './requests.js';
 import { type SessionStatus, statusOf } from './status.js';
-import type { Turn } from './turns.js';
-import type { Tokens } from './usage.js';
+import type { Call, Request, Tokens, Turn } from './rows.js';
 
 /** A session as a list shows it. Times are in milliseconds since 1970. */
 export interface SessionOverview extends SessionStatus, Readonly<Tokens> {

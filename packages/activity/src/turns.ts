@@ -1,27 +1,5 @@
 import { numberOf, type Step, textOf } from './payload.js';
-import { NO_TOKENS, type Tokens } from './usage.js';
-
-/** A prompt and all that the agent did until it stopped: a `run` of AEP. */
-export interface Turn extends Tokens {
-  readonly number: number;
-  readonly run: string | null;
-  startedAt: number;
-  /** Null while the agent works. */
-  endedAt: number | null;
-  /** `unfinished`: no end was reported, but the agent has gone on to something else. */
-  outcome: 'working' | 'finished' | 'failed' | 'cancelled' | 'unfinished';
-  /** Beginning of the prompt, of the last message, and of the error. */
-  prompt: string | null;
-  answer: string | null;
-  error: string | null;
-  /** Ids of the Events that started and ended it. They have the whole prompt and answer. */
-  startEvent: string | null;
-  endEvent: string | null;
-  calls: number;
-  failedCalls: number;
-  toolMs: number;
-  waitedMs: number;
-}
+import { NO_TOKENS, type Turn } from './rows.js';
 
 const MAX_RECENT_TURNS = 4;
 

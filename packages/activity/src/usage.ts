@@ -1,36 +1,7 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { memberOf, numberOf, type Step, textOf } from './payload.js';
-import type { Turn } from './turns.js';
-
-/** Numbers of tokens. */
-export interface Tokens {
-  /** All input, including what came from and went to the cache. */
-  inputTokens: number;
-  outputTokens: number;
-  cacheReadTokens: number;
-  cacheWriteTokens: number;
-}
-
-/** Tokens that a turn used with one model. */
-export interface Usage extends Readonly<Tokens> {
-  readonly number: number;
-  /** Number in `Turn`. Null outside of turns, and if the usage comes when more turns have followed than an activity remembers. */
-  readonly turn: number | null;
-  /** Run that used the tokens. It names the turn even if `turn` is null. */
-  readonly run: string | null;
-  readonly time: number;
-  readonly model: string | null;
-  /** Requests to the model, if the agent counts them. */
-  readonly requests: number | null;
-  /** Part of `cacheWriteTokens` that the cache stores for an hour. That costs more than the usual minutes. */
-  readonly cacheWrite1hTokens: number;
-  /** Cost as the agent states it, and its currency (ISO 4217). It is on the first row of a report, the other rows have 0. */
-  readonly cost: number | null;
-  readonly currency: string | null;
-}
-
-export const NO_TOKENS: Readonly<Tokens> = { inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0 };
+import type { Tokens, Turn, Usage } from './rows.js';
 
 /** Models of one report. No turn uses as many. */
 const MAX_MODELS = 100;

@@ -1,6 +1,7 @@
 import type { SQLInputValue, StatementSync } from 'node:sqlite';
 import type { Call, Request, Turn, Usage } from '@aepkit/activity';
 import { checkLimit } from '@aepkit/envelope/internal';
+import { statementsOf } from './connection.js';
 import type { Reader } from './reader.js';
 
 /** Rows by their table. */
@@ -42,11 +43,10 @@ const START = { turns: 'startedAt', calls: 'startedAt', requests: 'askedAt', usa
 
 /** Reads the tables that {@link ActivityWriter} writes. */
 export class ActivityQueries {
-  readonly #reader: Reader;
-  readonly #statements = new Map<string, StatementSync>();
+  readonly #prepare: (sql: string) => StatementSync;
 
   constructor(reader: Reader) {
-    this.#reader = reader;
+    this.#prepare = statementsOf(reader);
   }
 
   rows<Table extends keyof Rows, Column extends keyof StoredRow<Table>>(table: Table, query: RowQuery<Column> = {}): readonly Pick<StoredRow<Table>, Column>[] {
@@ -69,11 +69,5 @@ export class ActivityQueries {
     const values = given.map(([, value]) => value as SQLInputValue);
     const rows = this.#prepare(`SELECT ${columns?.join(', ') ?? '*'} FROM ${table} ${where} ORDER BY ${by} LIMIT ?`).all(...values, limit === Infinity ? -1 : limit);
     return rows as unknown as readonly Pick<StoredRow<Table>, Column>[];
-  }
-
-  #prepare(sql: string): StatementSync {
-    let statement = this.#statements.get(sql);
-    if (statement === undefined) this.#statements.set(sql, (statement = this.#reader.prepare(sql)));
-    return statement;
   }
 }

@@ -1,8 +1,7 @@
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
 import { addEvent, type Change, emptyActivity, isNext, type SessionActivity, type Usage } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import type { ReadState } from './catch-up.js';
-import { SEQUENCED } from './schema.js';
+import { type ReadState, SEQUENCED } from './schema.js';
 
 const TABLES = { turn: 'turns', call: 'calls', request: 'requests', usage: 'usages' } as const;
 
@@ -41,13 +40,13 @@ export class ActivityWriter {
   constructor(db: DatabaseSync) {
     this.#db = db;
     this.#clear = Object.values(TABLES).map((table) => db.prepare(`DELETE FROM ${table} WHERE session = ?`));
-    this.#next = db.prepare(`SELECT offset, session, kind, json FROM events WHERE offset > ? ORDER BY offset LIMIT ${String(STEP_EVENTS)}`);
+    this.#next = db.prepare(`SELECT offset, session, kind, json FROM events WHERE offset > ? ORDER BY offset LIMIT ${STEP_EVENTS}`);
     this.#find = db.prepare('SELECT json, behind FROM activities WHERE session = ?');
     this.#save = db.prepare('INSERT OR REPLACE INTO activities (session, json, behind, revision) VALUES (?, ?, ?, ?)');
     this.#behind = db.prepare('SELECT session FROM activities WHERE behind > 0 LIMIT 1');
     this.#session = db.prepare(
-      `SELECT json FROM events WHERE session = ? AND kind = ${String(SEQUENCED)} AND (epoch, seq) >= (?, ?) AND (epoch > ? OR seq > ? OR id > ?)
-       ORDER BY epoch, seq, id LIMIT ${String(STEP_EVENTS)}`,
+      `SELECT json FROM events WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq) >= (?, ?) AND (epoch > ? OR seq > ? OR id > ?)
+       ORDER BY epoch, seq, id LIMIT ${STEP_EVENTS}`,
     );
     this.#updateOldTurn = db.prepare(
       `UPDATE turns SET inputTokens = inputTokens + :inputTokens, outputTokens = outputTokens + :outputTokens,

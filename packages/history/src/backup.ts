@@ -1,13 +1,13 @@
-import { chmodSync, closeSync, copyFileSync, existsSync, fsyncSync, openSync, renameSync, rmSync, statSync } from 'node:fs';
-import { backup, DatabaseSync } from 'node:sqlite';
+import { chmodSync, copyFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
+import { backup, type DatabaseSync } from 'node:sqlite';
 import { DAMAGED, HistoryError, historyError } from './errors.js';
 import { lockFile } from './file-lock.js';
-import { hasContent, locateFile, newerSchema, schemaVersionOf } from './prepare-file.js';
+import { createDraft, freeName, hasContent, locateFile, newerSchema, schemaVersionOf, syncFile, withDatabase } from './prepare-file.js';
 import { SCHEMA_VERSION } from './schema.js';
 import { openStored } from './read-history.js';
 
 /** All pages in one step. Otherwise each commit of another process would make it start again. */
-const ALL_PAGES = 2 ** 31 - 1;
+const ALL_PAGES = 2_000_000_000;
 
 /**
  * Copies a history to a new file, also while it is in use. The copy is checked, readable by its owner only, and a single file.
@@ -22,21 +22,13 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
   const draft = `${copy}.new`;
   try {
     if (existsSync(copy)) throw new HistoryError('unavailable', `${copy} exists already. Choose another name`);
-    rmSync(draft, { force: true });
-    closeSync(openSync(draft, 'wx', 0o600));
+    createDraft(copy);
     const db = openStored(path);
-    try {
-      await backup(db, draft, { rate: ALL_PAGES });
-    } finally {
-      db.close();
-    }
-    const copied = new DatabaseSync(draft);
-    try {
+    await backup(db, draft, { rate: ALL_PAGES }).finally(() => db.close());
+    withDatabase(draft, (copied) => {
       copied.exec('PRAGMA journal_mode = DELETE');
       checkPages(copied, path);
-    } finally {
-      copied.close();
-    }
+    });
     syncFile(draft);
     renameSync(draft, copy);
   } catch (error) {
@@ -52,15 +44,12 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
  */
 export function restoreHistory(path: string, copy: string): string | undefined {
   if (!existsSync(copy) || !hasContent(copy)) throw new HistoryError('not-a-history', `${copy} is not a backup`);
-  const db = openBackup(copy);
   try {
-    const found = schemaVersionOf(db, copy);
+    const found = withDatabase(copy, (db) => schemaVersionOf(db, copy), { readOnly: true });
     if (found > SCHEMA_VERSION) throw newerSchema(copy, found, SCHEMA_VERSION);
-    checkPages(db, copy);
+    withDatabase(copy, (db) => checkPages(db, copy), { readOnly: true });
   } catch (error) {
     throw historyError(error, copy);
-  } finally {
-    db.close();
   }
   return replaceHistory(locateFile(path), (draft) => {
     copyFileSync(copy, draft);
@@ -74,14 +63,11 @@ export function replaceHistory(path: string, write: (draft: string) => void): st
   const unlock = lockFile(path);
   const draft = `${path}.new`;
   try {
-    rmSync(draft, { force: true });
-    closeSync(openSync(draft, 'wx', 0o600));
-    write(draft);
+    write(createDraft(path));
     syncFile(draft);
     let kept: string | undefined;
     if (statSync(path).size > 0) {
-      kept = `${path}.replaced.bak`;
-      for (let count = 2; existsSync(kept); count += 1) kept = `${path}.replaced.bak-${String(count)}`;
+      kept = freeName(`${path}.replaced.bak`);
       // First the write-ahead log: SQLite would add it to the new file.
       if (existsSync(`${path}-wal`)) renameSync(`${path}-wal`, `${kept}-wal`);
       rmSync(`${path}-shm`, { force: true });
@@ -97,20 +83,6 @@ export function replaceHistory(path: string, write: (draft: string) => void): st
   }
 }
 
-function openBackup(copy: string): DatabaseSync {
-  try {
-    return new DatabaseSync(copy, { readOnly: true });
-  } catch (error) {
-    throw historyError(error, copy);
-  }
-}
-
 function checkPages(db: DatabaseSync, path: string): void {
   if (db.prepare('PRAGMA quick_check(1)').get()?.quick_check !== 'ok') throw new HistoryError('corrupt', `${path}: ${DAMAGED}`);
-}
-
-function syncFile(path: string): void {
-  const file = openSync(path, 'r+');
-  fsyncSync(file);
-  closeSync(file);
 }

@@ -1,19 +1,10 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { ActivityWriter } from './activity-writer.js';
+import type { ReadState } from './schema.js';
 import { TextIndex } from './text-index.js';
 
 /** A step ends after this time, since commits wait for it. */
 const STEP_MS = 5;
-
-/** How far the log was read: the table `state`. */
-export interface ReadState {
-  /** Offset up to which Events are in the activities of their sessions, or their session is marked to be read again. */
-  activities: number;
-  /** Offset up to which Events are in the index of words. */
-  texts: number;
-  /** Grows with each change of an activity. */
-  revision: number;
-}
 
 /**
  * Derives activities and the index of words from the log, after its commits. How far it came is stored in the same transaction, so after a

@@ -1,4 +1,4 @@
-import { DatabaseSync } from 'node:sqlite';
+import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { HistoryError, NO_SHARED_MEMORY } from './errors.js';
 
 /** Size of the write-ahead log at which the writer moves its content into the database, between two commits. */
@@ -25,11 +25,11 @@ export interface WriterOptions {
 export function openWriter({ path, synchronous, maxBytes }: WriterOptions): DatabaseSync {
   const db = new DatabaseSync(path);
   db.exec(`
-    PRAGMA busy_timeout = ${String(BUSY_TIMEOUT_MS)};
+    PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS};
     PRAGMA synchronous = ${synchronous};
-    PRAGMA cache_size = ${String(-WRITER_CACHE_KIB)};
+    PRAGMA cache_size = ${-WRITER_CACHE_KIB};
     PRAGMA temp_store = MEMORY;
-    PRAGMA wal_autocheckpoint = ${String(AUTO_CHECKPOINT_PAGES)};
+    PRAGMA wal_autocheckpoint = ${AUTO_CHECKPOINT_PAGES};
     PRAGMA journal_size_limit = ${String(2 * CHECKPOINT_BYTES)};
   `);
   const mode = db.prepare('PRAGMA journal_mode = WAL').get()?.journal_mode;
@@ -48,9 +48,19 @@ export function openWriter({ path, synchronous, maxBytes }: WriterOptions): Data
 export function openReader(path: string | URL): DatabaseSync {
   const db = new DatabaseSync(path, { readOnly: true });
   db.exec(`
-    PRAGMA busy_timeout = ${String(BUSY_TIMEOUT_MS)};
-    PRAGMA cache_size = ${String(-READER_CACHE_KIB)};
-    PRAGMA mmap_size = ${String(MAPPED_BYTES)};
+    PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS};
+    PRAGMA cache_size = ${-READER_CACHE_KIB};
+    PRAGMA mmap_size = ${MAPPED_BYTES};
   `);
   return db;
+}
+
+/** Returns a function that prepares each statement once. */
+export function statementsOf(db: Pick<DatabaseSync, 'prepare'>): (sql: string) => StatementSync {
+  const statements = new Map<string, StatementSync>();
+  return (sql) => {
+    const statement = statements.get(sql) ?? db.prepare(sql);
+    statements.set(sql, statement);
+    return statement;
+  };
 }

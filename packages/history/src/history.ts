@@ -1,111 +1,12 @@
-import type { Position, WireEvent } from '@aepkit/envelope';
-import type { SessionActivity } from '@aepkit/activity';
+import type { Position } from '@aepkit/envelope';
 import type { EventLog, LogOffset } from '@aepkit/hub';
 import type { RowQuery, Rows, StoredRow } from './activity-queries.js';
 import type { Deleted, Retention } from './deletion.js';
+import type { EventGap, EventQuery } from './event-queries.js';
+import type { StoredEvent } from './log-event.js';
 import type { SearchPage, SearchQuery } from './search-queries.js';
+import type { Changes, SessionMarks, SessionQuery, SessionSummary } from './session-queries.js';
 import type { PeriodQuery, ToolTotals, TurnUsage, Wait } from './trend-queries.js';
-
-/** Summary of one `(source, session)`. Times are those in the Events, in milliseconds since 1970. */
-export interface SessionSummary {
-  /** Number of the session in this store. */
-  readonly key: number;
-  readonly source: string;
-  readonly session: string;
-  /** `agent` of its first Event. */
-  readonly agent: string;
-  readonly firstTime: number;
-  readonly lastTime: number;
-  /** Number of stored Events with a position. */
-  readonly count: number;
-  /** Type of the latest Event. */
-  readonly lastType: string;
-  /** Whether there was a `session.ended`. It ends a session for all epochs (AEP-0002 §7.2). */
-  readonly ended: boolean;
-  /** Offset of the Event that arrived last. */
-  readonly offset: LogOffset;
-  /** State, turns and calls of the session. Undefined until its first Events were read, see {@link History.caughtUp}. */
-  readonly activity: SessionActivity | undefined;
-  /** Number of the latest change of its activity; 0 if there is none. */
-  readonly revision: number;
-  readonly marks: SessionMarks;
-}
-
-/** Notes of people about a session. */
-export interface SessionMarks {
-  /** Name that a person gave. */
-  readonly name: string | null;
-  /** {@link History.prune} does not delete a pinned session. */
-  readonly pinned: boolean;
-  /** When a person last looked at it, in milliseconds since 1970. It is at least the note `seenAt`, which counts for all sessions. */
-  readonly seenAt: number;
-}
-
-/** Sessions that changed. */
-export interface Changes {
-  /** Sessions whose activity changed, each once and in its latest state. */
-  readonly sessions: readonly SessionSummary[];
-  /** Keys of deleted sessions. */
-  readonly deleted: readonly number[];
-  /** Where the next changes start. */
-  readonly revision: number;
-}
-
-/** Conditions of {@link History.sessions}. A session has to meet all of them. */
-export interface SessionQuery {
-  readonly source?: string;
-  readonly session?: string;
-  /** Beginning of the name of the session. */
-  readonly prefix?: string;
-  /** Folder that the agent works in, or one above it. */
-  readonly folder?: string;
-  /** Sessions whose first Event is not before this time, in milliseconds since 1970. */
-  readonly since?: number;
-  /** Sessions whose last Event is before this time, in milliseconds since 1970. */
-  readonly until?: number;
-  /** {@link SessionSummary.key} */
-  readonly key?: number;
-  /** For the next page: the last summary on this one. */
-  readonly before?: Pick<SessionSummary, 'lastTime' | 'key'>;
-  /** Default 100. */
-  readonly limit?: number;
-}
-
-/** An Event from the store, with its place in the log. */
-export interface StoredEvent extends WireEvent {
-  readonly offset: LogOffset;
-}
-
-/** Events that are missing in a session. Times are in milliseconds since 1970. */
-export interface EventGap {
-  /** Time of the last Event before the gap. */
-  readonly since: number;
-  /** Time of the first Event after it. */
-  readonly until: number;
-  /** Number of missing Events. */
-  readonly events: number;
-}
-
-/** Conditions of {@link History.events}. An Event has to meet all of them. */
-export interface EventQuery {
-  readonly source?: string;
-  /**
-   * Name of a session. Its Events come from all sources, by position, with foreign-emitter Events after their anchors (AEP-0003 §5).
-   * Without a session they come in the order of the log.
-   */
-  readonly session?: string;
-  readonly types?: readonly string[];
-  /** Earliest `time`, in milliseconds since 1970. */
-  readonly since?: number;
-  /** Events before this `time`, in milliseconds since 1970. */
-  readonly until?: number;
-  /** For the next page: `offset` of the last Event on this one. */
-  readonly after?: LogOffset;
-  /** Default `ascending`. */
-  readonly order?: 'ascending' | 'descending';
-  /** Default: no limit. */
-  readonly limit?: number;
-}
 
 /** Size of a store, and its work since it was opened. */
 export interface HistoryStats {

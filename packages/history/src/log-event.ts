@@ -1,7 +1,11 @@
-import { parseEvent, type AepEvent, type EventHead } from '@aepkit/envelope';
+import { parseEvent, type AepEvent, type EventHead, type WireEvent } from '@aepkit/envelope';
 import type { LogOffset } from '@aepkit/hub';
 import { HistoryError } from './errors.js';
-import type { StoredEvent } from './history.js';
+
+/** An Event from the store, with its place in the log. */
+export interface StoredEvent extends WireEvent {
+  readonly offset: LogOffset;
+}
 
 const NO_LIMITS = { maxBytes: Infinity, maxDepth: Infinity } as const;
 

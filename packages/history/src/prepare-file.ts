@@ -39,13 +39,7 @@ export function prepareFile(path: string, migrations: readonly Migration[] = MIG
 
 /** Returns the schema version of a history, or undefined for an empty file. Never changes the file. */
 function schemaVersion(path: string): number | undefined {
-  if (!hasContent(path)) return undefined;
-  const db = new DatabaseSync(path, { readOnly: true });
-  try {
-    return schemaVersionOf(db, path);
-  } finally {
-    db.close();
-  }
+  return hasContent(path) ? withDatabase(path, (db) => schemaVersionOf(db, path), { readOnly: true }) : undefined;
 }
 
 /** Returns whether a file has content. Throws `not-a-history` if it is not a database, and `corrupt` if its beginning was erased. */
@@ -64,12 +58,8 @@ export function schemaVersionOf(db: DatabaseSync, path: string): number {
 
 /** If the process dies meanwhile, the file is still empty. */
 function createFile(path: string): void {
-  const fresh = `${path}.new`;
-  rmSync(fresh, { force: true });
-  closeSync(openSync(fresh, 'wx', 0o600));
-  using(fresh, (db) => {
-    migrate(db, 0);
-  });
+  const fresh = createDraft(path);
+  withDatabase(fresh, (db) => migrate(db, 0));
   renameSync(fresh, path);
 }
 
@@ -90,7 +80,7 @@ function pragma(db: DatabaseSync, name: string): number {
 export function newerSchema(path: string, found: number, known: number): HistoryError {
   return new HistoryError(
     'newer-schema',
-    `${path} was written by a newer version (schema ${String(found)}, this version knows ${String(known)}). ` +
+    `${path} was written by a newer version (schema ${found}, this version knows ${known}). ` +
       'Update, or restore the copy that was made beside it before the upgrade',
   );
 }
@@ -100,14 +90,12 @@ function notAHistory(path: string): HistoryError {
 }
 
 function upgrade(path: string, from: number, migrations: readonly Migration[]): string {
-  const backup = using(path, (db) => copyInto(db, join(dirname(path), `${basename(path)}.v${String(from)}.bak`)));
+  const backup = withDatabase(path, (db) => copyInto(db, join(dirname(path), `${basename(path)}.v${from}.bak`)));
   try {
-    using(path, (db) => {
-      migrate(db, from, migrations);
-    });
+    withDatabase(path, (db) => migrate(db, from, migrations));
   } catch (error) {
     const detail = error instanceof Error ? error.message : String(error);
-    throw new HistoryError('migration-failed', `${path} could not be upgraded and is unchanged (schema ${String(from)}): ${detail}`, { cause: error });
+    throw new HistoryError('migration-failed', `${path} could not be upgraded and is unchanged (schema ${from}): ${detail}`, { cause: error });
   }
   return backup;
 }
@@ -121,31 +109,47 @@ export function copiesOf(path: string): readonly string[] {
 
 /** Copies a database to a file that only its owner can read, under a name that is free. The file is complete or not there. */
 function copyInto(db: DatabaseSync, wanted: string): string {
-  const copy = `${wanted}.new`;
-  rmSync(copy, { force: true });
-  closeSync(openSync(copy, 'wx', 0o600));
+  const copy = createDraft(wanted);
   try {
     db.prepare('VACUUM INTO ?').run(copy);
-    // SQLite does not wait until the copy is on the disk.
-    const file = openSync(copy, 'r+');
-    fsyncSync(file);
-    closeSync(file);
+    syncFile(copy);
   } catch (error) {
     rmSync(copy, { force: true });
     throw error;
   }
-  let target = wanted;
-  for (let count = 2; existsSync(target); count += 1) target = `${wanted}-${String(count)}`;
+  const target = freeName(wanted);
   renameSync(copy, target);
   return target;
 }
 
-/** An open transaction ends with the connection. */
-function using<T>(path: string, use: (db: DatabaseSync) => T): T {
-  const db = new DatabaseSync(path);
+/** Opens a database for one function. An open transaction ends with the connection. */
+export function withDatabase<T>(path: string, use: (db: DatabaseSync) => T, options: { readonly readOnly?: boolean } = {}): T {
+  const db = new DatabaseSync(path, options);
   try {
     return use(db);
   } finally {
     db.close();
   }
+}
+
+/** Creates an empty file beside a path, readable only by its owner. Rename it when it is complete. */
+export function createDraft(path: string): string {
+  const draft = `${path}.new`;
+  rmSync(draft, { force: true });
+  closeSync(openSync(draft, 'wx', 0o600));
+  return draft;
+}
+
+/** Waits until a copy is on the disk. SQLite does not. */
+export function syncFile(path: string): void {
+  const file = openSync(path, 'r+');
+  fsyncSync(file);
+  closeSync(file);
+}
+
+/** Returns a path that does not exist, with a number if needed. */
+export function freeName(wanted: string): string {
+  let path = wanted;
+  for (let count = 2; existsSync(path); count += 1) path = `${wanted}-${count}`;
+  return path;
 }

@@ -14,9 +14,9 @@ export class LogReplay {
   constructor(reader: Reader) {
     // Replays contain neither late nor unanchored Events, nor Events without a session.
     this.#rows = reader.prepareRows(
-      `SELECT offset, iif(late = 0 AND kind <= ${String(ANCHORED)}
+      `SELECT offset, iif(late = 0 AND kind <= ${ANCHORED}
          AND (:keys IS NULL OR session IN (SELECT value FROM json_each(:keys))), json, NULL) AS json
-       FROM events WHERE offset > :after AND offset <= :upTo ORDER BY offset LIMIT ${String(SCAN_ROWS)}`,
+       FROM events WHERE offset > :after AND offset <= :upTo ORDER BY offset LIMIT ${SCAN_ROWS}`,
     );
     this.#positions = new Positions(reader);
     this.#keys = reader.prepare('SELECT session FROM sessions WHERE name = ?');

@@ -1,7 +1,7 @@
-import { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync } from 'node:sqlite';
 import { replaceHistory } from './backup.js';
 import { HistoryError, historyError } from './errors.js';
-import { hasContent, locateFile, schemaVersionOf } from './prepare-file.js';
+import { hasContent, locateFile, schemaVersionOf, withDatabase } from './prepare-file.js';
 import { migrate, NOBODY, SCHEMA_VERSION, SEQUENCED, summaries, UNANCHORED } from './schema.js';
 
 /** Result of {@link rescueHistory}. */
@@ -27,25 +27,18 @@ export function rescueHistory(path: string): Rescued {
   let found = { events: 0, lost: 0 };
   const damaged = replaceHistory(file, (draft) => {
     if (!hasContent(file)) throw new HistoryError('not-a-history', `${file} is empty`);
-    const db = new DatabaseSync(draft);
-    try {
+    withDatabase(draft, (db) => {
       migrate(db, 0);
       db.prepare('ATTACH ? AS damaged').run(file);
       found = copyReadable(db, file);
-    } finally {
-      db.close();
-    }
+    });
   });
   return { ...found, damaged };
 }
 
 function copyReadable(db: DatabaseSync, path: string): { readonly events: number; readonly lost: number } {
-  const source = new DatabaseSync(path, { readOnly: true });
-  try {
-    if (schemaVersionOf(source, path) !== SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by another version. Use that one to rescue it`);
-  } finally {
-    source.close();
-  }
+  const version = withDatabase(path, (damaged) => schemaVersionOf(damaged, path), { readOnly: true });
+  if (version !== SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by another version. Use that one to rescue it`);
   const ask = (sql: string): number => {
     try {
       return Number(db.prepare(sql).get()?.value ?? 0);
@@ -65,11 +58,11 @@ function copyReadable(db: DatabaseSync, path: string): { readonly events: number
   db.exec(`
     INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;
     INSERT OR IGNORE INTO sessions (session, name, source, agent, first_offset, start_known)
-      SELECT session, json ->> '$.session', iif(kind = ${String(SEQUENCED)}, source, ${String(NOBODY)}), json ->> '$.agent', min(offset), 0
-      FROM events WHERE kind IN (${String(SEQUENCED)}, ${String(UNANCHORED)}) AND session NOT IN (SELECT session FROM deleted) GROUP BY session;
+      SELECT session, json ->> '$.session', iif(kind = ${SEQUENCED}, source, ${NOBODY}), json ->> '$.agent', min(offset), 0
+      FROM events WHERE kind IN (${SEQUENCED}, ${UNANCHORED}) AND session NOT IN (SELECT session FROM deleted) GROUP BY session;
     UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0;
     ${summaries(0)};
-    UPDATE state SET lastOffset = ${String(last)}, deletedEvents = ${String(last - events)}, revision = ${String(ask('SELECT revision AS value FROM damaged.state') + 1)};
+    UPDATE state SET lastOffset = ${last}, deletedEvents = ${String(last - events)}, revision = ${String(ask('SELECT revision AS value FROM damaged.state') + 1)};
   `);
   return { events, lost: Math.max(0, last - deleted - events) };
 }

@@ -3,8 +3,7 @@ import { type TextPlace, textOfEvent } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { checkLimit } from '@aepkit/envelope/internal';
 import type { StoredRow } from './activity-queries.js';
-import type { StoredEvent } from './history.js';
-import { LogEvent } from './log-event.js';
+import { LogEvent, type StoredEvent } from './log-event.js';
 import { NEWEST } from './positions.js';
 import { type ReadRows, type Reader, SCAN_ROWS } from './reader.js';
 import { type Excerpt, SearchWords } from './search-words.js';
@@ -85,15 +84,15 @@ export class SearchQueries {
         AND (:folder IS NULL OR (SELECT ${IN_FOLDER} FROM activities WHERE session = e.session)), e.json, NULL) AS json`;
     this.#all = reader.prepareRows(`SELECT ${columns} FROM events AS e WHERE ${range('e.recency')} ORDER BY e.recency DESC LIMIT :limit`);
     this.#matching = reader.prepareRows(
-      `SELECT ${columns} FROM texts CROSS JOIN events AS e ON e.offset = texts.rowid % ${String(HOUR)}
+      `SELECT ${columns} FROM texts CROSS JOIN events AS e ON e.offset = texts.rowid % ${HOUR}
        WHERE texts MATCH :match AND ${range('texts.rowid')} ORDER BY texts.rowid DESC LIMIT :limit`,
     );
-    this.#skip = reader.prepare(`SELECT recency FROM events WHERE ${range('recency')} ORDER BY recency DESC LIMIT 1 OFFSET ${String(STEP_ENTRIES)}`);
+    this.#skip = reader.prepare(`SELECT recency FROM events WHERE ${range('recency')} ORDER BY recency DESC LIMIT 1 OFFSET ${STEP_ENTRIES}`);
     this.#trigram = reader.prepare('SELECT term FROM trigrams WHERE term >= ? LIMIT 1');
     // With the plus, SQLite does not read all calls of the session.
     this.#call = reader.prepare('SELECT * FROM calls WHERE +session = :session AND (startEvent = :event OR endEvent = :event)');
     this.#turn = reader.prepare(
-      `SELECT * FROM (SELECT * FROM turns WHERE session = ? AND startedAt <= ? ORDER BY startedAt DESC LIMIT ${String(RECENT_TURNS)})
+      `SELECT * FROM (SELECT * FROM turns WHERE session = ? AND startedAt <= ? ORDER BY startedAt DESC LIMIT ${RECENT_TURNS})
        WHERE ifnull(run = ?, 1) LIMIT 1`,
     );
   }

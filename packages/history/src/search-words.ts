@@ -22,7 +22,7 @@ export class SearchWords {
 
   /** Throws RangeError. */
   constructor(text: string) {
-    if (text.length > MAX_CHARS) throw new RangeError(`the text to search for has at most ${String(MAX_CHARS)} characters`);
+    if (text.length > MAX_CHARS) throw new RangeError(`the text to search for has at most ${MAX_CHARS} characters`);
     const words = Array.from(text.replace(/[\s\0]+/g, ' ').normalize().matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, phrase]) => phrase ?? word).filter((word) => word !== ' ');
     if (words.length === 0) throw new RangeError('there is no word to search for');
     this.#words = words;

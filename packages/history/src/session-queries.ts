@@ -1,9 +1,74 @@
 import type { StatementSync } from 'node:sqlite';
 import type { SessionActivity } from '@aepkit/activity';
 import { checkLimit } from '@aepkit/envelope/internal';
-import type { Changes, SessionQuery, SessionSummary } from './history.js';
+import type { LogOffset } from '@aepkit/hub';
 import { NEWEST } from './positions.js';
 import type { Reader } from './reader.js';
+
+/** Summary of one `(source, session)`. Times are those in the Events, in milliseconds since 1970. */
+export interface SessionSummary {
+  /** Number of the session in this store. */
+  readonly key: number;
+  readonly source: string;
+  readonly session: string;
+  /** `agent` of its first Event. */
+  readonly agent: string;
+  readonly firstTime: number;
+  readonly lastTime: number;
+  /** Number of stored Events with a position. */
+  readonly count: number;
+  /** Type of the latest Event. */
+  readonly lastType: string;
+  /** Whether there was a `session.ended`. It ends a session for all epochs (AEP-0002 §7.2). */
+  readonly ended: boolean;
+  /** Offset of the Event that arrived last. */
+  readonly offset: LogOffset;
+  /** State, turns and calls of the session. Undefined until its first Events were read, see {@link History.caughtUp}. */
+  readonly activity: SessionActivity | undefined;
+  /** Number of the latest change of its activity; 0 if there is none. */
+  readonly revision: number;
+  readonly marks: SessionMarks;
+}
+
+/** Notes of people about a session. */
+export interface SessionMarks {
+  /** Name that a person gave. */
+  readonly name: string | null;
+  /** {@link History.prune} does not delete a pinned session. */
+  readonly pinned: boolean;
+  /** When a person last looked at it, in milliseconds since 1970. It is at least the note `seenAt`, which counts for all sessions. */
+  readonly seenAt: number;
+}
+
+/** Sessions that changed. */
+export interface Changes {
+  /** Sessions whose activity changed, each once and in its latest state. */
+  readonly sessions: readonly SessionSummary[];
+  /** Keys of deleted sessions. */
+  readonly deleted: readonly number[];
+  /** Where the next changes start. */
+  readonly revision: number;
+}
+
+/** Conditions of {@link History.sessions}. A session has to meet all of them. */
+export interface SessionQuery {
+  readonly source?: string;
+  readonly session?: string;
+  /** Beginning of the name of the session. */
+  readonly prefix?: string;
+  /** Folder that the agent works in, or one above it. */
+  readonly folder?: string;
+  /** Sessions whose first Event is not before this time, in milliseconds since 1970. */
+  readonly since?: number;
+  /** Sessions whose last Event is before this time, in milliseconds since 1970. */
+  readonly until?: number;
+  /** {@link SessionSummary.key} */
+  readonly key?: number;
+  /** For the next page: the last summary on this one. */
+  readonly before?: Pick<SessionSummary, 'lastTime' | 'key'>;
+  /** Default 100. */
+  readonly limit?: number;
+}
 
 const DEFAULT_LIMIT = 100;
 

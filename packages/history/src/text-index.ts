@@ -1,7 +1,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { textOfEvent } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import type { ReadState } from './catch-up.js';
+import type { ReadState } from './schema.js';
 
 const STEP_EVENTS = 100;
 /** Adding this much takes about 3 ms. */
@@ -16,7 +16,7 @@ export class TextIndex {
   readonly #add: StatementSync;
 
   constructor(db: DatabaseSync) {
-    this.#next = db.prepare(`SELECT offset, recency, json FROM events WHERE offset > ? ORDER BY offset LIMIT ${String(STEP_EVENTS)}`);
+    this.#next = db.prepare(`SELECT offset, recency, json FROM events WHERE offset > ? ORDER BY offset LIMIT ${STEP_EVENTS}`);
     this.#add = db.prepare('INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)');
   }
 

@@ -86,18 +86,18 @@ export class TrendQueries {
       `SELECT session, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)
        WHERE session > :after AND last_time >= :since AND first_time < :until AND (:agent IS NULL OR agent = :agent) AND (:folder IS NULL OR folder = :folder)
          AND (:session IS NULL OR session = :session)
-       ORDER BY session LIMIT ${String(STEP_SESSIONS)}`,
+       ORDER BY session LIMIT ${STEP_SESSIONS}`,
     );
     this.#lastUsage = reader.prepare('SELECT max(number) AS number FROM usages WHERE session = ?');
     const sums = ['requests', 'inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens', 'cacheWrite1hTokens', 'cost'].map((name) => `sum(${name})`);
     this.#usage = reader.prepareRows(
       `SELECT turn, min(time), model, currency, ${sums.join(', ')} FROM usages
-       WHERE session = :session AND number > :after AND number <= :after + ${String(STEP_ROWS)} AND time >= :since AND time < :until
-       GROUP BY turn, time / ${String(QUARTER_MS)}, model, currency, cost IS NULL, max(1, inputTokens / max(requests, 1) / ${String(LONG_REQUEST_STEP)}) ORDER BY turn`,
+       WHERE session = :session AND number > :after AND number <= :after + ${STEP_ROWS} AND time >= :since AND time < :until
+       GROUP BY turn, time / ${QUARTER_MS}, model, currency, cost IS NULL, max(1, inputTokens / max(requests, 1) / ${LONG_REQUEST_STEP}) ORDER BY turn`,
     );
     this.#turns = reader.prepareRows('SELECT number, calls, startedAt, inputTokens + outputTokens FROM turns WHERE session = :session AND startedAt < :until');
     this.#waits = reader.prepareRows('SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE session = :session AND askedAt >= :since AND askedAt < :until');
-    this.#skipCalls = reader.prepare(`SELECT startedAt FROM calls WHERE startedAt >= ? AND startedAt < ? ORDER BY startedAt LIMIT 1 OFFSET ${String(STEP_ROWS)}`);
+    this.#skipCalls = reader.prepare(`SELECT startedAt FROM calls WHERE startedAt >= ? AND startedAt < ? ORDER BY startedAt LIMIT 1 OFFSET ${STEP_ROWS}`);
     // Adding up here takes a third of the time that GROUP BY needs.
     this.#calls = reader.prepareRows(
       `SELECT tool, ms, outcome = 'failed' FROM calls

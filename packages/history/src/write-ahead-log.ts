@@ -58,7 +58,7 @@ export class WriteAheadLog {
       this.#bytes = tooLarge ? CHECKPOINT_BYTES - SYNC_BYTES : 0;
       // SQLite starts the log over only when no reader uses it.
       if (tooLarge && log === checkpointed) {
-        this.#db.exec(`PRAGMA busy_timeout = ${String(READER_WAIT_MS)}; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = ${String(BUSY_TIMEOUT_MS)}`);
+        this.#db.exec(`PRAGMA busy_timeout = ${READER_WAIT_MS}; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
       }
     } catch {
       // A disk that fails here fails at the next commit as well, and a commit reports it.

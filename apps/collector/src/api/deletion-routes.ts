@@ -2,6 +2,7 @@ import { RouteError } from '@aepkit/endpoint';
 import { type Deleted, type History, HistoryError } from '@aepkit/history';
 
 import type { ApiPlugin } from './api.js';
+import { jsonBody } from './body.js';
 import { list, number, object, type Schema } from './schema.js';
 
 const MAX_SESSIONS = 10_000;
@@ -15,7 +16,8 @@ export function deletionRoutes(history: History): ApiPlugin {
   return ({ api }) => {
     const body = object({ sessions: list(number) });
     api('POST /api/delete', { summary: 'deletes the sessions whose keys are in the body, and their text from the disk', scope: 'owner', body, answer: DELETED }, async (_parameters, _caller, c) => {
-      const sessions = await readKeys(c.req.raw);
+      const { sessions } = await jsonBody(c, MAX_BODY_BYTES);
+      if (!areKeys(sessions)) throw new RouteError(400, 'invalid-parameter', `sessions must be a list of up to ${MAX_SESSIONS} keys`);
       try {
         return await history.delete(sessions);
       } catch (error) {
@@ -28,13 +30,6 @@ export function deletionRoutes(history: History): ApiPlugin {
   };
 }
 
-async function readKeys(request: Request): Promise<readonly number[]> {
-  const text = Number(request.headers.get('content-length') ?? Infinity) > MAX_BODY_BYTES ? '' : await request.text();
-  try {
-    const { sessions } = JSON.parse(text) as { readonly sessions?: unknown };
-    if (Array.isArray(sessions) && sessions.length <= MAX_SESSIONS && sessions.every((key) => Number.isSafeInteger(key))) return sessions as number[];
-  } catch {
-    // Same error as for any other form.
-  }
-  throw new RouteError(400, 'invalid-parameter', `the body must be {"sessions":[…]} with up to ${MAX_SESSIONS} keys of sessions`);
+function areKeys(value: unknown): value is readonly number[] {
+  return Array.isArray(value) && value.length <= MAX_SESSIONS && value.every((key) => Number.isSafeInteger(key));
 }

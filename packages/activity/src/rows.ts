@@ -1,0 +1,110 @@
+/** Numbers of tokens. */
+export interface Tokens {
+  /** All input, including what came from and went to the cache. */
+  inputTokens: number;
+  outputTokens: number;
+  cacheReadTokens: number;
+  cacheWriteTokens: number;
+}
+
+export const NO_TOKENS: Readonly<Tokens> = { inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0 };
+
+/** A prompt and all that the agent did until it stopped: a `run` of AEP. */
+export interface Turn extends Tokens {
+  readonly number: number;
+  readonly run: string | null;
+  startedAt: number;
+  /** Null while the agent works. */
+  endedAt: number | null;
+  /** `unfinished`: no end was reported, but the agent has gone on to something else. */
+  outcome: 'working' | 'finished' | 'failed' | 'cancelled' | 'unfinished';
+  /** Beginning of the prompt, of the last message, and of the error. */
+  prompt: string | null;
+  answer: string | null;
+  error: string | null;
+  /** Ids of the Events that started and ended it. They have the whole prompt and answer. */
+  startEvent: string | null;
+  endEvent: string | null;
+  calls: number;
+  failedCalls: number;
+  toolMs: number;
+  waitedMs: number;
+}
+
+/** One use of a tool. */
+export interface Call {
+  readonly number: number;
+  /** Number in `Turn`. Null outside of turns. */
+  readonly turn: number | null;
+  readonly tool: string;
+  /** Command, file or query that the agent gave to the tool. Null if the input was not stored. */
+  readonly text: string | null;
+  /** Id of the helper (subagent) that made the call. Null: the agent itself. */
+  readonly helper: string | null;
+  readonly callId: string | null;
+  startedAt: number;
+  /** Null if no end was reported. */
+  endedAt: number | null;
+  ms: number | null;
+  /** `unfinished`: no end was reported, and the turn has ended. */
+  outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
+  error: string | null;
+  /** Exit code of a command that failed. Null unless the stored output says it. */
+  exitCode: number | null;
+  /** Changes to files. Null unless the stored input or result says them. */
+  linesAdded: number | null;
+  linesRemoved: number | null;
+  readonly inputDigest: string | null;
+  resultDigest: string | null;
+  /** Number of the first recent call with the same input, which may be this one. Null without a digest. */
+  readonly sameInputAs: number | null;
+  /** How many recent calls had this input, this one included. */
+  readonly timesSeen: number;
+  startEvent: string | null;
+  endEvent: string | null;
+}
+
+/** A question of the agent to a person: a permission prompt, a form, a sign-in. */
+export interface Request {
+  readonly number: number;
+  readonly turn: number | null;
+  /** Id of its Event, which has the whole question. Answers name it. */
+  readonly event: string;
+  /** `permission`, `input`, `auth`, `review`, `form` or `other`. */
+  readonly kind: string;
+  /** Name of the tool, for a permission prompt. */
+  readonly tool: string | null;
+  /** Command, file or address that the agent wants to use, or its question. */
+  readonly text: string | null;
+  /** `control`: aepkit can take the answer. `terminal`: people answer in the agent's terminal. */
+  readonly respondVia: 'control' | 'terminal';
+  readonly askedAt: number;
+  /** When the agent stops to wait for an answer from elsewhere. */
+  readonly expiresAt: number | null;
+  settledAt: number | null;
+  /** `auto`: the agent continued without an answer. `expired`: nobody answered in time. */
+  outcome: 'open' | 'answered' | 'dismissed' | 'auto' | 'expired';
+  /** Id of the option that was chosen, or the text that was given. */
+  answer: string | null;
+  answeredBy: string | null;
+  /** `control`: over AEP. `oob`: in the agent's own terminal. */
+  answeredVia: string | null;
+}
+
+/** Tokens that a turn used with one model. */
+export interface Usage extends Readonly<Tokens> {
+  readonly number: number;
+  /** Number in `Turn`. Null outside of turns, and if the usage comes when more turns have followed than an activity remembers. */
+  readonly turn: number | null;
+  /** Run that used the tokens. It names the turn even if `turn` is null. */
+  readonly run: string | null;
+  readonly time: number;
+  readonly model: string | null;
+  /** Requests to the model, if the agent counts them. */
+  readonly requests: number | null;
+  /** Part of `cacheWriteTokens` that the cache stores for an hour. That costs more than the usual minutes. */
+  readonly cacheWrite1hTokens: number;
+  /** Cost as the agent states it, and its currency (ISO 4217). It is on the first row of a report, the other rows have 0. */
+  readonly cost: number | null;
+  readonly currency: string | null;
+}
