@@ -77,6 +77,12 @@ it('delete removes the sessions of an id, a folder or a time span, and asks firs
   expect(await json('sessions', '--folder', '/code')).toMatchObject([{ session: 'old2' }]);
 });
 
+it.each([['sessions'], ['show', FAILED], ['search', 'migration'], ['usage']])('%s --json has the members that the docs name', async (...args) => {
+  const docs = readFileSync(new URL('../../../docs/search-and-usage.md', import.meta.url), 'utf8');
+  const members = new RegExp(`\`${args[0]}\` \\|.*\\|(.*)\\|`).exec(docs)?.[1]?.match(/\w+/g);
+  expect(Object.keys((await json(...args))[0] as object)).toEqual(expect.arrayContaining(members!));
+});
+
 it('questions get the same answers from the data folder after the collector was killed', async () => {
   const ask = () => Promise.all([json('status'), json('show', FAILED), json('search', 'migration')]);
   const answers = await ask();

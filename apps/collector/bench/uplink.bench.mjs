@@ -1,0 +1,98 @@
+// The uplink under faults. It throws if the centre differs from the laptops.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+
+import { SILENT_LOG } from '@aepkit/endpoint';
+import { createId } from '@aepkit/envelope';
+import { gate } from '@aepkit/taxonomy';
+import { buildWire, launchNode } from '@aepkit/testkit';
+
+import { median, openBench, size } from '../../../bench/lib/bench.mjs';
+import { openData } from '../dist/stored-events.js';
+import { UplinkSender } from '../dist/uplink/sender.js';
+
+const { row, done } = openBench('uplink');
+const KILLS = size(40, 0);
+const LAPTOPS = size(1000, 2);
+/** More than one request holds. A longer backlog only means more requests, one after the other. */
+const BACKLOG = size(600, 5);
+const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
+
+async function start(name, flags = {}) {
+  const script = fileURLToPath(new URL('../test/fixtures/run-collector.mjs', import.meta.url));
+  const program = launchNode(script, { args: [JSON.stringify({ port: '0', data: join(folder, name), spool: 'off', ...flags })] });
+  const [, url, port] = await program.output(/ready at (http:\/\/[^:]+:(\d+))/);
+  return { url, port, stop: () => program.stop('SIGKILL') };
+}
+
+const eventOf = (session, seq) => buildWire({ id: `${session}-${seq}`, session, seq, capture: 'redacted', data: { tool: { name: 'Bash' }, args_redacted: { command: 'private' } } });
+const post = (url, type, body) => fetch(url, { method: 'POST', body, headers: { 'aep-version': '0.1', 'content-type': type } });
+
+async function read(name, map) {
+  const stored = openData(join(folder, name));
+  return await Array.fromAsync(stored.events(), map).finally(() => stored.close());
+}
+
+let centre = await start('centre');
+let laptop = await start('laptop', { uplink: centre.url });
+
+// Either side is killed in a flood.
+let [acknowledged, kills] = [0, 0];
+const flood = (async () => {
+  do {
+    const body = Array.from({ length: 50 }, (_, index) => eventOf('flood', acknowledged + index).json).join('\n');
+    const response = await post(`${laptop.url}/events`, 'application/x-ndjson', body).catch(() => undefined);
+    if (response?.status === 202) acknowledged += 50;
+    await sleep(20);
+  } while (kills < KILLS);
+})();
+const waiting = async () => (await (await fetch(`${laptop.url}/api/uplink`)).json()).uplink;
+for (; kills < KILLS; kills += 1) {
+  while ((await waiting()).error !== null) await sleep(100);
+  await sleep(300 + Math.random() * 500);
+  if (kills % 2 === 0) centre = await centre.stop().then(() => start('centre', { port: centre.port }));
+  else laptop = await laptop.stop().then(() => start('laptop', { uplink: centre.url }));
+}
+await flood;
+while ((await waiting()).waiting > 0) await sleep(100);
+const [sent, received] = [await read('laptop', (event) => gate(event, 'metadata').json), await read('centre', ({ json }) => json)];
+if (sent.length < acknowledged || sent.join() !== received.join() || received.join().includes('private')) throw new Error('the centre differs from the laptop');
+row(`equal at laptop and centre after ${KILLS} kills`, received.length, { unit: 'Events' });
+
+// Many laptops return together. Their uplinks are real, and their histories are made up.
+const alone = await start('alone');
+const senders = Array.from({ length: LAPTOPS }, (_, index) => {
+  let saved = 0;
+  const history = {
+    offset: () => BACKLOG,
+    onCommit: () => () => undefined,
+    note: () => saved,
+    setNote: (_name, offset) => (saved = offset),
+    *events({ after }) {
+      for (let seq = after; seq < BACKLOG; seq += 1) yield { ...eventOf(`laptop-${index}`, seq), offset: seq + 1 };
+    },
+  };
+  return new UplinkSender({ settings: { url: `${centre.url}/`, capture: 'metadata' }, id: createId(), history, log: SILENT_LOG });
+});
+const hookMs = new Map([[laptop, []], [alone, []]]);
+let memory = 0;
+do {
+  for (const [{ url }, times] of hookMs) {
+    const begin = performance.now();
+    await post(`${url}/hooks/claude-code`, 'application/json', JSON.stringify({ session_id: 'hooks', hook_event_name: 'PreToolUse', tool_name: 'Read' }));
+    times.push(performance.now() - begin);
+    await sleep(50);
+  }
+  const metrics = await (await fetch(`${centre.url}/metrics`)).text();
+  memory = Math.max(memory, Number(/^process_resident_memory_bytes (\d+)/m.exec(metrics)[1]));
+} while (senders.some(({ state }) => state.waiting > 0));
+await Promise.all([...senders.map((sender) => sender.close()), centre.stop(), laptop.stop(), alone.stop()]);
+const arrived = (await read('centre', ({ json }) => json.includes('"laptop-'))).filter(Boolean).length;
+if (arrived !== LAPTOPS * BACKLOG) throw new Error(`${arrived} Events arrived`);
+row(`memory of the centre while ${LAPTOPS} laptops return together`, memory / 1e6, { unit: 'MB' });
+row('hook call meanwhile, against a collector without an uplink', median(hookMs.get(laptop)) / median(hookMs.get(alone)));
+rmSync(folder, { recursive: true });
+done();
