@@ -42,6 +42,8 @@ interface Bench {
   answer(request: AepEvent, answer: Readonly<Record<string, string>>): Promise<unknown>;
 }
 
+let lastCommit: Promise<unknown> = Promise.resolve();
+
 async function bench(use: (it: Bench) => Promise<void>, parts: Partial<ApprovalsParts> & { ceiling?: Capture } = {}): Promise<void> {
   await using dir = await tempDir();
   const history = await openHistory({ path: dir.file('history.sqlite'), buffer: 1_000 });
@@ -51,7 +53,7 @@ async function bench(use: (it: Bench) => Promise<void>, parts: Partial<Approvals
     append: async (batch) => {
       await it.gate;
       if (it.failing) throw new Error('disk full');
-      return await history.append(batch);
+      return await (lastCommit = history.append(batch));
     },
     onCommit: (listener) => history.onCommit(listener),
     replay: (...all) => history.replay(...all),
@@ -149,7 +151,7 @@ function codeOf(error: unknown): string {
 }
 
 async function settle(): Promise<void> {
-  for (let i = 0; i < 20; i++) await turn();
+  for (let i = 0; i < 20; i++) await lastCommit.then(turn, turn);
 }
 
 const types = (events: readonly AepEvent[]): string[] => events.map(({ type }) => type);
