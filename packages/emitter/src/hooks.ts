@@ -8,9 +8,15 @@ export { permissionPrompt, permissionRequest } from './hooks/permission-request.
 export { callKey, isCallKey } from './hooks/call-key.js';
 export { questionAnswers, questionFields, questionReplies, schemaFields } from './hooks/forms.js';
 export { branchEvent, usageEvent } from './hooks/transcript.js';
-export { own, textOf } from './members.js';
+export { objects, own, textOf } from './members.js';
+export { commonSpec, commonTool, permissionAnswer } from './hooks/common-hooks.js';
+export { SessionCalls } from './hooks/session-calls.js';
+export { countOf, messageText, sessionReader } from './hooks/session-reader.js';
 
 export type { AdapterDefinition, AdapterSpec, HookMapping, QuestionHook } from './hooks/define-adapter.js';
+export type { CommonHook, CommonSpec } from './hooks/common-hooks.js';
+export type { PluginHost } from './hooks/plugin-host.js';
+export type { LineReader, SessionHeader } from './hooks/session-reader.js';
 export type { AdapterErrorCode } from './hooks/errors.js';
 export type { AdapterOptions, Decision, EventDraft, HookAdapter, ReadOptions, TerminalPrompt } from './hooks/hook-adapter.js';
 export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from './hooks/hook-event.js';

@@ -3,7 +3,7 @@ import { gateData } from '@aepkit/taxonomy';
 
 import { ceilingOf } from '../ceilings.js';
 import { unfinishedCall } from '../closing.js';
-import { isObject, own, present } from '../members.js';
+import { isObject, own, present, textOf } from '../members.js';
 import { requestOf } from '../open-request.js';
 import { type OpenCall, type OpenRequest, RUN_ENDS, type SessionState, TOOL_ENDS, UNFINISHED } from '../session-state.js';
 import { answersByField } from './answers.js';
@@ -35,6 +35,8 @@ class Linker {
   readonly #record: HookRecord;
   readonly #options: LinkOptions;
   readonly #state: SessionState;
+  /** Whether this hook call has allowed a tool call that is open already. An agent that asks first reports it again now, with its id. */
+  #isCallKnown = false;
 
   constructor(record: HookRecord, options: LinkOptions) {
     this.#record = record;
@@ -51,9 +53,12 @@ class Linker {
     else if (type === 'session.ended') this.#endSession(event);
     // Hooks that are installed twice report a call twice, with the same ids.
     else if (this.#state.repeats(event)) return;
+    else if (type === 'tool.requested' && this.#isCallKnown) return;
     else if (TOOL_ENDS.has(type)) this.#endCall(event);
     else if (type === 'attention.requested') this.#ask(event);
+    else if (type === 'attention.answered' && event.tool !== undefined && event.fields === undefined) this.#decide(event);
     else if (type === 'attention.answered' || type === 'attention.resolved') this.#answer(event);
+    else if (type === 'delegation.subagent.stopped') this.#emit(event, { run: this.#runOf(event), cause: this.#state.causeOf(event) });
     else this.#emit(event, { run: this.#runOf(event) });
     const overdue = this.#state.overdueCall();
     if (overdue !== undefined) this.#mark(overdue);
@@ -112,7 +117,7 @@ class Linker {
     for (const request of this.#requestsAbout(event, call)) {
       if (event.type === 'tool.denied') this.#dismiss(request, 'auto', run);
       // A tool that ran was allowed to.
-      else this.#settle(request, request.memory.kind === 'form' ? {} : { option: 'allow' }, run);
+      else this.#settle(request, answerTo(request, 'allow'), run);
     }
     this.#emit(event, { run, cause: call?.id });
   }
@@ -130,6 +135,17 @@ class Linker {
     const replaced = unless !== undefined ? undefined : tool === undefined ? 'input' : 'permission';
     for (const request of open) if (request.memory.kind === replaced && request.call === undefined && request.memory.subject === undefined) this.#dismiss(request, 'auto', run);
     this.#emit({ ...present('subject', call?.name), ...event }, { run, cause: call?.id });
+  }
+
+  /** A person has allowed or denied a call in the terminal. At `none` the Event does not say which. */
+  #decide(event: RecordedEvent): void {
+    const call = this.#callOf(event);
+    const option = textOf(own(event.data, 'answer'), 'option');
+    const [request] = this.#requestsAbout(event, call);
+    if (request !== undefined) this.#settle(request, answerTo(request, option), call?.run);
+    if (call === undefined || call.unfinished) return;
+    if (option === 'deny') this.#mark(call);
+    else this.#isCallKnown = call.callId === undefined && (request !== undefined || call.digest !== undefined);
   }
 
   /** A hook names what was asked about, and not the request. */
@@ -217,6 +233,11 @@ class Linker {
     const { run } = this.#record;
     return run === undefined || this.#state.hasEnded(run) ? undefined : run;
   }
+}
+
+/** Forms and requests for input have no options. */
+function answerTo({ memory: { kind } }: OpenRequest, option: string | undefined): JsonObject {
+  return option === undefined || kind === 'form' || kind === 'input' ? {} : { option };
 }
 
 function asksSame({ memory, prompt }: OpenRequest, event: RecordedEvent): boolean {

@@ -8,10 +8,22 @@ import type { HookEvent } from './hook-event.js';
  * from its entry `./transcript`. It has no I/O: `@aepkit/agents/transcripts` finds the files and passes their lines.
  */
 export interface TranscriptFormat {
-  /** Folders with transcripts, below the one that has the agent's settings: `['projects']`. */
+  /** Folders with transcripts, below the one that has the agent's settings: `['projects']`. A folder that starts with `~/` is in the home folder. */
   readonly folders: readonly string[];
   /** Matches the path of a transcript below such a folder, written with `/`. */
   readonly files: RegExp;
+  /**
+   * Queries for files that are SQLite databases with many sessions. `sessions` returns `id`, `modifiedAt` (milliseconds since 1970) and `bytes` of each.
+   * `lines` takes an id, and returns a `line` in each row.
+   */
+  readonly database?: { readonly sessions: string; readonly lines: string };
+  /** For sessions that are a folder of JSON files: returns the lines, as values, from the contents of these files. */
+  readonly linesOfFolder?: (documents: readonly unknown[]) => readonly unknown[];
+  /**
+   * For agents whose hooks leave out interruptions, errors or answers: returns the path of a session's transcript below the first folder. The
+   * collector reads it during each turn.
+   */
+  readonly followedFile?: (session: string) => string;
   /**
    * Creates the reader of one file. It sees the lines from the first one on.
    *

@@ -1,0 +1,76 @@
+import type { AdapterSpec, HookMapping } from './define-adapter.js';
+import type { HookCall } from './hook-call.js';
+import type { HookEvent, ToolCall } from './hook-event.js';
+import { usageEvent } from './transcript.js';
+
+/** Hooks that `SessionCalls` reports. Many agents use the same names and members for their own hooks. */
+export type CommonHook =
+  | 'SessionStart' | 'SessionEnd' | 'PostCompact'
+  | 'UserPromptSubmit' | 'Stop' | 'StopFailure' | 'Interrupt' | 'Usage'
+  | 'PreToolUse' | 'PostToolUse' | 'PostToolUseFailure' | 'PermissionReply'
+  | 'SubagentStart' | 'SubagentStop';
+
+/** The table of an adapter with the common hooks. */
+export interface CommonSpec extends AdapterSpec {
+  readonly hooks: Readonly<Record<CommonHook, HookMapping>>;
+}
+
+/** Returns the table for the calls of `SessionCalls`. Pass it to `defineAdapter`, or take the rows that fit the hooks of your agent. */
+export function commonSpec(agent: string): CommonSpec {
+  return {
+    agent,
+    hooks: {
+      SessionStart: (call) => ({
+        type: 'session.started',
+        data: { client: { name: agent }, 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') },
+      }),
+      SessionEnd: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
+      PostCompact: (call) => ({ type: 'session.compacted', data: { trigger: call.token('trigger') } }),
+      UserPromptSubmit: (call) => ({ type: 'run.started', data: { trigger: 'user', prompt: call.text('prompt') } }),
+      Stop: (call) => ({ type: 'run.finished', data: { summary: call.text('last_assistant_message') }, endsCalls: true }),
+      StopFailure: (call) => ({
+        type: 'run.failed',
+        data: { reason: 'error', error: { type: call.token('error'), message: call.text('error_details') } },
+        endsCalls: true,
+      }),
+      Interrupt: () => ({ type: 'run.cancelled', data: {} }),
+      Usage: (call) => usage(agent, call),
+      PreToolUse: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
+      PostToolUse: (call) => ({
+        type: 'tool.completed',
+        tool: commonTool(call),
+        data: { result: call.value('tool_response'), duration_ms: call.count('duration_ms') },
+      }),
+      PostToolUseFailure: (call) => ({
+        type: 'tool.failed',
+        tool: commonTool(call),
+        data: { error: { message: call.text('error') }, duration_ms: call.count('duration_ms') },
+      }),
+      PermissionReply: (call) => permissionAnswer(commonTool(call), call.flag('allowed') ? 'allow' : 'deny'),
+      SubagentStart: (call) => helperEvent('delegation.subagent.started', call),
+      SubagentStop: (call) => helperEvent('delegation.subagent.stopped', call),
+    },
+    run: (call) => call.token('turn_id'),
+    helper: (call) => call.identifier('agent_id'),
+    time: (call) => call.count('time'),
+  };
+}
+
+/** Returns the tool call of a common hook. Throws `AdapterError` `invalid-payload` if it has no name. */
+export function commonTool(call: HookCall): ToolCall {
+  return { name: call.required('tool_name'), call: call.identifier('tool_call_id'), input: call.value('tool_input') };
+}
+
+/** Returns the answer that a person gave in the agent's terminal. It closes the request about the call, if there is one. `deny` ends the call. */
+export function permissionAnswer(tool: ToolCall, option: 'allow' | 'deny'): HookEvent {
+  return { type: 'attention.answered', tool, data: { answer: { option }, via: 'oob' } };
+}
+
+function usage(agent: string, call: HookCall): HookEvent {
+  const [input = 0, output = 0, cacheRead, cacheWrite] = ['input', 'output', 'cacheRead', 'cacheWrite'].map((name) => call.count(name));
+  return usageEvent(agent, { model: call.token('model'), input, output, cacheRead, cacheWrite });
+}
+
+function helperEvent(type: `delegation.subagent.${'started' | 'stopped'}`, call: HookCall): HookEvent {
+  return { type, subject: call.identifier('agent_id'), data: { agent_type: call.token('agent_type') } };
+}

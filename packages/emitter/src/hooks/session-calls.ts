@@ -1,0 +1,127 @@
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/envelope/internal';
+
+import type { CommonHook } from './common-hooks.js';
+import type { AnswerTokens, TranscriptStep } from './transcript.js';
+
+/** Maximum number of tool calls without an end that a session remembers. */
+const MAX_OPEN_CALLS = 1000;
+/** Longest time between the last step of a turn and a prompt that has waited for it, in milliseconds. */
+const MAX_STEER_MS = 5000;
+
+type Members = Readonly<Record<string, JsonValue | undefined>>;
+
+/**
+ * Reports what happens in one session as calls of the common hooks; see `commonSpec`. A plugin and a reader of transcripts that both use it
+ * name turns and calls alike, so an import does not add again what the plugin has reported.
+ */
+export class SessionCalls {
+  readonly #session: string;
+  readonly #send: (step: TranscriptStep) => void;
+  readonly #calls = new BoundedMap<Members>(MAX_OPEN_CALLS);
+  #time = 0;
+  #helper: string | undefined;
+  #turn: string | undefined;
+  /** How the turn ends if nothing follows. Undefined between turns. */
+  #ending: { readonly hook: CommonHook; readonly time: number; readonly members: Members } | undefined;
+
+  constructor(session: string, send: (step: TranscriptStep) => void) {
+    this.#session = session;
+    this.#send = send;
+  }
+
+  /** Whether a turn has started and not ended. */
+  get isWorking(): boolean {
+    return this.#ending !== undefined;
+  }
+
+  /**
+   * Sets when the following happens, and who does it. Prompts and answers of a helper do not start or end turns.
+   *
+   * @param time milliseconds since 1970. If it is 0 or NaN, the last time stays
+   * @param helper id of a helper. Default: the agent itself
+   */
+  at(time: number, helper?: string): this {
+    if (time > 0) this.#time = time;
+    this.#helper = helper;
+    return this;
+  }
+
+  /** Reports a hook call. `id` makes it differ from the other calls of this hook since the prompt. */
+  report(hook: string, members: Members = {}, id = ''): void {
+    const all = { session_id: this.#session, hook_event_name: hook, time: this.#time, turn_id: this.#turn, agent_id: this.#helper, ...members };
+    const payload = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as JsonObject;
+    this.#send({ id: [this.#session, this.#turn, this.#helper, hook, id].join(' '), time: all.time, payload });
+  }
+
+  /** Ends the open turn and starts the next. */
+  startTurn(id: string, prompt: string | undefined): void {
+    if (this.#helper !== undefined) return;
+    this.endTurn();
+    this.#turn = id;
+    this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
+    this.report('UserPromptSubmit', { prompt });
+  }
+
+  /** Starts a turn with a prompt that a person may have typed while the agent worked. The turn that gives way to it is not cancelled. */
+  steer(id: string, prompt: string | undefined): void {
+    if (this.#ending?.hook === 'Interrupt' && this.#time - this.#ending.time < MAX_STEER_MS) this.answered();
+    this.startTurn(id, prompt);
+  }
+
+  /** Notes an answer of the agent. If nothing follows, the turn has finished. */
+  answered(text?: string): void {
+    this.#expect('Stop', { last_assistant_message: text });
+  }
+
+  /** Notes an error of the model. If nothing follows, the turn has failed. */
+  failed(message: string | undefined, type?: string): void {
+    this.#expect('StopFailure', { error: type, error_details: message });
+  }
+
+  /** Notes that the agent has not finished. If nothing follows, the turn was cancelled. */
+  unfinished(): void {
+    this.#expect('Interrupt', {});
+  }
+
+  /** Ends the open turn as it was last noted. */
+  endTurn(): void {
+    if (this.#ending === undefined || this.#helper !== undefined) return;
+    const { hook, time, members } = this.#ending;
+    this.#ending = undefined;
+    this.report(hook, { ...members, time });
+  }
+
+  /** Reports the start of a tool call, unless it is open or lacks id or name. */
+  startCall(id: string | undefined, name: string | undefined, input: JsonValue | undefined): void {
+    if (id === undefined || name === undefined || this.#calls.has(id)) return;
+    this.#calls.set(id, { tool_call_id: id, tool_name: name, tool_input: input });
+    this.unfinished();
+    this.reportCall(id, 'PreToolUse');
+  }
+
+  /** Reports a hook call about an open tool call. Returns false, and reports nothing, if there is no such call. */
+  reportCall(id: string | undefined, hook: string, members: Members = {}): boolean {
+    const call = this.#calls.get(id ?? '');
+    if (call !== undefined) this.report(hook, { ...call, ...members }, id);
+    return call !== undefined;
+  }
+
+  /** Reports the end of an open tool call. `denied`: a person did not allow it. `unfinished`: it was interrupted, and ends with its turn. */
+  endCall(id: string | undefined, outcome: 'completed' | 'failed' | 'denied' | 'unfinished', output?: JsonValue): void {
+    if (outcome === 'completed') this.reportCall(id, 'PostToolUse', { tool_response: output });
+    if (outcome === 'failed') this.reportCall(id, 'PostToolUseFailure', { error: output });
+    if (outcome === 'denied') this.reportCall(id, 'PermissionReply', { allowed: false });
+    this.#calls.delete(id ?? '');
+    if (this.#ending?.hook === 'Interrupt') this.unfinished();
+  }
+
+  /** Reports the tokens of one answer of a model, if there are any. */
+  usage(id: string | undefined, tokens: AnswerTokens): void {
+    if (tokens.input + tokens.output > 0) this.report('Usage', { ...tokens }, id);
+  }
+
+  #expect(hook: CommonHook, members: Members): void {
+    if (this.isWorking && this.#helper === undefined) this.#ending = { hook, time: this.#time, members };
+  }
+}

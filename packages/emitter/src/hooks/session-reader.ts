@@ -1,0 +1,84 @@
+import type { JsonValue } from '@aepkit/envelope';
+
+import { objects, own, textOf } from '../members.js';
+import { type CommonHook, commonSpec } from './common-hooks.js';
+import { hookCall } from './hook-call.js';
+import type { HookEvent } from './hook-event.js';
+import { parsePayload } from './parse-payload.js';
+import { SessionCalls } from './session-calls.js';
+import type { TranscriptReader, TranscriptStep } from './transcript.js';
+
+/** Description of a session, from the first line of its transcript. */
+export interface SessionHeader {
+  /** Undefined if this line does not start a session. */
+  readonly session: string | undefined;
+  /** Milliseconds since 1970. */
+  readonly time: number;
+  readonly cwd: string | undefined;
+  readonly model?: string | undefined;
+  /** Version of the agent. */
+  readonly version?: string | undefined;
+}
+
+/** Reports what a line of a transcript means. Returns false if its form is unknown. */
+export type LineReader = (line: JsonValue) => boolean;
+
+/**
+ * Creates the reader of a transcript with one session. Its steps bring their Events, so the adapter does not need the common hooks.
+ *
+ * @param open creates the reader of the lines, which also gets the first one
+ */
+export function sessionReader(
+  agent: string,
+  headerOf: (line: JsonValue) => SessionHeader,
+  open: (calls: SessionCalls, header: SessionHeader) => LineReader,
+): TranscriptReader {
+  const { hooks } = commonSpec(agent);
+  const steps: TranscriptStep[] = [];
+  let known: { readonly calls: SessionCalls; readonly read: LineReader; readonly header: SessionHeader } | undefined;
+
+  const add = (step: TranscriptStep): void => {
+    const call = hookCall(step.payload, { session: (payload) => payload.session_id, hook: (payload) => payload.hook_event_name });
+    // Other hooks ask questions, which nobody can answer any more.
+    if (Object.hasOwn(hooks, call.hook)) steps.push({ ...step, events: [hooks[call.hook as CommonHook](call) as HookEvent] });
+  };
+
+  const start = (header: SessionHeader): typeof known => {
+    if (header.session === undefined || !(header.time > 0)) return undefined;
+    const calls = new SessionCalls(header.session, add);
+    calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
+    return { calls, header, read: open(calls, header) };
+  };
+
+  return {
+    get version() {
+      return known?.header.version;
+    },
+    read(text) {
+      try {
+        const line = parsePayload(text) as JsonValue;
+        known ??= start(headerOf(line));
+        return known?.read(line) === true ? steps.splice(0) : undefined;
+      } catch {
+        return undefined;
+      }
+    },
+    end() {
+      known?.calls.at(0).endTurn();
+      return steps.splice(0);
+    },
+  };
+}
+
+/** Returns an own member that is a whole number above 0, otherwise 0. */
+export function countOf(value: unknown, name: string): number {
+  const member = own(value, name);
+  return typeof member === 'number' && Number.isSafeInteger(member) && member > 0 ? member : 0;
+}
+
+/** Returns the text of a message, which is a string or a list of parts. Thoughts, images and tool calls are left out. */
+export function messageText(content: unknown): string | undefined {
+  const parts = objects(content).filter((part) => (part.type ?? 'text') === 'text' && part.thought !== true);
+  const text = typeof content === 'string' ? content : parts.flatMap((part) => textOf(part, 'text') ?? []).join('\n');
+  return text === '' ? undefined : text;
+}
