@@ -480,9 +480,21 @@ importers:
         specifier: 1.9.1
         version: 1.9.1
     devDependencies:
+      '@aepkit/activity':
+        specifier: workspace:*
+        version: link:../activity
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../envelope
+      '@aepkit/taxonomy':
+        specifier: workspace:*
+        version: link:../taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0

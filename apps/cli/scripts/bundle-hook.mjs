@@ -20,7 +20,8 @@ export async function bundleHook() {
     target: 'node20',
     // The Node builds of some packages load `node:crypto`, which is slow.
     platform: 'neutral',
-    external: ['node:*'],
+    // The list of agents names their transcripts, which the hook command never reads.
+    external: ['node:*', '@aepkit/adapter-*/transcript'],
     metafile: true,
     write: false,
   });

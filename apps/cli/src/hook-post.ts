@@ -12,6 +12,8 @@ export interface HookRequest {
   readonly body: Uint8Array;
   /** How long a permission prompt may wait for its answer, in milliseconds. Default 0: not at all. */
   readonly holdMs?: number;
+  /** Called when the prompt starts to wait. Default: from then on, this process ends with its parent. */
+  readonly onHeld?: (() => void) | undefined;
 }
 
 /** The answer of an endpoint. */
@@ -76,7 +78,8 @@ export async function postHook(target: HookTarget, request: HookRequest, timeout
       clearTimeout(timer);
       timer = stopAfter(holdMs + HOLD_SLACK_MS);
       // When the user has answered in the terminal, the agent may end only the shell around this process. The collector has the call.
-      parentCheck = setInterval(() => process.ppid === PARENT || process.exit(), PARENT_CHECK_MS);
+      if (request.onHeld === undefined) parentCheck = exitWithParent();
+      else request.onHeld();
     }
     const { status } = answer;
     return { status, said: await answers.body(held ? MAX_HELD_ANSWER_BYTES : isTaken(answer) ? 0 : MAX_ERROR_BYTES) };
@@ -85,6 +88,11 @@ export async function postHook(target: HookTarget, request: HookRequest, timeout
     clearInterval(parentCheck);
     socket.destroy();
   }
+}
+
+/** Ends this process soon after its parent. Returns the timer that checks it. */
+export function exitWithParent(): NodeJS.Timeout {
+  return setInterval(() => process.ppid === PARENT || process.exit(), PARENT_CHECK_MS).unref();
 }
 
 /** Returns what to do if no collector has left a key for this address. */

@@ -1,5 +1,6 @@
 import { AGENTS } from '@aepkit/agents';
 
+import { passLines } from './hook-lines.js';
 import { HOLD_SLACK_MS, isFinal, isTaken, notRunning, postHook } from './hook-post.js';
 import { createCallKey, type HookTarget, hookTarget } from './hook-target.js';
 
@@ -13,6 +14,8 @@ const MAX_SILENCE_MS = 1000;
 const MAX_FINAL_SILENCE_MS = 50;
 /** How long writing a call to the spool may take, in milliseconds. */
 export const MAX_DISK_MS = 5000;
+/** A plugin does not block its agent, so its questions wait as long as the collector allows. */
+const PLUGIN_OPTIONS = ['--hold', '3600'];
 const TOO_LARGE = 413;
 
 /** One hook call and its destination. */
@@ -26,6 +29,8 @@ export interface HookCall {
   readonly key: string;
   /** How long a question of the agent waits for an answer in aepkit, in milliseconds. 0: not at all. */
   readonly holdMs: number;
+  /** Called when the question starts to wait. */
+  readonly onHeld: (() => void) | undefined;
   /** Reports a problem on standard error, if `AEP_HOOK_DEBUG=1`. */
   readonly report: (problem: unknown) => Promise<void>;
 }
@@ -35,8 +40,16 @@ export interface HookCall {
  *
  * It always ends soon, with exit code 0. For an agent, exit code 2 means "block this call", and output is an answer. So it prints nothing but
  * the answer to a question of the agent. With `--hold` it waits for that answer, if the collector allows it.
+ *
+ * Plugins run `aep hook AGENT --lines`, which takes a call from each line until the input ends.
  */
 export async function runHook([agent = '', ...options]: readonly string[]): Promise<void> {
+  if (options[0] === '--lines') await passLines((line, onHeld) => takeCall(agent, PLUGIN_OPTIONS, line, onHeld));
+  else await takeCall(agent, options);
+}
+
+/** @param line the call. Default: all of standard input */
+async function takeCall(agent: string, options: readonly string[], line?: Buffer, onHeld?: () => void): Promise<void> {
   const report = async (problem: unknown): Promise<void> => {
     if (process.env.AEP_HOOK_DEBUG !== '1') return;
     const { escapeText } = await import('./terminal.js');
@@ -44,7 +57,7 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
   };
   try {
     // First, whatever else is wrong: an agent that cannot write its call reports a broken hook.
-    const body = await readInput(process.stdin);
+    const body = line ?? (await readInput(process.stdin));
     if (!AGENTS.has(agent)) throw new Error(`the agent must be one of ${[...AGENTS.keys()].join(', ')}`);
     let parsed: Promise<unknown> | undefined;
     const payload = (): Promise<unknown> => (parsed ??= import('./hook-record.js').then(({ parsePayload }) => parsePayload(body)));
@@ -55,7 +68,7 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
     try {
       // The launcher has sent this call already, and the collector may have taken it. By the key it stores the call once.
       const sent = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
-      const call = { agent, target, body, payload, key: sent ?? createCallKey(), holdMs, report };
+      const call = { agent, target, body, payload, key: sent ?? createCallKey(), holdMs, onHeld, report };
       await (sent === undefined ? pass(call) : (await import('./hook-record.js')).passRecord(call, false));
     } finally {
       clearTimeout(giveUp);
@@ -73,7 +86,8 @@ async function holdTimeMs({ agent, payload, report }: Pick<HookCall, 'agent' | '
     const { adapter, hookSettings } = (await AGENTS.get(agent)?.()) ?? {};
     // Without a person at its terminal, the agent continues without an answer, and must not wait for one.
     if (hookSettings?.isAttended?.(process.env) === false) return 0;
-    return 1000 * Number(adapter?.question(await payload()) === 'either' ? helperSeconds : seconds);
+    const terminal = adapter?.question(await payload());
+    return terminal === undefined ? 0 : 1000 * Number(terminal === 'either' ? helperSeconds : seconds);
   } catch (error) {
     await report(error);
     return 0;
@@ -87,7 +101,7 @@ async function pass(call: HookCall): Promise<void> {
   // Only the user's own collector gets a payload as it came. It reduces the payload to its capture level.
   if (target.own && !target.readHere) {
     try {
-      const answer = await postHook(target, { type: 'application/json', key, body, holdMs }, target.timeoutMs);
+      const answer = await postHook(target, { type: 'application/json', key, body, holdMs, onHeld: call.onHeld }, target.timeoutMs);
       if (isTaken(answer)) {
         if (answer.said !== '') await (await import('./hook-record.js')).printReply(call, answer.said);
         return;

@@ -122,7 +122,7 @@ export function oneLine(text: string): string {
   return escapeText(text.replace(/[ \t\r\n]+/g, ' ').trim());
 }
 
-/** Returns the beginning of a session id, enough to find the session. A UUID of version 7 begins with its time, so it needs more characters. */
+/** Returns the beginning of a session id, enough to find the session. Ids that begin with a time or a prefix need more characters. */
 export function shortId(id: string): string {
-  return escapeText(id.slice(0, /^[\da-f]{8}-[\da-f]{4}-7/.test(id) ? 13 : 8));
+  return escapeText(id.slice(0, /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13})/.test(id) ? 13 : 8));
 }

@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname } from 'node:path';
 
+import { AGENTS } from '@aepkit/agents';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
@@ -117,6 +118,6 @@ describe('aep hooks', () => {
     await writeFile(home.file('.claude/settings.json'), (await readFile(home.file('.claude/settings.json'), 'utf8')).replace('{', '{ "disableAllHooks": true,'));
     expect(await aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({ code: 1, stdout: expect.stringContaining('  problem: hooks are turned off') as string });
     const { scopes } = JSON.parse((await aep.run(['hooks', 'status', '--json'])).stdout) as { scopes: { agent: string; scope: string; hooks: object[] }[] };
-    expect(scopes.map(({ agent, scope, hooks }) => [agent, scope, hooks.length])).toEqual(['claude-code', 'codex', 'gemini-cli'].flatMap((agent) => [[agent, 'user', agent === 'claude-code' ? 20 : 0], [agent, 'project', 0]]));
+    expect(scopes.map(({ agent, scope, hooks }) => [agent, scope, hooks.length])).toEqual([...AGENTS.keys()].flatMap((agent) => [[agent, 'user', agent === 'claude-code' ? 20 : 0], [agent, 'project', 0]]));
   });
 });

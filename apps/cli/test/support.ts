@@ -12,7 +12,7 @@ export const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
 
 /** Environment without the settings of this machine. */
 export function cleanEnv(home: string, more: Readonly<Record<string, string>> = {}): Record<string, string | undefined> {
-  const cleared = Object.fromEntries(Object.keys(process.env).filter((name) => /^(AEP|XDG|CLAUDE_CODE)_|^(CI|CLAUDE_CONFIG_DIR|CODEX_HOME)$/.test(name)).map((name) => [name, undefined]));
+  const cleared = Object.fromEntries(Object.keys(process.env).filter((name) => /^(AEP|XDG|CLAUDE_CODE)_|^CI$|_(DIR|HOME)$/.test(name)).map((name) => [name, undefined]));
   return { ...cleared, HOME: home, NO_COLOR: '1', ...more };
 }
 

@@ -25,6 +25,7 @@ import { approvalTimes, captureOf, captureSettings, captureVariables } from './h
 import { type HookSocket, hookFolders, openHookSocket } from './hooks/socket.js';
 import { createSpools, spoolFolders } from './hooks/spools.js';
 import type { LiveSettings } from './live-settings.js';
+import { followTurns } from './transcripts/followed-turns.js';
 import { createImports } from './transcripts/import-job.js';
 import { createLiveTokens } from './transcripts/live-tokens.js';
 
@@ -76,7 +77,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       const createAdapter = (agent: string): HookAdapter | undefined => definitions.find((definition) => definition.agent === agent)?.create({ ...options, namedRuns: true });
       const transcripts = { createAdapter, intake, history, ahead: () => spools.ahead() };
       const imports = createImports(values.data, transcripts, log);
-      const liveTokens = createLiveTokens(transcripts, log);
+      const liveTokens = followTurns(createLiveTokens(transcripts, log), transcripts, log);
       transcriptRoutes(imports, settings)(endpoint);
       const approvals = createApprovals({ hub, intake, times, instance: id, log });
       const largeCalls = createLargeCalls();
@@ -91,7 +92,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       const readBody = hookReader({ maxBodyBytes: values['max-body-bytes'], maxRecords: values['max-batch'] });
       const take: RouteHandler = async (c, principal) => {
         const adapter = adapters.get(c.req.param('agent') ?? '');
-        if (adapter === undefined) throw new RouteError(404, 'unknown-agent', `there are hooks of ${[...adapters.keys()].join(', ')}`);
+        if (adapter === undefined) throw new RouteError(404, 'unknown-agent', 'this agent is unknown. GET /api/agents lists the agents');
         const waitMs = Number(c.req.header(HOLD_HEADER) ?? 0);
         const readCall = async (body: Exclude<HookBody, { readonly records: unknown }>, options: LargeCall['options']): Promise<ReadCall> => {
           if ('largePayload' in body) return await largeCalls.read({ agent: adapter.agent, bytes: body.largePayload, options, settings: captureSettings(settings.current()) });

@@ -42,13 +42,13 @@ it('an agent is connected after a look at the change, and disconnected to the by
   const before = '{\n  // mine\n  "theme": "dark"\n}\n';
   await mkdir(home.file('.gemini'));
   await writeFile(file, before);
-  expect((await api('GET', '')).body).toMatchObject({ agents: [{ agent: 'claude-code', found: false, connected: false }, { agent: 'codex' }, { agent: 'gemini-cli', title: 'Gemini CLI', file, found: true, connected: false }] });
+  expect((await api('GET', '')).body).toMatchObject({ agents: { 0: { agent: 'claude-code', found: false, connected: false }, 2: { agent: 'gemini-cli', title: 'Gemini CLI', file, found: true, connected: false } } });
   const preview = await api('GET', '/agents/gemini-cli/connect');
   expect(preview.body).toMatchObject({ file, diff: expect.stringContaining('+  "hooks": {') as string });
   expect(await readFile(file, 'utf8')).toBe(before);
   expect(await api('POST', '/agents/gemini-cli/connect')).toMatchObject({ status: 200, body: { agent: { connected: true, outdated: false, problems: [] } } });
   await writeFile(file, (await readFile(file, 'utf8')).replace('"SessionStart"', '"_SessionStart"'));
-  expect((await api('GET', '')).body).toMatchObject({ agents: [{}, {}, { connected: true, outdated: true }] });
+  expect((await api('GET', '')).body).toMatchObject({ agents: { 2: { connected: true, outdated: true } } });
   await api('POST', '/agents/gemini-cli/connect');
   expect(await readFile(file, 'utf8')).toContain(home.file('data/hook/launch'));
   expect(await api('POST', '/agents/gemini-cli/disconnect')).toMatchObject({ status: 200, body: { agent: { connected: false } } });

@@ -20,6 +20,8 @@ export const questions = signal<readonly Question[]>([]);
 /** Questions that were settled, latest first. */
 export const settled = signal<readonly Question[]>([]);
 export const connection = signal<Connection>({ live: false, since: Date.now() });
+/** Sentences that say what aepkit cannot see of each agent. */
+export const agentLimits = signal<ReadonlyMap<string, readonly string[]>>(new Map());
 /** Names of the agents that aepkit knows, by their ids. */
 export const agents = signal<ReadonlyMap<string, string>>(new Map());
 /** Agents whose permission prompts can be answered here only if their hooks were installed with `--hold`. */
@@ -167,7 +169,8 @@ async function load(): Promise<void> {
   loadedAt = Date.now();
   const updates: Sessions[] = [];
   missed.add(updates);
-  const [known, page] = await Promise.all([get<{ agents: { agent: string; title: string; needsHold: boolean }[] }>('agents'), loadSessions(), loadQuestions()]).finally(() => missed.delete(updates));
+  const [known, page] = await Promise.all([get<{ agents: { agent: string; title: string; limits: string[]; needsHold: boolean }[] }>('agents'), loadSessions(), loadQuestions()]).finally(() => missed.delete(updates));
+  agentLimits.value = new Map(known.agents.map(({ agent, limits }) => [agent, limits]));
   agents.value = new Map(known.agents.map(({ agent, title }) => [agent, title]));
   holdAgents.value = new Set(known.agents.filter(({ needsHold }) => needsHold).map(({ agent }) => agent));
   takeTime(page.now);

@@ -9,7 +9,7 @@ const MAX_OPEN_CALLS = 100;
 const MAX_UNCLEAR_CALLS = 100;
 const MAX_RECENT_INPUTS = 40;
 /** Members of an input that tell people what a call does, the best first. */
-const TELLING = ['command', 'cmd', 'file_path', 'notebook_path', 'path', 'pattern', 'query', 'url', 'prompt', 'description', 'input'];
+const TELLING = ['command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url', 'prompt', 'task', 'question', 'questions', 'message', 'description', 'input'];
 
 /** `tool.requested` */
 export function startCall(step: Step): void {
@@ -139,7 +139,9 @@ function describeInput(input: JsonValue | undefined): string | null {
   if (typeof input === 'string') return textOf(input);
   for (const name of TELLING) {
     const value = memberOf(input, name);
-    const text = textOf(Array.isArray(value) ? value.filter((part) => typeof part === 'string').join(' ') : value);
+    // A list has the words of one command, or several commands, files or questions.
+    const parts = Array.isArray(value) ? (value as readonly JsonValue[]).flatMap((part) => textOf(part) ?? textOf(part, 'path') ?? textOf(part, 'question') ?? []) : undefined;
+    const text = textOf(parts?.join(name.endsWith('s') ? '; ' : ' ') ?? value);
     if (text !== null) return text;
   }
   return null;

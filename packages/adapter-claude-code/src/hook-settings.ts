@@ -35,10 +35,9 @@ export const hookSettings = {
     const own = project === undefined ? [] : [`${project}/.claude/settings.json`, `${project}/.claude/settings.local.json`];
     return [`${folder}/settings.json`, ...own, `${folder}/remote-settings.json`, `${managed}/managed-settings.json`, `${managed}/managed-settings.d/`];
   },
+  offSwitch: 'disableAllHooks',
   problems: ({ switches }: { readonly switches: readonly SwitchFile[] }): string[] => {
-    const last = switches.findLast(({ settings }) => settings.disableAllHooks !== undefined);
-    const problems = last?.settings.disableAllHooks === true ? [`hooks are turned off: "disableAllHooks" in ${last.file}`] : [];
     const policy = switches.find(({ file, settings }) => settings.allowManagedHooksOnly === true && /managed-settings|remote-settings/.test(file));
-    return policy === undefined ? problems : [...problems, `your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`];
+    return policy === undefined ? [] : [`your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`];
   },
 } as const;

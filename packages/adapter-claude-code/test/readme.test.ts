@@ -26,7 +26,7 @@ describe('README', () => {
 });
 
 it('exports what it says', () => {
-  expect(Object.keys(api).sort()).toEqual(['AGENT', 'adapter', 'hookSettings']);
+  expect(Object.keys(api).sort()).toEqual(['AGENT', 'adapter', 'coverage', 'hookSettings']);
   expect(Object.keys(api.adapter).sort()).toEqual(['agent', 'create', 'hooks', 'question', 'questions', 'reply']);
 });
 

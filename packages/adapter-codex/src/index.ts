@@ -1,3 +1,3 @@
 export { adapter } from './adapter.js';
-export { AGENT } from './agent.js';
+export { AGENT, coverage } from './agent.js';
 export { hookSettings } from './hook-settings.js';

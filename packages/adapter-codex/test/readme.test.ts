@@ -26,7 +26,7 @@ describe('README', () => {
 });
 
 it('exports what it says', () => {
-  expect(Object.keys(api).sort()).toEqual(['AGENT', 'adapter', 'hookSettings']);
+  expect(Object.keys(api).sort()).toEqual(['AGENT', 'adapter', 'coverage', 'hookSettings']);
   expect([api.AGENT, api.adapter.agent]).toEqual(['codex', 'codex']);
 });
 

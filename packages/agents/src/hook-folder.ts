@@ -1,4 +1,4 @@
-import { chmod, readFile, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
+import { chmod, readdir, readFile, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
@@ -9,9 +9,11 @@ import { nodePath } from './node-path.js';
 
 /** Name of the hook command in the hook folder. */
 export const PROGRAM_NAME = 'aep.mjs';
+/** Folder with the plugins of all agents that need one. The build bundles them. */
+const PLUGINS = new URL('../dist/plugins/', import.meta.url);
 
 /**
- * Writes the folder that installed hooks run: a launcher, the hook command, and a link to this Node. Their paths last, whatever happens to the
+ * Writes the folder that installed hooks run: a launcher, the hook command, the plugins, and a link to this Node. Their paths last, whatever happens to the
  * program that wrote them. Agents may run them at the same time, so each is replaced in one step. Throws {@link HookError} `unwritable`.
  *
  * @param folder a folder of `hookFolder` in `@aepkit/config/folders`
@@ -25,6 +27,7 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     if (process.platform !== 'win32') await rejectShared(folder);
     await replaceFile(join(folder, PROGRAM_NAME), await readFile(program), { sync: true });
     if (process.platform !== 'win32') await replaceLink(join(folder, 'node'), nodePath());
+    for (const name of await readdir(PLUGINS).catch(() => [])) await replaceFile(join(folder, name), await readFile(new URL(name, PLUGINS)));
     // Last: the launcher may need the new hook command.
     await replaceFile(join(folder, 'launch'), await readFile(new URL('../src/launch.sh', import.meta.url)), { sync: true });
   } catch (error) {

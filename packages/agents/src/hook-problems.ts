@@ -7,6 +7,7 @@ import { acceptsHook } from './agent-version.js';
 import { parseHookCommand } from './hook-command.js';
 import { membersOf, readSettingsText } from './hook-entries.js';
 import type { AgentPlace, HookSettings, InstalledHook, SwitchFile } from './hook-settings.js';
+import { pluginParts } from './plugin-file.js';
 
 /** Installed hooks, and what decides whether they work. */
 export interface CheckedHooks {
@@ -23,27 +24,31 @@ export interface CheckedHooks {
 /** Returns the reasons why installed hooks do not work, for people. */
 export async function hookProblems(checked: CheckedHooks): Promise<readonly string[]> {
   const { name, settings, file, text, hooks, place } = checked;
-  const ignored = reasonToIgnore(checked);
+  const isPlugin = settings.emptyPlugin !== undefined;
+  const ignored = isPlugin ? undefined : reasonToIgnore(checked);
   const problems = ignored === undefined ? [] : [`${settings.title} ignores this whole file, because ${ignored}`];
 
   const switches: SwitchFile[] = [];
-  for (const path of await filesOf(settings.switchFiles?.(place) ?? [file])) {
+  for (const path of await filesOf(settings.switchFiles?.(place) ?? (isPlugin ? [] : [file]))) {
     const content = await readSwitches(path);
     if (content === undefined) problems.push(`${path} is not valid`);
     else switches.push({ file: path, settings: content });
   }
+  const { offSwitch = '' } = settings;
+  const strongest = switches.findLast((each) => each.settings[offSwitch] !== undefined);
+  if (strongest?.settings[offSwitch] === true) problems.push(`hooks are turned off: "${offSwitch}" in ${strongest.file}`);
   const files = [file, await realpath(file)];
-  problems.push(...(settings.problems?.({ settings: readSettingsText(text), switches, files, hooks }) ?? []));
+  problems.push(...(settings.problems?.({ settings: isPlugin ? {} : readSettingsText(text), switches, files, hooks }) ?? []));
 
-  const commands = hooks.flatMap(({ command }) => parseHookCommand(command, name) ?? []);
+  const commands = hooks.flatMap(({ command }) => (isPlugin ? pluginParts(command) : parseHookCommand(command, name)) ?? []);
   for (const file of new Set(commands.flatMap(({ files }) => files))) {
     if (!(await exists(file))) problems.push(`hooks need ${file}, which ${isAbsolute(file) ? `is missing. Run: aep hooks install ${name}` : 'is not on the search path. Install it: npm install -g @aepkit/cli'}`);
   }
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
-    if (!(await exists(join(folder, 'node'))) && !(await exists('node'))) problems.push('hooks need Node.js, which is not on the search path. Without it, calls are lost while the collector is not running');
+    if (!(await exists(join(folder, 'node'))) && !(await exists('node'))) problems.push(`hooks need Node.js, which is not on the search path. Without it, calls are lost${isPlugin ? '' : ' while the collector is not running'}`);
   }
   for (const { event, command, timeout } of hooks) {
-    const seconds = ((timeout ?? 60) * settings.timeoutUnitMs) / 1000;
+    const seconds = ((timeout ?? 60) * (settings.timeoutUnitMs ?? 1000)) / 1000;
     const holdS = parseHookCommand(command, name)?.holdS ?? 0;
     if (seconds < 1 || seconds > 86_400 || seconds <= holdS) problems.push(`the timeout of ${event} is ${seconds} seconds`);
   }

@@ -8,10 +8,19 @@ export interface HookSettings {
   readonly title: string;
   /** Settings file in the home folder and in a project, such as `.claude/settings.json`. */
   readonly file: string;
+  /** Settings file in a project, if it differs. */
+  readonly projectFile?: string;
+  /** The agent's own folder in the home folder. It contains `file`. Default: the folder of `file`. */
+  readonly folder?: string;
+  /**
+   * For an agent that loads plugins in place of hook commands: a plugin that does nothing, as JavaScript. `file` is then a module of ours. It
+   * exports the plugin of the adapter, or this one if aepkit is gone.
+   */
+  readonly emptyPlugin?: string;
   /** Environment variable that names another folder for the settings of the user. */
   readonly folderVariable?: string;
-  /** Unit of timeouts, in milliseconds. */
-  readonly timeoutUnitMs: 1 | 1000;
+  /** Unit of timeouts, in milliseconds. Default 1000. */
+  readonly timeoutUnitMs?: 1 | 1000;
   /** Hooks that may take less time than others, with their longest timeout in seconds. */
   readonly maxTimeoutsS?: Readonly<Record<string, number>>;
   /** Returns whether a person sits at the agent's terminal, by the environment of a hook. If not, the agent must not wait for an answer. Default: always. */
@@ -28,6 +37,8 @@ export interface HookSettings {
   readonly strictVersions?: StrictVersions;
   /** Returns the files that can turn hooks off, the strongest last. A path with `/` at the end is a folder of JSON files. Default: the settings file. */
   readonly switchFiles?: (place: AgentPlace) => readonly string[];
+  /** Setting that turns all hooks off if it is true in the strongest of these files that has it. */
+  readonly offSwitch?: string;
   /** Returns the reasons why the agent does not run the installed hooks, for people. */
   readonly problems?: (settings: HookSituation) => readonly string[];
 }

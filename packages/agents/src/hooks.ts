@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
 
-import { agentFolder } from './agent-folder.js';
+import { agentFolder, settingsFile } from './agent-folder.js';
 import { acceptsHook, agentVersion } from './agent-version.js';
 import { HookError } from './errors.js';
 import { hookCommand, parseHookCommand } from './hook-command.js';
@@ -13,6 +13,7 @@ import { hookProblems } from './hook-problems.js';
 import type { InstalledHook } from './hook-settings.js';
 import { type InstallRecord, readRecord, saveBackup, writeRecord } from './install-record.js';
 import { type Agent, AGENTS } from './list.js';
+import { findPlugin, isOurPlugin, pluginText } from './plugin-file.js';
 import { readSettings, removeFolders, replaceSettings } from './settings-file.js';
 
 export { HookError } from './errors.js';
@@ -75,8 +76,9 @@ export interface HookStatus {
   /** Name of the agent for people. */
   readonly title: string;
   readonly file: string;
-  /** Whether the folder of the file exists. Agents create it when they run for the first time. */
+  /** Whether the folder of the agent exists. Agents create it when they run for the first time. */
   readonly found: boolean;
+  /** A plugin counts as one hook with the name `plugin`. */
   readonly hooks: readonly InstalledHook[];
   /** Names of hooks that an installation would add. */
   readonly missing: readonly string[];
@@ -98,14 +100,16 @@ const MAX_HOLD_S = 3600;
 export async function installHooks(name: string, options: InstallOptions): Promise<HookChange> {
   const agent = await loadAgent(name);
   const wanted = await wantedHooks(name, agent, options);
-  const file = settingsPath(agent, options);
+  const plugin = wantedPlugin(name, agent, options);
+  const file = settingsFile(agent.hookSettings, options.project);
   if (options.dryRun !== true) await writeHookFolder(folderOf(options), options.program);
   return inFile(file, async () => {
     const before = await readSettings(file);
-    if (isInstalled(findHooks(before ?? '', name), wanted)) return { file, before, after: before };
+    if (plugin === undefined ? isInstalled(findHooks(before ?? '', name), wanted) : before === plugin) return { file, before, after: before };
     const record = await readRecord(name, file);
-    const original = withoutHooks(name, before, record);
-    const after = addHooks(original ?? '', wanted, agent.hookSettings);
+    const original = withoutHooks(agent, before, record);
+    if (plugin !== undefined && original !== undefined) throw new HookError('invalid-settings', 'was not written by aepkit. Give it another name, and try again');
+    const after = plugin ?? addHooks(original ?? '', wanted, agent.hookSettings);
     if (options.dryRun === true) return { file, before, after };
     const backup = before === undefined ? undefined : await saveBackup(name, file, before);
     const folder = await replaceSettings(file, { before, after, mode: options.project === undefined ? 0o600 : 0o644 });
@@ -116,11 +120,12 @@ export async function installHooks(name: string, options: InstallOptions): Promi
 
 /** Removes the hooks of aepkit from the settings of an agent. If nothing else has changed, the file is as it was, to the byte. Throws {@link HookError}. */
 export async function uninstallHooks(name: string, options: UninstallOptions = {}): Promise<HookChange> {
-  const file = settingsPath(await loadAgent(name), options);
+  const agent = await loadAgent(name);
+  const file = settingsFile(agent.hookSettings, options.project);
   return inFile(file, async () => {
     const before = await readSettings(file);
     const record = await readRecord(name, file);
-    const after = withoutHooks(name, before, record);
+    const after = withoutHooks(agent, before, record);
     if (options.dryRun === true || after === before) return { file, before, after };
     const backup = await saveBackup(name, file, before ?? '');
     await replaceSettings(file, { before, after });
@@ -134,18 +139,19 @@ export async function uninstallHooks(name: string, options: UninstallOptions = {
 export async function hookStatus(name: string, options: StatusOptions = {}): Promise<HookStatus> {
   const agent = await loadAgent(name);
   const { title, strictVersions } = agent.hookSettings;
-  const file = settingsPath(agent, options);
-  const found = existsSync(dirname(file));
+  const file = settingsFile(agent.hookSettings, options.project);
+  const found = existsSync(options.project === undefined ? agentFolder(agent.hookSettings) : dirname(file));
+  const isPlugin = agent.hookSettings.emptyPlugin !== undefined;
   const none = { title, file, found, hooks: [], missing: [], outdated: false, problems: [], notes: [] };
   try {
     const text = (await readSettings(file)) ?? '';
-    const hooks = findHooks(text, name);
+    const hooks = isPlugin ? findPlugin(text, name) : findHooks(text, name);
     if (hooks.length === 0) return none;
     const version = await agentVersion(agent.hookSettings);
     const missing = defaultHooks(agent, version).filter((event) => !hooks.some((hook) => hook.event === event));
     const place = { folder: agentFolder(agent.hookSettings), project: options.folder ?? options.project, platform: process.platform, env: process.env };
     const problems = await hookProblems({ name, settings: agent.hookSettings, file, text, hooks, version, place });
-    const isOld = process.platform !== 'win32' && hooks.some(({ command }) => parseHookCommand(command, name)?.folder === undefined);
+    const isOld = !isPlugin && process.platform !== 'win32' && hooks.some(({ command }) => parseHookCommand(command, name)?.folder === undefined);
     const notes = isOld ? [`hooks of this version take less time. Run: aep hooks install ${name}`] : [];
     if (strictVersions !== undefined && version === undefined) notes.push(`cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings because of hooks that they do not know`);
     return { title, file, found, hooks, missing, outdated: isOld || missing.length > 0, problems, notes };
@@ -161,8 +167,11 @@ async function loadAgent(name: string): Promise<Agent> {
   return agent;
 }
 
-function settingsPath({ hookSettings }: Agent, { project }: HookOptions): string {
-  return project === undefined ? join(agentFolder(hookSettings), basename(hookSettings.file)) : join(project, hookSettings.file);
+/** Returns the text of the plugin file. Undefined for an agent with hook commands. */
+function wantedPlugin(agent: string, { hookSettings: { title, emptyPlugin } }: Agent, options: InstallOptions): string | undefined {
+  if (emptyPlugin === undefined) return undefined;
+  if (options.events !== undefined) throw new HookError('unsupported', `${title} gets one plugin, so you cannot choose its hooks`);
+  return pluginText({ agent, folder: folderOf(options), emptyPlugin });
 }
 
 /** Returns the folder that hooks run. People who share a project have it at the same place. */
@@ -180,12 +189,13 @@ async function inFile<T>(file: string, work: () => Promise<T>): Promise<T> {
 }
 
 function defaultHooks({ adapter, hookSettings }: Agent, version: string | undefined): readonly string[] {
+  if (hookSettings.emptyPlugin !== undefined) return [];
   return adapter.hooks.filter((event) => hookSettings.optionalHooks?.includes(event) !== true && acceptsHook(hookSettings, event, version));
 }
 
 async function wantedHooks(name: string, agent: Agent, options: InstallOptions): Promise<readonly WantedHook[]> {
   const { project, holdS, events } = options;
-  const { title, timeoutUnitMs, maxTimeoutsS } = agent.hookSettings;
+  const { title, timeoutUnitMs = 1000, maxTimeoutsS } = agent.hookSettings;
   const { hooks, questions } = agent.adapter;
   if (holdS !== undefined && holdS > MAX_HOLD_S) throw new HookError('unsupported', `the wait for an answer is at most ${MAX_HOLD_S} seconds`);
   if (holdS !== undefined && Object.keys(questions).length === 0) throw new HookError('unsupported', `${title} does not let hooks answer questions`);
@@ -208,7 +218,8 @@ function isInstalled(found: readonly InstalledHook[], wanted: readonly WantedHoo
 }
 
 /** Returns the text of a settings file without our hooks. Undefined if the file was created for them. */
-function withoutHooks(name: string, text: string | undefined, record: InstallRecord | undefined): string | undefined {
+function withoutHooks({ adapter: { agent: name }, hookSettings }: Agent, text: string | undefined, record: InstallRecord | undefined): string | undefined {
+  if (hookSettings.emptyPlugin !== undefined) return isOurPlugin(text) ? undefined : text;
   if (text === undefined || findHooks(text, name).length === 0) return text;
   if (record?.after === text) return record.before ?? undefined;
   const rest = removeHooks(text, name, record?.before ?? '');

@@ -1,5 +1,6 @@
-import type { AdapterDefinition } from '@aepkit/emitter/hooks';
+import type { AdapterDefinition, TranscriptFormat } from '@aepkit/emitter/hooks';
 
+import type { Coverage } from './coverage.js';
 import type { HookSettings } from './hook-settings.js';
 
 /** What the package of an agent exports. */
@@ -8,14 +9,18 @@ export interface Agent {
   readonly adapter: AdapterDefinition;
   /** How the agent runs hooks. */
   readonly hookSettings: HookSettings;
+  /** Limits of what aepkit sees of the agent. */
+  readonly coverage: Coverage;
 }
 
-/**
- * The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the package of one agent, so that a hook call loads no other.
- * Add an agent with one line here.
- */
-export const AGENTS: ReadonlyMap<string, () => Promise<Agent>> = new Map<string, () => Promise<Agent>>([
-  ['claude-code', () => import('@aepkit/adapter-claude-code')],
-  ['codex', () => import('@aepkit/adapter-codex')],
-  ['gemini-cli', () => import('@aepkit/adapter-gemini-cli')],
-]);
+type Entry = readonly [name: string, load: () => Promise<Agent>, loadTranscript?: () => Promise<{ readonly transcript: TranscriptFormat }>];
+
+/** Add an agent with one line here. */
+export const REGISTRY: readonly Entry[] = [
+  ['claude-code', () => import('@aepkit/adapter-claude-code'), () => import('@aepkit/adapter-claude-code/transcript')],
+  ['codex', () => import('@aepkit/adapter-codex'), () => import('@aepkit/adapter-codex/transcript')],
+  ['gemini-cli', () => import('@aepkit/adapter-gemini-cli'), () => import('@aepkit/adapter-gemini-cli/transcript')],
+];
+
+/** The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the package of one agent, so that a hook call loads no other. */
+export const AGENTS: ReadonlyMap<string, () => Promise<Agent>> = new Map(REGISTRY.map(([name, load]) => [name, load]));

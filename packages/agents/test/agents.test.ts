@@ -8,7 +8,6 @@ import { eventsOf } from './example.js';
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
 it('AGENTS lists each adapter under the name that it gives its Events', async () => {
-  expect([...AGENTS.keys()]).toEqual(['claude-code', 'codex', 'gemini-cli']);
   for (const [name, load] of AGENTS) expect((await load()).adapter.agent).toBe(name);
 });
 

@@ -209,7 +209,7 @@ describe('installHooks', () => {
 
   it('writes no path of this machine into the settings of a project', async () => {
     await using dir = await home();
-    for (const agent of AGENTS.keys()) {
+    for (const agent of ['claude-code', 'codex', 'gemini-cli']) {
       const { file, after } = await installHooks(agent, { program, project: dir.file('work') });
       expect([dirname(dirname(file)), after?.includes(dir.path), after?.includes(program), after?.includes(process.execPath)]).toEqual([dir.file('work'), false, false, false]);
       const status = await hookStatus(agent, { project: dir.file('work') });
@@ -344,11 +344,16 @@ describe('hookStatus', () => {
     expect(await problems()).not.toContain(told);
   });
 
-  it('lets a stronger file turn the hooks on again, but not against the policy of an organization', () => {
+  it('lets a stronger file turn the hooks on again, but not against the policy of an organization', async () => {
+    await using dir = await home();
+    await mkdir(dir.file('.claude'));
+    await writeFile(dir.file('.claude/settings.json'), '{"disableAllHooks":true}');
+    await writeFile(dir.file('.claude/settings.local.json'), '{"disableAllHooks":false}');
+    await installHooks('claude-code', { program });
+    expect((await hookStatus('claude-code')).problems).toHaveLength(1);
+    expect((await hookStatus('claude-code', { folder: dir.path })).problems).toEqual([]);
     const file = (name: string, settings: object) => ({ file: name, settings: settings as Readonly<Record<string, unknown>> });
-    const [off, on, policy] = [file('settings.json', { disableAllHooks: true }), file('settings.local.json', { disableAllHooks: false }), file('/etc/claude-code/managed-settings.json', { allowManagedHooksOnly: true })];
-    expect(claudeCode.problems({ switches: [off, on] })).toEqual([]);
-    expect(claudeCode.problems({ switches: [on, off] })).toHaveLength(1);
+    const [on, policy] = [file('settings.local.json', { disableAllHooks: false }), file('/etc/claude-code/managed-settings.json', { allowManagedHooksOnly: true })];
     expect(claudeCode.problems({ switches: [on, policy] })).toEqual(['your organization allows only its own hooks: "allowManagedHooksOnly" in /etc/claude-code/managed-settings.json']);
   });
 

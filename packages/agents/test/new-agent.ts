@@ -1,6 +1,6 @@
 import { type AdapterDefinition, defineAdapter } from '@aepkit/emitter/hooks';
 
-import type { HookSettings } from '../src/index.js';
+import type { Coverage, HookSettings } from '../src/index.js';
 
 export const adapter: AdapterDefinition = defineAdapter({
   agent: 'new-agent',
@@ -9,6 +9,8 @@ export const adapter: AdapterDefinition = defineAdapter({
     Done: () => ({ type: 'run.finished', data: {} }),
   },
 });
+
+export const coverage: Coverage = { recordedVersion: '1.0', partly: {}, missing: {} };
 
 export const hookSettings: HookSettings = {
   title: 'New Agent',

@@ -95,7 +95,7 @@ async function install(agent: string, { project, dryRun, hold, events }: HookFla
   sayBackup(change);
   const [user, inProject] = await bothStatuses(agent);
   const { title, hooks, problems, notes } = project === true ? inProject : user;
-  say(escapeText(`${change.before === change.after ? 'nothing to do: ' : ''}${title} has ${formatCount(hooks.length, 'hook')} in ${change.file}`));
+  say(escapeText(`${change.before === change.after ? 'nothing to do: ' : ''}${title} has ${describeHooks(hooks)} in ${change.file}`));
   for (const text of [...problems, ...notes]) say(escapeText(text));
   if (user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0) say(escapeText(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is stored twice. Remove one: aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`));
   const url = process.env.AEP_URL ?? '';
@@ -167,7 +167,7 @@ function socketPath(): string {
 async function show(scopes: readonly (HookStatus & { readonly agent: string; readonly scope: string })[], { address, answers, relay }: CollectorStatus): Promise<void> {
   const paint = painter(process.stdout);
   for (const { agent, scope, file, hooks, missing, problems, notes } of scopes) {
-    await print(escapeText(`${agent}  ${scope}  ${file}: ${hooks.length === 0 ? 'not installed' : formatCount(hooks.length, 'hook')}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`));
+    await print(escapeText(`${agent}  ${scope}  ${file}: ${hooks.length === 0 ? 'not installed' : describeHooks(hooks)}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`));
     for (const command of new Set(hooks.map((hook) => hook.command))) {
       const events = hooks.filter((hook) => hook.command === command).map(({ event, matcher }) => (matcher === undefined ? event : `${event} (only for ${matcher})`));
       await print(paint.dim(escapeText(`  ${events.length === hooks.length ? 'all' : events.join(', ')}: ${command}`)));
@@ -202,4 +202,8 @@ export function paintedDiff(change: HookChange, paint: Paint): string {
       return line.startsWith('@@') ? paint.cyan(shown) : shown;
     })
     .join('\n');
+}
+
+function describeHooks(hooks: HookStatus['hooks']): string {
+  return hooks[0]?.event === 'plugin' ? 'the plugin of aepkit' : formatCount(hooks.length, 'hook');
 }

@@ -1,4 +1,4 @@
-import { readTranscript, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
+import { type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@aepkit/agents/transcripts';
 import { AdapterError, callKey, type HookAdapter, type TranscriptStep } from '@aepkit/emitter/hooks';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -56,7 +56,7 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
   const reader = format.createReader(file.path);
   const writer = new PastWriter(file.agent, parts, count);
   const slices = new Slices();
-  for await (const { lines, end } of readTranscript(file.path)) {
+  for await (const { lines, end } of transcriptLines(file)) {
     onRead(Math.min(end, file.bytes));
     for (const line of lines) {
       if (signal.aborted) return 'stopped';

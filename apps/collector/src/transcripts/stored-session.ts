@@ -57,7 +57,7 @@ export class StoredSession {
   /** Hook calls may have come since the last look. */
   async #refresh(): Promise<void> {
     const after = this.#last === undefined ? {} : { after: this.#last.offset };
-    for await (const stored of this.#history.events({ session: this.#session, types: [...TYPES, `x.${this.#agent}.tool.unfinished`], ...after })) {
+    for await (const stored of this.#history.events({ session: this.#session, types: [...TYPES, `x.${this.#agent}.tool.unfinished`, `x.${this.#agent}.run.usage`], ...after })) {
       if (stored.event.agent !== this.#agent) continue;
       this.#last = stored;
       if (!IMPORTED.test(stored.event.id)) this.#add(stored.event);
@@ -94,7 +94,9 @@ export class StoredSession {
 
   #isReported(event: AepEvent): boolean {
     const { id, type, run } = event;
-    if (type.endsWith('.run.usage') || type.endsWith('.run.error')) return false;
+    if (type.endsWith('.run.error')) return false;
+    // A plugin reports the tokens of its turns itself.
+    if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
     const unit = unitOf(event);
     const reported = unit === undefined ? undefined : this.#reported.get(unit);
     // Only hooks leave open whether a call has failed.
@@ -111,6 +113,7 @@ export class StoredSession {
 function unitOf({ type, run = '', time, data }: AepEvent): string | undefined {
   if (type === 'session.started') return 'session';
   if (type === 'session.compacted') return `compacted ${Math.round(timeMs(time) / 60_000)}`;
+  if (type.endsWith('.run.usage')) return `usage ${run}`;
   if (type === 'run.started') return `start ${run}`;
   if (type.startsWith('run.')) return `end ${run}`;
   const tool = data?.tool;

@@ -7,6 +7,7 @@ import { time, visible } from '../format.js';
 import { Icon } from '../icons.js';
 import { agentName, now } from '../live.js';
 import { money } from '../trends/numbers.js';
+import { AgentLimits } from './agent-limits.js';
 import { DeleteDialog } from './delete.js';
 
 /** Name of the session, which people can change, and its numbers. */
@@ -39,6 +40,7 @@ export function Title({ session, cost, onChange }: { readonly session: Session; 
       {hasKey() && !editing && <button type="button" class="say" onClick={() => setEditing(true)}>Rename</button>}
       {hasKey() && !editing && <button type="button" class="say" aria-pressed={pinned === true} onClick={() => void mark({ pinned: pinned !== true })}>{pinned === true ? 'Unpin' : 'Pin'}</button>}
       {hasKey() && !editing && <button type="button" class="say" onClick={() => setDeleting(true)}>Delete</button>}
+      {!editing && <AgentLimits agent={agent} />}
       {deleting && <DeleteDialog session={session} onClose={() => setDeleting(false)} />}
       {error !== undefined && <span class="fail" role="alert">{error}</span>}
       <div class="facts">

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { errorText, get, send } from '../api.js';
 import { sentence, visible } from '../format.js';
 import { Icon } from '../icons.js';
+import { agentLimits } from '../live.js';
 import { Step } from './parts.js';
 
 /** An agent, and whether it is connected. */
@@ -24,7 +25,7 @@ export function Agents({ agents, onChange }: { readonly agents: readonly Agent[]
   const found = agents.filter((agent) => agent.found || agent.connected);
   const others = agents.filter((agent) => !found.includes(agent));
   return (
-    <Step number={1} title="Connect your agents" text="Each gets hooks in its own settings. You see the change first, and one click takes it back.">
+    <Step number={1} title="Connect your agents" text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back.">
       <ul class="founds">{(found.length === 0 ? agents : found).map((agent) => <AgentRow key={agent.agent} agent={agent} onChange={onChange} />)}</ul>
       {found.length > 0 && others.length > 0 && <p class="quiet others">Not found on this machine: {others.map(({ title }) => title).join(', ')}</p>}
     </Step>
@@ -72,6 +73,7 @@ function AgentRow({ agent: { agent, title, file, connected, outdated, problems, 
         <div class="change">
           <p>{words.lines} <code>{inHome(file)}</code>. All others stay.</p>
           <pre class="well" tabIndex={0}>{changedLines(preview.diff)}</pre>
+          {!connected && <p class="quiet">{agentLimits.value.get(agent)?.join(' ')}</p>}
           <button type="button" class="btn main" onClick={() => void confirm(preview)}>{words.button}</button>
         </div>
       )}

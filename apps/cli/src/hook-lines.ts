@@ -1,0 +1,32 @@
+import { exitWithParent } from './hook-post.js';
+
+/** Maximum size of the calls that wait in memory, in characters. Further calls wait in the agent. */
+const MAX_WAITING_CHARS = 67_108_864;
+
+/**
+ * Passes on the hook calls of a plugin, one from each line of standard input, in order. It reads ahead, so that the agent can exit while the
+ * collector is slow.
+ *
+ * @param pass never rejects. It calls `onHeld` if the collector has the call, and the answer to its question comes later
+ */
+export async function passLines(pass: (body: Buffer, onHeld: () => void) => Promise<void>): Promise<void> {
+  // Other hook calls start faster without it.
+  const { createInterface } = await import('node:readline');
+  const lines = createInterface({ input: process.stdin });
+  let passed = Promise.resolve();
+  let waiting = 0;
+  // The agent may be gone when an answer comes.
+  process.stdout.on('error', () => undefined);
+  lines.on('error', () => lines.close());
+  lines.on('line', (line) => {
+    waiting += line.length;
+    if (waiting > MAX_WAITING_CHARS) process.stdin.pause();
+    passed = passed.then(async () => {
+      await new Promise<void>((next) => void pass(Buffer.from(line), next).then(next));
+      waiting -= line.length;
+      if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();
+    });
+  });
+  // Only questions can be left then.
+  lines.on('close', () => void passed.then(exitWithParent));
+}

@@ -1,0 +1,90 @@
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import type { Writable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
+
+import { type PluginHost, SessionCalls } from '@aepkit/emitter/hooks';
+
+/** Silence after which the hook command may end, in milliseconds. The next call starts a new one. */
+const IDLE_MS = 60_000;
+/** Maximum size of the calls that wait in the agent's memory, in characters. Further calls are dropped. */
+const MAX_WAITING_CHARS = 33_554_432;
+const MAX_FLUSH_MS = 1000;
+
+/**
+ * Creates the host of a plugin. It writes calls to a hook command that runs beside the agent, and that ends after it has passed them all on.
+ * So the agent waits neither for the collector nor for the disk, and can exit at any time.
+ *
+ * @param url URL of a file in the hook folder
+ */
+export function createPluginHost(agent: string, url: string): PluginHost {
+  const listeners = new Set<(line: string) => Promise<void>>();
+  let input: Writable | undefined;
+  let idle: NodeJS.Timeout | undefined;
+  let written: Promise<unknown> = Promise.resolve();
+
+  const send = guard((payload: unknown) => {
+    if (input?.writable !== true) input = startHookCommand(agent, url, listeners);
+    if (input.writableLength > MAX_WAITING_CHARS) return;
+    // For `node:readline`, the separators of Unicode end a line, too.
+    const line = `${JSON.stringify(payload).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
+    written = new Promise((resolve) => input?.write(line, resolve)).catch(ignore);
+    clearTimeout(idle);
+    idle = setTimeout(() => input?.end(), IDLE_MS).unref();
+  });
+
+  return {
+    now: Date.now,
+    guard,
+    session: (id) => new SessionCalls(id, ({ payload }) => void send(payload)),
+    onReply(listener) {
+      const onLine = guard((line: string) => listener(JSON.parse(line) as never));
+      listeners.add(onLine);
+      return () => void listeners.delete(onLine);
+    },
+    async flush() {
+      let timer: NodeJS.Timeout | undefined;
+      await Promise.race([written, new Promise((resolve) => (timer = setTimeout(resolve, MAX_FLUSH_MS)))]);
+      clearTimeout(timer);
+    },
+  };
+}
+
+function startHookCommand(agent: string, url: string, listeners: Iterable<(line: string) => Promise<void>>): Writable {
+  const pathOf = (name: string): string => fileURLToPath(new URL(name, url));
+  // Not `process.execPath`: that is the agent itself, if it is one compiled file.
+  const node = existsSync(pathOf('node')) ? pathOf('node') : 'node';
+  const child = spawn(node, [pathOf('aep.mjs'), 'hook', agent, '--lines'], {
+    // Windows would look for `node` in the project first.
+    cwd: pathOf('.'),
+    env: { ...process.env, AEP_DATA: pathOf('..').slice(0, -1), NODE_OPTIONS: '' },
+    stdio: ['pipe', 'pipe', 'ignore'],
+    // Ctrl-C in the agent's terminal must not end it.
+    detached: true,
+    windowsHide: true,
+  });
+  child.on('error', ignore).on('close', () => child.stdin.destroy());
+  child.unref();
+  // The pipes of Bun cannot be unreferenced.
+  for (const pipe of [child.stdin, child.stdout]) (pipe.on('error', ignore) as Partial<Socket>).unref?.();
+  createInterface({ input: child.stdout }).on('error', ignore).on('line', (line) => {
+    for (const listener of listeners) void listener(line);
+  });
+  return child.stdin;
+}
+
+function guard<Args extends unknown[]>(handler: (...args: Args) => unknown): (...args: Args) => Promise<void> {
+  return async (...args) => {
+    try {
+      await handler(...args);
+    } catch {
+      // An error in a plugin can end the agent's turn, and output would damage its screen.
+    }
+  };
+}
+
+function ignore(): undefined {
+  return undefined;
+}

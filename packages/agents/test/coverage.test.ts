@@ -1,0 +1,79 @@
+import { readFileSync } from 'node:fs';
+
+import { expect, it } from 'vitest';
+
+import { limitsOf, type Subject } from '../src/index.js';
+import { agents, fileOf, liveEvents, pastEvents, type RecordedAgent } from './recorded.js';
+
+const COLUMNS: Readonly<Record<Subject, string>> = {
+  turns: 'Turns',
+  calls: 'Calls',
+  outcomes: 'Outcomes',
+  helpers: 'Helpers',
+  tokens: 'Tokens',
+  permissions: 'Permission prompts',
+  answers: 'Answers',
+  past: 'Past',
+};
+const SUBJECTS = Object.keys(COLUMNS) as Subject[];
+
+it.for(agents)('the recordings of $name show all that it declares, and nothing that it calls missing', async (agent) => {
+  const live = liveEvents(agent);
+  const past = await pastEvents(agent);
+  const both = [...live, ...past];
+  const seen: Record<Subject, boolean> = {
+    turns: live.some(({ type }) => type === 'run.finished'),
+    calls: live.some(({ type }) => type === 'tool.requested'),
+    outcomes: (agent.coverage.partly.outcomes === undefined ? live : both).some(({ type, data }) => type === 'tool.failed' || data?.status === 'error'),
+    helpers: both.some(({ data }) => data?.subagent !== undefined),
+    tokens: both.some(({ type }) => type.endsWith('.run.usage')),
+    permissions: live.some(({ data }) => data?.kind === 'permission'),
+    answers: agent.lines.some(({ payload }) => agent.adapter.question(payload) !== undefined),
+    past: past.some(({ type }) => type === 'run.finished'),
+  };
+  expect(SUBJECTS.filter((subject) => !seen[subject]).sort()).toEqual(Object.keys(agent.coverage.missing).sort());
+});
+
+it.for(agents.filter(({ lines }) => lines[0]?.scenario !== undefined))('the README of $name has the limits that it declares', ({ name, coverage }) => {
+  for (const limit of limitsOf(coverage)) expect(readFileSync(fileOf(name, 'README.md'), 'utf8')).toContain(limit);
+});
+
+it('docs/agents.md says what the adapters declare', async () => {
+  const page = `# What aepkit sees of each agent
+
+<!-- Generated from the adapters. To renew it, run: npx vitest run --project agents coverage -u -->
+
+${row(['Agent', ...Object.values(COLUMNS)])}
+${row(['---', ...SUBJECTS.map(() => '---')])}
+${agents.map(summary).join('\n')}
+
+- **Turns** are your prompts, and **calls** the uses of tools. **Outcomes** say whether a call has failed.
+- **Helpers** are agents that the agent starts.
+- **Permission prompts** show as "asks you". With **answers**, you can allow or deny them on the page and in \`aep inbox\`.
+- The **past** is the sessions from before you connected the agent. Read them with \`aep import --from all\`.
+
+Is your agent missing? [Let your own program report](own-agent.md), or [write an adapter](../CONTRIBUTING.md#a-new-adapter).
+
+${agents.map(section).join('\n')}`;
+  await expect(page).toMatchFileSnapshot('../../../docs/agents.md');
+});
+
+function row(cells: readonly string[]): string {
+  return `| ${cells.join(' | ')} |`;
+}
+
+function summary({ hookSettings: { title }, coverage: { missing, partly } }: RecordedAgent): string {
+  const link = `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`;
+  return row([link, ...SUBJECTS.map((subject) => (subject in missing ? 'no' : subject in partly ? 'partly' : 'yes'))]);
+}
+
+function section({ name, hookSettings, coverage }: RecordedAgent): string {
+  const { title, file, projectFile = file, folderVariable, emptyPlugin } = hookSettings;
+  const limits = { ...coverage.partly, ...coverage.missing };
+  return `## ${title}
+
+\`aep hooks install ${name}\` ${emptyPlugin === undefined ? 'adds hooks to' : 'writes the plugin'} \`~/${file}\`, or with \`--project\` \`${projectFile}\`.
+${folderVariable === undefined ? '' : `It follows \`${folderVariable}\`. `}The [adapter](../packages/adapter-${name}) is tested with recordings of version ${coverage.recordedVersion}.
+
+${SUBJECTS.filter((subject) => subject in limits).map((subject) => `- **${COLUMNS[subject]}:** ${limits[subject]}\n`).join('')}`;
+}
