@@ -450,6 +450,19 @@ importers:
         specifier: 4.11.0
         version: 4.11.0
 
+  packages/adapter-opencode:
+    dependencies:
+      '@aepkit/emitter':
+        specifier: workspace:^
+        version: link:../emitter
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/agents:
     dependencies:
       '@aepkit/adapter-claude-code':
@@ -461,6 +474,9 @@ importers:
       '@aepkit/adapter-gemini-cli':
         specifier: workspace:^
         version: link:../adapter-gemini-cli
+      '@aepkit/adapter-opencode':
+        specifier: workspace:^
+        version: link:../adapter-opencode
       '@aepkit/config':
         specifier: workspace:^
         version: link:../config

@@ -20,6 +20,7 @@ export const REGISTRY: readonly Entry[] = [
   ['claude-code', () => import('@aepkit/adapter-claude-code'), () => import('@aepkit/adapter-claude-code/transcript')],
   ['codex', () => import('@aepkit/adapter-codex'), () => import('@aepkit/adapter-codex/transcript')],
   ['gemini-cli', () => import('@aepkit/adapter-gemini-cli'), () => import('@aepkit/adapter-gemini-cli/transcript')],
+  ['opencode', () => import('@aepkit/adapter-opencode'), () => import('@aepkit/adapter-opencode/transcript')],
 ];
 
 /** The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the package of one agent, so that a hook call loads no other. */

@@ -1,0 +1,60 @@
+import {
+  type AdapterDefinition,
+  commonSpec,
+  commonTool,
+  type Decision,
+  defineAdapter,
+  type HookCall,
+  objects,
+  own,
+  permissionRequest,
+  questionFields,
+  textOf,
+} from '@aepkit/emitter/hooks';
+import type { JsonObject } from '@aepkit/envelope';
+
+import { AGENT } from './agent.js';
+
+const common = commonSpec(AGENT);
+
+/** The calls of the plugin for OpenCode as Events. */
+export const adapter: AdapterDefinition = defineAdapter({
+  ...common,
+  namedRuns: true,
+  hooks: {
+    ...common.hooks,
+    PermissionRequest: (call) => permissionRequest(commonTool(call), call.text('what'), call.text('why')),
+    Question: (call) => ({
+      type: 'attention.requested',
+      tool: commonTool(call),
+      prompt: `${AGENT} asks a question`,
+      data: { kind: 'form', prompt: textOf(questionsOf(call)[0], 'question'), fields: questionFields({ questions: questionsOf(call) }) },
+    }),
+  },
+  questions: {
+    PermissionRequest: {
+      terminal: 'meanwhile',
+      reply: (call, { behavior, message }) => reply(call, behavior === 'allow' ? { reply: 'once' } : { reply: 'reject', message }),
+    },
+    Question: { terminal: 'meanwhile', reply: replyToQuestion },
+  },
+});
+
+function questionsOf(call: HookCall): readonly JsonObject[] {
+  return objects(call.value('questions')).map((question) => ({ ...question, multiSelect: question.multiple === true }));
+}
+
+/** OpenCode takes a list of labels for each question. Fields and choices have their positions as ids. */
+function replyToQuestion(call: HookCall, { values }: Decision): string | undefined {
+  if (values === undefined) return undefined;
+  const answers = questionsOf(call).map(({ options }, index) => {
+    const chosen = [own(values, String(index + 1)) ?? []].flat();
+    return chosen.map((answer) => textOf(objects(options)[Number(answer) - 1], 'label') ?? answer);
+  });
+  return reply(call, { answers });
+}
+
+/** The plugin posts the body to OpenCode. */
+function reply(call: HookCall, body: object): string {
+  return JSON.stringify({ request: call.required('request_id'), body });
+}

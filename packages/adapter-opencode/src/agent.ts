@@ -1,0 +1,11 @@
+/** The agent's name on every Event, and the vendor token of its own types. */
+export const AGENT = 'opencode';
+
+/** Limits of what aepkit sees of OpenCode. Read by `@aepkit/agents`. */
+export const coverage = {
+  recordedVersion: '1.18.33',
+  partly: {
+    tokens: 'OpenCode reports no tokens for the title of a session, or for a request that you interrupt.',
+  },
+  missing: {},
+} as const;

@@ -1,0 +1,47 @@
+import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+import type { JsonValue } from '@aepkit/envelope';
+
+const REJECTED = /^(?:Error: )?The user (?:rejected permission|dismissed this question)/;
+const ABORTED = /User aborted the command\n<\/\w+_metadata>$|^Tool execution aborted$/;
+
+/** Returns the text of a message, without what OpenCode has added. */
+export function textIn(parts: unknown): string | undefined {
+  return messageText(objects(parts).filter(({ synthetic }) => synthetic !== true));
+}
+
+/** Reports the end of a tool call, if its part has one. */
+export function endTool(calls: SessionCalls, part: unknown): void {
+  const id = textOf(part, 'callID');
+  const state = own(part, 'state');
+  const status = textOf(state, 'status');
+  if (status !== 'completed' && status !== 'error') return;
+  const text = textOf(state, 'error') ?? textOf(state, 'output') ?? '';
+  // A command that has failed is `completed`. It has no exit code if it was stopped.
+  const exit = own(own(state, 'metadata'), 'exit');
+  if (status === 'completed' && (exit === undefined || exit === 0)) calls.endCall(id, 'completed', text);
+  else if (typeof exit === 'number') calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);
+  else if (ABORTED.test(text)) calls.endCall(id, 'unfinished');
+  else calls.endCall(id, REJECTED.test(text) ? 'denied' : 'failed', text);
+}
+
+/** Reports the tokens of a complete answer, and notes what it means for the turn. */
+export function endAnswer(calls: SessionCalls, info: unknown, text: string | undefined): void {
+  const tokens = own(info, 'tokens');
+  const cacheRead = countOf(own(tokens, 'cache'), 'read');
+  const cacheWrite = countOf(own(tokens, 'cache'), 'write');
+  const input = countOf(tokens, 'input') + cacheRead + cacheWrite;
+  const output = countOf(tokens, 'output') + countOf(tokens, 'reasoning');
+  calls.usage(textOf(info, 'id'), { model: textOf(info, 'modelID'), input, output, cacheRead, cacheWrite });
+  const error = own(info, 'error');
+  if (error !== undefined) noteError(calls, error);
+  else if (textOf(info, 'finish') === 'tool-calls') calls.unfinished();
+  // A summary is what remains of a compacted session, and no answer.
+  else if (own(info, 'summary') !== true) calls.answered(text);
+}
+
+/** Notes an error of OpenCode. An interruption is one of them. */
+export function noteError(calls: SessionCalls, error: JsonValue | undefined): void {
+  const name = textOf(error, 'name');
+  if (name === 'MessageAbortedError') calls.unfinished();
+  else calls.failed(textOf(own(error, 'data'), 'message'), name);
+}

@@ -1,0 +1,218 @@
+import { countOf, own, type PluginHost, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/envelope/internal';
+
+import { endAnswer, endTool, noteError, textIn } from './messages.js';
+
+/** Maximum number of sessions, prompts, requests and answers that the plugin remembers, each. */
+const MAX_ITEMS = 1000;
+/** Events that repeat what others say. */
+const IGNORED = /^(?:message\.|todo\.|session\.(?:updated|status|diff)$)/;
+
+/** Object that OpenCode passes to a plugin. */
+export interface PluginInput {
+  readonly directory: string;
+  /** The public methods of the client cannot answer questions, or say why a call is denied. */
+  readonly client: { readonly _client: { post(request: { readonly url: string; readonly body: unknown }): unknown } };
+}
+
+/** Handlers of a plugin, by the name of the hook. */
+export type PluginHooks = Readonly<Record<string, (input?: unknown, output?: unknown) => Promise<void>>>;
+
+/** Creates the plugin that OpenCode loads. It does not use `chat.params` and `chat.headers`, which contain the key of the provider. */
+export function createPlugin(host: PluginHost): (input: PluginInput) => Promise<PluginHooks> {
+  return (input) => {
+    const project = new Project(host, input);
+    const stopReplies = host.onReply((reply) => project.reply(reply));
+    return Promise.resolve({
+      'chat.message': host.guard((_, output) => project.prompt(own(output, 'message'), own(output, 'parts'))),
+      'tool.execute.before': host.guard((call, output) => project.startTool(call, own(output, 'args'))),
+      event: host.guard((given) => project.event(own(given, 'event'))),
+      dispose: host.guard(() => {
+        stopReplies();
+        project.end();
+        return host.flush();
+      }),
+    });
+  };
+}
+
+/** A session of OpenCode. That of a helper reports to the session that started it. */
+interface Session {
+  readonly calls: SessionCalls;
+  readonly helper?: string;
+  /** Latest text of the model. */
+  text?: string | undefined;
+}
+
+interface Request {
+  readonly url: string;
+  readonly call: string | undefined;
+  readonly name: string;
+}
+
+/** The sessions of one folder. */
+class Project {
+  readonly #host: PluginHost;
+  readonly #input: PluginInput;
+  readonly #sessions = new BoundedMap<Session>(MAX_ITEMS);
+  readonly #requests = new BoundedMap<Request>(MAX_ITEMS);
+  /** Prompts that were typed while the agent worked, by id of their message. */
+  readonly #queued = new BoundedMap<string>(MAX_ITEMS);
+  readonly #reported = new BoundedMap<true>(MAX_ITEMS);
+
+  constructor(host: PluginHost, input: PluginInput) {
+    this.#host = host;
+    this.#input = input;
+  }
+
+  prompt(message: unknown, parts: unknown): void {
+    const id = textOf(message, 'id');
+    const name = textOf(message, 'sessionID');
+    if (id === undefined || name === undefined) return;
+    // No event says that a session is resumed.
+    const { calls, helper } = this.#session(name) ?? this.#start(name, textOf(own(message, 'model'), 'modelID'));
+    if (helper !== undefined) calls.report('SubagentStart', { agent_type: textOf(message, 'agent') });
+    else if (calls.isWorking) this.#queued.set(id, textIn(parts) ?? '');
+    else calls.startTurn(id, textIn(parts));
+  }
+
+  startTool(call: unknown, input: JsonValue | undefined): void {
+    const [session, tool] = [textOf(call, 'sessionID'), textOf(call, 'tool')];
+    this.#session(session)?.calls.startCall(textOf(call, 'callID'), tool, input);
+    // The agent continues a helper, which another process may have started.
+    if (tool === 'task') this.#addHelper(textOf(input, 'task_id'), session);
+  }
+
+  event(event: unknown): void {
+    const type = textOf(event, 'type') ?? '';
+    const data = own(event, 'properties');
+    const item = own(data, 'part') ?? own(data, 'info');
+    if (type === 'session.created') {
+      this.#addHelper(textOf(item, 'id'), textOf(item, 'parentID'));
+      return;
+    }
+    const name = textOf(data, 'sessionID') ?? textOf(item, 'sessionID');
+    const session = this.#session(name);
+    if (session === undefined) return;
+    const { calls, helper } = session;
+    switch (type) {
+      case 'message.part.updated':
+        this.#part(session, item);
+        break;
+      case 'message.updated':
+        this.#message(session, item);
+        break;
+      case 'permission.asked':
+        this.#askPermission(calls, data);
+        break;
+      case 'question.asked':
+        this.#ask(calls, data, 'question', { questions: own(data, 'questions') });
+        break;
+      case 'permission.replied':
+      case 'question.replied':
+      case 'question.rejected':
+        this.#answered(calls, data, type !== 'question.rejected' && textOf(data, 'reply') !== 'reject');
+        break;
+      case 'session.error':
+        noteError(calls, own(data, 'error'));
+        break;
+      case 'session.compacted':
+        calls.report('PostCompact');
+        break;
+      case 'session.idle':
+        if (helper === undefined) calls.endTurn();
+        else calls.report('SubagentStop');
+        break;
+      default:
+        // An event of a later version may come for each word, or contain a secret.
+        if (!IGNORED.test(type) && this.#isNew(`${name} ${type}`)) calls.report(type);
+    }
+  }
+
+  /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
+  reply(reply: JsonValue): unknown {
+    const request = this.#requests.get(textOf(reply, 'request') ?? '');
+    return request && this.#input.client._client.post({ url: request.url, body: own(reply, 'body') });
+  }
+
+  end(): void {
+    for (const { calls, helper } of this.#sessions.values()) {
+      if (helper !== undefined) continue;
+      calls.at(this.#host.now()).endTurn();
+      calls.report('SessionEnd');
+    }
+  }
+
+  /** Returns a session that has had a prompt, ready to report what happens now. */
+  #session(name: string | undefined): Session | undefined {
+    const session = this.#sessions.get(name ?? '');
+    session?.calls.at(this.#host.now(), session.helper);
+    return session;
+  }
+
+  #start(name: string, model: string | undefined): Session {
+    const session = { calls: this.#host.session(name) };
+    this.#sessions.set(name, session);
+    session.calls.at(this.#host.now()).report('SessionStart', { cwd: this.#input.directory, model });
+    return session;
+  }
+
+  #addHelper(helper: string | undefined, parent: string | undefined): void {
+    const calls = this.#session(parent)?.calls;
+    if (helper !== undefined && calls !== undefined && !this.#sessions.has(helper)) this.#sessions.set(helper, { calls, helper });
+  }
+
+  #part(session: Session, part: unknown): void {
+    if (textOf(part, 'type') === 'tool') endTool(session.calls, part);
+    // The parts of a prompt have no time.
+    else if (own(part, 'time') !== undefined) session.text = textIn([part]) ?? session.text;
+  }
+
+  #message(session: Session, info: unknown): void {
+    if (textOf(info, 'role') !== 'assistant') return;
+    const turn = textOf(info, 'parentID') ?? '';
+    if (this.#queued.has(turn)) {
+      session.calls.steer(turn, this.#queued.get(turn));
+      this.#queued.delete(turn);
+    }
+    if (countOf(own(info, 'time'), 'completed') === 0 || !this.#isNew(textOf(info, 'id') ?? '')) return;
+    endAnswer(session.calls, info, session.text);
+    session.text = undefined;
+  }
+
+  #askPermission(calls: SessionCalls, data: unknown): void {
+    const command = textOf(own(data, 'metadata'), 'command');
+    const patterns = [own(data, 'patterns')].flat().filter((pattern) => typeof pattern === 'string');
+    const permission = textOf(data, 'permission');
+    const why = permission === 'bash' ? undefined : permission?.replaceAll('_', ' ');
+    this.#ask(calls, data, 'permission', { what: command ?? patterns.join('\n'), why });
+  }
+
+  #ask(calls: SessionCalls, data: unknown, kind: 'permission' | 'question', members: Record<string, JsonValue | undefined>): void {
+    const id = textOf(data, 'id');
+    if (id === undefined) return;
+    const url = `/${kind}/${encodeURIComponent(id)}/reply`;
+    const request = { url, call: textOf(own(data, 'tool'), 'callID'), name: textOf(data, 'permission') ?? kind };
+    this.#requests.set(id, request);
+    reportRequest(calls, request, kind === 'permission' ? 'PermissionRequest' : 'Question', { request_id: id, ...members });
+  }
+
+  #answered(calls: SessionCalls, data: unknown, allowed: boolean): void {
+    const id = textOf(data, 'requestID') ?? '';
+    const request = this.#requests.get(id);
+    this.#requests.delete(id);
+    if (request !== undefined) reportRequest(calls, request, 'PermissionReply', { allowed });
+  }
+
+  #isNew(key: string): boolean {
+    if (this.#reported.has(key)) return false;
+    this.#reported.set(key, true);
+    return true;
+  }
+}
+
+/** Some requests are about no call, as when the agent repeats itself. */
+function reportRequest(calls: SessionCalls, { call, name }: Request, hook: string, members: Record<string, JsonValue | undefined>): void {
+  if (!calls.reportCall(call, hook, members)) calls.report(hook, { tool_name: name, ...members });
+}

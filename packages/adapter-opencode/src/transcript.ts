@@ -1,0 +1,63 @@
+import { countOf, objects, own, type SessionCalls, type SessionHeader, sessionReader, textOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import type { JsonValue } from '@aepkit/envelope';
+
+import { AGENT } from './agent.js';
+import { endAnswer, endTool, textIn } from './messages.js';
+
+const SESSIONS = `
+  SELECT session.id, max(message.time_updated) AS modifiedAt, sum(octet_length(message.data)) AS bytes
+  FROM session JOIN message ON message.session_id = session.id
+  WHERE session.parent_id IS NULL
+  GROUP BY session.id`;
+
+/** A line for each message of a session and its helpers. A fork starts with copies, which are older than it. */
+const LINES = `
+  WITH RECURSIVE
+    root AS (SELECT id, directory, version, time_created FROM session WHERE id = ?),
+    family(id) AS (SELECT id FROM root UNION SELECT session.id FROM session JOIN family ON session.parent_id = family.id)
+  SELECT json_object(
+    'session', root.id, 'cwd', root.directory, 'version', root.version, 'helper', nullif(message.session_id, root.id),
+    'info', json_set(message.data, '$.id', message.id),
+    'parts', (SELECT json_group_array(json(data) ORDER BY id) FROM part WHERE message_id = message.id)
+  ) AS line
+  FROM root, message
+  WHERE message.session_id IN family AND message.time_created >= root.time_created
+  ORDER BY message.time_created, message.id`;
+
+/** The past sessions of OpenCode, which are in one SQLite database. */
+export const transcript: TranscriptFormat = {
+  folders: ['~/.local/share/opencode'],
+  files: /^opencode[\w-]*\.db$/,
+  database: { sessions: SESSIONS, lines: LINES },
+  createReader: () => sessionReader(AGENT, headerOf, (calls) => (line) => readMessage(calls, line)),
+};
+
+function headerOf(line: JsonValue): SessionHeader {
+  const info = own(line, 'info');
+  return {
+    session: textOf(line, 'session'),
+    time: countOf(own(info, 'time'), 'created'),
+    cwd: textOf(line, 'cwd'),
+    model: textOf(own(info, 'model'), 'modelID'),
+    version: textOf(line, 'version'),
+  };
+}
+
+function readMessage(calls: SessionCalls, line: JsonValue): boolean {
+  const info = own(line, 'info');
+  const id = textOf(info, 'id');
+  if (id === undefined) return false;
+  const parts = objects(own(line, 'parts'));
+  const text = textIn(parts);
+  const at = (item: unknown, name: string): SessionCalls => calls.at(countOf(own(item, 'time'), name), textOf(line, 'helper'));
+  if (textOf(info, 'role') === 'user') {
+    if (text !== undefined) at(info, 'created').startTurn(id, text);
+    return true;
+  }
+  for (const part of parts.filter(({ type }) => type === 'tool')) {
+    at(part.state, 'start').startCall(textOf(part, 'callID'), textOf(part, 'tool'), own(part.state, 'input'));
+    endTool(at(part.state, 'end'), part);
+  }
+  if (countOf(own(info, 'time'), 'completed') > 0) endAnswer(at(info, 'completed'), info, text);
+  return true;
+}

@@ -1,0 +1,61 @@
+import { type Decision, SessionCalls } from '@aepkit/emitter/hooks';
+import type { JsonObject } from '@aepkit/envelope';
+import { readRecording, type RecordedLine, testHost } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { adapter } from '../src/index.js';
+import { createPlugin } from '../src/plugin.js';
+
+const recorded = readRecording(new URL('../recordings/plugin.jsonl', import.meta.url));
+
+async function play(lines: readonly RecordedLine[]) {
+  const host = testHost(SessionCalls);
+  const posts: unknown[] = [];
+  const start = () => createPlugin(host)({ directory: '/home/dev/project', client: { _client: { post: (request) => posts.push(request) } } });
+  let hooks = await start();
+  const text = await host.play(lines, async ({ hook, payload }) => {
+    await hooks[hook]?.(hook === 'event' ? { event: payload } : payload.input, payload.output);
+    if (hook === 'dispose') hooks = await start();
+  });
+  return { host, posts, text, names: host.sent.map(({ hook }) => hook) };
+}
+
+const until = (type: string): RecordedLine[] => recorded.slice(0, recorded.findIndex(({ payload }) => payload.type === type) + 1);
+const event = (type: string, properties: JsonObject = {}): RecordedLine => ({ hook: 'event', payload: { type, properties: { sessionID: 's', ...properties } } });
+const prompt = (id: string): RecordedLine => ({ hook: 'chat.message', payload: { output: { message: { id, sessionID: 's' }, parts: [] } } });
+
+it('the plugin turns what OpenCode gave it into the recorded hook calls', async () => {
+  await expect((await play(recorded)).text).toMatchFileSnapshot('../recordings/sessions.jsonl');
+});
+
+it.each<[string, Decision, object]>([
+  ['permission', { behavior: 'allow' }, { reply: 'once' }],
+  ['permission', { behavior: 'deny', message: 'not now' }, { reply: 'reject', message: 'not now' }],
+  ['question', { behavior: 'allow', values: { 1: '2' } }, { answers: [['Blue']] }],
+  ['question', { behavior: 'allow', values: { 1: ['1', 'Green'] } }, { answers: [['Red', 'Green']] }],
+])('the plugin answers a %s of OpenCode with %j', async (kind, decision, body) => {
+  const { host, posts } = await play(until(`${kind}.asked`));
+  const asked = host.sent.at(-1)?.payload;
+  host.reply(JSON.parse(adapter.reply(asked, decision)) as JsonObject);
+  expect(posts).toEqual([{ url: `/${kind}/${asked?.request_id as string}/reply`, body }]);
+});
+
+it('the plugin drops an answer if the terminal was first', async () => {
+  const { host, posts } = await play(until('permission.replied'));
+  host.reply(JSON.parse(adapter.reply(host.sent.at(-2)?.payload, { behavior: 'allow' })) as JsonObject);
+  expect(posts).toEqual([]);
+});
+
+it('a prompt that is typed during a turn starts the next one when the model reads it', async () => {
+  const typed = [prompt('a'), prompt('b')];
+  expect((await play(typed)).names).toEqual(['SessionStart', 'UserPromptSubmit']);
+  const { names } = await play([...typed, event('message.updated', { info: { role: 'assistant', parentID: 'b' } })]);
+  expect(names.slice(2)).toEqual(['Stop', 'UserPromptSubmit']);
+});
+
+it('the plugin reports an unknown event once, without its content', async () => {
+  const unknown = event('session.dreamed', { apiKey: 'secret' });
+  const { names, text } = await play([prompt('a'), unknown, unknown, event('message.part.delta')]);
+  expect(names.slice(2)).toEqual(['session.dreamed']);
+  expect(text).not.toContain('secret');
+});
