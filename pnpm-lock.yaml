@@ -463,6 +463,19 @@ importers:
         specifier: workspace:*
         version: link:../testkit
 
+  packages/adapter-pi:
+    dependencies:
+      '@aepkit/emitter':
+        specifier: workspace:^
+        version: link:../emitter
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/agents:
     dependencies:
       '@aepkit/adapter-claude-code':
@@ -477,6 +490,9 @@ importers:
       '@aepkit/adapter-opencode':
         specifier: workspace:^
         version: link:../adapter-opencode
+      '@aepkit/adapter-pi':
+        specifier: workspace:^
+        version: link:../adapter-pi
       '@aepkit/config':
         specifier: workspace:^
         version: link:../config

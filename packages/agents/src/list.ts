@@ -21,6 +21,7 @@ export const REGISTRY: readonly Entry[] = [
   ['codex', () => import('@aepkit/adapter-codex'), () => import('@aepkit/adapter-codex/transcript')],
   ['gemini-cli', () => import('@aepkit/adapter-gemini-cli'), () => import('@aepkit/adapter-gemini-cli/transcript')],
   ['opencode', () => import('@aepkit/adapter-opencode'), () => import('@aepkit/adapter-opencode/transcript')],
+  ['pi', () => import('@aepkit/adapter-pi'), () => import('@aepkit/adapter-pi/transcript')],
 ];
 
 /** The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the package of one agent, so that a hook call loads no other. */

@@ -1,0 +1,13 @@
+/** The agent's name on every Event, and the vendor token of its own types. */
+export const AGENT = 'pi';
+
+/** Limits of what aepkit sees of pi. Read by `@aepkit/agents`. */
+export const coverage = {
+  recordedVersion: '0.73.1',
+  partly: {},
+  missing: {
+    permissions: 'pi never asks for permission. If one of its extensions asks, the session still shows as working.',
+    answers: 'Answer questions of extensions in the terminal.',
+    helpers: 'pi has no helpers. If an extension starts pi again, that is a session of its own.',
+  },
+} as const;

@@ -1,0 +1,42 @@
+import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+
+/** Reports a complete message. The extension and the transcript have the same ones. Only their times name them in both. */
+export function readMessage(calls: SessionCalls, message: unknown): void {
+  const id = String(countOf(message, 'timestamp'));
+  const text = messageText(own(message, 'content'));
+  switch (textOf(message, 'role')) {
+    case 'user':
+      calls.steer(id, text);
+      break;
+    case 'assistant':
+      readAnswer(calls, message, id, text);
+      break;
+    case 'toolResult': {
+      const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
+      calls.endCall(textOf(message, 'toolCallId'), own(message, 'isError') === true ? failure : 'completed', text);
+      break;
+    }
+    default:
+  }
+}
+
+function readAnswer(calls: SessionCalls, message: unknown, id: string, text: string | undefined): void {
+  // After an error, pi can try again without a prompt.
+  if (!calls.isWorking) calls.startTurn(id, undefined);
+  const usage = own(message, 'usage');
+  const cacheRead = countOf(usage, 'cacheRead');
+  const cacheWrite = countOf(usage, 'cacheWrite');
+  const input = countOf(usage, 'input') + cacheRead + cacheWrite;
+  calls.usage(id, { model: textOf(message, 'model'), input, output: countOf(usage, 'output'), cacheRead, cacheWrite });
+
+  const reason = textOf(message, 'stopReason');
+  const tools = objects(own(message, 'content')).filter(({ type }) => type === 'toolCall');
+  if (reason === 'error') calls.failed(textOf(message, 'errorMessage'));
+  else if (reason === 'aborted') calls.unfinished();
+  else if (tools.length === 0) calls.answered(text);
+  else {
+    for (const tool of tools) calls.startCall(textOf(tool, 'id'), textOf(tool, 'name'), tool.arguments);
+    return;
+  }
+  calls.endTurn();
+}

@@ -1,0 +1,48 @@
+import { own, type PluginHost, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+
+import { readMessage } from './messages.js';
+
+/** Object that pi passes to each handler of an extension. */
+export interface ExtensionContext {
+  readonly cwd: string;
+  readonly model?: { readonly id: string };
+  readonly sessionManager: { getSessionId(): string };
+}
+
+/** Object that pi passes to an extension. */
+export interface ExtensionApi {
+  on(name: string, handler: (event: unknown, context: ExtensionContext) => Promise<void>): void;
+}
+
+/** Creates the extension that pi loads. */
+export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<void> {
+  return host.guard((pi: ExtensionApi) => {
+    let session: { readonly id: string; readonly calls: SessionCalls } | undefined;
+    const current = (): SessionCalls | undefined => session?.calls.at(host.now());
+    const on = (name: string, handler: (event: unknown, context: ExtensionContext) => unknown): void => pi.on(name, host.guard(handler));
+
+    on('message_end', (event, { sessionManager, cwd, model }) => {
+      const id = sessionManager.getSessionId();
+      // A session starts with its first message, as pi's own file does. Older versions change sessions without a shutdown.
+      if (session?.id !== id) {
+        current()?.report('SessionEnd');
+        session = { id, calls: host.session(id) };
+        current()?.report('SessionStart', { cwd, model: model?.id });
+      }
+      readMessage(session.calls.at(host.now()), own(event, 'message'));
+    });
+
+    on('agent_end', () => {
+      // The turn is still open if a tool has finished it, in place of an answer.
+      current()?.answered();
+      current()?.endTurn();
+    });
+
+    on('session_compact', () => current()?.report('PostCompact'));
+
+    on('session_shutdown', (event) => {
+      if (textOf(event, 'reason') !== 'reload') current()?.report('SessionEnd');
+      return host.flush();
+    });
+  });
+}

@@ -1,0 +1,31 @@
+import { own, type SessionCalls, type SessionHeader, sessionReader, textOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import type { JsonValue } from '@aepkit/envelope';
+
+import { AGENT } from './agent.js';
+import { readMessage } from './messages.js';
+
+/** The transcripts of pi: a file for each session, in a folder for each project. */
+export const transcript: TranscriptFormat = {
+  folders: ['sessions'],
+  files: /^[^/]+\/[^/]+\.jsonl$/,
+  createReader: () => sessionReader(AGENT, headerOf, (calls, header) => (line) => readLine(calls, header, line)),
+};
+
+function headerOf(line: JsonValue): SessionHeader {
+  return { session: textOf(line, 'type') === 'session' ? textOf(line, 'id') : undefined, time: timeOf(line), cwd: textOf(line, 'cwd') };
+}
+
+function readLine(calls: SessionCalls, header: SessionHeader, line: JsonValue): boolean {
+  const type = textOf(line, 'type');
+  const time = timeOf(line);
+  if (type === undefined || Number.isNaN(time)) return false;
+  // A fork starts with copies, which are older than it.
+  if (time < header.time) return true;
+  if (type === 'message') readMessage(calls.at(time), own(line, 'message'));
+  if (type === 'compaction') calls.at(time).report('PostCompact', {}, String(time));
+  return true;
+}
+
+function timeOf(line: JsonValue): number {
+  return Date.parse(textOf(line, 'timestamp') ?? '');
+}
