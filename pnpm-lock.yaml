@@ -425,6 +425,19 @@ importers:
         specifier: 4.11.0
         version: 4.11.0
 
+  packages/adapter-copilot-cli:
+    dependencies:
+      '@aepkit/emitter':
+        specifier: workspace:^
+        version: link:../emitter
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/adapter-gemini-cli:
     dependencies:
       '@aepkit/emitter':
@@ -484,6 +497,9 @@ importers:
       '@aepkit/adapter-codex':
         specifier: workspace:^
         version: link:../adapter-codex
+      '@aepkit/adapter-copilot-cli':
+        specifier: workspace:^
+        version: link:../adapter-copilot-cli
       '@aepkit/adapter-gemini-cli':
         specifier: workspace:^
         version: link:../adapter-gemini-cli

@@ -22,6 +22,7 @@ export const REGISTRY: readonly Entry[] = [
   ['gemini-cli', () => import('@aepkit/adapter-gemini-cli'), () => import('@aepkit/adapter-gemini-cli/transcript')],
   ['opencode', () => import('@aepkit/adapter-opencode'), () => import('@aepkit/adapter-opencode/transcript')],
   ['pi', () => import('@aepkit/adapter-pi'), () => import('@aepkit/adapter-pi/transcript')],
+  ['copilot-cli', () => import('@aepkit/adapter-copilot-cli'), () => import('@aepkit/adapter-copilot-cli/transcript')],
 ];
 
 /** The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the package of one agent, so that a hook call loads no other. */

@@ -1,0 +1,13 @@
+/** The agent's name on every Event, and the vendor token of its own types. */
+export const AGENT = 'copilot-cli';
+
+/** Limits of what aepkit sees of Copilot CLI. Read by `@aepkit/agents`. */
+export const coverage = {
+  recordedVersion: '1.0.102',
+  partly: {
+    turns: 'The text of the last answer is missing, except in imported turns. Errors and interruptions need a collector that runs on the same machine.',
+  },
+  missing: {
+    answers: 'Answer permission prompts in the terminal. Copilot CLI calls its hook before it knows whether it has to ask.',
+  },
+} as const;
