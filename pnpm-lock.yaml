@@ -400,6 +400,19 @@ importers:
         specifier: 4.11.0
         version: 4.11.0
 
+  packages/adapter-cline:
+    dependencies:
+      '@aepkit/emitter':
+        specifier: workspace:^
+        version: link:../emitter
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/adapter-codex:
     dependencies:
       '@aepkit/emitter':
@@ -494,6 +507,9 @@ importers:
       '@aepkit/adapter-claude-code':
         specifier: workspace:^
         version: link:../adapter-claude-code
+      '@aepkit/adapter-cline':
+        specifier: workspace:^
+        version: link:../adapter-cline
       '@aepkit/adapter-codex':
         specifier: workspace:^
         version: link:../adapter-codex

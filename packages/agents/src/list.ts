@@ -23,6 +23,7 @@ export const REGISTRY: readonly Entry[] = [
   ['opencode', () => import('@aepkit/adapter-opencode'), () => import('@aepkit/adapter-opencode/transcript')],
   ['pi', () => import('@aepkit/adapter-pi'), () => import('@aepkit/adapter-pi/transcript')],
   ['copilot-cli', () => import('@aepkit/adapter-copilot-cli'), () => import('@aepkit/adapter-copilot-cli/transcript')],
+  ['cline', () => import('@aepkit/adapter-cline'), () => import('@aepkit/adapter-cline/transcript')],
 ];
 
 /** The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the package of one agent, so that a hook call loads no other. */

@@ -1,0 +1,16 @@
+/** The agent's name on every Event, and the vendor token of its own types. */
+export const AGENT = 'cline';
+
+/** Limits of what aepkit sees of Cline. Read by `@aepkit/agents`. */
+export const coverage = {
+  recordedVersion: '3.0.76',
+  partly: {
+    turns: 'Cline does not report the end of a session.',
+    outcomes: 'The result of a call appears with the next answer of the model.',
+    past: 'Imported turns lack the tokens of reasoning.',
+  },
+  missing: {
+    permissions: 'Cline does not report its permission prompts. While it waits for your approval, the session shows as working.',
+    answers: 'Answer its prompts and questions in the terminal.',
+  },
+} as const;

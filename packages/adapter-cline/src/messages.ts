@@ -1,0 +1,51 @@
+import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+
+// The plugin and the transcript have the same messages, but other names for the members of their parts.
+
+/** Returns what a person has typed. Undefined for results of tools, and for reminders that Cline adds. */
+export function promptOf(message: unknown): string | undefined {
+  const text = textOf(message, 'role') === 'user' ? messageText(own(message, 'content')) : undefined;
+  if (text?.startsWith('[SYSTEM]') === true || textOf(own(message, 'metadata'), 'displayRole') === 'system') return undefined;
+  return text?.replace(/^<user_input[^>]*>|<\/user_input>$/g, '');
+}
+
+/** Reports the tokens and tool calls of an answer of the model. */
+export function readAnswer(calls: SessionCalls, message: unknown): void {
+  const metrics = own(message, 'metrics');
+  calls.usage(textOf(message, 'id'), {
+    model: textOf(own(message, 'modelInfo'), 'id'),
+    input: countOf(metrics, 'inputTokens'),
+    output: countOf(metrics, 'outputTokens') + countOf(metrics, 'reasoningTokenCount'),
+    cacheRead: countOf(metrics, 'cacheReadTokens'),
+    cacheWrite: countOf(metrics, 'cacheWriteTokens'),
+  });
+  const parts = objects(own(message, 'content'));
+  calls.answered(messageText(parts));
+  for (const part of parts.filter(({ type }) => type === 'tool-call' || type === 'tool_use')) {
+    const id = textOf(part, 'toolCallId') ?? textOf(part, 'id');
+    const name = textOf(part, 'toolName') ?? textOf(part, 'name');
+    calls.startCall(id, name, part.input);
+    if (name === 'ask_question') calls.reportCall(id, 'Question');
+    // Without a person, this tool ends the turn.
+    if (name === 'submit_and_exit') calls.answered(textOf(part.input, 'summary'));
+  }
+}
+
+/** Reports the results of tools in a message. */
+export function readResults(calls: SessionCalls, message: unknown): void {
+  for (const part of objects(own(message, 'content'))) {
+    const id = textOf(part, 'toolCallId') ?? textOf(part, 'tool_use_id');
+    const output = part.output ?? part.content;
+    const error = (part.isError ?? part.is_error) === true ? (textOf(output, 'error') ?? messageText(output) ?? '') : failureIn(output);
+    if (id === undefined) continue;
+    if (error === undefined) calls.endCall(id, 'completed', output);
+    else if (error === 'Command failed: Command was aborted') calls.endCall(id, 'unfinished');
+    else calls.endCall(id, error.includes('tool call was rejected by the user') ? 'denied' : 'failed', error);
+  }
+}
+
+/** One call can run several commands or read several files. It has failed if one of them has. */
+function failureIn(output: unknown): string | undefined {
+  const failed = objects(output).filter(({ success }) => success === false);
+  return failed.length === 0 ? undefined : failed.map(({ result, error }) => messageText(result) ?? messageText(error)).join('\n');
+}

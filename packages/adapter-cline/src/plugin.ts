@@ -1,0 +1,77 @@
+import { countOf, objects, own, type PluginHost, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+
+import { promptOf, readAnswer, readResults } from './messages.js';
+
+/** A plugin of Cline. Each session loads its own copy. */
+export interface Plugin {
+  readonly name: string;
+  readonly manifest: { readonly capabilities: readonly string[] };
+  readonly setup: (api: unknown, context: unknown) => Promise<void>;
+  readonly hooks: Readonly<Record<string, (context: unknown) => Promise<void>>>;
+}
+
+/**
+ * Creates the plugin that Cline loads. It leaves out the other hooks on purpose: with `beforeTool`, `afterTool` or `beforeModel`, Cline prints
+ * warnings. For `onEvent`, it copies the whole conversation for each word of an answer.
+ */
+export function createPlugin(host: PluginHost): Plugin {
+  let session: { readonly calls: SessionCalls; readonly cwd: string | undefined; isStarted: boolean } | undefined;
+
+  const hook = (handle: (calls: SessionCalls, context: unknown, isHelper: boolean) => void): Plugin['hooks'][string] =>
+    host.guard((context: unknown) => {
+      if (session === undefined) return;
+      const { calls, cwd } = session;
+      if (!session.isStarted) calls.at(host.now()).report('SessionStart', { cwd });
+      session.isStarted = true;
+      const snapshot = own(context, 'snapshot');
+      const helper = textOf(snapshot, 'parentAgentId') === undefined ? undefined : textOf(snapshot, 'agentId');
+      for (const message of latestMessages(context)) readResults(calls.at(countOf(message, 'createdAt'), helper), message);
+      handle(calls.at(host.now(), helper), context, helper !== undefined);
+      // Cline stops its plugins without notice.
+      return handle === endRun ? host.flush() : undefined;
+    });
+
+  return {
+    name: 'aepkit',
+    manifest: { capabilities: ['hooks'] },
+    setup: host.guard((_, context) => {
+      const id = textOf(own(context, 'session'), 'sessionId');
+      const cwd = textOf(context, 'cwd') ?? textOf(own(context, 'workspaceInfo'), 'rootPath');
+      if (id !== undefined) session = { calls: host.session(id), cwd, isStarted: false };
+    }),
+    hooks: {
+      beforeRun: hook(startRun),
+      afterModel: hook((calls, context) => readAnswer(calls, own(context, 'assistantMessage'))),
+      afterRun: hook(endRun),
+    },
+  };
+}
+
+/** Returns the messages since the last answer of the model. */
+function latestMessages(context: unknown): readonly unknown[] {
+  const messages = objects(own(own(context, 'snapshot'), 'messages'));
+  return messages.slice(messages.findLastIndex(({ role }) => role === 'assistant') + 1);
+}
+
+function startRun(calls: SessionCalls, context: unknown, isHelper: boolean): void {
+  if (isHelper) {
+    calls.report('SubagentStart');
+    return;
+  }
+  const message = latestMessages(context).findLast((each) => promptOf(each) !== undefined);
+  const id = textOf(message, 'id') ?? textOf(own(context, 'snapshot'), 'runId');
+  if (id !== undefined) calls.startTurn(id, promptOf(message));
+}
+
+function endRun(calls: SessionCalls, context: unknown, isHelper: boolean): void {
+  if (isHelper) {
+    calls.report('SubagentStop');
+    return;
+  }
+  const result = own(context, 'result');
+  const status = textOf(result, 'status');
+  if (status === 'completed') calls.answered(textOf(result, 'outputText'));
+  else if (status === 'failed') calls.failed(textOf(own(context, 'snapshot'), 'lastError'));
+  else calls.unfinished();
+  calls.endTurn();
+}

@@ -1,0 +1,58 @@
+import {
+  countOf,
+  messageText,
+  objects,
+  own,
+  type SessionCalls,
+  type SessionHeader,
+  sessionReader,
+  textOf,
+  type TranscriptFormat,
+} from '@aepkit/emitter/hooks';
+import type { JsonValue } from '@aepkit/envelope';
+
+import { AGENT } from './agent.js';
+import { promptOf, readAnswer, readResults } from './messages.js';
+
+/** The transcripts of Cline: a folder for each session. It has a description, the messages of the agent, and those of each helper. */
+export const transcript: TranscriptFormat = {
+  folders: ['data/sessions'],
+  files: /^([^/]+)\/\1\.messages\.json$/,
+  linesOfFolder,
+  createReader: () => sessionReader(AGENT, headerOf, (calls, header) => (line) => readMessage(calls, header, line)),
+};
+
+/** Returns the description, and then all messages in the order of their times. */
+function linesOfFolder(documents: readonly unknown[]): readonly unknown[] {
+  const messages = documents.flatMap((document) => {
+    const helper = textOf(own(document, 'origin'), 'subagent');
+    return objects(own(document, 'messages')).map((message) => ({ ...message, helper }));
+  });
+  const description = documents.find((document) => textOf(document, 'started_at') !== undefined);
+  return messages.length === 0 ? [] : [description ?? {}, ...messages.sort((a, b) => countOf(a, 'ts') - countOf(b, 'ts'))];
+}
+
+function headerOf(line: JsonValue): SessionHeader {
+  return {
+    session: textOf(line, 'session_id'),
+    time: Date.parse(textOf(line, 'started_at') ?? ''),
+    cwd: textOf(line, 'cwd'),
+    model: textOf(line, 'model'),
+    version: textOf(own(own(line, 'metadata'), 'sessionHistoryOrigin'), 'version'),
+  };
+}
+
+function readMessage(calls: SessionCalls, header: SessionHeader, message: JsonValue): boolean {
+  const id = textOf(message, 'id');
+  const time = countOf(message, 'ts');
+  if (id === undefined) return textOf(message, 'session_id') !== undefined;
+  // Messages from before the session are copies from another one.
+  if (time < header.time) return true;
+  calls.at(time, textOf(message, 'helper'));
+  readResults(calls, message);
+  const prompt = promptOf(message);
+  if (prompt !== undefined) calls.startTurn(id, prompt);
+  else if (textOf(own(message, 'metadata'), 'displayRole') === 'error') calls.failed(messageText(own(message, 'content')));
+  else if (textOf(message, 'role') === 'assistant') readAnswer(calls, message);
+  return true;
+}
