@@ -502,6 +502,19 @@ importers:
         specifier: workspace:*
         version: link:../testkit
 
+  packages/adapter-qwen-code:
+    dependencies:
+      '@aepkit/emitter':
+        specifier: workspace:^
+        version: link:../emitter
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/agents:
     dependencies:
       '@aepkit/adapter-claude-code':
@@ -525,6 +538,9 @@ importers:
       '@aepkit/adapter-pi':
         specifier: workspace:^
         version: link:../adapter-pi
+      '@aepkit/adapter-qwen-code':
+        specifier: workspace:^
+        version: link:../adapter-qwen-code
       '@aepkit/config':
         specifier: workspace:^
         version: link:../config

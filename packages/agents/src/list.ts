@@ -24,6 +24,7 @@ export const REGISTRY: readonly Entry[] = [
   ['pi', () => import('@aepkit/adapter-pi'), () => import('@aepkit/adapter-pi/transcript')],
   ['copilot-cli', () => import('@aepkit/adapter-copilot-cli'), () => import('@aepkit/adapter-copilot-cli/transcript')],
   ['cline', () => import('@aepkit/adapter-cline'), () => import('@aepkit/adapter-cline/transcript')],
+  ['qwen-code', () => import('@aepkit/adapter-qwen-code'), () => import('@aepkit/adapter-qwen-code/transcript')],
 ];
 
 /** The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the package of one agent, so that a hook call loads no other. */

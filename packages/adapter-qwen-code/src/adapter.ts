@@ -1,0 +1,87 @@
+import {
+  type AdapterDefinition,
+  commonSpec,
+  commonTool,
+  defineAdapter,
+  type HookCall,
+  type HookEvent,
+  objects,
+  permissionAnswer,
+  permissionRequest,
+  questionFields,
+  textOf,
+} from '@aepkit/emitter/hooks';
+
+import { AGENT } from './agent.js';
+
+/** The tool whose permission prompt is a list of questions. */
+const QUESTIONS = 'ask_user_question';
+/** Members of the inputs of the agent's tools that say what a call is about, in order. */
+const ABOUT = ['command', 'file_path', 'url', 'path', 'plan', 'prompt'];
+
+const common = commonSpec(AGENT);
+const { SessionStart, SessionEnd, Stop, StopFailure, PostToolUse, SubagentStart, SubagentStop, PostCompact } = common.hooks;
+
+/** The hooks of Qwen Code as Events. */
+export const adapter: AdapterDefinition = defineAdapter({
+  ...common,
+  hooks: {
+    SessionStart,
+    SessionEnd,
+    UserPromptSubmit: startTurn,
+    Stop,
+    StopFailure,
+    // The agent asks first, and reports the call only if it may run.
+    PermissionRequest: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, request(call)],
+    PreToolUse: (call) => [permissionAnswer(commonTool(call), 'allow'), { type: 'tool.requested', tool: commonTool(call) }],
+    PostToolUse,
+    PostToolUseFailure: (call) => (call.flag('is_interrupt') ? common.hooks.Interrupt(call) : common.hooks.PostToolUseFailure(call)),
+    PostToolBatch: deniedCalls,
+    Notification: notification,
+    SubagentStart,
+    SubagentStop,
+    PostCompact,
+  },
+  time: (call) => Date.parse(call.text('timestamp') ?? ''),
+  questions: {
+    PermissionRequest: {
+      terminal: 'afterwards',
+      // These tools need more than a yes, so the agent shows their dialog in any case.
+      accepts: (call) => ![QUESTIONS, 'exit_plan_mode'].includes(call.required('tool_name')),
+      reply: (call, { behavior, message }) => JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, decision: { behavior, message } } }),
+    },
+  },
+});
+
+/** Without a prompt, results of tools go back to the model, and the turn continues. */
+function startTurn(call: HookCall): HookEvent | undefined {
+  const prompt = call.text('submitted_prompt') ?? call.text('prompt');
+  return prompt === undefined ? undefined : { type: 'run.started', data: { trigger: 'user', prompt } };
+}
+
+function request(call: HookCall): HookEvent {
+  const tool = commonTool(call);
+  const input = call.object('tool_input');
+  const fields = tool.name === QUESTIONS ? questionFields(input) : [];
+  if (fields.length > 0) {
+    const prompt = textOf(objects(input?.questions)[0], 'question');
+    return { type: 'attention.requested', tool, prompt: `${AGENT} asks a question`, data: { kind: 'form', prompt, fields } };
+  }
+  const what = ABOUT.map((name) => textOf(input, name)).find((text) => text !== undefined);
+  return permissionRequest(tool, what, textOf(input, 'description'));
+}
+
+function deniedCalls(call: HookCall): readonly HookEvent[] {
+  return objects(call.value('tool_calls'))
+    .filter((item) => textOf(item.tool_response, 'execution_status') === 'not_started')
+    .map((item) => permissionAnswer({ name: textOf(item, 'tool_name') ?? 'unknown', input: item.tool_input ?? null }, 'deny'));
+}
+
+function notification(call: HookCall): HookEvent | undefined {
+  const subject = call.token('notification_type');
+  const message = call.text('message');
+  // `PermissionRequest` has said more, and each start signs in.
+  if (subject === 'permission_prompt' || subject === 'auth_success') return undefined;
+  if (subject !== 'idle_prompt') return { type: 'progress.status', subject, data: { message } };
+  return { type: 'attention.requested', subject, data: { kind: 'input', prompt: message }, unless: ['input'], outsideRun: true };
+}

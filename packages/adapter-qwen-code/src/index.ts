@@ -1,0 +1,3 @@
+export { adapter } from './adapter.js';
+export { AGENT, coverage } from './agent.js';
+export { hookSettings } from './hook-settings.js';

@@ -1,0 +1,72 @@
+import {
+  countOf,
+  messageText,
+  objects,
+  own,
+  type SessionCalls,
+  type SessionHeader,
+  sessionReader,
+  textOf,
+  type TranscriptFormat,
+} from '@aepkit/emitter/hooks';
+import type { JsonValue } from '@aepkit/envelope';
+
+import { AGENT } from './agent.js';
+
+/** The transcripts of Qwen Code: a file for each session. It has the tokens of helpers, too. */
+export const transcript: TranscriptFormat = {
+  folders: ['projects'],
+  files: /^[^/]+\/chats\/[^/]+\.jsonl$/,
+  createReader: () => sessionReader(AGENT, headerOf, (calls) => (line) => readLine(calls, line)),
+};
+
+function headerOf(line: JsonValue): SessionHeader {
+  const time = Date.parse(textOf(line, 'timestamp') ?? '');
+  return { session: textOf(line, 'sessionId'), time, cwd: textOf(line, 'cwd'), version: textOf(line, 'version') };
+}
+
+function readLine(calls: SessionCalls, line: JsonValue): boolean {
+  const id = textOf(line, 'uuid');
+  if (id === undefined) return false;
+  if (own(line, 'forkedFrom') !== undefined) return true;
+  const parts = objects(own(own(line, 'message'), 'parts'));
+  calls.at(headerOf(line).time);
+  switch (textOf(line, 'type')) {
+    case 'user':
+      calls.startTurn(id, messageText(parts));
+      return true;
+    case 'assistant':
+      calls.answered(messageText(parts));
+      for (const { functionCall: call } of parts) calls.startCall(textOf(call, 'id'), textOf(call, 'name'), own(call, 'args'));
+      if (parts.every(({ functionCall }) => functionCall === undefined)) calls.endTurn();
+      return true;
+    case 'tool_result':
+      for (const { functionResponse } of parts) readResult(calls, functionResponse, textOf(own(line, 'toolCallResult'), 'status'));
+      return true;
+    case 'system':
+      readRequest(calls, id, own(own(line, 'systemPayload'), 'uiEvent'));
+      return true;
+    default:
+      return false;
+  }
+}
+
+function readResult(calls: SessionCalls, result: unknown, status: string | undefined): void {
+  const id = textOf(result, 'id');
+  const response = own(result, 'response');
+  const error = textOf(response, 'error');
+  if (status === 'cancelled') calls.endCall(id, 'unfinished');
+  else if (error === undefined) calls.endCall(id, 'completed', { llmContent: own(response, 'output') ?? null });
+  else calls.endCall(id, 'failed', error);
+}
+
+/** The agent notes each request to a model, also those of helpers. */
+function readRequest(calls: SessionCalls, id: string, request: unknown): void {
+  const name = textOf(request, 'event.name');
+  if (name === 'qwen-code.api_error') calls.failed(textOf(request, 'error_message'), textOf(request, 'error_type'));
+  if (name !== 'qwen-code.api_response') return;
+  const input = countOf(request, 'input_token_count');
+  // Providers differ in whether the output includes thoughts. The total always does.
+  const output = Math.max(countOf(request, 'output_token_count'), countOf(request, 'total_token_count') - input);
+  calls.usage(id, { model: textOf(request, 'model'), input, output, cacheRead: countOf(request, 'cached_content_token_count') });
+}
