@@ -173,7 +173,8 @@ try {
   };
   row('page: idle', await busy(pause(SECONDS * 1000)), { unit: '% of a core', atMost: 1 });
   await page.keyboard.press('f');
-  row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(underLoad(pause(SECONDS * 1000))), { unit: '% of a core', atMost: 20 });
+  const seqBefore = nextSeq;
+  row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(underLoad(pause(SECONDS * 1000))), { unit: '% of a core', atMost: 20, note: `${Math.round((nextSeq - seqBefore) / SECONDS)} a second arrived` });
 
   await page.mouse.move(700, 500);
   await page.mouse.wheel(0, -100);

@@ -124,6 +124,9 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     });
     const look = (away: boolean): Promise<unknown> => page.evaluate(`away = ${String(away)}; document.dispatchEvent(new Event('visibilitychange'))`);
     await page.getByText('Say hello').waitFor();
+    // This change shows that the stream is open.
+    await test.tell('before', 'run.started', { prompt: 'Before you left' });
+    await page.getByText('Before you left').waitFor();
     const closed = page.waitForEvent('requestfailed', (request) => request.url().includes('/api/changes'));
     await look(true);
     await page.clock.fastForward(61_000);
@@ -248,10 +251,13 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       const asked: string[] = [];
       const { page } = await test.open('/trends', {}, async (opened) => {
         opened.on('request', (request) => asked.push(.../api\/(?:usage\?by=\w+|tools)/.exec(request.url()) ?? []));
-        await opened.route('**/waits?*', (route) => route.fulfill({ status: 503, json: { detail: 'the disk is slow' } }));
+        await opened.addInitScript(`addEventListener('click', () => (globalThis.hasClicked = true), true)`);
+        await opened.route('**/waits?*', async (route) => {
+          if (await opened.evaluate<boolean>('globalThis.hasClicked === true')) await route.continue();
+          else await route.fulfill({ status: 503, json: { detail: 'the disk is slow' } });
+        });
       });
-      for (const text of ['The disk is slow', 'in 7 days', 'calls failed', 'Live']) await page.getByText(text).first().waitFor();
-      await page.unrouteAll();
+      for (const text of ['The disk is slow', 'in 7 days', 'calls failed']) await page.getByText(text).first().waitFor();
       await page.getByRole('button', { name: 'Try again' }).click();
       await page.getByText('Half of your answers').waitFor();
       expect(asked).toEqual([...new Set(asked)]);

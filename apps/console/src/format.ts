@@ -43,3 +43,8 @@ export function isSameDay(a: number, b: number): boolean {
 export function sentence(text: string): string {
   return visible(text.charAt(0).toUpperCase() + text.slice(1));
 }
+
+/** Returns how many questions wait: `2 ask you`. */
+export function asking(count: number): string {
+  return count === 1 ? '1 asks you' : `${count} ask you`;
+}

@@ -2,7 +2,7 @@ import { formatCount } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
 import { codeError, hasKey } from './browser-key.js';
-import { time } from './format.js';
+import { asking, time } from './format.js';
 import { Icon } from './icons.js';
 import { connection, isOutdated, loaded, needsKey, now, ordered, questions } from './live.js';
 import { spoken } from './notify.js';
@@ -11,11 +11,6 @@ import { address } from './route.js';
 import { openSettings } from './settings.js';
 
 const VIEWS = [['/', 'Now'], ['/find', 'Find'], ['/trends', 'Trends']] as const;
-
-/** Returns how many questions wait: `2 ask you`. */
-export function asking(count: number): string {
-  return count === 1 ? '1 asks you' : `${count} ask you`;
-}
 
 /** Views, questions that wait, and whether the page is up to date. */
 export function Header(): VNode {

@@ -30,6 +30,8 @@ export const holdAgents = signal<ReadonlySet<string>>(new Set());
 export const loaded = signal(false);
 /** Time of the collector, in milliseconds since 1970. */
 export const now = signal(Date.now());
+/** {@link now} in whole minutes. Parts that show no seconds read this, so that an idle page draws little. */
+export const minute = computed(() => now.value - (now.value % 60_000));
 /** When each session changed last, for those that did while the page was open. Views that show one load it again. */
 export const changed = signal<ReadonlyMap<number, number>>(new Map());
 /** The collector has sessions that are older than those in {@link sessions}. */

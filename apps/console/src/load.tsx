@@ -13,6 +13,7 @@ export interface Loaded<T> {
 
 /**
  * Loads a route, and again when `revision` changes or the collector is back. Changes neither delay a load nor add to it, however fast they come.
+ * A hidden page loads nothing.
  *
  * @param path undefined loads nothing
  * @param pauseMs time between an answer and the next request
@@ -28,7 +29,7 @@ export function useLoad<T>(path: string | undefined, revision?: unknown, pauseMs
       load.isDue = true;
       if (load.isRunning) return;
       load.isRunning = true;
-      while (load.isDue && load.isCurrent) {
+      while (load.isDue && load.isCurrent && !document.hidden) {
         load.isDue = false;
         const result = await get<T>(path).then((data) => ({ data }), (error: unknown) => ({ error }));
         setState((known) => (load.isCurrent ? { data: known.data, ...result } : known));
@@ -36,7 +37,14 @@ export function useLoad<T>(path: string | undefined, revision?: unknown, pauseMs
       }
       load.isRunning = false;
     };
-    return () => void (load.isCurrent = false);
+    const resume = (): void => {
+      if (load.isDue) void reload.current?.();
+    };
+    document.addEventListener('visibilitychange', resume);
+    return () => {
+      load.isCurrent = false;
+      document.removeEventListener('visibilitychange', resume);
+    };
   }, [path]);
   useEffect(() => void reload.current?.(), [path, revision]);
   useEffect(() => {

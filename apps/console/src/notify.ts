@@ -1,8 +1,7 @@
 import { effect, signal } from '@preact/signals';
 
 import type { Question } from './api.js';
-import { visible } from './format.js';
-import { asking } from './header.js';
+import { asking, visible } from './format.js';
 import { loaded, questions } from './live.js';
 import { go } from './route.js';
 import { settings } from './settings.js';

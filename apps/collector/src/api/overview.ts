@@ -1,10 +1,12 @@
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 
+import { Slices } from '../slices.js';
+
 /** Bars of an overview. */
 const BARS = 345;
 /** A time in which the agent did nothing takes at most this part of the time in which it worked. */
 const GAP_PART = 0.08;
-const PAGE_ROWS = 5000;
+const PAGE_ROWS = 1000;
 
 /** The whole session on one axis, from 0 to 1. Times are in milliseconds since 1970. */
 export interface Overview {
@@ -79,9 +81,12 @@ function placeIn(axis: Overview['axis'], segment: number, time: number): number 
 
 async function readAll<Table extends 'turns' | 'calls' | 'requests', Column extends keyof StoredRow<Table>>(history: HistoryReader, table: Table, session: number, columns: readonly (Column | 'number')[]): Promise<readonly Pick<StoredRow<Table>, Column | 'number'>[]> {
   const rows: Pick<StoredRow<Table>, Column | 'number'>[] = [];
+  const slices = new Slices();
   for (;;) {
     const page = await history.rows(table, { session, after: rows.at(-1)?.number ?? 0, limit: PAGE_ROWS, columns });
     rows.push(...page);
     if (page.length < PAGE_ROWS) return rows;
+    // Hook calls and the rows in sight must not wait for the overview of a long session.
+    await slices.next();
   }
 }

@@ -139,7 +139,7 @@ export async function withCalls(history: HistoryReader, session: number, row: Ro
 }
 
 /** Calls of a turn, and what follows from them. A long turn has tens of thousands, and the page asks for one window after the other. */
-export class TurnOutline {
+class TurnOutline {
   readonly calls: readonly CallOutline[];
   readonly repeated: ReadonlyMap<string, CallOutline>;
   readonly counts: Readonly<Record<RowFilter, number>>;

@@ -8,7 +8,7 @@ import { callLength, timeWithSeconds, visible } from '../format.js';
 import { Icon } from '../icons.js';
 import { money } from '../trends/numbers.js';
 import { CallText, EditText } from './call-text.js';
-import type { HrefOf } from './turn-flow.js';
+import type { HrefOf } from './rows.js';
 
 interface StoredEvent {
   readonly data?: Payload;

@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 
 import type { Session } from '../api.js';
 import { time } from '../format.js';
-import { now } from '../live.js';
+import { minute } from '../live.js';
 import { useLoad } from '../load.js';
 import { windowSize } from './virtual-list.js';
 
@@ -37,7 +37,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   const width = bars * PITCH;
   const at = (moment: number): number => placeOf(axis, moment) * width;
   const most = Math.max(4, ...calls.map(([, count]) => count));
-  const ends = waits.map(([from, until]) => [at(from), Math.max(at(from) + 6, at(until ?? now.value)), until === null] as const);
+  const ends = waits.map(([from, until]) => [at(from), Math.max(at(from) + 6, at(until ?? Infinity)), until === null] as const);
   const block = (open: boolean): string => ends.filter(([, , isOpen]) => isOpen === open).map(([from, to]) => `M${from.toFixed(1)} 43.5H${Math.min(width - 0.5, to).toFixed(1)}V52.5H${from.toFixed(1)}z`).join('');
   const labels: { readonly x: number; readonly turn: Turn }[] = [];
   for (const turn of [...turns].reverse()) {
@@ -72,7 +72,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
         <path class="bad" d={calls.filter(([, , failed]) => failed > 0).map(([bar]) => `M${bar * PITCH - 0.5} 58l4 4m0-4l-4 4`).join('')} />
         {sight !== undefined && <path class="grip" d={`M${from.toFixed(1)} 0v68`} />}
       </svg>
-      {labels.map(({ x, turn }) => <time key={turn.number} style={{ left: `${x * 100}%` }} aria-hidden="true">{time(turn.startedAt, now.value)}</time>)}
+      {labels.map(({ x, turn }) => <time key={turn.number} style={{ left: `${x * 100}%` }} aria-hidden="true">{time(turn.startedAt, minute.value)}</time>)}
     </div>
   );
 }

@@ -4,8 +4,7 @@ import type { VNode } from 'preact';
 import { callLength, timeWithSeconds, visible } from '../format.js';
 import { Icon } from '../icons.js';
 import { now } from '../live.js';
-import type { Row } from './rows.js';
-import type { HrefOf } from './turn-flow.js';
+import type { HrefOf, Row } from './rows.js';
 
 const BAR = 144;
 const FOLD_TEXTS = 3;

@@ -15,6 +15,9 @@ export type Row = { readonly at: number } & (
   | { readonly kind: 'request'; readonly request: Request }
 );
 
+/** Returns the address of a turn, or of one of its calls. */
+export type HrefOf = (place: { readonly turn: number | null; readonly number?: number }) => string;
+
 interface Page {
   readonly total: number;
   readonly from: number;

@@ -6,14 +6,15 @@ import { ApiError, hasKey, send, type SessionDetails } from '../api.js';
 import { useCosts } from '../costs.js';
 import { time, visible } from '../format.js';
 import { useKeys } from '../keys.js';
-import { changed, now } from '../live.js';
+import { changed, minute, now } from '../live.js';
 import { LoadError, useLoad } from '../load.js';
 import { address, go } from '../route.js';
 import { money } from '../trends/numbers.js';
 import { CallDetails } from './call-details.js';
 import { Overview } from './overview.js';
+import type { HrefOf } from './rows.js';
 import { Title } from './title.js';
-import { type HrefOf, TurnFlow } from './turn-flow.js';
+import { TurnFlow } from './turn-flow.js';
 
 /** A busy session changes four times a second. Its turns and rows are loaded less often. */
 const RELOAD_MS = 500;
@@ -94,7 +95,7 @@ function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps): VNode {
           <li key={turn.number}>
             <button type="button" aria-current={turn === chosen} onClick={() => onChoose(turn)}>
               <b>{visible(turn.prompt ?? `Turn ${turn.number}`)}</b>
-              <small><span>{time(turn.startedAt, now.value)}</span><span>{formatCount(turn.calls, 'call')}{turn.failedCalls === 0 ? '' : `, ${turn.failedCalls} failed`}</span>{costs.has(turn.number) && <span class="cost">{money(costs.get(turn.number) ?? 0)}</span>}</small>
+              <small><span>{time(turn.startedAt, minute.value)}</span><span>{formatCount(turn.calls, 'call')}{turn.failedCalls === 0 ? '' : `, ${turn.failedCalls} failed`}</span>{costs.has(turn.number) && <span class="cost">{money(costs.get(turn.number) ?? 0)}</span>}</small>
             </button>
           </li>
         ))}

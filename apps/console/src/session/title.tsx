@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks';
 import { errorText, hasKey, send, type Session } from '../api.js';
 import { time, visible } from '../format.js';
 import { Icon } from '../icons.js';
-import { agentName, now } from '../live.js';
+import { agentName, minute } from '../live.js';
 import { money } from '../trends/numbers.js';
 import { AgentLimits } from './agent-limits.js';
 import { DeleteDialog } from './delete.js';
@@ -36,7 +36,7 @@ export function Title({ session, cost, onChange }: { readonly session: Session; 
       ) : (
         <h1 class="cut">{visible(name)}</h1>
       )}
-      <span class="quiet cut">{agentName(agent)} since {time(startedAt, now.value)}{model === null ? '' : `, ${visible(model)}`}{branch === null ? '' : `, on ${visible(branch)}`}</span>
+      <span class="quiet cut">{agentName(agent)} since {time(startedAt, minute.value)}{model === null ? '' : `, ${visible(model)}`}{branch === null ? '' : `, on ${visible(branch)}`}</span>
       {hasKey() && !editing && <button type="button" class="say" onClick={() => setEditing(true)}>Rename</button>}
       {hasKey() && !editing && <button type="button" class="say" aria-pressed={pinned === true} onClick={() => void mark({ pinned: pinned !== true })}>{pinned === true ? 'Unpin' : 'Pin'}</button>}
       {hasKey() && !editing && <button type="button" class="say" onClick={() => setDeleting(true)}>Delete</button>}

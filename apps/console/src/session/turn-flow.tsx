@@ -11,7 +11,7 @@ import { Requests } from '../requests.js';
 import { go } from '../route.js';
 import { Prose } from './prose.js';
 import { TurnRow } from './row.js';
-import { type Filter, type Row, useRows } from './rows.js';
+import { type Filter, type HrefOf, type Row, useRows } from './rows.js';
 import { ANY_SCROLL, scrollerOf, VirtualList } from './virtual-list.js';
 
 const FILTERS = [[undefined, 'Everything'], ['failed', 'Failed'], ['repeated', 'Repeated'], ['slow', 'Slow']] as const;
@@ -25,9 +25,6 @@ const END_PX = 8;
 const NO_CALLS_MS = 180_000;
 /** Here the rows scroll by themselves, and following them hides nothing else. */
 const WIDE = '(width >= 900px) and (height >= 560px)';
-
-/** Returns the address of a turn, or of one of its calls. */
-export type HrefOf = (place: { readonly turn: number | null; readonly number?: number }) => string;
 
 interface TurnFlowProps {
   readonly session: number;
