@@ -194,6 +194,14 @@ describe('permission', () => {
 });
 
 describe('notifications', () => {
+  it.each([[500, []], [6000, ['attention.requested']]])('a reminder %d ms after the answer to a permission prompt gives %j', (time, expected) => {
+    const claude = adapter.create({ host: 'h', now: () => 0 });
+    const [request] = claude.handle({ session_id: 's', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: {} });
+    for (const type of ['attention.answered', 'attention.resolved']) claude.createEvent('s', { type, subject: request?.event.id });
+    const events = claude.handle({ session_id: 's', hook_event_name: 'Notification', notification_type: 'permission_prompt' }, { time });
+    expect(events.map(({ event }) => event.type)).toEqual(expected);
+  });
+
   it('splits by subtype into a call for attention and a status [T-196]', () => {
     const hook = feeder();
     const [idle] = hook('Notification', { notification_type: 'idle_prompt', message: 'secret' });

@@ -110,6 +110,8 @@ export class SessionState {
   resumed = false;
   /** The run that was started last, until it ends. */
   run: { readonly id: string; readonly event: string; readonly time: string | undefined } | undefined;
+  /** Time of the last answer to a permission prompt, in milliseconds since 1970. NaN if it is unknown. */
+  permissionAnsweredAt: number = Number.NaN;
   readonly #limits: StateLimits;
   readonly #runs: BoundedMap<Unit>;
   readonly #units: BoundedMap<Unit>;
@@ -262,6 +264,7 @@ export class SessionState {
     } else if (type === 'attention.answered' && subject !== undefined) {
       const request = this.#requests.get(subject);
       if (request !== undefined) request.answer = id;
+      if (request?.memory.kind === 'permission') this.permissionAnsweredAt = Date.parse(event.time ?? '');
     } else if ((type === 'attention.resolved' || type === 'attention.timeout') && subject !== undefined) {
       this.#settle(subject);
       return { type: 'settled', id: subject };

@@ -12,6 +12,9 @@ import type { RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import type { HookSession } from './hook-session.js';
 
+/** A reminder of a permission prompt can arrive this long after the answer, in milliseconds. One of a new prompt takes longer. */
+const LATE_REMINDER_MS = 2000;
+
 /** How the Events of a hook call are made. */
 export interface LinkOptions {
   readonly session: HookSession;
@@ -126,6 +129,7 @@ class Linker {
     const { tool, unless } = event;
     const open = this.#state.requests();
     if (unless !== undefined && open.some(({ memory }) => unless.includes(memory.kind))) return;
+    if (unless?.includes('permission') === true && Math.abs(this.#record.time - this.#state.permissionAnsweredAt) < LATE_REMINDER_MS) return;
     // A notification that the agent waits for a person does not name the call, which was reported last.
     const call = tool === undefined && event.subject === undefined && unless === undefined ? this.#state.openCalls().at(-1) : this.#callOf(event, true);
     // Requests about two calls that were not reported yet look the same, and so do all at `none`.
