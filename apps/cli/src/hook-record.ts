@@ -5,9 +5,8 @@ import type { JsonObject } from '@aepkit/envelope';
 import { type DrainOutcome, openSpool, type Spool, type SpoolLine } from '@aepkit/spool';
 import { hasLines } from '@aepkit/spool/peek';
 
-import type { HookCall } from './hook.js';
 import { isFinal, isTaken, postHook } from './hook-post.js';
-import type { HookTarget } from './hook-target.js';
+import type { HookCall, HookTarget } from './hook-target.js';
 import { collectorLog, startCollector } from './start-collector.js';
 
 export { parsePayload } from '@aepkit/emitter/hooks';

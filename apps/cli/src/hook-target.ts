@@ -45,6 +45,23 @@ export interface HookTarget {
   readonly readHere: boolean;
 }
 
+/** One hook call and its destination. */
+export interface HookCall {
+  readonly agent: string;
+  readonly target: HookTarget;
+  readonly body: Buffer;
+  /** Returns the parsed body, the same value each time. Rejects with `AdapterError` if it is not JSON. */
+  readonly payload: () => Promise<unknown>;
+  /** ULID of the call. */
+  readonly key: string;
+  /** How long a question of the agent waits for an answer in aepkit, in milliseconds. 0: not at all. */
+  readonly holdMs: number;
+  /** Called when the question starts to wait. */
+  readonly onHeld: (() => void) | undefined;
+  /** Reports a problem on standard error, if `AEP_HOOK_DEBUG=1`. */
+  readonly report: (problem: unknown) => Promise<void>;
+}
+
 /** Reads the environment of a hook and finds the collector. Rejects if `AEP_URL` is not a URL. */
 export async function hookTarget(agent: string, env: Environment): Promise<HookTarget> {
   const { AEP_URL: url = '' } = env;

@@ -2,10 +2,10 @@ import { AGENTS } from '@aepkit/agents';
 
 import { passLines } from './hook-lines.js';
 import { HOLD_SLACK_MS, isFinal, isTaken, notRunning, postHook } from './hook-post.js';
-import { createCallKey, type HookTarget, hookTarget } from './hook-target.js';
+import { createCallKey, type HookCall, hookTarget } from './hook-target.js';
 
 /** Maximum size of a hook call in bytes. The rest of a larger one is ignored. */
-export const MAX_HOOK_BYTES = 67_108_864;
+const MAX_HOOK_BYTES = 67_108_864;
 /** How long an agent may take to write its call, in milliseconds. */
 const MAX_INPUT_MS = 10_000;
 /** How long it may be silent meanwhile, in milliseconds. */
@@ -13,27 +13,10 @@ const MAX_SILENCE_MS = 1000;
 /** How long it may be silent after a complete call, in milliseconds. Some agents never close the pipe. */
 const MAX_FINAL_SILENCE_MS = 50;
 /** How long writing a call to the spool may take, in milliseconds. */
-export const MAX_DISK_MS = 5000;
+const MAX_DISK_MS = 5000;
 /** A plugin does not block its agent, so its questions wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
 const TOO_LARGE = 413;
-
-/** One hook call and its destination. */
-export interface HookCall {
-  readonly agent: string;
-  readonly target: HookTarget;
-  readonly body: Buffer;
-  /** Returns the parsed body, the same value each time. Rejects with `AdapterError` if it is not JSON. */
-  readonly payload: () => Promise<unknown>;
-  /** ULID of the call. */
-  readonly key: string;
-  /** How long a question of the agent waits for an answer in aepkit, in milliseconds. 0: not at all. */
-  readonly holdMs: number;
-  /** Called when the question starts to wait. */
-  readonly onHeld: (() => void) | undefined;
-  /** Reports a problem on standard error, if `AEP_HOOK_DEBUG=1`. */
-  readonly report: (problem: unknown) => Promise<void>;
-}
 
 /**
  * Runs `aep hook AGENT [--hold SECONDS [--hold-helpers SECONDS]]`: sends a hook call from standard input to the collector, or puts it into the spool.

@@ -153,8 +153,10 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
     const problems = await hookProblems({ name, settings: agent.hookSettings, file, text, hooks, version, place });
     const isOld = !isPlugin && process.platform !== 'win32' && hooks.some(({ command }) => parseHookCommand(command, name)?.folder === undefined);
     const notes = isOld ? [`hooks of this version take less time. Run: aep hooks install ${name}`] : [];
+    const neverWaits = hooks.some(({ event, command }) => agent.adapter.questions[event] === 'meanwhile' && parseHookCommand(command, name)?.holdS === undefined);
+    if (neverWaits && !isOld) notes.push(`to answer permission prompts in aepkit as well, run: aep hooks install ${name}`);
     if (strictVersions !== undefined && version === undefined) notes.push(`cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings because of hooks that they do not know`);
-    return { title, file, found, hooks, missing, outdated: isOld || missing.length > 0, problems, notes };
+    return { title, file, found, hooks, missing, outdated: isOld || neverWaits || missing.length > 0, problems, notes };
   } catch (error) {
     if (error instanceof HookError) return { ...none, problems: [`the file ${error.message}`] };
     throw error;

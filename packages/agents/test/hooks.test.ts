@@ -265,6 +265,14 @@ describe('hookStatus', () => {
     expect(await problemsWith('claude-code', { hooks: { Setup: groups } })).toEqual([`Claude Code ignores this whole file, because ${path} is not valid`]);
   });
 
+  it('counts hooks of the previous release as outdated, since their permission prompts do not wait', async () => {
+    await using _dir = await home();
+    const { file, after = '' } = await installHooks('claude-code', { program });
+    expect(await hookStatus('claude-code')).toMatchObject({ outdated: false });
+    await writeFile(file, after.replace(' --hold 3600', ''));
+    expect(await hookStatus('claude-code')).toMatchObject({ outdated: true, problems: [] });
+  });
+
   it('accepts entries of other tools that the agent accepts', async () => {
     await using dir = await home();
     await installAgent(dir, 'claude', '2.1.332');

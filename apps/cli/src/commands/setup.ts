@@ -73,7 +73,7 @@ async function connectAgents(ask: Ask, data: string): Promise<void> {
   if (found.length === 0) await print('No agent was found on this machine. Install one, and run this command again.');
   for (const { agent, status } of found) {
     const options = { program: HOOK_PROGRAM, data };
-    const isConnected = status.hooks.length > 0 && status.missing.length === 0 && status.problems.length === 0;
+    const isConnected = status.hooks.length > 0 && !status.outdated && status.problems.length === 0;
     if (isConnected) {
       await print(`${status.title} is connected`);
       continue;
