@@ -133,6 +133,7 @@ function Answered(): VNode | null {
             <div>
               <time class="quiet">{clock(question.settledAt ?? question.askedAt)}</time>
               <span>{answerWord(question)}</span>
+              <span class="cut">{visible(question.name)}</span>
               <span class="mono cut">{visible(question.text ?? question.tool ?? '')}</span>
             </div>
           </li>

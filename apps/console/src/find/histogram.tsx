@@ -10,15 +10,19 @@ import type { Counts } from './search.js';
 const WIDTH = 1000;
 const BARS = 168;
 const HEIGHT = 28;
-const LABELS = 7;
+const LABELS = 8;
+const MINUTE_MS = 60_000;
+const DAY_MINUTES = 1440;
+/** Minutes between two labels. Longer steps are whole days. */
+const STEPS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 480, 720];
 
 /** When it was found. Drag over it to narrow the time. */
 export function Histogram({ counts }: { readonly counts: Counts }): VNode {
   const [drag, setDrag] = useState<readonly [from: number, to: number]>();
   const asked = apiQuery(address.value.search, now.value);
   const times = Object.entries(counts.by.time).map(([at, count]) => [Number(at), count] as const);
-  const until = Number(asked.get('until') ?? now.value);
-  const from = Math.min(Number(asked.get('since') ?? Math.min(until - 3_600_000, ...times.map(([at]) => at))), until - 60_000);
+  const last = Number(asked.get('until') ?? now.value);
+  const [from, until] = roundSpan(Number(asked.get('since') ?? Math.min(last - 3_600_000, ...times.map(([at]) => at))), last);
   const bars = new Map<number, number>();
   for (const [at, count] of times) {
     const bar = Math.min(BARS - 1, Math.max(0, Math.floor(((at - from) / (until - from)) * BARS)));
@@ -53,6 +57,14 @@ export function Histogram({ counts }: { readonly counts: Counts }): VNode {
       <ol class="days" aria-hidden="true">{Array.from({ length: LABELS }, (_, part) => <li key={part}>{time(from + (part / LABELS) * (until - from), now.value)}</li>)}</ol>
     </div>
   );
+}
+
+/** Widens a span of time, so that its labels are at round times. */
+function roundSpan(first: number, last: number): readonly [from: number, until: number] {
+  const least = (last - first) / (LABELS - 1) / MINUTE_MS;
+  const step = (STEPS.find((minutes) => minutes >= least) ?? Math.ceil(least / DAY_MINUTES) * DAY_MINUTES) * MINUTE_MS;
+  const from = first - ((first - new Date(first).setHours(0, 0, 0, 0)) % step);
+  return [from, from + LABELS * step];
 }
 
 function barPath(x: number, width: number, height: number): string {

@@ -77,7 +77,7 @@ function Row({ hit }: { readonly hit: Hit }): VNode {
 function Ending({ hit: { place, event, call } }: { readonly hit: Hit }): VNode {
   if (questions.value.some((question) => question.event === event)) return <small class="ask"><Icon shape="asks-you" />waits</small>;
   if (call === undefined || place === 'output' || place === 'error') return <small />;
-  if (call.outcome === 'failed') return <small class="fail"><Icon shape="failed" />{call.timesSeen > 1 ? `failed, try ${call.timesSeen}` : 'failed'}</small>;
+  if (call.outcome === 'failed') return <small class="fail"><Icon shape="failed" />{call.timesSeen > 1 ? `attempt ${call.timesSeen} failed` : 'failed'}</small>;
   if (call.outcome === 'running') return <small><Icon shape="working" />runs</small>;
   if (call.outcome !== 'completed') return <small>{call.outcome === 'denied' ? 'denied' : 'no end reported'}</small>;
   return <small>{call.ms === null ? '' : callLength(call.ms)}</small>;

@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks';
 import { errorText, hasKey, send, type Session } from '../api.js';
 import { time, visible } from '../format.js';
 import { Icon } from '../icons.js';
-import { agentName, minute } from '../live.js';
+import { agentName, minute, now } from '../live.js';
 import { money } from '../trends/numbers.js';
 import { AgentLimits } from './agent-limits.js';
 import { DeleteDialog } from './delete.js';
@@ -15,7 +15,8 @@ export function Title({ session, cost, onChange }: { readonly session: Session; 
   const [editing, setEditing] = useState(false);
   const [deleting, setDeleting] = useState(false);
   const [error, setError] = useState<string>();
-  const { key, name, agent, startedAt, model, branch, turns, calls, failedCalls, waitedMs, inputTokens, outputTokens, pinned } = session;
+  const { key, name, agent, startedAt, model, branch, turns, calls, failedCalls, inputTokens, outputTokens, pinned } = session;
+  const waitedMs = session.waitedMs + (session.state === 'asks-you' ? now.value - session.since : 0);
   const mark = async (marks: { readonly name: string | null } | { readonly pinned: boolean }): Promise<void> => {
     setEditing(false);
     try {

@@ -62,7 +62,7 @@ export function Cost({ usage, query, revision, days }: CostProps): VNode {
       title="What did it cost?" name="cost" loaded={usage}
       show={({ total: { cost, inputTokens }, rows }) => ({
         answer: cost.usd === null ? (inputTokens === 0 ? 'No tokens were reported' : 'No known prices') : `${cost.unpricedTokens > 0 ? 'At least ' : ''}${money(cost.usd)} ${days === 1 ? 'today' : `in ${days} days`}`,
-        note: cost.usd === null ? (inputTokens === 0 ? 'Agents write them into their transcripts. aepkit reads these from the set-up page.' : undefined) : (cost.estimatedUsd ?? 0) > 0 ? 'An estimate at list prices. A flat-rate plan is not billed so.' : 'As the agents reported it.',
+        note: cost.usd === null ? (inputTokens === 0 ? 'Agents write them into their transcripts. aepkit reads these from the set-up page.' : undefined) : (cost.estimatedUsd ?? 0) > 0 ? 'An estimate at list prices. With a flat-rate plan, you do not pay this.' : 'As the agents reported it.',
         chart: inputTokens === 0 && cost.usd === null ? undefined : (
           <div class="split">
             <Columns columns={rows.map(({ key, since, cost: { usd }, models: parts = [] }) => ({

@@ -71,8 +71,8 @@ export function Trends(): VNode {
           show={({ total, rows }) => ({
             answer: total.toolMs === 0 || rows[0] === undefined ? 'No calls in this time' : `${Math.round((100 * rows[0].toolMs) / total.toolMs)} % is ${visible(rows[0].key)}`,
             note: total.toolMs === 0 ? undefined : `Of ${formatDuration(total.toolMs)} in tools.`,
-            chart: <Lines look="a" lines={rows.filter(({ toolMs }) => toolMs > 0).slice(0, LINES).map(({ key, toolMs, medianMs }) => ({ key: visible(key), size: toolMs, value: shortDuration(toolMs), note: medianMs === null ? '' : `half under ${shortDuration(medianMs)}` }))} />,
-            table: { head: ['Tool', 'Calls', 'Time', 'Half under'], rows: rows.map(({ key, calls, toolMs, medianMs }) => [key, calls.toLocaleString('en'), shortDuration(toolMs), medianMs === null ? '–' : shortDuration(medianMs)]) },
+            chart: <Lines look="a" lines={rows.filter(({ toolMs }) => toolMs > 0).slice(0, LINES).map(({ key, toolMs, medianMs }) => ({ key: visible(key), size: toolMs, value: shortDuration(toolMs), note: medianMs === null ? '' : `usually ${shortDuration(medianMs)}` }))} />,
+            table: { head: ['Tool', 'Calls', 'Time', 'Median'], rows: rows.map(({ key, calls, toolMs, medianMs }) => [key, calls.toLocaleString('en'), shortDuration(toolMs), medianMs === null ? '–' : shortDuration(medianMs)]) },
           })}
         />
         <Panel<Tools>
@@ -82,8 +82,8 @@ export function Trends(): VNode {
             const failing = rows.filter(({ failed }) => failed > 0).sort((a, b) => Number(isTelling(b)) - Number(isTelling(a)) || rate(b) - rate(a));
             const worst = failing.find(isTelling);
             return {
-              answer: total.failed === 0 ? 'No call failed' : worst === undefined ? formatCount(total.failed, 'call') : `${visible(worst.key)}, ${percent(worst)}`,
-              note: total.calls === 0 ? undefined : `${total.failed.toLocaleString('en')} of ${formatCount(total.calls, 'call')} failed.`,
+              answer: total.failed === 0 ? 'No call failed' : worst === undefined ? formatCount(total.failed, 'call') : `${visible(worst.key)}, ${percent(worst)} of its calls`,
+              note: total.calls === 0 ? undefined : `All tools together: ${total.failed.toLocaleString('en')} of ${formatCount(total.calls, 'call')} failed.`,
               chart: <Lines look="x" lines={failing.slice(0, LINES).map((row) => ({ key: visible(row.key), size: rate(row), value: percent(row), note: `${row.failed.toLocaleString('en')} of ${row.calls.toLocaleString('en')}` }))} />,
               table: { head: ['Tool', 'Failed', 'Calls', 'Part'], rows: failing.map((row) => [row.key, String(row.failed), row.calls.toLocaleString('en'), percent(row)]) },
             };
