@@ -47,7 +47,8 @@ export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (task) => {
     const result = last.then(task);
-    last = result.catch(() => undefined);
+    // Do not keep the result, which may be large.
+    last = result.then(() => undefined, () => undefined);
     return result;
   };
 }

@@ -1,0 +1,40 @@
+/** A complete line with its size in bytes. If that is above the limit, `bytes` may be only the start of the line. */
+export interface BufferedLine {
+  readonly bytes: Uint8Array;
+  readonly size: number;
+}
+
+/** Collects a line that arrives in several chunks. Above the limit, it only counts bytes. */
+export class LineBuffer {
+  /** Size of the incomplete line in bytes. */
+  size = 0;
+  readonly #maxBytes: number;
+  #bytes = new Uint8Array(0);
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
+  }
+
+  /** Copies the bytes, because the owner of a chunk may reuse it. */
+  append(part: Uint8Array): void {
+    const start = this.size;
+    this.size += part.length;
+    if (start >= this.#maxBytes) return;
+    if (this.size > this.#bytes.length) {
+      const grown = new Uint8Array(Math.min(this.size * 2, this.#maxBytes));
+      grown.set(this.#bytes);
+      this.#bytes = grown;
+    }
+    this.#bytes.set(part.subarray(0, this.#bytes.length - start), start);
+  }
+
+  /** Returns the line that ends with these bytes, and empties the buffer. */
+  finish(last: Uint8Array): BufferedLine {
+    if (this.size === 0) return { bytes: last, size: last.length };
+    this.append(last);
+    const line = { bytes: this.#bytes.subarray(0, this.size), size: this.size };
+    this.#bytes = new Uint8Array(0);
+    this.size = 0;
+    return line;
+  }
+}

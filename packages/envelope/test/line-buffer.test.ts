@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+
+import { LineBuffer } from '../src/internal.js';
+
+it('LineBuffer joins copies of its parts', () => {
+  const [buffer, part] = [new LineBuffer(Infinity), Uint8Array.of(1, 2)];
+  buffer.append(part);
+  buffer.append(part.fill(3));
+  expect(buffer.finish(Uint8Array.of(4))).toEqual({ bytes: Uint8Array.of(1, 2, 3, 3, 4), size: 5 });
+});
+
+it('LineBuffer only counts bytes above its limit, and then reads the next line', () => {
+  const buffer = new LineBuffer(3);
+  for (let count = 0; count < 100; count += 1) buffer.append(Uint8Array.of(1, 2));
+  expect(buffer.finish(Uint8Array.of(4))).toEqual({ bytes: Uint8Array.of(1, 2, 1), size: 201 });
+  buffer.append(Uint8Array.of(5, 6));
+  expect(buffer.finish(Uint8Array.of(7))).toEqual({ bytes: Uint8Array.of(5, 6, 7), size: 3 });
+});
