@@ -1,14 +1,9 @@
 import { join } from 'node:path';
 
-import { ignoreMissing } from './drain-lock.js';
-import { countDropped } from './drop-counter.js';
-import { BLOCK_BYTES, entryName, MAX_SEQ, occupied } from './entry-name.js';
 import { failure, SpoolError } from './errors.js';
 import { errorCode } from './files.js';
-import { nonce } from './holder.js';
-import { linesOf, listing } from './listing.js';
-import type { ResolvedSpoolOptions } from './options.js';
-import type { AppendOutcome, SpoolLine } from './spool.js';
+import { BLOCK_BYTES, entryName, type Folder, MAX_SEQ, occupied, totalOf } from './folder.js';
+import type { AppendOutcome, ResolvedSpoolOptions, SpoolLine } from './options.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */
 const ENTRY_BYTES = 262_144;
@@ -39,48 +34,42 @@ export function encodeLines(lines: readonly SpoolLine[], maxLineBytes: number): 
  * The place is one after the highest existing one. An append that ended before this one started is in the folder or has been delivered. Appends at
  * the same time may get the same number. Any order is right for those.
  */
-export async function appendLines(options: ResolvedSpoolOptions, holder: string, lines: ReturnType<typeof encodeLines>): Promise<AppendOutcome> {
-  const { path, fileSystem, maxBytes } = options;
-  const found = listing(await fileSystem.readdir(path));
-  const expendables = found.entries.filter(({ expendable }) => expendable);
-  let seq = found.entries.at(-1)?.seq ?? 0;
-  let used = found.entries.reduce((sum, { bytes }) => sum + occupied(bytes), 0);
-  let spare = expendables.reduce((sum, { bytes }) => sum + occupied(bytes), 0);
-  let kept = 0;
-  let dropped = 0;
+export async function appendLines(folder: Folder, holder: string, lines: ReturnType<typeof encodeLines>): Promise<AppendOutcome> {
+  const { path, maxBytes } = folder.options;
+  const { entries } = await folder.list();
+  const expendables = entries.filter(({ expendable }) => expendable);
+  const outcome = { kept: 0, dropped: 0 };
+  let seq = entries.at(-1)?.seq ?? 0;
+  let freeBytes = maxBytes - totalOf(entries).bytes;
   try {
     for (const run of runsOf(lines)) {
-      const fitting = cut(run, maxBytes - used + (run.expendable ? 0 : spare));
-      dropped += run.lines.length - fitting.lines.length;
+      const fitting = cut(run, freeBytes + (run.expendable ? 0 : totalOf(expendables).bytes));
+      outcome.dropped += run.lines.length - fitting.lines.length;
       if (fitting.lines.length === 0) continue;
       // A name with another digit would not be recognised, and its lines would be lost silently.
       if (seq >= MAX_SEQ) throw new SpoolError('unavailable', `${path}: there is no place after the last entry`);
-      const room = occupied(fitting.bytes);
-      while (used + room > maxBytes) {
+      freeBytes -= occupied(fitting.bytes);
+      while (freeBytes < 0) {
         const oldest = expendables.shift();
         if (oldest === undefined) break;
-        used -= occupied(oldest.bytes);
-        spare -= occupied(oldest.bytes);
-        if (await ignoreMissing(fileSystem.unlink(join(path, oldest.name)))) {
-          dropped += linesOf({ ...found, entries: [oldest] });
-        }
+        freeBytes += occupied(oldest.bytes);
+        if (await folder.remove(oldest.name)) outcome.dropped += totalOf([oldest]).lines;
       }
-      await write(options, holder, fitting, (seq += 1));
-      used += room;
-      kept += fitting.lines.length;
+      await write(folder.options, holder, fitting, (seq += 1));
+      outcome.kept += fitting.lines.length;
     }
   } finally {
-    if (dropped > 0) await countDropped(options, dropped);
+    await folder.countDropped(outcome.dropped);
   }
-  return { kept, dropped };
+  return outcome;
 }
 
 async function write({ path, fileSystem, fsync }: ResolvedSpoolOptions, holder: string, run: Run, seq: number): Promise<void> {
-  const aside = join(path, `tmp-${holder}`);
+  const draft = join(path, `tmp-${holder}`);
   const { expendable, bytes } = run;
-  const name = entryName({ seq, nonce: nonce(), expendable, lines: run.lines.length, bytes });
+  const name = entryName({ seq, expendable, lines: run.lines.length, bytes });
   try {
-    const file = await fileSystem.open(aside, 'w', 0o600);
+    const file = await fileSystem.open(draft, 'w', 0o600);
     try {
       const buffer = Buffer.concat(run.lines, bytes);
       for (let at = 0; at < bytes; ) {
@@ -92,18 +81,14 @@ async function write({ path, fileSystem, fsync }: ResolvedSpoolOptions, holder: 
     } finally {
       await file.close();
     }
-    await fileSystem.rename(aside, join(path, name));
+    await fileSystem.rename(draft, join(path, name));
   } catch (error) {
-    await fileSystem.unlink(aside).catch(() => undefined);
+    await fileSystem.unlink(draft).catch(() => undefined);
     throw errorCode(error) === 'ENOENT' ? error : failure(`cannot append to ${path}`, error);
   }
   if (!fsync) return;
   const folder = await fileSystem.open(path, 'r', 0);
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
+  await folder.sync().finally(() => folder.close());
 }
 
 function* runsOf(lines: ReturnType<typeof encodeLines>): Generator<Run> {
@@ -123,7 +108,6 @@ function* runsOf(lines: ReturnType<typeof encodeLines>): Generator<Run> {
 /** Returns the first lines of a run, as many as there is room for. */
 function cut(run: Run, room: number): Run {
   const whole = Math.floor(room / BLOCK_BYTES) * BLOCK_BYTES;
-  if (!(run.bytes > whole)) return run;
   const lines: Buffer[] = [];
   let bytes = 0;
   for (const line of run.lines) {

@@ -1,113 +1,86 @@
-import { join } from 'node:path';
-
-import { type DrainLock, ignoreMissing } from './drain-lock.js';
-import { countDropped } from './drop-counter.js';
-import { type Entry, oddName, skipName } from './entry-name.js';
+import { isAbandoned } from './drain-lock.js';
 import { errorCode } from './files.js';
-import { isAlive, nonce } from './holder.js';
-import { type Listing, listing } from './listing.js';
-import type { ResolvedSpoolOptions } from './options.js';
+import { type Entry, type Folder, type Listing, nonce } from './folder.js';
+import type { DrainOutcome } from './options.js';
 
-/** Lines that are delivered together. */
-interface Batch {
-  readonly lines: readonly string[];
-  /** Files whose lines are all in the batch. */
-  readonly whole: readonly { readonly entry: Entry; readonly skipped: number }[];
-  /** The file of which only the first lines are in the batch, and their number. */
-  readonly part: { readonly entry: Entry; readonly skip: number } | undefined;
-  /** Names that look like an entry, but are not a file of this user. */
-  readonly odd: readonly string[];
-  /** Number of lines that the disk has lost. */
-  readonly lost: number;
+/** Delivers batch by batch while `lock` is the newest one. */
+export async function drainLines(folder: Folder, lock: string, deliver: (lines: readonly string[]) => Promise<void>, bounds: Bounds): Promise<DrainOutcome> {
+  for (let delivered = 0; ; ) {
+    const found = await folder.list();
+    await clean(folder, found);
+    const left = found.entries.length > 0;
+    if (!left || bounds.isStopped() || found.locks[0]?.name !== lock) return { delivered, left, busy: false };
+    await folder.touch(lock);
+    const files = await inParallel(leading(found, bounds), (entry) => readFile(folder, entry));
+    const lines = firstLines(files.flat().flatMap((file) => file.lines), bounds);
+    if (lines.length > 0) await deliver(lines);
+    await removeLines(folder, files.flat(), lines.length);
+    delivered += lines.length;
+  }
 }
 
 /** Limits of one drain. */
-export interface DrainBounds {
+interface Bounds {
   readonly maxLines: number;
   readonly maxBytes: number;
-  readonly stopped: () => boolean;
+  readonly isStopped: () => boolean;
 }
 
-/** Delivers batch by batch while the lock is held. Returns the number of delivered lines, and whether some are left. */
-export async function drainLines(
-  options: ResolvedSpoolOptions,
-  lock: DrainLock,
-  deliver: (lines: readonly string[]) => Promise<void>,
-  bounds: DrainBounds,
-): Promise<{ delivered: number; left: boolean }> {
-  const { path, fileSystem } = options;
-  let delivered = 0;
-  await clean(options, lock.found);
-  for (let found = lock.found; ; found = listing(await fileSystem.readdir(path))) {
-    if (found.entries.length === 0) return { delivered, left: false };
-    if (bounds.stopped() || !lock.holds(found)) return { delivered, left: true };
-    await lock.touch();
-    const batch = await readBatch(options, found, bounds);
+/** The undelivered lines of an entry, and the number of lines that the disk has lost. */
+interface EntryContent {
+  readonly entry: Entry;
+  readonly lines: readonly string[];
+  readonly lost: number;
+}
+
+/** Returns the content of an entry, or nothing if it is gone. */
+async function readFile(folder: Folder, entry: Entry): Promise<EntryContent[]> {
+  try {
+    const { lines, lost } = readLines(await folder.options.fileSystem.readFile(folder.pathOf(entry.name), entry.bytes), entry);
+    return [{ entry, lines: lines.slice(entry.skipped), lost }];
+  } catch (error) {
     // Move it away. It would block the queue forever, but it may belong to another user.
-    for (const name of batch.odd) await ignoreMissing(fileSystem.rename(join(path, name), join(path, oddName(name, nonce()))));
-    if (batch.lines.length > 0) await deliver(batch.lines);
-    await inParallel(batch.whole, async ({ entry, skipped }) => {
-      // An append that needed room dropped the file during its delivery, and counted it.
-      if (!(await ignoreMissing(fileSystem.unlink(join(path, entry.name))))) await countDropped(options, skipped - entry.lines);
-    });
-    const gone = new Set(batch.whole.map(({ entry }) => entry.name));
-    for (const skip of found.skipFiles) if (gone.has(skip.entry)) await ignoreMissing(fileSystem.unlink(join(path, skip.name)));
-    if (batch.part !== undefined) await skipTo(options, found, batch.part.entry.name, batch.part.skip);
-    if (batch.lost > 0) await countDropped(options, batch.lost);
-    delivered += batch.lines.length;
+    if (errorCode(error) === 'ODD_ENTRY') await folder.rename(entry.name, `odd-${nonce()}-${entry.name}`);
+    else if (errorCode(error) !== 'ENOENT') throw error;
+    return [];
   }
 }
 
-async function readBatch({ path, fileSystem }: ResolvedSpoolOptions, found: Listing, { maxLines, maxBytes }: DrainBounds): Promise<Batch> {
-  const lines: string[] = [];
-  const whole: { entry: Entry; skipped: number }[] = [];
+/** Returns as many lines as fit into a batch, but at least one. */
+function firstLines(lines: readonly string[], { maxLines, maxBytes }: Bounds): readonly string[] {
   let bytes = 0;
-  let lost = 0;
-  const entries = leading(found, maxLines, maxBytes);
-  const odd: string[] = [];
-  const contents = await inParallel(entries, async ({ name, bytes: promised }) => {
-    let content: Buffer | undefined;
-    try {
-      await ignoreMissing(fileSystem.readFile(join(path, name), promised).then((read) => (content = read)));
-    } catch (error) {
-      if (errorCode(error) !== 'ODD_ENTRY') throw error;
-      odd.push(name);
-    }
-    return content;
-  });
-  for (const [index, entry] of entries.entries()) {
-    const content = contents[index];
-    if (content === undefined) continue;
-    const skipped = found.skips.get(entry.name) ?? 0;
-    const all = readLines(content, entry);
-    let taken = skipped;
-    for (const line of all.lines.slice(skipped)) {
-      const size = Buffer.byteLength(line) + 1;
-      if (lines.length > 0 && (lines.length >= maxLines || bytes + size > maxBytes)) break;
-      lines.push(line);
-      bytes += size;
-      taken += 1;
-    }
-    // Lost lines are counted when the file is removed.
-    if (taken < all.lines.length) return { lines, whole, part: taken === skipped ? undefined : { entry, skip: taken }, odd, lost };
-    lost += all.lost;
-    whole.push({ entry, skipped });
+  for (const [index, line] of lines.entries()) {
+    bytes += Buffer.byteLength(line) + 1;
+    if (index > 0 && (index >= maxLines || bytes > maxBytes)) return lines.slice(0, index);
   }
-  return { lines, whole, part: undefined, odd, lost };
+  return lines;
+}
+
+/** Removes the first `count` lines of these entries. */
+async function removeLines(folder: Folder, files: readonly EntryContent[], count: number): Promise<void> {
+  const whole: EntryContent[] = [];
+  let rest = count;
+  for (const file of files) {
+    if (file.lines.length > rest) break;
+    whole.push(file);
+    rest -= file.lines.length;
+  }
+  // If a file is gone, an append that needed room has dropped it during its delivery, and counted its lines.
+  await inParallel(whole, async ({ entry, lines, lost }) => folder.countDropped((await folder.remove(entry.name)) ? lost : -lines.length));
+  const partial = files[whole.length]?.entry;
+  if (partial !== undefined && rest > 0) await folder.create(`skip-${partial.skipped + rest}-${partial.name}`);
 }
 
 /** Returns as many entries as a batch may need, according to their names. */
-function leading({ entries, skips }: Listing, maxLines: number, maxBytes: number): Entry[] {
+function leading({ entries }: Listing, { maxLines, maxBytes }: Bounds): readonly Entry[] {
   let lines = 0;
   let bytes = 0;
-  const found: Entry[] = [];
-  for (const entry of entries) {
-    if (found.length > 0 && (lines >= maxLines || bytes >= maxBytes)) break;
-    found.push(entry);
-    lines += entry.lines - (skips.get(entry.name) ?? 0);
+  for (const [index, entry] of entries.entries()) {
+    if (lines >= maxLines || bytes >= maxBytes) return entries.slice(0, index);
+    lines += entry.lines - entry.skipped;
     bytes += entry.bytes;
   }
-  return found;
+  return entries;
 }
 
 /** Number of files that are read in parallel. Each one mostly waits for a thread, not for the disk. */
@@ -129,24 +102,12 @@ function readLines(content: Buffer, entry: Entry): { lines: readonly string[]; l
   return { lines: good, lost: Math.max(0, entry.lines - good.length) };
 }
 
-async function skipTo({ path, fileSystem }: ResolvedSpoolOptions, found: Listing, entry: string, lines: number): Promise<void> {
-  await (await fileSystem.open(join(path, skipName(entry, lines)), 'w', 0o600)).close();
-  for (const skip of found.skipFiles) if (skip.entry === entry && skip.lines < lines) await ignoreMissing(fileSystem.unlink(join(path, skip.name)));
-}
-
-/** Removes files of dead processes: drafts, and marks on entries that no longer exist. */
-async function clean({ path, fileSystem, now }: ResolvedSpoolOptions, found: Listing): Promise<void> {
-  const names = new Set(found.entries.map(({ name }) => name));
-  for (const { name, entry } of found.skipFiles) if (!names.has(entry)) await ignoreMissing(fileSystem.unlink(join(path, name)));
-  for (const { name, holder } of found.tmps) {
-    const alive = await isAlive(holder);
-    if (alive === true) continue;
-    if (alive === undefined) {
-      const age = await fileSystem.stat(join(path, name)).then(({ mtimeMs }) => now() - mtimeMs, () => 0);
-      if (Math.abs(age) < ABANDONED_MS) continue;
-    }
-    await ignoreMissing(fileSystem.unlink(join(path, name)));
+/** Removes outdated counts of delivered lines, and drafts of dead processes. */
+async function clean(folder: Folder, { entries, skips, drafts }: Listing): Promise<void> {
+  for (const { name, subject, number } of skips) {
+    if (entries.find((entry) => entry.name === subject)?.skipped !== number) await folder.remove(name);
   }
+  for (const name of drafts) if (await isAbandoned(folder, name, name.slice('tmp-'.length), ABANDONED_MS)) await folder.remove(name);
 }
 
 /** Age after which a draft is removed if its process cannot be checked. */

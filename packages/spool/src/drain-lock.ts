@@ -1,105 +1,93 @@
-import { join } from 'node:path';
+import { readFile, readlink } from 'node:fs/promises';
+import { hostname } from 'node:os';
 
-import { lockName } from './entry-name.js';
-import { errorCode } from './files.js';
-import { holderName, isAlive } from './holder.js';
-import { type Listing, listing } from './listing.js';
-import { makeLock } from './open-folder.js';
-import type { ResolvedSpoolOptions } from './options.js';
-
-/** The lock of a reader. */
-export interface DrainLock {
-  /** Content of the folder when the lock was taken. */
-  readonly found: Listing;
-  /** Whether the lock is still held, according to the content of the folder. */
-  holds(found: Listing): boolean;
-  /** Shows other processes that the holder is alive. */
-  touch(): Promise<void>;
-  release(): Promise<void>;
-}
+import { type Folder, nonce } from './folder.js';
 
 /** Locks of this process that could not be released. */
 const givenUp = new Set<string>();
 
 /**
- * Takes the lock, or returns undefined if another process has it.
+ * Runs a task with the lock of the reader, or returns undefined if another process has it. The task gets the name of the lock. It must stop if that
+ * is not the newest one.
  *
  * The state of the lock is the name of a file. Every change is a `rename` of the name that was read, and only one process can succeed. So the lock of
  * a dead process can be taken over safely: a slower process finds that the name no longer exists.
  */
-export async function takeDrainLock(options: ResolvedSpoolOptions): Promise<DrainLock | undefined> {
-  const { path, fileSystem, now, lockTimeoutMs } = options;
-  const list = async (): Promise<Listing> => listing(await fileSystem.readdir(path));
-  let { lock } = await list();
+export async function withDrainLock<T>(folder: Folder, task: (lock: string) => Promise<T>): Promise<T | undefined> {
+  const { lockTimeoutMs } = folder.options;
+  let [lock] = (await folder.list()).locks;
   if (lock === undefined) {
-    // The file was removed, or is being renamed. If there are several locks, the older ones are ignored.
-    await makeLock(fileSystem, path);
-    ({ lock } = await list());
+    // The file was removed, or is being renamed.
+    await folder.create('lock-0-free');
+    [lock] = (await folder.list()).locks;
   }
-  if (lock === undefined) return undefined;
-  const { generation } = lock;
-  if (lock.holder !== undefined && !(await isAbandoned(lock.name, lock.holder))) return undefined;
+  if (lock === undefined || (lock.subject !== 'free' && !(await isAbandoned(folder, lock.name, lock.subject, lockTimeoutMs)))) return undefined;
   const holder = await holderName();
-  const mine = lockName(generation + 1, holder);
-  if (!(await change(lock.name, mine))) return undefined;
+  const mine = `lock-${lock.number + 1}-${holder}`;
+  if (!(await folder.rename(lock.name, mine))) return undefined;
+  // Show processes on other machines that this one is alive.
+  const heartbeat = setInterval(() => void folder.touch(mine).catch(() => undefined), Math.min(lockTimeoutMs / 4, 15_000)).unref();
   try {
-    await touch();
-    const found = await list();
-    const held: DrainLock = { found, holds: (now) => now.lock?.name === mine, touch, release };
-    // A process that saw no lock created one while ours was being renamed.
-    for (const { name } of found.oldLocks) await ignoreMissing(fileSystem.unlink(join(path, name)));
-    if (held.holds(found)) return held;
-  } catch (error) {
-    await release();
-    throw error;
-  }
-  await release();
-  return undefined;
-
-  async function isAbandoned(name: string, holder: string): Promise<boolean> {
-    if (givenUp.has(holder)) return true;
-    const alive = await isAlive(holder);
-    if (alive !== undefined) return !alive;
-    try {
-      // A time in the future was written before the clock was set back. It would keep the lock until then.
-      return Math.abs(now() - (await fileSystem.stat(join(path, name))).mtimeMs) > lockTimeoutMs;
-    } catch {
-      return false;
-    }
-  }
-
-  async function change(from: string, to: string): Promise<boolean> {
-    try {
-      await fileSystem.rename(join(path, from), join(path, to));
-      return true;
-    } catch (error) {
-      if (errorCode(error) === 'ENOENT') return false;
-      throw error;
-    }
-  }
-
-  async function touch(): Promise<void> {
-    const seconds = now() / 1000;
-    await ignoreMissing(fileSystem.utimes(join(path, mine), seconds, seconds));
-  }
-
-  async function release(): Promise<void> {
-    try {
-      await change(mine, lockName(generation + 2, undefined));
-    } catch {
-      // This process is alive, so no other may take the lock, but this one may.
-      givenUp.add(holder);
-    }
+    await folder.touch(mine);
+    // A process that saw no lock may have created one while ours was being renamed.
+    const [newest, ...older] = (await folder.list()).locks;
+    for (const { name } of older) await folder.remove(name);
+    return newest?.name === mine ? await task(mine) : undefined;
+  } finally {
+    clearInterval(heartbeat);
+    // After an error, no other process may take the lock, because this one is alive. But this one may.
+    await folder.rename(mine, `lock-${lock.number + 2}-free`).catch(() => givenUp.add(holder));
   }
 }
 
-/** Waits for a change to a file. Returns `false` if another process has removed the file. */
-export async function ignoreMissing(change: Promise<unknown>): Promise<boolean> {
+/** Returns whether the holder of a file is dead. If its process cannot be checked, the age of the file decides. */
+export async function isAbandoned(folder: Folder, name: string, holder: string, maxAgeMs: number): Promise<boolean> {
+  const { fileSystem, now } = folder.options;
+  const alive = givenUp.has(holder) ? false : await isAlive(holder);
+  if (alive !== undefined) return !alive;
+  // A time in the future was written before the clock was set back. It would keep the lock until then.
+  return fileSystem.stat(folder.pathOf(name)).then(({ mtimeMs }) => Math.abs(now() - mtimeMs) > maxAgeMs, () => false);
+}
+
+/**
+ * Returns a name that no other process has, on any machine and at any time: machine and boot, process id, start time and random digits.
+ * Process ids alone are used again.
+ */
+export async function holderName(): Promise<string> {
+  const [machine, start] = await Promise.all([machineName(), startOf(process.pid)]);
+  return `${machine}.${process.pid}.${start ?? 'unknown'}.${nonce()}`;
+}
+
+/** Whether the process with this name is alive. Returns undefined if that cannot be checked. */
+async function isAlive(holder: string): Promise<boolean | undefined> {
+  const [machine, pidText, start] = holder.split('.');
+  const pid = Number(pidText);
+  if (machine !== (await machineName()) || !Number.isSafeInteger(pid) || pid <= 0) return undefined;
+  if (start !== undefined && start !== 'unknown') return (await startOf(pid)) === start;
   try {
-    await change;
-    return true;
+    process.kill(pid, 0);
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') return false;
-    throw error;
+    if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false;
   }
+  // A process with this id exists, but it may be another one.
+  return undefined;
+}
+
+// Process ids are unique only within one boot and one process namespace.
+async function machineName(): Promise<string> {
+  try {
+    const [boot, space] = await Promise.all([readFile('/proc/sys/kernel/random/boot_id', 'utf8'), readlink('/proc/self/ns/pid')]);
+    return `${boot.replace(/[^0-9a-f]/g, '').slice(0, 16)}_${space.replace(/\D/g, '')}`;
+  } catch {
+    return hostname().replace(/[^A-Za-z0-9-]/g, '_') || 'localhost';
+  }
+}
+
+/** Returns the start time of a process in ticks since the boot, or undefined if it has ended or the system does not say. */
+async function startOf(pid: number): Promise<string | undefined> {
+  const stat = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
+  // The second field is the name of the program. It may contain anything, including parentheses.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  // A zombie process does nothing any more.
+  return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
 }

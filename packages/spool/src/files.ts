@@ -93,3 +93,14 @@ export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promi
     await file.close();
   }
 }
+
+/** Flushes the names in a folder to the disk, if the system supports that. Rejects with other errors of the file system. */
+export async function syncFolder(path: string): Promise<void> {
+  try {
+    const folder = await open(path, 'r');
+    await folder.sync().finally(() => folder.close());
+  } catch (error) {
+    // Windows cannot open folders, and some file systems cannot flush them.
+    if (!['EISDIR', 'EPERM', 'EACCES', 'EINVAL'].includes(errorCode(error) ?? '')) throw error;
+  }
+}

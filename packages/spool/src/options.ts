@@ -1,5 +1,51 @@
 import { nodeFileSystem, type SpoolFileSystem } from './file-system.js';
 
+/** Options of {@link Spool.drain}. */
+export interface DrainOptions {
+  /** Maximum number of lines in a batch. Default 500. */
+  readonly maxLines?: number;
+  /** Maximum size of a batch in bytes. A single line may be larger. Default 1 MiB. */
+  readonly maxBytes?: number;
+  /** Ends the drain after the current delivery. */
+  readonly signal?: AbortSignal;
+}
+
+/** Result of {@link Spool.drain}. */
+export interface DrainOutcome {
+  /** Number of lines that were delivered and removed. */
+  readonly delivered: number;
+  /** Whether there are more lines. */
+  readonly left: boolean;
+  /** Another process is reading the spool, so nothing was done. */
+  readonly busy: boolean;
+}
+
+/** A line to store. */
+export interface SpoolLine {
+  /** Must not be empty or contain line breaks. */
+  readonly text: string;
+  /** Whether the line is dropped first when the spool is full. Default false. */
+  readonly expendable?: boolean;
+}
+
+/** Result of {@link Spool.append}. */
+export interface AppendOutcome {
+  /** Number of stored lines of this call. */
+  readonly kept: number;
+  /** Number of lines dropped by this call: stored expendable ones, and lines of this call without room. */
+  readonly dropped: number;
+}
+
+/** Current size of a spool. */
+export interface SpoolStats {
+  /** Number of lines that wait. */
+  readonly lines: number;
+  /** Their size on disk in bytes, in whole blocks of 4,096. */
+  readonly bytes: number;
+  /** Number of lines dropped since the last {@link Spool.takeDropped}. */
+  readonly dropped: number;
+}
+
 /** Options of {@link openSpool}. */
 export interface SpoolOptions {
   /** Folder of the spool. It is created if necessary, with its parents, readable by their owner only. */
@@ -28,18 +74,13 @@ export interface SpoolOptions {
 export type ResolvedSpoolOptions = Required<SpoolOptions>;
 
 export function resolveOptions(options: SpoolOptions): ResolvedSpoolOptions {
-  const resolved: ResolvedSpoolOptions = {
-    path: options.path,
-    maxBytes: options.maxBytes ?? 67_108_864,
-    maxLineBytes: options.maxLineBytes ?? 1_048_576,
-    fsync: options.fsync ?? false,
-    lockTimeoutMs: options.lockTimeoutMs ?? 60_000,
-    fileSystem: options.fileSystem ?? nodeFileSystem,
-    now: options.now ?? Date.now,
-  };
-  if (resolved.path === '') throw new RangeError('path must not be empty');
-  for (const name of ['maxBytes', 'maxLineBytes', 'lockTimeoutMs'] as const) {
-    if (!(resolved[name] >= 1)) throw new RangeError(`${name} must be at least 1`);
-  }
-  return resolved;
+  const { path, maxBytes = 67_108_864, maxLineBytes = 1_048_576, lockTimeoutMs = 60_000, fsync = false, fileSystem = nodeFileSystem, now = Date.now } = options;
+  if (path === '') throw new RangeError('path must not be empty');
+  checkLimits({ maxBytes, maxLineBytes, lockTimeoutMs });
+  return { path, maxBytes, maxLineBytes, lockTimeoutMs, fsync, fileSystem, now };
+}
+
+/** Throws RangeError unless each value is at least 1. */
+export function checkLimits(limits: Readonly<Record<string, number>>): void {
+  for (const [name, value] of Object.entries(limits)) if (!(value >= 1)) throw new RangeError(`${name} must be at least 1`);
 }

@@ -1,51 +1,25 @@
-/** A line to store. */
-export interface SpoolLine {
-  /** Must not be empty or contain line breaks. */
-  readonly text: string;
-  /** Whether the line is dropped first when the spool is full. Default false. */
-  readonly expendable?: boolean;
-}
-
-/** Result of {@link Spool.append}. */
-export interface AppendOutcome {
-  /** Number of stored lines of this call. */
-  readonly kept: number;
-  /** Number of lines dropped by this call: stored expendable ones, and lines of this call without room. */
-  readonly dropped: number;
-}
-
-/** Options of {@link Spool.drain}. */
-export interface DrainOptions {
-  /** Maximum number of lines in a batch. Default 500. */
-  readonly maxLines?: number;
-  /** Maximum size of a batch in bytes. A single line may be larger. Default 1 MiB. */
-  readonly maxBytes?: number;
-  /** Ends the drain after the current delivery. */
-  readonly signal?: AbortSignal;
-}
-
-/** Result of {@link Spool.drain}. */
-export interface DrainOutcome {
-  /** Number of lines that were delivered and removed. */
-  readonly delivered: number;
-  /** Whether there are more lines. */
-  readonly left: boolean;
-  /** Another process is reading the spool, so nothing was done. */
-  readonly busy: boolean;
-}
-
-/** Current size of a spool. */
-export interface SpoolStats {
-  /** Number of lines that wait. */
-  readonly lines: number;
-  /** Their size on disk in bytes, in whole blocks of 4,096. */
-  readonly bytes: number;
-  /** Number of lines dropped since the last {@link Spool.takeDropped}. */
-  readonly dropped: number;
-}
+import { appendLines, encodeLines } from './append-lines.js';
+import { drainLines } from './drain-lines.js';
+import { holderName, withDrainLock } from './drain-lock.js';
+import { failure, SpoolError } from './errors.js';
+import { errorCode } from './files.js';
+import { Folder, totalOf } from './folder.js';
+import { type AppendOutcome, checkLimits, type DrainOptions, type DrainOutcome, resolveOptions, type SpoolLine, type SpoolOptions, type SpoolStats } from './options.js';
 
 /** Stores lines in a folder. Several processes can append, and one at a time can read. */
-export interface Spool {
+export class Spool {
+  readonly #folder: Folder;
+  readonly #holder: string;
+  #isClosed = false;
+  /** Appends of one process run in the order of the calls. */
+  #appends: Promise<unknown> = Promise.resolve();
+  #draining: Promise<DrainOutcome | undefined> | undefined;
+
+  constructor(folder: Folder, holder: string) {
+    this.#folder = folder;
+    this.#holder = holder;
+  }
+
   /**
    * Adds lines at the end. After the promise resolves, they survive the death of any process, and with `fsync` a power cut. If one append
    * resolves before another starts, its lines are delivered first.
@@ -55,17 +29,92 @@ export interface Spool {
    * @throws {@link SpoolError} `line-too-long` or `invalid-line`, and no line is stored; `no-space`, `unavailable` or `closed`, and the first lines may
    * be stored.
    */
-  append(lines: readonly SpoolLine[]): Promise<AppendOutcome>;
+  append(lines: readonly SpoolLine[]): Promise<AppendOutcome> {
+    const outcome = this.#appends.then(() => this.#use(() => this.#append(lines)));
+    this.#appends = outcome.catch(() => undefined);
+    return outcome;
+  }
+
   /**
    * Delivers all lines in order, batch by batch. Removes each batch after its delivery resolves. If a delivery rejects, the drain rejects with the
    * same error, and the batch stays. If the process dies during a delivery, that batch is delivered again. So receivers have to recognise
    * duplicates.
    */
-  drain(deliver: (lines: readonly string[]) => Promise<void>, options?: DrainOptions): Promise<DrainOutcome>;
-  isEmpty(): Promise<boolean>;
-  stats(): Promise<SpoolStats>;
+  async drain(deliver: (lines: readonly string[]) => Promise<void>, { maxLines = 500, maxBytes = 1_048_576, signal }: DrainOptions = {}): Promise<DrainOutcome> {
+    checkLimits({ maxLines, maxBytes });
+    const busy = { delivered: 0, left: true, busy: true };
+    if (this.#draining !== undefined && !this.#isClosed) return busy;
+    const bounds = { maxLines, maxBytes, isStopped: () => this.#isClosed || signal?.aborted === true };
+    let delivery: Promise<void> | undefined;
+    const track = (lines: readonly string[]): Promise<void> => (delivery = Promise.resolve(lines).then(deliver));
+    try {
+      this.#draining = this.#use(() => withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, bounds)));
+      return (await this.#draining) ?? busy;
+    } catch (error) {
+      // If the delivery has failed, pass on its error unchanged.
+      await delivery;
+      throw error;
+    } finally {
+      this.#draining = undefined;
+    }
+  }
+
+  /** Returns whether no lines wait. */
+  async isEmpty(): Promise<boolean> {
+    return (await this.#use(() => this.#folder.list())).entries.length === 0;
+  }
+
+  /** Returns the current size. */
+  async stats(): Promise<SpoolStats> {
+    const { entries, counters } = await this.#use(() => this.#folder.list());
+    return { ...totalOf(entries), dropped: counters.reduce((sum, { number }) => sum + number, 0) };
+  }
+
   /** Returns the number of dropped lines and resets it to 0. */
-  takeDropped(): Promise<number>;
+  takeDropped(): Promise<number> {
+    return this.#use(() => this.#folder.takeDropped());
+  }
+
   /** Ends a running drain after its current delivery. */
-  close(): Promise<void>;
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.allSettled([this.#appends, this.#draining]);
+  }
+
+  async #append(lines: readonly SpoolLine[]): Promise<AppendOutcome> {
+    const encoded = encodeLines(lines, this.#folder.options.maxLineBytes);
+    try {
+      return await appendLines(this.#folder, this.#holder, encoded);
+    } catch (error) {
+      if (errorCode(error) !== 'ENOENT') throw error;
+      // The folder was removed.
+      await this.#folder.prepare();
+      return appendLines(this.#folder, this.#holder, encoded);
+    }
+  }
+
+  /** Runs a task if the spool is open, and wraps errors of the file system. */
+  async #use<T>(task: () => Promise<T>): Promise<T> {
+    const { path } = this.#folder.options;
+    if (this.#isClosed) throw new SpoolError('closed', `the spool ${path} is closed`);
+    return task().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${path}`, error)));
+  }
+}
+
+/**
+ * Opens a spool, and creates it if necessary.
+ *
+ * @throws {@link SpoolError} `not-a-spool`, `no-space` or `unavailable`; RangeError for an invalid option.
+ *
+ * @example
+ * ```ts
+ * const spool = await openSpool({ path: '/var/lib/me/spool' });
+ * await spool.append([{ text: '{"n":1}' }]);
+ * await spool.drain(async (lines) => { await send(lines); });
+ * ```
+ */
+export async function openSpool(options: SpoolOptions): Promise<Spool> {
+  const folder = new Folder(resolveOptions(options));
+  await folder.prepare().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${options.path}`, error)));
+  return new Spool(folder, await holderName());
 }

@@ -1,0 +1,170 @@
+import { join } from 'node:path';
+
+import { SpoolError } from './errors.js';
+import { errorCode, isPrivate } from './files.js';
+import { matchEntry } from './match-entry.js';
+import type { ResolvedSpoolOptions } from './options.js';
+
+/**
+ * One append as a file. Its name contains everything that a listing needs, so there is no index that could be wrong.
+ * `{seq}-{nonce}-{k|x}-{lines}-{bytes}.lines`. `x` means expendable.
+ */
+export interface Entry {
+  readonly name: string;
+  readonly seq: number;
+  readonly expendable: boolean;
+  readonly lines: number;
+  readonly bytes: number;
+  /** Number of lines that were delivered before, because a batch may end within an entry. */
+  readonly skipped: number;
+}
+
+/** The highest place that fits into a name. */
+export const MAX_SEQ = 9_999_999_999_999;
+
+export function entryName({ seq, expendable, lines, bytes }: Omit<Entry, 'name' | 'skipped'>): string {
+  return `${String(seq).padStart(13, '0')}-${nonce()}-${expendable ? 'x' : 'k'}-${lines}-${bytes}.lines`;
+}
+
+export const BLOCK_BYTES = 4096;
+
+/** Returns the disk space for a number of bytes, in whole blocks. */
+export function occupied(bytes: number): number {
+  return Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
+}
+
+/** Returns twelve random hexadecimal digits. They are not secret, and `node:crypto` takes too long to load for a hook command. */
+export function nonce(): string {
+  return Math.floor(Math.random() * 2 ** 48).toString(16).padStart(12, '0');
+}
+
+/** An empty file whose name stores state: `{kind}-{number}-{subject}`. */
+interface StateFile {
+  readonly name: string;
+  readonly number: number;
+  readonly subject: string;
+}
+
+/** Content of a spool folder. */
+export interface Listing {
+  /** Sorted by place. */
+  readonly entries: readonly Entry[];
+  /** `skip-{lines}-{entry}`: the delivered lines of an entry. */
+  readonly skips: readonly StateFile[];
+  /** `dropped-{lines}-{nonce}`: the dropped lines. */
+  readonly counters: readonly StateFile[];
+  /** `lock-{generation}-{holder or free}`, newest first. Only that one counts. Processes that saw none may have created others. */
+  readonly locks: readonly StateFile[];
+  /** `tmp-{holder}`: entries that are being written. */
+  readonly drafts: readonly string[];
+  readonly hasOtherFiles: boolean;
+}
+
+/** The files of a spool. Several processes change them, so every change expects that a file has just been renamed or removed. */
+export class Folder {
+  readonly options: ResolvedSpoolOptions;
+
+  constructor(options: ResolvedSpoolOptions) {
+    this.options = options;
+  }
+
+  /** Creates the folder with a lock, and makes it private. */
+  async prepare(): Promise<void> {
+    const { path, fileSystem } = this.options;
+    await fileSystem.mkdir(path).catch((cause: unknown) => {
+      throw errorCode(cause) === 'EEXIST' || errorCode(cause) === 'ENOTDIR' ? new SpoolError('not-a-spool', `${path} is not a folder`, { cause }) : cause;
+    });
+    const { uid, mode } = await fileSystem.stat(path);
+    const { locks, counters, hasOtherFiles } = await this.list();
+    if (locks.length === 0 && hasOtherFiles) throw new SpoolError('not-a-spool', `${path} contains other files`);
+    const user = process.getuid?.();
+    if (user !== undefined && uid !== user) throw new SpoolError('not-a-spool', `${path} belongs to another user`);
+    if (!isPrivate({ uid, mode })) await fileSystem.chmod(path, 0o700);
+    // Create the counter now, so that it also works when the disk is full.
+    if (counters.length === 0) await this.create(`dropped-0-${nonce()}`);
+    if (locks.length === 0) await this.create('lock-0-free');
+  }
+
+  async list(): Promise<Listing> {
+    // Equal places belong to appends at the same time. Their order does not matter, as long as it stays the same.
+    const names = (await this.options.fileSystem.readdir(this.options.path)).toSorted();
+    const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
+    const entries = names.map(matchEntry).filter((match) => match !== null).map(([name, seq, kind, lines, bytes]) => {
+      const skipped = skips.find(({ subject }) => subject === name)?.number ?? 0;
+      return { name, seq: Number(seq), expendable: kind === 'x', lines: Number(lines), bytes: Number(bytes), skipped };
+    });
+    const counters = stateFiles(names, /^dropped-(\d{1,15})-([0-9a-f]{12})$/);
+    const locks = stateFiles(names, /^lock-(\d{1,15})-(.+)$/);
+    const drafts = names.filter((name) => name.startsWith('tmp-'));
+    const known = entries.length + skips.length + counters.length + locks.length + drafts.length;
+    return { entries, skips, counters, locks, drafts, hasOtherFiles: known < names.length };
+  }
+
+  pathOf(name: string): string {
+    return join(this.options.path, name);
+  }
+
+  /** Creates an empty file, unless it exists. */
+  async create(name: string): Promise<void> {
+    await succeeds(this.options.fileSystem.open(this.pathOf(name), 'wx', 0o600).then((file) => file.close()), 'EEXIST');
+  }
+
+  /** Returns false if another process was faster. Only one can win. */
+  rename(from: string, to: string): Promise<boolean> {
+    return succeeds(this.options.fileSystem.rename(this.pathOf(from), this.pathOf(to)));
+  }
+
+  /** Returns false if another process was faster. */
+  remove(name: string): Promise<boolean> {
+    return succeeds(this.options.fileSystem.unlink(this.pathOf(name)));
+  }
+
+  /** Sets the time of a file to now. */
+  touch(name: string): Promise<boolean> {
+    const seconds = this.options.now() / 1000;
+    return succeeds(this.options.fileSystem.utimes(this.pathOf(name), seconds, seconds));
+  }
+
+  /** Adds to the number of dropped lines. A negative number corrects the count for lines that were delivered after all. */
+  async countDropped(lines: number): Promise<void> {
+    while (lines !== 0) {
+      const counter = (await this.list()).counters.find(({ number }) => number + lines >= 0);
+      if (counter === undefined && lines > 0) await this.create(`dropped-${lines}-${nonce()}`);
+      if (counter === undefined || (await this.rename(counter.name, `dropped-${counter.number + lines}-${nonce()}`))) return;
+    }
+  }
+
+  /** Resets the number of dropped lines to 0 and returns it. */
+  async takeDropped(): Promise<number> {
+    let taken = 0;
+    for (const { name, number } of (await this.list()).counters) {
+      if (number > 0 && (await this.rename(name, `dropped-0-${nonce()}`))) taken += number;
+    }
+    return taken;
+  }
+}
+
+/** Returns the files of one kind, highest number first. */
+function stateFiles(names: readonly string[], pattern: RegExp): StateFile[] {
+  const matches = names.map((name) => pattern.exec(name)).filter((match) => match !== null);
+  return matches.map(([name, number, subject = '']) => ({ name, number: Number(number), subject })).sort((a, b) => b.number - a.number);
+}
+
+/** Waits for a change to a file. Returns false if it fails with the expected code. */
+async function succeeds(change: Promise<unknown>, expected = 'ENOENT'): Promise<boolean> {
+  try {
+    await change;
+    return true;
+  } catch (error) {
+    if (errorCode(error) === expected) return false;
+    throw error;
+  }
+}
+
+/** Returns the number of waiting lines in entries, and their size on disk. */
+export function totalOf(entries: readonly Entry[]): { readonly lines: number; readonly bytes: number } {
+  return {
+    lines: entries.reduce((sum, { lines, skipped }) => sum + Math.max(0, lines - skipped), 0),
+    bytes: entries.reduce((sum, { bytes }) => sum + occupied(bytes), 0),
+  };
+}
