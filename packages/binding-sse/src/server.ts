@@ -1,7 +1,5 @@
-export { sseEncoder } from './encoder.js';
-export { formatEventId, MAX_EVENT_ID_BYTES, parseEventId } from './event-id.js';
-export { formatExhausted, parseExhausted } from './exhausted-comment.js';
+export { sseEncoder } from './sse-sink.js';
+export { formatEventId, parseEventId } from './format.js';
 export { sseBinding } from './sse-binding.js';
 
-export type { SseBindingOptions } from './binding-options.js';
-export type { SseRefusal, SseRefusalError } from './rejection.js';
+export type { SseBindingOptions, SseRejection, SseRejectionError } from './sse-binding.js';

@@ -1,18 +1,33 @@
 import type { IncomingMessage } from 'node:http';
 
-import { type Principal, requestInfo } from '@aepkit/access';
-import { queryParameters, RouteError } from '@aepkit/envelope/internal';
-import { type Connection, HubError } from '@aepkit/hub';
+import { type Access, type Principal, requestInfo, streamRejection } from '@aepkit/access';
+import type { Position } from '@aepkit/envelope';
+import { backgroundTimers, checkInteger, defined, ignoreErrors, queryParameters, type RejectedRequest, resolveLimits, RouteError } from '@aepkit/envelope/internal';
+import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { type Context, Hono } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
-import { acceptsEventStream } from './accepts.js';
-import { resolveBindingOptions, type ResolvedBindingOptions, type SseBindingOptions } from './binding-options.js';
-import { readLastEventId } from './last-event-id.js';
-import { type NodeResponse, nodeWriter } from './node-writer.js';
-import { rejectionOf } from './rejection.js';
-import { type SseSink, sseSink } from './sse-sink.js';
-import { webWriter } from './web-writer.js';
+import { readLastEventId } from './format.js';
+import type { NodeResponse } from './response-writer.js';
+import { type SinkOptions, SseSink } from './sse-sink.js';
+
+/** The `error` member of a rejected request. The first three are from AEP-0003 §6.5. */
+export type SseRejectionError = 'invalid-filter' | 'limit-exceeded' | 'unauthorized' | 'not-acceptable' | 'method-not-allowed' | 'unavailable' | 'internal-error';
+
+/** Information about a rejected request. Contains no token and no content. */
+export type SseRejection = RejectedRequest<SseRejectionError>;
+
+/** Options of {@link sseBinding}. */
+export interface SseBindingOptions extends Partial<SinkOptions> {
+  /** Hub that streams subscribe to. */
+  readonly hub: Pick<Hub, 'connect'>;
+  /** Decides who may observe, and which other origins may read. */
+  readonly access: Pick<Access, 'admit' | 'crossOrigin'>;
+  /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
+  readonly onRefusal?: (rejection: SseRejection) => void;
+  /** Maximum length of the query string in characters, or `Infinity`. Default: 65,536. */
+  readonly maxQueryChars?: number;
+}
 
 /** Parameters of `GET /stream` (AEP-0003 §3.3). */
 const PARAMETERS = ['filter', 'capture', 'from', 'live', 'access_token'] as const;
@@ -35,54 +50,59 @@ const HEAD: Readonly<Record<string, string>> = {
  * serve({ fetch: app.fetch, port: 4319 });
  */
 export function sseBinding(options: SseBindingOptions): Hono {
-  const resolved = resolveBindingOptions(options);
+  const { heartbeatMs = 15_000, timers = backgroundTimers, now = () => performance.now() } = options;
+  if (heartbeatMs !== Infinity) checkInteger('heartbeatMs', heartbeatMs, 1, 30_000);
+  const resolved = { ...options, ...resolveLimits(options, { maxQueryChars: 65_536 }), heartbeatMs, timers, now };
   const app = new Hono();
   app.all('/stream', (c) => {
     const cors: Record<string, string> = {};
     try {
       return answer(c, resolved, cors);
     } catch (thrown) {
-      return refuse(c, thrown, resolved, cors);
+      return reject(c, thrown, resolved, cors);
     }
   });
   return app;
 }
 
-function answer(c: Context, options: ResolvedBindingOptions, cors: Record<string, string>): Response {
+function answer(c: Context, options: SseBindingOptions & SinkOptions & { readonly maxQueryChars: number }, cors: Record<string, string>): Response {
   const { incoming, outgoing } = (c.env ?? {}) as { readonly incoming?: IncomingMessage; readonly outgoing?: NodeResponse };
+  const { url, method } = c.req;
   const info = requestInfo(incoming ?? c.req.raw);
-  Object.assign(cors, corsHeaders(options.access.crossOrigin(info)));
-  if (c.req.method === 'OPTIONS' && 'Access-Control-Allow-Origin' in cors) return preflight(c, cors);
+  const origin = options.access.crossOrigin(info);
+  // Error responses need these headers, too. Otherwise the page could not read the status.
+  if (origin !== undefined) Object.assign(cors, { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' });
+  if (origin !== undefined && method === 'OPTIONS') return preflight(c, cors);
   // Hono calls the handler of GET for HEAD. A stream without a body would never end.
-  if (c.req.method !== 'GET') {
-    throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
-  }
-  const { url } = c.req;
-  if (url.length - url.indexOf('?') - 1 > options.maxQueryChars && url.includes('?')) {
+  if (method !== 'GET') throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
+  if (url.includes('?') && url.length - url.indexOf('?') - 1 > options.maxQueryChars) {
     throw new RouteError(400, 'limit-exceeded', `The query string is longer than ${options.maxQueryChars} characters.`);
   }
-  const parameters = queryParameters(url, PARAMETERS, 'invalid-filter');
-  const principal = options.access.admit({ ...info, queryToken: parameters.get('access_token') }, 'observe', { queryToken: true });
-  if (!acceptsEventStream(c.req.header('accept'))) {
-    throw new RouteError(406, 'not-acceptable', 'This resource is a text/event-stream.');
-  }
+  const parameters = Object.fromEntries(queryParameters(url, PARAMETERS, 'invalid-filter'));
+  const principal = options.access.admit({ ...info, queryToken: parameters.access_token }, 'observe', { queryToken: true });
+  if (!acceptsEventStream(c.req.header('accept'))) throw new RouteError(406, 'not-acceptable', 'This resource is a text/event-stream.');
 
-  const sink = sseSink(options, (events) => (outgoing?.headersSent === false ? nodeWriter(outgoing, events) : webWriter(events)));
+  // With `from`, the header is ignored (AEP-0003 §3.3).
+  const last = parameters.from === undefined ? readLastEventId(c.req.header('last-event-id')) : undefined;
+  const sink = new SseSink(options, outgoing?.headersSent === false ? outgoing : undefined);
   const connection = connect(options, sink, principal);
-  const comments = ['stream'];
+  subscribe(connection, parameters, typeof last === 'object' ? [last] : undefined);
+  const body = sink.start(last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'], () => connection.close());
+  return c.body(body, 200, { ...HEAD, ...cors });
+}
+
+function subscribe(connection: Connection, { filter, capture, from, live }: Readonly<Record<string, string>>, last: Position[] | undefined): void {
+  const asJson = (text: string | undefined) => (text === undefined ? undefined : { text });
   try {
-    const { request, headerIgnored } = subscription(parameters, c.req.header('last-event-id'));
-    if (headerIgnored) comments.push('last-event-id-ignored');
-    connection.subscribe(request);
+    // Only 0 turns live delivery off.
+    connection.subscribe(defined({ id: 'stream', filter: asJson(filter), capture, from: from === 'all' ? 'all' : (asJson(from) ?? last), live: live !== '0' }));
   } catch (thrown) {
     connection.close();
     throw thrown;
   }
-  sink.start(comments, () => connection.close());
-  return c.body(sink.body, 200, { ...HEAD, ...cors });
 }
 
-function connect(options: ResolvedBindingOptions, sink: SseSink, principal: Principal): Connection {
+function connect(options: SseBindingOptions, sink: SseSink, principal: Principal): Connection {
   try {
     return options.hub.connect({ sink, principal });
   } catch (thrown) {
@@ -92,33 +112,9 @@ function connect(options: ResolvedBindingOptions, sink: SseSink, principal: Prin
   }
 }
 
-function subscription(parameters: ReadonlyMap<(typeof PARAMETERS)[number], string>, lastEventId: string | undefined) {
-  const filter = parameters.get('filter');
-  const capture = parameters.get('capture');
-  const from = parameters.get('from');
-  // With `from`, the header is ignored (AEP-0003 §3.3).
-  const last = from === undefined ? readLastEventId(lastEventId) : undefined;
-  const start = from !== undefined ? (from === 'all' ? ('all' as const) : { text: from }) : typeof last === 'object' ? [last] : undefined;
-  return {
-    headerIgnored: last === 'malformed',
-    request: {
-      id: 'stream',
-      ...(filter === undefined ? {} : { filter: { text: filter } }),
-      ...(capture === undefined ? {} : { capture }),
-      ...(start === undefined ? {} : { from: start }),
-      // Only 0 turns live delivery off.
-      live: parameters.get('live') !== '0',
-    },
-  };
-}
-
-function refuse(c: Context, thrown: unknown, options: ResolvedBindingOptions, cors: Readonly<Record<string, string>>): Response {
+function reject(c: Context, thrown: unknown, options: SseBindingOptions, cors: Readonly<Record<string, string>>): Response {
   const error = rejectionOf(thrown);
-  try {
-    options.onRefusal(error.describe(thrown));
-  } catch {
-    // An error in a counter must not change the response.
-  }
+  ignoreErrors(() => options.onRefusal?.(error.describe(thrown)));
   const { status, code, message, headers, members } = error;
   return c.json({ error: code, detail: message, ...(members.code === code ? {} : members) }, status as ContentfulStatusCode, {
     'Cache-Control': 'no-store',
@@ -128,11 +124,6 @@ function refuse(c: Context, thrown: unknown, options: ResolvedBindingOptions, co
   });
 }
 
-/** Error responses need these headers, too. Otherwise the page could not read the status. */
-function corsHeaders(origin: string | undefined): Readonly<Record<string, string>> {
-  return origin === undefined ? {} : { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' };
-}
-
 function preflight(c: Context, cors: Readonly<Record<string, string>>): Response {
   return c.body(null, 204, {
     ...cors,
@@ -140,4 +131,34 @@ function preflight(c: Context, cors: Readonly<Record<string, string>>): Response
     'Access-Control-Allow-Headers': 'Accept, Authorization, Last-Event-ID',
     'Access-Control-Max-Age': '600',
   });
+}
+
+/** Returns the error response for an error before the stream starts. */
+function rejectionOf(thrown: unknown): RouteError<SseRejectionError> {
+  if (!(thrown instanceof HubError)) return streamRejection(thrown) as RouteError<SseRejectionError>;
+  const { status, code, detail } = thrown;
+  // Subscriptions are rejected only with codes of AEP-0003 §6.5.
+  return new RouteError(status, status === 503 ? 'unavailable' : (code as SseRejectionError), detail, {}, { code });
+}
+
+const QVALUE = /^q=(0(?:\.\d{0,3})?|1(?:\.0{0,3})?)$/;
+
+/**
+ * Whether an `Accept` header allows an event stream. Only a header that clearly excludes it does not, because many simple clients send
+ * none, or `*\/*`. The most specific range decides.
+ */
+export function acceptsEventStream(accept: string | undefined): boolean {
+  if (accept === undefined || accept.trim() === '') return true;
+  let best = -1;
+  let accepted = false;
+  for (const entry of accept.toLowerCase().split(',')) {
+    const [range = '', ...parameters] = entry.split(';').map((part) => part.trim());
+    const rank = range === 'text/event-stream' ? 2 : range === 'text/*' ? 1 : range === '*/*' || range === '*' ? 0 : -1;
+    if (rank < 0 || rank < best) continue;
+    const weight = parameters.map((parameter) => QVALUE.exec(parameter.replaceAll(' ', ''))?.[1]).find((found) => found !== undefined);
+    const wanted = weight === undefined || Number(weight) > 0;
+    accepted = rank > best ? wanted : accepted || wanted;
+    best = rank;
+  }
+  return accepted;
 }

@@ -1,39 +1,11 @@
-import { EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { after, backoffMs, delay } from '@aepkit/envelope/internal';
-import { eventItem, exhaustedItems, Memory, type PositionSaver, positionSaver, type SavedPosition } from '@aepkit/resume';
+import { EnvelopeError, parseEvent, type Position } from '@aepkit/envelope';
+import { defined, Wakeup, within } from '@aepkit/envelope/internal';
+import { Reconnector, type Refused, type ResumeRequest, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
-import { type ResolvedConsumerOptions, resolveConsumerOptions, type SseConsumerOptions } from './consumer-options.js';
-import { SseConsumerError } from './errors.js';
-import { parseExhausted } from './exhausted-comment.js';
-import { isClosingComment } from './closing-comment.js';
-import { type Answer, openStream } from './open-stream.js';
-import type { ClosedReason, SseItem } from './sse-item.js';
+import { SseConsumerError, type SseConsumerErrorCode } from './errors.js';
+import { CLOSING_COMMENTS, parseExhausted } from './format.js';
 import { sseReader, type SseStep } from './sse-reader.js';
-import { planStream, type StreamRequest } from './stream-plan.js';
-
-/** Counters of a {@link SseConsumer}. */
-export interface SseConsumerStats {
-  /** Events delivered, including replacements. */
-  readonly events: number;
-  /** Duplicates, and Events from before a live start, that were dropped. */
-  readonly duplicates: number;
-  /** Events that were delivered again with more content. */
-  readonly replaced: number;
-  /** Messages that were not Events. */
-  readonly invalid: number;
-  /** Number of streams. */
-  readonly opened: number;
-}
-
-/** Result of a stream. */
-interface Ending {
-  readonly reason: ClosedReason;
-  readonly detail?: string;
-  readonly status?: number;
-  readonly retryAfterMs?: number | undefined;
-  /** The stream was useful, so the next delay is short again. */
-  readonly progress?: boolean;
-}
+import { type ClosedReason, type ConsumerSettings, type Ending, openStream, resolveConsumerOptions, type SseConsumerOptions, streamUrl } from './stream-request.js';
 
 /**
  * Reads an event stream (AEP-0003 §3.3). Reconnects after each break, and continues where it was or reports what is missing. Runs in browsers and Node.
@@ -48,263 +20,145 @@ interface Ending {
  *   if (item.type === 'gap') console.error('Events may be missing', item);
  * }
  */
-export class SseConsumer implements AsyncIterable<SseItem> {
-  readonly #options: ResolvedConsumerOptions;
-  readonly #signal: AbortSignal | undefined;
-  readonly #memory: Memory;
-  readonly #saver: PositionSaver | undefined;
-  readonly #stop = new AbortController();
-  readonly #counts = { events: 0, duplicates: 0, replaced: 0, invalid: 0, opened: 0 };
-  #running = false;
-  #resuming = false;
-  #allRefused = false;
-  #retryMs: number | undefined;
-  /** The only sessions of this run, unless it wants all. */
-  #sessions: ReadonlySet<string> | undefined;
+export class SseConsumer extends Subscription<ClosedReason> {
+  readonly #settings: ConsumerSettings;
+  readonly #reconnector: Reconnector;
+  readonly #idle = new Wakeup();
+  #hasStarted = false;
+  /** Ends the current request and its stream. */
+  #request = new AbortController();
+  #closingComment: string | undefined;
 
   /** Throws `RangeError` or `TypeError` for invalid options. */
   constructor(options: SseConsumerOptions) {
-    this.#options = resolveConsumerOptions(options);
-    this.#sessions = this.#options.sessions;
-    this.#signal = options.signal;
-    this.#memory = new Memory(options);
-    const failed = (message: string, cause: unknown): SseConsumerError => new SseConsumerError('store-failed', message, cause);
-    if (options.positions !== undefined) this.#saver = positionSaver(options.positions, () => this.#memory.takeChanged(), failed);
-  }
-
-  /**
-   * Calls the handler for each item until the run ends. An item counts as processed when the promise of the handler resolves. If the
-   * handler throws, the run ends with the same error.
-   */
-  async run(handler: (item: SseItem) => void | Promise<void>): Promise<void> {
-    for await (const item of this) await handler(item);
-  }
-
-  /** Ends the run. The iteration ends without an error. */
-  close(): void {
-    this.#stop.abort();
-  }
-
-  /** Returns the position of each session of each source, as processed. */
-  positions(): SavedPosition[] {
-    return this.#memory.positions();
+    super(options);
+    this.#settings = resolveConsumerOptions(options);
+    this.#reconnector = new Reconnector(options, () => this.connect());
+    this.ended.addEventListener('abort', () => {
+      this.#reconnector.cancel();
+      this.#request.abort();
+      this.#idle.wake();
+    });
   }
 
   /** Returns counters since the start. */
-  stats(): SseConsumerStats {
-    return { ...this.#counts };
+  stats(): SubscriptionStats {
+    return { ...this.counts };
   }
 
-  /** Works once per consumer. */
-  async *[Symbol.asyncIterator](): AsyncGenerator<SseItem, void, undefined> {
-    if (this.#running) throw new SseConsumerError('already-running', 'A consumer runs once.');
-    this.#running = true;
-    const signal = this.#signal;
-    const stop = (): void => this.#stop.abort();
-    signal?.addEventListener('abort', stop);
-    if (signal?.aborted === true) stop();
-    try {
-      await this.#begin();
-      yield* this.#attempts();
-    } finally {
-      signal?.removeEventListener('abort', stop);
-      this.#stop.abort();
-      await this.#saver?.flush();
+  protected override onIdle(): void {
+    this.#idle.wake();
+    if (this.#hasStarted) return;
+    this.#hasStarted = true;
+    const { signal } = this.#settings;
+    signal?.addEventListener('abort', () => this.close(), { signal: this.ended });
+    if (signal?.aborted === true) this.close();
+    else this.start();
+  }
+
+  protected connect(): void {
+    this.#attempt().then(
+      (result) => this.#finish(result),
+      (error: unknown) => this.end({ error }),
+    );
+  }
+
+  protected fit(positions: readonly Position[]): number {
+    let length = streamUrl(this.#settings, this.filter, { resume: 'positions', positions: [] }).length;
+    for (const [index, position] of positions.entries()) {
+      length += encodeURIComponent(`${index === 0 ? '' : ','}${JSON.stringify(position)}`).length;
+      if (length > this.#settings.maxUrlChars) return index;
     }
+    return positions.length;
   }
 
-  async #begin(): Promise<void> {
-    const saved = await this.#saver?.load();
-    if (saved !== undefined && saved.length > 0) {
-      this.#memory.restore(saved);
-      this.#resuming = true;
+  protected createError(code: SseConsumerErrorCode, message: string, cause?: unknown): Error {
+    return new SseConsumerError(code, message, cause);
+  }
+
+  /** Tries the possible requests, best first, and reads the stream. If all fail, it returns the first rejection. */
+  async #attempt(): Promise<Refused | Ending> {
+    this.#request = new AbortController();
+    await this.#waitForReader();
+    let rejection: Refused | undefined;
+    for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
+      const answer = await openStream(this.#settings, streamUrl(this.#settings, this.filter, request), this.#request);
+      if (answer.type === 'closed') return answer;
+      if (answer.type === 'stream') return this.#readStream(request, answer.body.getReader());
+      rejection ??= answer;
+      // Another request can only help if this one was malformed or too long.
+      if (![400, 413, 414, 431].includes(answer.status ?? 0)) break;
+    }
+    return rejection ?? { type: 'refused', code: 'limit-exceeded', detail: 'No position fits into the URL. Raise maxUrlChars.' };
+  }
+
+  /** Reports the end of an attempt, and plans the next one. */
+  #finish(result: Refused | Ending): void {
+    this.#request.abort();
+    if (this.ended.aborted) return;
+    if (result.type === 'refused' || result.reason === 'complete' || result.reason === 'no-content') {
+      this.push(result);
+      this.end();
       return;
     }
-    const { from, live } = this.#options;
-    if (from === 'all') return;
-    this.#memory.startAfter(from ?? []);
-    // Without live delivery, only the named sessions were requested.
-    if (!live && from !== undefined) this.#sessions ??= new Set(from.map(({ session }) => session));
+    const { retryAfterMs, ...closed } = result;
+    this.push({ ...closed, retryInMs: this.#reconnector.schedule(retryAfterMs) });
   }
 
-  async *#attempts(): AsyncGenerator<SseItem, void, undefined> {
-    const { minBackoffMs, maxBackoffMs, maxRetryAfterMs, random, timers } = this.#options;
-    let failures = 0;
-    while (!this.#stopped()) {
-      const ending = yield* this.#attempt();
-      if (ending === undefined || this.#stopped()) return;
-      const { progress, retryAfterMs, ...closed } = ending;
-      if (closed.reason === 'complete' || closed.reason === 'no-content') {
-        yield { type: 'closed', ...closed };
-        return;
-      }
-      failures = progress === true ? 0 : failures + 1;
-      const shortest = Math.min(maxBackoffMs, Math.max(minBackoffMs, this.#retryMs ?? 0));
-      const wait = backoffMs(Math.max(0, failures - 1), { minMs: shortest, maxMs: maxBackoffMs, random });
-      // Add a random delay. Otherwise all rejected clients would return at the same time.
-      const told = retryAfterMs === undefined ? 0 : Math.min(retryAfterMs, maxRetryAfterMs) + Math.round(shortest * random());
-      const retryInMs = Math.max(wait, told);
-      yield { type: 'closed', ...closed, retryInMs };
-      await delay(timers, retryInMs, this.#stop.signal);
-    }
+  async #readStream(request: ResumeRequest, source: ReadableStreamDefaultReader<Uint8Array>): Promise<Ending> {
+    this.counts.opened += 1;
+    this.accept(request);
+    const reason = await this.#readChunks(source);
+    void source.cancel().catch(() => undefined);
+    const detail = this.#closingComment;
+    this.#closingComment = undefined;
+    const isComplete = !this.#settings.live && (detail === 'replay-done' || (detail === undefined && reason === 'ended'));
+    return isComplete ? { type: 'closed', reason: 'complete' } : defined({ type: 'closed', reason, detail });
   }
 
-  /** Runs one stream. Returns `undefined` if the run has ended. */
-  async *#attempt(): AsyncGenerator<SseItem, Ending | undefined, undefined> {
-    const abort = new AbortController();
-    const stop = (): void => abort.abort();
-    this.#stop.signal.addEventListener('abort', stop);
+  async #readChunks(source: ReadableStreamDefaultReader<Uint8Array>): Promise<ClosedReason> {
+    const { timers, heartbeatTimeoutMs, maxMessageBytes } = this.#settings;
+    const parse = sseReader(maxMessageBytes, (step) => this.#handle(step));
     try {
-      const { answer, request } = await this.#ask(abort);
-      if (this.#stopped()) return undefined;
-      switch (answer.type) {
-        case 'refused':
-          yield { type: 'refused', status: answer.status, code: answer.code, detail: answer.detail };
-          return undefined;
-        case 'no-content':
-          return { reason: 'no-content' };
-        case 'no-answer':
-          return { reason: 'no-answer', detail: answer.detail };
-        case 'unavailable':
-          return { reason: 'unavailable', status: answer.status, retryAfterMs: answer.retryAfterMs };
-        case 'stream':
-          return yield* this.#read(answer.body, request);
+      for (;;) {
+        // Measure time only while waiting for bytes. A slow reader does not mean that the endpoint is dead.
+        await this.#waitForReader();
+        const read = await within(timers, heartbeatTimeoutMs, source.read(), this.ended);
+        if (read === undefined) return 'silent';
+        if (read.done) return 'ended';
+        parse(read.value);
       }
-    } finally {
-      this.#stop.signal.removeEventListener('abort', stop);
-      abort.abort();
+    } catch (error) {
+      return error instanceof RangeError ? 'protocol' : 'cut';
     }
   }
 
-  /** Tries the possible requests, best first. If all fail, the first rejection is reported. */
-  async #ask(abort: AbortController): Promise<{ answer: Answer; request: StreamRequest }> {
-    const ways = planStream(this.#options, {
-      resuming: this.#resuming,
-      positions: this.#memory.resumePositions(),
-      allRefused: this.#allRefused,
-      sessions: this.#sessions,
-    });
-    let refused: { answer: Answer; request: StreamRequest } | undefined;
-    let allRefused = false;
-    for (const request of ways) {
-      const answer = await openStream(this.#options, request.url, abort);
-      const given = { answer, request };
-      // The request was malformed or too long, so another one may work. Only then it is clear that the endpoint does not support `all`.
-      if (answer.type === 'refused' && [400, 413, 414, 431].includes(answer.status)) {
-        refused ??= given;
-        if (request.resume === 'all') allRefused = true;
-        continue;
-      }
-      if (answer.type === 'stream' && allRefused) this.#allRefused = true;
-      return answer.type === 'refused' && refused !== undefined ? refused : given;
-    }
-    if (refused === undefined) throw new Error('There is always a way to ask.');
-    return refused;
+  /** Limits the queue to the items of one chunk. */
+  async #waitForReader(): Promise<void> {
+    if (this.queuedBytes > 0 && !this.ended.aborted) await this.#idle.wait();
   }
 
-  async *#read(body: ReadableStream<Uint8Array>, request: StreamRequest): AsyncGenerator<SseItem, Ending, undefined> {
-    this.#memory.connected(request.resume, request.positions);
-    this.#resuming = true;
-    this.#counts.opened += 1;
-    yield { type: 'open', resume: request.resume };
-    if (request.unlisted) yield { type: 'gap', reason: 'not-listed' };
+  #handle(step: SseStep): void {
+    if (step.type === 'message') this.#handleMessage(step.data);
+    else if (step.type === 'comment') this.#handleComment(step.text);
+    else if (step.type === 'retry') this.#reconnector.retryMs = step.ms;
+    else this.push({ type: 'invalid', code: step.code, detail: 'The data of a message could not be read.' });
+  }
 
-    const steps: SseStep[] = [];
-    const reader = sseReader(this.#options.maxMessageBytes, (step) => void steps.push(step));
-    const source = body.getReader();
-    const cancel = (): void => void source.cancel().catch(() => undefined);
-    this.#stop.signal.addEventListener('abort', cancel);
-    let closingComment: string | undefined;
-    let reason: ClosedReason | undefined;
-    let progress = false;
+  #handleMessage(data: string): void {
     try {
-      while (reason === undefined && !this.#stopped()) {
-        const read = await this.#next(source, cancel);
-        if (typeof read === 'string') {
-          reason = read;
-          break;
-        }
-        try {
-          reader.feed(read);
-        } catch {
-          reason = 'protocol';
-        }
-        for (const step of steps) {
-          if (step.type === 'message') progress = (yield* this.#message(step.data)) || progress;
-          else yield* this.#aside(step, request);
-          if (step.type === 'comment') {
-            if (isClosingComment(step.text)) closingComment = step.text;
-            // The stream lasted until a ping, so it was useful.
-            if (step.text === 'ping') progress = true;
-          }
-          if (this.#stopped()) break;
-        }
-        steps.length = 0;
-      }
-    } finally {
-      this.#stop.signal.removeEventListener('abort', cancel);
-      cancel();
-    }
-    const complete = !this.#options.live && (closingComment === 'replay-done' || (closingComment === undefined && reason === 'ended'));
-    if (complete) return { reason: 'complete' };
-    return { reason: reason ?? 'ended', progress, ...(closingComment === undefined ? {} : { detail: closingComment }) };
-  }
-
-  /** Returns the next bytes, or `ended`, `cut` or `silent` if there are none. */
-  async #next(source: ReadableStreamDefaultReader<Uint8Array>, cancel: () => void): Promise<Uint8Array | 'ended' | 'cut' | 'silent'> {
-    const state = { silent: false };
-    // Measure time only while waiting for bytes. A slow handler does not mean that the peer is dead.
-    const inTime = after(this.#options.timers, this.#options.heartbeatTimeoutMs, () => {
-      state.silent = true;
-      cancel();
-    });
-    try {
-      const read = await source.read();
-      if (state.silent) return 'silent';
-      return read.done ? 'ended' : read.value;
-    } catch {
-      return 'cut';
-    } finally {
-      inTime();
+      if (this.receive(parseEvent(data, { maxBytes: Infinity }))) this.#reconnector.reset();
+    } catch (error) {
+      if (error instanceof EnvelopeError) this.push({ type: 'invalid', code: error.code, detail: error.message });
+      else this.end({ error });
     }
   }
 
-  /** Handles a message that should be an Event. Returns whether it was new. */
-  *#message(data: string): Generator<SseItem, boolean, undefined> {
-    let event: WireEvent;
-    try {
-      event = parseEvent(data, { maxBytes: Infinity });
-    } catch (thrown) {
-      if (!(thrown instanceof EnvelopeError)) throw thrown;
-      this.#counts.invalid += 1;
-      yield { type: 'invalid', code: thrown.code, detail: thrown.message };
-      return false;
-    }
-    const { verdict, missing } = this.#memory.judge(event);
-    if (missing !== undefined) yield { type: 'gap', reason: 'not-held', ...missing };
-    const redelivered = verdict === 'redelivered';
-    if (verdict === 'duplicate' || redelivered) this.#counts.duplicates += 1;
-    if (verdict === 'duplicate' || (redelivered && !this.#options.redeliveries)) return false;
-    if (!redelivered) this.#counts.events += 1;
-    if (verdict === 'replaces') this.#counts.replaced += 1;
-    yield eventItem(event, verdict);
-    if (redelivered) return false;
-    this.#memory.taken(event);
-    this.#saver?.changed();
-    return true;
-  }
-
-  *#aside(step: SseStep, request: StreamRequest): Generator<SseItem, void, undefined> {
-    if (step.type === 'retry') this.#retryMs = step.ms;
-    if (step.type === 'damaged') {
-      this.#counts.invalid += 1;
-      yield { type: 'invalid', code: step.code, detail: 'The data of a message could not be read.' };
-    }
-    const earliest = step.type === 'comment' ? parseExhausted(step.text) : undefined;
-    if (earliest !== undefined) yield* exhaustedItems(earliest, request.positions);
-  }
-
-  #stopped(): boolean {
-    return this.#stop.signal.aborted;
+  #handleComment(text: string): void {
+    const earliest = parseExhausted(text);
+    if (earliest !== undefined) this.receiveGapMarker(earliest);
+    if (CLOSING_COMMENTS.some((known) => known === text)) this.#closingComment = text;
+    // The stream lasted until a ping, so it was useful.
+    if (text === 'ping') this.#reconnector.reset();
   }
 }

@@ -1,117 +1,131 @@
-import { after } from '@aepkit/envelope/internal';
-import type { CloseReason, DeliveryBatch, Exhausted, Sink } from '@aepkit/hub';
+import { headOf, type WireEvent } from '@aepkit/envelope';
+import { after, type Timers, Wakeup } from '@aepkit/envelope/internal';
+import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
 
-import type { ResolvedBindingOptions } from './binding-options.js';
-import { sseEncoder } from './encoder.js';
-import { formatExhausted } from './exhausted-comment.js';
-import { CLOSING_COMMENTS } from './closing-comment.js';
-import type { ResponseWriter, WriterEvents } from './response-writer.js';
+import { type CLOSING_COMMENTS, formatEventId, formatExhausted } from './format.js';
+import { type NodeResponse, ResponseWriter } from './response-writer.js';
 
-const utf8 = new TextEncoder();
-const PING = comment('ping');
+/** Unsent bytes of one response that make the hub wait. */
+const HIGH_WATER_MARK_BYTES = 65_536;
+/** Time for the last bytes of a stream that ends. Then it is destroyed. */
+const CLOSE_GRACE_MS = 2_000;
+/** The same for a complete replay. This time starts again while the client reads. */
+const REPLAY_GRACE_MS = 30_000;
 
-/** Connects the hub with the response of one stream. */
-export interface SseSink extends Sink {
-  /** Body of the response. */
-  readonly body: ReadableStream<Uint8Array>;
-  /** Sends the first comments and starts the heartbeat. Calls `disconnected` once, when the peer has disconnected or everything was sent. */
-  start(comments: readonly string[], disconnected: () => void): void;
-  /** Whether the response has ended. */
-  readonly over: boolean;
+/** Options of an {@link SseSink}. */
+export interface SinkOptions {
+  /** Time without data until a `: ping` is sent, in milliseconds. At most 30,000 (AEP-0003 §3.3), or `Infinity` for none. Default: 15 s. */
+  readonly heartbeatMs: number;
+  /** Default: the global timers, without keeping the process alive. */
+  readonly timers: Timers;
+  /** Returns milliseconds on a scale that never goes back. Default: `performance.now`. */
+  readonly now: () => number;
 }
 
-type SinkOptions = Pick<ResolvedBindingOptions, 'heartbeatMs' | 'highWaterMarkBytes' | 'closeGraceMs' | 'drainMs' | 'timers' | 'now'>;
+/** Connects the hub with the response of one stream. The hub must not write to it before `start`. */
+export class SseSink implements Sink {
+  readonly #options: SinkOptions;
+  readonly #writer: ResponseWriter;
+  readonly #drain = new Wakeup();
+  #wroteAt = 0;
+  #cancelTimer: (() => void) | undefined;
+  #onClose: (() => void) | undefined;
 
-/** Creates the sink of one stream. The hub must not write to it before `start`. */
-export function sseSink(options: SinkOptions, open: (events: WriterEvents) => ResponseWriter): SseSink {
-  const { timers, now, heartbeatMs, highWaterMarkBytes } = options;
-  let closing = false;
-  let over = false;
-  let wroteAt = 0;
-  let stopHeartbeat = (): void => undefined;
-  let stopGrace = (): void => undefined;
-  let disconnected = (): void => undefined;
-  let waiter: { readonly promise: Promise<void>; readonly resolve: () => void } | undefined;
+  constructor(options: SinkOptions, outgoing?: NodeResponse) {
+    this.#options = options;
+    const onSent = (): void => {
+      if (this.#writer.buffered <= HIGH_WATER_MARK_BYTES / 2) this.#drain.wake();
+    };
+    const onClose = (): void => {
+      this.#stop();
+      this.#onClose?.();
+    };
+    this.#writer = new ResponseWriter({ onSent, onClose }, outgoing);
+  }
 
-  const wake = (): void => {
-    waiter?.resolve();
-    waiter = undefined;
-  };
-  const writer = open({
-    relieved() {
-      if (waiter !== undefined && writer.buffered() <= highWaterMarkBytes / 2) wake();
-    },
-    // This also ends a wait for a full socket that closes instead of draining.
-    gone() {
-      over = true;
-      stopHeartbeat();
-      stopGrace();
-      wake();
-      disconnected();
-    },
-  });
-  const send = (bytes: Uint8Array): void => {
-    writer.write(bytes);
-    wroteAt = now();
-  };
-  const beat = (): void => {
-    if (closing || over) return;
-    const idle = now() - wroteAt;
-    if (idle >= heartbeatMs) {
-      wroteAt = now();
+  /** Sends the first comments, starts the heartbeat, and returns the body. Calls `onClose` when the peer has disconnected or everything was sent. */
+  start(comments: readonly string[], onClose: () => void): ReadableStream<Uint8Array> {
+    this.#onClose = onClose;
+    this.#send(Buffer.concat(comments.map(comment)));
+    this.#heartbeat();
+    return this.#writer.body;
+  }
+
+  write(batch: DeliveryBatch): boolean {
+    this.#send(batch.encoded(sseEncoder));
+    return this.#writer.isOpen && !this.#isFull();
+  }
+
+  drained(): Promise<void> {
+    return this.#writer.isOpen && this.#isFull() ? this.#drain.wait() : Promise.resolve();
+  }
+
+  exhausted(marker: Exhausted): void {
+    this.#send(comment(formatExhausted(marker)));
+  }
+
+  close(reason: CloseReason): void {
+    if (!this.#writer.isOpen) return;
+    const last = comment((reason === 'shutdown' ? 'shutting-down' : reason) satisfies (typeof CLOSING_COMMENTS)[number]);
+    this.#stop();
+    this.#destroyLater(reason === 'replay-done', this.#writer.buffered + last.length);
+    this.#writer.end(last);
+  }
+
+  #send(bytes: Uint8Array): void {
+    this.#writer.write(bytes);
+    this.#wroteAt = this.#options.now();
+  }
+
+  #isFull(): boolean {
+    return this.#writer.buffered >= HIGH_WATER_MARK_BYTES;
+  }
+
+  #heartbeat(): void {
+    const { timers, now, heartbeatMs } = this.#options;
+    if (now() - this.#wroteAt >= heartbeatMs) {
+      this.#wroteAt = now();
       // If bytes are waiting, the stream is not idle, and a ping after them would be useless.
-      if (writer.buffered() < highWaterMarkBytes) writer.write(PING);
+      if (!this.#isFull()) this.#writer.write(comment('ping'));
     }
-    stopHeartbeat = after(timers, Math.max(1, heartbeatMs - (now() - wroteAt)), beat);
-  };
-  const expire = (ms: number, whileMoving: boolean): void => {
-    const before = writer.buffered();
-    stopGrace = after(timers, ms, () => {
-      if (whileMoving && writer.buffered() < before) expire(ms, true);
-      else writer.destroy();
+    if (this.#writer.isOpen) this.#cancelTimer = after(timers, Math.max(1, this.#wroteAt + heartbeatMs - now()), () => this.#heartbeat());
+  }
+
+  /** A full socket does not transmit the end of a response (AEP-0003 §8.4). */
+  #destroyLater(isReplay: boolean, buffered: number): void {
+    this.#cancelTimer = after(this.#options.timers, isReplay ? REPLAY_GRACE_MS : CLOSE_GRACE_MS, () => {
+      if (isReplay && this.#writer.buffered < buffered) this.#destroyLater(true, this.#writer.buffered);
+      else this.#writer.destroy();
     });
-  };
+  }
 
-  return {
-    body: writer.body,
-    get over() {
-      return over;
-    },
-    start(comments, onDisconnect) {
-      disconnected = onDisconnect;
-      wroteAt = now();
-      writer.write(utf8.encode(comments.map((text) => `: ${text}\n\n`).join('')));
-      if (!over) stopHeartbeat = after(timers, heartbeatMs, beat);
-    },
-    write(batch: DeliveryBatch) {
-      if (closing || over) return false;
-      send(batch.encoded(sseEncoder));
-      return writer.buffered() < highWaterMarkBytes;
-    },
-    drained() {
-      if (closing || over || writer.buffered() < highWaterMarkBytes) return Promise.resolve();
-      waiter ??= Promise.withResolvers();
-      return waiter.promise;
-    },
-    exhausted(marker: Exhausted) {
-      if (!closing && !over) send(comment(formatExhausted(marker)));
-    },
-    close(reason: CloseReason) {
-      if (closing || over) return;
-      closing = true;
-      stopHeartbeat();
-      wake();
-      writer.end(comment(CLOSING_COMMENTS[reason]));
-      // A full socket does not transmit the end of a response (AEP-0003 §8.4). The end of a complete replay has more time while bytes are read.
-      if (!isOver()) expire(reason === 'replay-done' ? options.drainMs : options.closeGraceMs, reason === 'replay-done');
-    },
-  };
-
-  function isOver(): boolean {
-    return over;
+  #stop(): void {
+    this.#cancelTimer?.();
+    this.#drain.wake();
   }
 }
 
 function comment(text: string): Uint8Array {
-  return utf8.encode(`: ${text}\n\n`);
+  return Buffer.from(`: ${text}\n\n`);
+}
+
+/**
+ * Creates the SSE message of an Event: `event`, `data` and, if the Event has a position, `id`. The format is fixed: UTF-8, LF, one space after each
+ * colon, an empty line at the end (AEP-0003 §3.3). `data` is the text of the Event, without line breaks between tokens.
+ *
+ * An `Encoder` of `@aepkit/hub`. It runs once per Event and ceiling for all streams.
+ */
+export const sseEncoder: Encoder = Object.assign((wire: WireEvent): Uint8Array => Buffer.from(sseMessage(wire)), { text: sseMessage });
+
+function sseMessage(wire: WireEvent): string {
+  // A command keeps its line breaks on the way to its target. They can only be between tokens.
+  const json = wire.json.includes('\n') || wire.json.includes('\r') ? wire.json.replace(/[\r\n]+/g, '') : wire.json;
+  const { type, session, epoch, seq } = headOf(wire);
+  const id = session === undefined || seq === undefined ? undefined : formatEventId({ session, epoch, seq });
+  return `event: ${oneLine(type)}\ndata: ${json}\n${id === undefined ? '' : `id: ${id}\n`}\n`;
+}
+
+/** The envelope does not allow such a type. But an Event that was built by hand must not split a stream either. */
+function oneLine(type: string): string {
+  return /[\0\r\n]/.test(type) ? type.replace(/[\0\r\n]+/g, ' ') : type;
 }

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { formatEventId, MAX_EVENT_ID_BYTES, parseEventId } from '../src/server.js';
+import { formatEventId, parseEventId } from '../src/server.js';
+import { MAX_EVENT_ID_BYTES } from '../src/format.js';
 
 const at = (session: string) => ({ session, epoch: 0, seq: 1 });
 

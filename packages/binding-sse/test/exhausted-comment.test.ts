@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { formatExhausted, parseExhausted } from '../src/client.js';
+import { formatExhausted, parseExhausted } from '../src/format.js';
 
 describe('formatExhausted', () => {
   it('formatExhausted writes session, epoch and seq [B-045]', () => {

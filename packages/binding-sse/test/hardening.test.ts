@@ -157,7 +157,7 @@ describe('a reader that stops reading', () => {
     Array.from({ length: 100 }, (_, index) => buildWire({ id: `e-${first + index}`, seq: first + index, severity: (first + index) % 10 === 0 ? 'notice' : 'info', data: { text: size } }));
 
   it('a client that stops reading needs bounded memory, and later gets all Events from notice up [B-179, B-180, B-181, B-226]', { timeout: 60_000 }, async () => {
-    const { url, get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 }, hub: { maxQueueBytes: 256 * 1024 }, sse: { closeGraceMs: 50 } });
+    const { url, get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 }, hub: { maxQueueBytes: 256 * 1024 }, sse: { timers: shortGrace } });
     const client = await get('/stream');
     await client.until(/: stream\n\n/);
     client.stall();
@@ -249,7 +249,7 @@ describe('shutdown with open streams', () => {
   });
 
   it('the server shuts down although a client does not read', async () => {
-    const { get, hub, server, emit } = await endpoint({ sse: { closeGraceMs: 50 }, hub: { closeTimeoutMs: 50, maxQueueBytes: 64 * 1024 * 1024 } });
+    const { get, hub, server, emit } = await endpoint({ sse: { timers: shortGrace }, hub: { closeTimeoutMs: 50, maxQueueBytes: 64 * 1024 * 1024 } });
     const client = await get('/stream');
     await client.until(/: stream\n\n/);
     client.stall();
@@ -300,3 +300,6 @@ describe('hostile requests', () => {
     while (hub.stats().connections > 0) await turn();
   });
 });
+
+/** Timers that shorten the 2 s for the end of a stream. */
+const shortGrace = { setTimeout: (callback: () => void, ms: number) => setTimeout(callback, ms === 2_000 ? 50 : ms), clearTimeout: (timer: unknown) => clearTimeout(timer as NodeJS.Timeout) };

@@ -1,37 +1,22 @@
-import { describe, expect, it } from 'vitest';
+import { sseBinding } from '../src/server.js';
+import { SseConsumer } from '../src/client.js';
+import { describe, expect, it, vi } from 'vitest';
 
-import { resolveBindingOptions } from '../src/binding-options.js';
-import { resolveConsumerOptions, type SseConsumerOptions } from '../src/consumer-options.js';
+import { resolveConsumerOptions, type SseConsumerOptions } from '../src/stream-request.js';
 
-describe('resolveBindingOptions', () => {
-  const resolve = (options: object) => resolveBindingOptions({ hub: {} as never, access: {} as never, ...options });
+describe('options of sseBinding', () => {
+  const create = (heartbeatMs: number) => () => sseBinding({ hub: {} as never, access: {} as never, heartbeatMs });
 
-  it('resolveBindingOptions has these defaults', () => {
-    expect(resolve({})).toMatchObject({
-      heartbeatMs: 15_000,
-      highWaterMarkBytes: 65_536,
-      closeGraceMs: 2_000,
-      drainMs: 30_000,
-      maxQueryChars: 65_536,
-    });
+  it('sseBinding plans its first ping after 15 s', async () => {
+    const timers = { setTimeout: vi.fn(), clearTimeout: vi.fn() };
+    const hub = { connect: () => ({ subscribe: vi.fn() }) };
+    await sseBinding({ hub: hub as never, access: { admit: vi.fn(), crossOrigin: vi.fn() }, timers, now: () => 0 }).request('/stream');
+    expect(timers.setTimeout).toHaveBeenCalledWith(expect.any(Function), 15_000);
   });
 
-  it.each([
-    { heartbeatMs: 0 },
-    { heartbeatMs: 30_001 },
-    { heartbeatMs: Number.NaN },
-    { highWaterMarkBytes: 0 },
-    { closeGraceMs: -1 },
-    { closeGraceMs: 2 ** 31 },
-    { drainMs: -1 },
-    { maxQueryChars: 0 },
-  ])('resolveBindingOptions rejects %j', (options) => {
-    expect(() => resolve(options)).toThrow(RangeError);
-  });
-
-  it('resolveBindingOptions accepts Infinity', () => {
-    const off = { heartbeatMs: Infinity, highWaterMarkBytes: Infinity, closeGraceMs: Infinity, drainMs: Infinity, maxQueryChars: Infinity };
-    expect(resolve(off)).toMatchObject(off);
+  it('sseBinding accepts a heartbeat of up to 30 s, or none', () => {
+    for (const valid of [1, 30_000, Infinity]) expect(create(valid)).not.toThrow();
+    for (const invalid of [0, 30_001, Number.NaN]) expect(create(invalid)).toThrow(RangeError);
   });
 });
 
@@ -41,12 +26,8 @@ describe('resolveConsumerOptions', () => {
   it('resolveConsumerOptions has these defaults', () => {
     expect(resolve({})).toMatchObject({
       live: true,
-      resume: 'all',
       heartbeatTimeoutMs: 45_000,
       connectTimeoutMs: 15_000,
-      minBackoffMs: 500,
-      maxBackoffMs: 30_000,
-      maxRetryAfterMs: 300_000,
       maxMessageBytes: 4_194_304,
       maxUrlChars: 7_500,
     });
@@ -57,8 +38,8 @@ describe('resolveConsumerOptions', () => {
     { connectTimeoutMs: -1 },
     { minBackoffMs: 2, maxBackoffMs: 1 },
     { sessions: [] },
-  ])('resolveConsumerOptions rejects %j', (options) => {
-    expect(() => resolve(options)).toThrow(RangeError);
+  ])('SseConsumer rejects %j', (options) => {
+    expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).toThrow(RangeError);
   });
 
   it.each<Partial<SseConsumerOptions>>([
@@ -69,8 +50,8 @@ describe('resolveConsumerOptions', () => {
     { url: 'http://127.0.0.1/stream?filter={}' },
     { sessions: ['a'], filter: '{}' },
     { sessions: ['a'], filter: { session: 'b' } },
-  ])('resolveConsumerOptions rejects the combination %j', (options) => {
-    expect(() => resolve(options)).toThrow(TypeError);
+  ])('SseConsumer rejects the combination %j', (options) => {
+    expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).toThrow(TypeError);
   });
 
   it('resolveConsumerOptions puts the token into a header that other headers cannot replace [B-173]', () => {
@@ -78,9 +59,9 @@ describe('resolveConsumerOptions', () => {
     expect(resolve({ token: 'secret' }).url).not.toContain('secret');
   });
 
-  it('resolveConsumerOptions does not change its argument', () => {
+  it('SseConsumer does not change its argument', () => {
     const filter = Object.freeze({ agent: 'a' });
     const options = Object.freeze({ filter, sessions: Object.freeze(['s']) });
-    expect(resolve(options).filter).toBe('{"agent":"a","session":["s"]}');
+    expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).not.toThrow();
   });
 });

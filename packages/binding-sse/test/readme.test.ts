@@ -7,7 +7,7 @@ import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
 import type { SseConsumerErrorCode } from '../src/client.js';
-import type { SseRefusalError } from '../src/server.js';
+import type { SseRejectionError } from '../src/server.js';
 import { follow } from './example-client.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -32,7 +32,7 @@ describe('README', () => {
   });
 
   it('README explains every error code', () => {
-    const refusals: Record<SseRefusalError, true> = {
+    const refusals: Record<SseRejectionError, true> = {
       'invalid-filter': true,
       'limit-exceeded': true,
       unauthorized: true,

@@ -2,7 +2,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import { manualClock, type ManualClock, turn } from '@aepkit/testkit';
 
 import { SseConsumer, type SseConsumerOptions, type SseItem } from '../src/client.js';
-import { sseEncoder } from '../src/encoder.js';
+import { sseEncoder } from '../src/sse-sink.js';
 
 /** A request to a scripted endpoint, and the stream of its response. */
 export interface ScriptedRequest {

@@ -7,8 +7,8 @@ const utf8 = new TextEncoder();
 
 function read(chunks: readonly Uint8Array[], max = 1_000_000): SseStep[] {
   const steps: SseStep[] = [];
-  const reader = sseReader(max, (step) => steps.push(step));
-  for (const chunk of chunks) reader.feed(chunk);
+  const feed = sseReader(max, (step) => steps.push(step));
+  for (const chunk of chunks) feed(chunk);
   return steps;
 }
 
@@ -73,17 +73,17 @@ describe('sseReader', () => {
 
   it('sseReader limits its memory for a line that never ends', () => {
     const steps: SseStep[] = [];
-    const reader = sseReader(100, (step) => steps.push(step));
+    const feed = sseReader(100, (step) => steps.push(step));
     const chunk = utf8.encode('data: x'.repeat(1000));
-    for (let index = 0; index < 1000; index += 1) reader.feed(chunk);
-    reader.feed(utf8.encode('\n\ndata: 1\n\n'));
+    for (let index = 0; index < 1000; index += 1) feed(chunk);
+    feed(utf8.encode('\n\ndata: 1\n\n'));
     expect(steps).toEqual([{ type: 'damaged', code: 'too-large' }, text('1')]);
   });
 
   it('sseReader throws for a message with too many lines', () => {
-    const reader = sseReader(100, () => undefined);
+    const feed = sseReader(100, () => undefined);
     expect(() => {
-      for (let index = 0; index < 100; index += 1) reader.feed(utf8.encode('data: 0123456789\n'));
+      for (let index = 0; index < 100; index += 1) feed(utf8.encode('data: 0123456789\n'));
     }).toThrow(RangeError);
   });
 

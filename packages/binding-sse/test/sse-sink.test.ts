@@ -2,15 +2,14 @@ import type { DeliveryBatch, Encoder } from '@aepkit/hub';
 import { buildWire, manualClock, turn } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { nodeWriter } from '../src/node-writer.js';
 import { sseEncoder } from '../src/server.js';
-import { sseSink } from '../src/sse-sink.js';
-import { webWriter } from '../src/web-writer.js';
+import { SseSink } from '../src/sse-sink.js';
+import { ResponseWriter } from '../src/response-writer.js';
 
 const decoder = new TextDecoder();
 
 /** A response whose bytes the test sends. `write` always reports that it is full. */
-function fakeResponse(options: { readonly tellsCallbacks?: boolean; readonly chunkedEncoding?: boolean } = {}) {
+function fakeResponse(options: { readonly tellsCallbacks?: boolean } = {}) {
   const listeners = new Map<string, (() => void)[]>();
   const waiting: { bytes: Uint8Array; written: (() => void) | undefined }[] = [];
   const state = { sent: '', ended: false, destroyed: false, writes: 0, headersSent: false };
@@ -26,7 +25,6 @@ function fakeResponse(options: { readonly tellsCallbacks?: boolean; readonly chu
   return {
     state,
     shouldKeepAlive: true,
-    chunkedEncoding: options.chunkedEncoding ?? false,
     get headersSent() {
       return state.headersSent;
     },
@@ -80,28 +78,16 @@ async function serveBody(body: ReadableStream<Uint8Array>, response: ReturnType<
   response.end();
 }
 
-function setUp(
-  options: { readonly tellsCallbacks?: boolean; readonly heartbeatMs?: number; readonly highWaterMarkBytes?: number; readonly chunkedEncoding?: boolean } = {},
-) {
+function setUp(options: { readonly tellsCallbacks?: boolean; readonly heartbeatMs?: number } = {}) {
   const clock = manualClock();
   const response = fakeResponse(options);
   let disconnects = 0;
-  const sink = sseSink(
-    {
-      heartbeatMs: options.heartbeatMs ?? 15_000,
-      highWaterMarkBytes: options.highWaterMarkBytes ?? 1_000,
-      closeGraceMs: 2_000,
-      drainMs: 30_000,
-      now: () => clock.now(),
-      timers: { setTimeout: (callback, ms) => clock.setTimeout(callback, ms), clearTimeout: (timer) => clock.clearTimeout(timer as number) },
-    },
-    (events) => nodeWriter(response, events),
-  );
+  const sink = new SseSink({ heartbeatMs: options.heartbeatMs ?? 15_000, now: () => clock.now(), timers: clock }, response);
   const begin = (...comments: string[]): void => {
-    sink.start(comments, () => {
+    const body = sink.start(comments, () => {
       disconnects += 1;
     });
-    void serveBody(sink.body, response);
+    void serveBody(body, response);
   };
   /** Waits until the head and the first comments were sent. */
   const start = async (...comments: string[]): Promise<void> => {
@@ -130,8 +116,8 @@ const settled = async (promise: Promise<void>): Promise<boolean> => {
   return done;
 };
 
-describe('sseSink', () => {
-  it('sseSink sends the head and the first comments immediately [B-220]', async () => {
+describe('SseSink', () => {
+  it('SseSink sends the head and the first comments immediately [B-220]', async () => {
     const { response, begin } = setUp();
     begin('stream', 'last-event-id-ignored');
     await turn();
@@ -139,19 +125,19 @@ describe('sseSink', () => {
     expect(response.shouldKeepAlive).toBe(false);
   });
 
-  it('sseSink reports that it is full when bytes wait, but accepts the batch', async () => {
+  it('SseSink reports that it is full when bytes wait, but accepts the batch', async () => {
     const { response, sink, start } = setUp();
     await start();
-    const batch = batchOf(500);
+    const batch = batchOf(40_000);
     expect(sink.write(batch)).toBe(true);
     expect(sink.write(batch)).toBe(false);
     expect(response.state.sent).toBe(batch.text.repeat(2));
   });
 
-  it.each([true, false])('sseSink waits until a full response drains, and sends nothing twice (write callbacks: %s)', async (tellsCallbacks) => {
+  it.each([true, false])('SseSink waits until a full response drains, and sends nothing twice (write callbacks: %s)', async (tellsCallbacks) => {
     const { response, sink, start } = setUp({ tellsCallbacks });
     await start();
-    const batch = batchOf(2_000);
+    const batch = batchOf(70_000);
     expect(sink.write(batch)).toBe(false);
     const drained = sink.drained();
     expect(sink.drained()).toBe(drained);
@@ -161,53 +147,52 @@ describe('sseSink', () => {
     expect(response.state.sent).toBe(batch.text);
   });
 
-  it('sseSink stops waiting if a full response closes', async () => {
+  it('SseSink stops waiting if a full response closes', async () => {
     const { response, sink, start, disconnects } = setUp();
     await start();
-    sink.write(batchOf(2_000));
+    sink.write(batchOf(70_000));
     const drained = sink.drained();
     response.destroy();
     expect(await settled(drained)).toBe(true);
     expect(disconnects()).toBe(1);
   });
 
-  it('sseSink does not wait if it is not full', async () => {
+  it('SseSink does not wait if it is not full', async () => {
     const { sink, start } = setUp();
     await start();
     expect(await settled(sink.drained())).toBe(true);
   });
 
-  it('sseSink writes nothing after a disconnect, and leaves no timer', async () => {
+  it('SseSink writes nothing after a disconnect, and leaves no timer', async () => {
     const { clock, response, sink, start, disconnects } = setUp();
     await start('stream');
     response.destroy();
     const { writes } = response.state;
     expect(sink.write(batchOf())).toBe(false);
-    sink.exhausted({ session: 's1', epoch: 0, seq: 1 }, 'stream');
-    sink.close('shutdown', []);
+    sink.exhausted({ session: 's1', epoch: 0, seq: 1 });
+    sink.close('shutdown');
     await clock.advance(120_000);
     expect(response.state.writes).toBe(writes);
     expect(clock.pending()).toBe(0);
     expect(disconnects()).toBe(1);
-    expect(sink.over).toBe(true);
   });
 
-  it('sseSink writes nothing after it was closed', async () => {
+  it('SseSink writes nothing after it was closed', async () => {
     const { clock, response, sink, start } = setUp();
     await start();
-    sink.close('shutdown', []);
+    sink.close('shutdown');
     const { sent } = response.state;
     expect(sink.write(batchOf())).toBe(false);
-    sink.exhausted({ session: 's1', epoch: 0, seq: 1 }, 'stream');
-    sink.close('slow-consumer', []);
+    sink.exhausted({ session: 's1', epoch: 0, seq: 1 });
+    sink.close('slow-consumer');
     await clock.advance(1_000);
     expect(response.state.sent).toBe(sent);
   });
 
-  it('sseSink writes the gap marker as a comment [B-045]', async () => {
+  it('SseSink writes the gap marker as a comment [B-045]', async () => {
     const { response, sink, start } = setUp();
     await start();
-    sink.exhausted({ session: 'a b\n', epoch: 3, seq: 17 }, 'stream');
+    sink.exhausted({ session: 'a b\n', epoch: 3, seq: 17 });
     expect(response.state.sent).toBe(': replay-exhausted a b%0A 3:17\n\n');
   });
 
@@ -219,21 +204,22 @@ describe('sseSink', () => {
     ['unavailable', 'unavailable'],
     ['replay-done', 'replay-done'],
     ['internal-error', 'internal-error'],
-  ] as const)('says closingComment for %s and ends', async (reason, text) => {
+  ] as const)('SseSink writes the last comment for %s and ends', async (reason, text) => {
     const { clock, response, sink, start } = setUp();
     await start();
-    sink.close(reason, []);
+    sink.close(reason);
+    await turn();
     expect(response.state.sent).toBe(`: ${text}\n\n`);
     expect(response.state.ended).toBe(true);
     response.drain();
     expect(clock.pending()).toBe(0);
   });
 
-  it('sseSink destroys a response whose end is not sent in time [B-181, B-226]', async () => {
+  it('SseSink destroys a response whose end is not sent in time [B-181, B-226]', async () => {
     const { clock, response, sink, start, disconnects } = setUp();
     await start();
-    sink.write(batchOf(2_000));
-    sink.close('slow-consumer', []);
+    sink.write(batchOf(70_000));
+    sink.close('slow-consumer');
     await clock.advance(1_999);
     expect(response.state.destroyed).toBe(false);
     await clock.advance(1);
@@ -242,11 +228,11 @@ describe('sseSink', () => {
     expect(clock.pending()).toBe(0);
   });
 
-  it('sseSink gives the end of a complete replay more time', async () => {
+  it('SseSink gives the end of a complete replay more time', async () => {
     const { clock, response, sink, start } = setUp();
     await start();
-    sink.write(batchOf(2_000));
-    sink.close('replay-done', []);
+    sink.write(batchOf(70_000));
+    sink.close('replay-done');
     await clock.advance(29_999);
     expect(response.state.destroyed).toBe(false);
     await clock.advance(1);
@@ -254,7 +240,7 @@ describe('sseSink', () => {
   });
 
   describe('heartbeat', () => {
-    it('sseSink sends a ping on a silent stream within the interval [B-046]', async () => {
+    it('SseSink sends a ping on a silent stream within the interval [B-046]', async () => {
       const { clock, response, start } = setUp();
       await start();
       await clock.advance(14_999);
@@ -265,8 +251,8 @@ describe('sseSink', () => {
       expect(response.state.sent).toBe(': ping\n\n'.repeat(2));
     });
 
-    it('sseSink measures the silence from the last write', async () => {
-      const { clock, response, sink, start } = setUp({ highWaterMarkBytes: 1_000_000 });
+    it('SseSink measures the silence from the last write', async () => {
+      const { clock, response, sink, start } = setUp();
       await start();
       const batch = batchOf();
       await clock.advance(10_000);
@@ -277,10 +263,10 @@ describe('sseSink', () => {
       expect(response.state.sent).toBe(`${batch.text}: ping\n\n`);
     });
 
-    it('sseSink sends no ping to a full response', async () => {
+    it('SseSink sends no ping to a full response', async () => {
       const { clock, response, sink, start } = setUp();
       await start();
-      sink.write(batchOf(2_000));
+      sink.write(batchOf(70_000));
       const { writes } = response.state;
       await clock.advance(120_000);
       expect(response.state.writes).toBe(writes);
@@ -289,7 +275,7 @@ describe('sseSink', () => {
       expect(response.state.sent.endsWith(': ping\n\n')).toBe(true);
     });
 
-    it('sseSink sends no pings if they are turned off', async () => {
+    it('SseSink sends no pings if they are turned off', async () => {
       const { clock, start } = setUp({ heartbeatMs: Infinity });
       await start();
       expect(clock.pending()).toBe(0);
@@ -297,16 +283,15 @@ describe('sseSink', () => {
     });
   });
 
-  it('sseSink treats a response that closed before the start as a disconnect', () => {
-    const { response, sink, begin, disconnects } = setUp();
+  it('SseSink treats a response that closed before the start as a disconnect', () => {
+    const { response, begin, disconnects } = setUp();
     response.state.destroyed = true;
     begin('stream');
     expect(disconnects()).toBe(1);
-    expect(sink.over).toBe(true);
   });
 
-  it('sseSink lets the server send everything before the head is out, in order', async () => {
-    const { response, sink, begin } = setUp({ highWaterMarkBytes: 1_000_000 });
+  it('SseSink lets the server send everything before the head is out, in order', async () => {
+    const { response, sink, begin } = setUp();
     begin('stream');
     const batches = [1, 2, 3, 4].map((size) => batchOf(size));
     sink.write(batches[0]!);
@@ -321,41 +306,10 @@ describe('sseSink', () => {
     expect(response.state.sent).toBe(`: stream\n\n${batches.map(({ text }) => text).join('')}`);
   });
 
-  it('sseSink writes HTTP/1.1 chunks itself when it writes directly', async () => {
-    const { response, sink, start } = setUp({ chunkedEncoding: true, highWaterMarkBytes: 1_000_000 });
-    await start('stream');
-    const batch = batchOf();
-    sink.write(batch);
-    sink.close('shutdown', []);
-    const size = Buffer.byteLength(batch.text).toString(16);
-    expect(response.state.sent).toBe(`${size}\r\n${batch.text}\r\n11\r\n: shutting-down\n\n\r\n0\r\n\r\n`);
-    expect(response.chunkedEncoding).toBe(false);
-    expect(response.state.ended).toBe(true);
-  });
-
-  it('sseSink waits while Node has chunks without a frame', async () => {
-    const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-    const written: string[] = [];
-    const response = { ...fakeResponse(), headersSent: true, destroyed: false, chunkedEncoding: true, writableLength: 9 };
-    response.write = (chunk) => written.push(decoder.decode(chunk)) > 0;
-    const writer = nodeWriter(response, { relieved: () => undefined, gone: () => undefined });
-    const reader = writer.body.getReader();
-    const first = reader.read();
-    await turn();
-    writer.write(bytes('a'));
-    expect([response.chunkedEncoding, written]).toEqual([true, []]);
-    expect(decoder.decode((await first).value)).toBe('a');
-    void reader.read();
-    await turn();
-    response.writableLength = 0;
-    writer.write(bytes('b'));
-    expect([response.chunkedEncoding, written]).toEqual([false, ['1\r\nb\r\n']]);
-  });
-
-  it('sseSink ends normally while the first bytes are still being sent', async () => {
-    const { clock, response, sink, begin, disconnects } = setUp({ chunkedEncoding: true });
+  it('SseSink ends normally while the first bytes are still being sent', async () => {
+    const { clock, response, sink, begin, disconnects } = setUp();
     begin('stream');
-    sink.close('replay-done', []);
+    sink.close('replay-done');
     for (let drains = 0; drains < 4; drains += 1) {
       await turn();
       response.drain();
@@ -367,52 +321,50 @@ describe('sseSink', () => {
   });
 });
 
-describe('webWriter', () => {
+describe('ResponseWriter', () => {
   const setUpWeb = () => {
-    const told: string[] = [];
-    const writer = webWriter({ relieved: () => void told.push('relieved'), gone: () => void told.push('gone') });
+    const calls: string[] = [];
+    const writer = new ResponseWriter({ onSent: () => void calls.push('sent'), onClose: () => void calls.push('closed') });
     const bytes = (text: string) => new TextEncoder().encode(text);
-    return { writer, told, bytes };
+    return { writer, calls, bytes };
   };
 
-  it('webWriter returns its bytes, and counts waiting ones', async () => {
+  it('ResponseWriter returns its bytes, and counts waiting ones', async () => {
     const { writer, bytes } = setUpWeb();
     writer.write(bytes('a'));
     writer.write(bytes('bcd'));
-    expect(writer.buffered()).toBe(4);
+    expect(writer.buffered).toBe(4);
     writer.end(bytes('g'));
     expect(await new Response(writer.body).text()).toBe('abcdg');
-    expect(writer.buffered()).toBe(0);
+    expect(writer.buffered).toBe(0);
   });
 
-  it('webWriter reports when bytes were read, and once when it has ended', async () => {
-    const { writer, told, bytes } = setUpWeb();
+  it('ResponseWriter reports when bytes were read, and once when it has ended', async () => {
+    const { writer, calls, bytes } = setUpWeb();
     writer.write(bytes('a'));
     writer.write(bytes('b'));
     const reader = writer.body.getReader();
     await reader.read();
-    expect(writer.buffered()).toBe(1);
-    expect(writer.awaited()).toBe(false);
+    expect(writer.buffered).toBe(1);
     await reader.read();
     const read = reader.read();
     await turn();
-    expect(writer.awaited()).toBe(true);
-    expect(told).toContain('relieved');
+    expect(calls).toContain('sent');
     await reader.cancel();
     expect(await read).toMatchObject({ done: true });
     writer.destroy();
-    expect(told.filter((event) => event === 'gone')).toHaveLength(1);
+    expect(calls.filter((event) => event === 'closed')).toHaveLength(1);
     writer.write(bytes('c'));
-    expect(writer.buffered()).toBe(0);
+    expect(writer.buffered).toBe(0);
   });
 
-  it('webWriter aborts the stream if it is destroyed with waiting bytes', async () => {
-    const { writer, told, bytes } = setUpWeb();
+  it('ResponseWriter aborts the stream if it is destroyed with waiting bytes', async () => {
+    const { writer, calls, bytes } = setUpWeb();
     writer.write(bytes('a'));
     writer.end(bytes('c'));
-    expect(told).not.toContain('gone');
+    expect(calls).not.toContain('closed');
     writer.destroy();
-    expect(told).toContain('gone');
+    expect(calls).toContain('closed');
     await expect(new Response(writer.body).text()).rejects.toThrow();
   });
 });

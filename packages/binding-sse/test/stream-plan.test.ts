@@ -1,43 +1,65 @@
+import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { resolveConsumerOptions, type SseConsumerOptions } from '../src/consumer-options.js';
-import { planStream, type PlanState } from '../src/stream-plan.js';
+import { resolveConsumerOptions, type SseConsumerOptions, streamUrl } from '../src/stream-request.js';
+import { SseConsumer } from '../src/client.js';
 
 const URL_ = 'http://127.0.0.1:1/stream';
 const position = (session: string, seq = 1) => ({ session, epoch: 0, seq });
 
+interface PlanState {
+  readonly resuming: boolean;
+  readonly positions: readonly ReturnType<typeof position>[];
+  readonly allRefused: boolean;
+}
+
+/** A consumer that never connects, and lists the requests that it would try after an earlier connection. */
+class Planner extends SseConsumer {
+  protected override connect(): void {}
+
+  *requests(options: SseConsumerOptions, { resuming = false, positions = [], allRefused = false }: Partial<PlanState>) {
+    this.start();
+    if (resuming) this.accept(this.firstRequest()!);
+    for (const each of positions.toReversed()) this.receive(buildWire({ id: each.session, ...each }));
+    if (allRefused && this.firstRequest()?.resume === 'all') this.accept(this.nextRequest()!);
+    for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
+      yield { ...request, url: streamUrl(resolveConsumerOptions(options), this.filter, request) };
+    }
+  }
+}
+
+const requests = (options: SseConsumerOptions, state: Partial<PlanState> = {}) => [...new Planner(options).requests(options, state)];
+
 /** The requests as `resume`, the value of `from`, and whether sessions may be missing. */
 function plan(options: Partial<SseConsumerOptions>, state: Partial<PlanState> = {}) {
-  const resolved = resolveConsumerOptions({ url: URL_, ...options });
-  const ways = planStream(resolved, { resuming: false, positions: [], allRefused: false, sessions: resolved.sessions, ...state });
-  return ways.map(({ resume, url, unlisted }) => {
+  return requests({ url: URL_, ...options }, state).map(({ resume, url, unlisted }) => {
     const from = new URL(url).searchParams.get('from') ?? '';
     const named = from.startsWith('[') ? (JSON.parse(from) as { session: string; seq: number }[]).map(({ session, seq }) => `${session}:${seq}`).join() : from;
     return `${resume}(${named})${unlisted ? ' unlisted' : ''}`;
   });
 }
 
-describe('planStream', () => {
-  it('planStream starts as the caller wants', () => {
+describe('SseConsumer', () => {
+  it('SseConsumer starts as the caller wants', () => {
     expect(plan({})).toEqual(['live()']);
     expect(plan({ from: 'all' })).toEqual(['all(all)', 'live() unlisted']);
     expect(plan({ from: [position('a')] })).toEqual(['positions(a:1)', 'all(all)', 'live() unlisted']);
     expect(plan({ from: [] })).toEqual(['live()']);
   });
 
-  it('planStream uses positions if the filter names the sessions and each has one [B-043]', () => {
+  it('SseConsumer uses positions if the filter names the sessions and each has one [B-043]', () => {
     const state = { resuming: true, positions: [position('b'), position('a'), position('c')] };
     expect(plan({ filter: { session: 'a' } }, state)).toEqual(['positions(a:1)', 'all(all)', 'live() unlisted']);
     expect(plan({ filter: '{"session":["a","b"]}' }, state)).toEqual(['positions(a:1,b:1)', 'all(all)', 'live() unlisted']);
     expect(plan({ sessions: ['a', 'b'] }, state)).toEqual(['positions(a:1,b:1)', 'all(all)', 'live() unlisted']);
   });
 
-  it('planStream asks for everything if a named session has no position', () => {
+  it('SseConsumer asks for everything if a named session has no position', () => {
     const state = { resuming: true, positions: [position('a')] };
     expect(plan({ filter: { session: ['a', 'b'] } }, state)).toEqual(['all(all)', 'positions(a:1) unlisted', 'live() unlisted']);
   });
 
-  it('planStream asks for everything if the filter names no sessions, because one may have started [B-217]', () => {
+  it('SseConsumer asks for everything if the filter names no sessions, because one may have started [B-217]', () => {
     const state = { resuming: true, positions: [position('a')] };
     const ways = ['all(all)', 'positions(a:1) unlisted', 'live() unlisted'];
     expect(plan({}, state)).toEqual(ways);
@@ -47,25 +69,24 @@ describe('planStream', () => {
     expect(plan({ filter: '{"__proto__":{"session":"a"}}' }, state)).toEqual(ways);
   });
 
-  it('planStream asks only for known sessions if the caller prefers that, and reports it', () => {
+  it('SseConsumer asks only for known sessions if the caller prefers that, and reports it', () => {
     expect(plan({ resume: 'positions' }, { resuming: true, positions: [position('a')] })).toEqual(['positions(a:1) unlisted', 'live() unlisted']);
     expect(plan({ resume: 'positions' }, { resuming: true })).toEqual(['live() unlisted']);
   });
 
-  it('planStream leaves out requests that the endpoint rejects [B-108]', () => {
+  it('SseConsumer leaves out requests that the endpoint rejects [B-108]', () => {
     expect(plan({}, { resuming: true, positions: [position('a')], allRefused: true })).toEqual(['positions(a:1) unlisted', 'live() unlisted']);
     expect(plan({}, { resuming: true, allRefused: true })).toEqual(['live() unlisted']);
   });
 
-  it('planStream has no live request if only the replay is wanted', () => {
+  it('SseConsumer has no live request if only the replay is wanted', () => {
     expect(plan({ live: false, from: 'all' })).toEqual(['all(all)']);
     expect(plan({ live: false })).toEqual(['live()']);
-    const sessions = new Set(['a']);
-    expect(plan({ live: false, from: [position('a')] }, { sessions })).toEqual(['positions(a:1)']);
-    expect(plan({ live: false, from: [position('a')] }, { resuming: true, positions: [position('b', 9), position('a', 5)], sessions })).toEqual(['positions(a:5)']);
+    expect(plan({ live: false, from: [position('a')] })).toEqual(['positions(a:1)']);
+    expect(plan({ live: false, from: [position('a')] }, { resuming: true, positions: [position('b', 9), position('a', 5)] })).toEqual(['positions(a:5)']);
   });
 
-  it('planStream falls back to everything if the positions do not fit into a URL, then to those that fit', () => {
+  it('SseConsumer falls back to everything if the positions do not fit into a URL, then to those that fit', () => {
     const positions = Array.from({ length: 40 }, (_, index) => position(`session-${index}`));
     const state = { resuming: true, positions };
     const filter = { session: positions.map(({ session }) => session) };
@@ -76,21 +97,16 @@ describe('planStream', () => {
     expect(plan({ filter, maxUrlChars: 500 }, state)).toEqual(['all(all)', 'live() unlisted']);
   });
 
-  it('planStream keeps the maximum length of the URL', () => {
+  it('SseConsumer keeps the maximum length of the URL', () => {
     const positions = [position('é 1'), position('b')];
-    const resolved = (maxUrlChars: number) => resolveConsumerOptions({ url: `${URL_}?x=1`, sessions: ['é 1', 'b'], maxUrlChars });
-    const ask = (maxUrlChars: number) => {
-      const options = resolved(maxUrlChars);
-      return planStream(options, { resuming: true, positions, allRefused: false, sessions: options.sessions })[0]!;
-    };
+    const ask = (maxUrlChars: number) => requests({ url: `${URL_}?x=1`, sessions: ['é 1', 'b'], maxUrlChars }, { resuming: true, positions })[0]!;
     const { length } = ask(10_000).url;
     expect(ask(length)).toMatchObject({ resume: 'positions', unlisted: false });
     expect(ask(length - 1)).toMatchObject({ resume: 'all' });
   });
 
-  it('planStream encodes values so that the endpoint reads them back [B-207]', () => {
-    const options = resolveConsumerOptions({ url: `${URL_}?keep=1#x`, filter: { agent: 'é&=+#' }, capture: 'none', live: false, from: [position('ö:%+ 1', 7)] });
-    const [way] = planStream(options, { resuming: false, positions: [], allRefused: false, sessions: undefined });
+  it('SseConsumer encodes values so that the endpoint reads them back [B-207]', () => {
+    const [way] = requests({ url: `${URL_}?keep=1#x`, filter: { agent: 'é&=+#' }, capture: 'none', live: false, from: [position('ö:%+ 1', 7)] });
     const { searchParams, hash } = new URL(way!.url);
     expect(hash).toBe('');
     expect(Object.fromEntries(searchParams)).toEqual({

@@ -1,46 +1,50 @@
 import type { Access } from '@aepkit/access';
-import { backgroundTimers, resolveLimits, type Timers } from '@aepkit/envelope/internal';
+import { backgroundTimers, type RejectedRequest, resolveLimits, type Timers } from '@aepkit/envelope/internal';
 import type { Hub } from '@aepkit/hub';
 
-import type { WsRefusal } from './reject-upgrade.js';
+/** The `error` member of the response to a rejected upgrade. */
+export type WsRejectionError = 'unauthorized' | 'invalid-request' | 'unavailable' | 'internal-error';
+
+/** Information about a rejected upgrade. Contains no token and no content. */
+export type WsRejection = RejectedRequest<WsRejectionError>;
 
 /** Limits of the binding, with defaults. */
 const LIMITS = {
-  /** Time for the `hello` of a client, in milliseconds. Default: 10 s. */
-  helloTimeoutMs: 10_000,
   /** Time between two pings, in milliseconds (AEP-0003 §3.5). Default: 30 s. */
   pingMs: 30_000,
   /** Maximum silence of a client in milliseconds. Must be longer than `pingMs` (AEP-0003 §3.5). Default: 90 s. */
   idleTimeoutMs: 90_000,
-  /** Maximum silence of a client after `probe`, in milliseconds. Default: 5 s. */
-  probeTimeoutMs: 5_000,
-  /** Time for one message to arrive, in milliseconds. Default: 60 s. */
-  messageTimeoutMs: 60_000,
-  /** How long Events wait for an overloaded hub, in milliseconds. Default: 10 s. */
-  overloadTimeoutMs: 10_000,
   /** Time for closing a connection, in milliseconds. Then its socket is destroyed. Default: 10 s. */
   closeGraceMs: 10_000,
   /** Maximum size of a text message in bytes. Larger ones close the connection with 1009. Default: 4 MiB, or the size of the largest Event. */
   maxMessageBytes: 4_194_304,
   /** Maximum size of an Event in bytes. Larger ones get `invalid-event`. Default: 1 MiB. */
   maxEventBytes: 1_048_576,
-  /** Maximum size of a `hello` in bytes. Default: 64 KiB. */
+};
+
+/** Limits that are not options. */
+const FIXED_LIMITS = {
+  helloTimeoutMs: 10_000,
+  /** Maximum silence of a client after `probe`. */
+  probeTimeoutMs: 5_000,
+  /** Time for one message to arrive. */
+  messageTimeoutMs: 60_000,
+  /** How long Events wait for an overloaded hub. */
+  overloadTimeoutMs: 10_000,
   maxHelloBytes: 65_536,
-  /** The binding stops reading from a connection with this many queued or uncommitted bytes. Default: 4 MiB. */
+  /** The binding stops reading from a connection with this many queued or uncommitted bytes. */
   maxUncommittedBytes: 4_194_304,
-  /** The hub stops sending to a connection with this many unsent bytes. Default: 64 KiB. */
+  /** The hub stops sending to a connection with this many unsent bytes. */
   highWaterMarkBytes: 65_536,
-  /** The binding stops reading from a connection with this many unsent bytes, and sends it no commands. Default: 1 MiB. */
+  /** The binding stops reading from a connection with this many unsent bytes, and sends it no commands. */
   maxBufferedBytes: 1_048_576,
-  /** Maximum total size of all incomplete messages in bytes. Above it, the connections with the largest ones are closed. Default: 64 MiB. */
+  /** Total size of all incomplete messages. Above it, the connections with the largest ones are closed. */
   maxUnfinishedBytes: 67_108_864,
-  /** Maximum size of a roster in bytes. Larger ones get `limit-exceeded`. Default: 4 MiB. */
   maxRosterBytes: 4_194_304,
-  /** Maximum number of connections without a `hello`. Default: 1,000. */
+  /** Number of connections without a `hello`. */
   maxOpening: 1_000,
-  /** Maximum number of unreadable messages per connection. Default: 16. */
-  maxFaults: 16,
-  /** Maximum length of the URL in characters. Default: 8,192. */
+  /** Number of unreadable messages per connection. */
+  maxInvalidMessages: 16,
   maxUrlChars: 8_192,
 };
 
@@ -59,7 +63,7 @@ export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>
   /** `identity` in the `hello` of the endpoint. Default: agent `aepkit`, with the id of the hub as instance. */
   readonly identity?: { readonly agent: string; readonly instance?: string };
   /** Called for each rejected upgrade. Exceptions are ignored. */
-  readonly onRefusal?: (refusal: WsRefusal) => void;
+  readonly onRefusal?: (refusal: WsRejection) => void;
   /** Called for each connection that ended with `internal-error`. Exceptions are ignored. */
   readonly onIncident?: (incident: WsIncident) => void;
   /** Default: global timers that do not keep the process alive. */
@@ -69,7 +73,7 @@ export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>
 }
 
 /** {@link WebSocketBindingOptions} with defaults. */
-export type ResolvedBindingOptions = Required<Omit<WebSocketBindingOptions, 'identity'>> & Pick<WebSocketBindingOptions, 'identity'>;
+export type ResolvedBindingOptions = WebSocketBindingOptions & typeof LIMITS & typeof FIXED_LIMITS & Required<Pick<WebSocketBindingOptions, 'timers' | 'now'>>;
 
 /** Adds defaults. Throws `RangeError` or `TypeError` for invalid options. */
 export function resolveBindingOptions(options: WebSocketBindingOptions): ResolvedBindingOptions {
@@ -78,7 +82,7 @@ export function resolveBindingOptions(options: WebSocketBindingOptions): Resolve
   if (limits.idleTimeoutMs <= limits.pingMs && limits.idleTimeoutMs !== Infinity) {
     throw new RangeError('idleTimeoutMs must be longer than pingMs, because healthy connections would end between two pings');
   }
-  const { hub, access, identity, onRefusal = () => undefined, onIncident = () => undefined, timers = backgroundTimers, now = () => performance.now() } = options;
+  const { identity, timers = backgroundTimers, now = () => performance.now() } = options;
   if (identity?.agent === '') throw new TypeError('identity.agent must not be empty');
-  return { ...limits, hub, access, ...(identity === undefined ? {} : { identity }), onRefusal, onIncident, timers, now };
+  return { ...options, ...limits, ...FIXED_LIMITS, timers, now };
 }

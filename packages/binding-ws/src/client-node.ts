@@ -1,4 +1,13 @@
+import { WebSocket } from 'ws';
+
+import { resolveClientOptions, type SocketClientOptions } from './client-options.js';
+import { SocketClient } from './socket-client.js';
+
 // The Node version of client.ts, which contains the types of both.
-export { CLOSE_CODES } from './close-codes.js';
-export { connectSocket } from './connect-node-socket.js';
+export { CLOSE_CODES } from './frame.js';
 export { SOCKET_CLIENT_ERROR_CODES, SocketClientError } from './errors.js';
+
+/** Node version of `connectSocket`. */
+export function connectSocket(options: SocketClientOptions): SocketClient {
+  return new SocketClient(resolveClientOptions(options, { webSocket: WebSocket, tokenIn: 'header' }));
+}

@@ -1,10 +1,34 @@
-import { type JsonObject, SUPPORTED_VERSIONS } from '@aepkit/envelope';
-import { resolveLimits, systemTimers, type Timers } from '@aepkit/envelope/internal';
-import type { MemoryOptions } from '@aepkit/resume';
+import { type JsonObject, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
+import { bearer, endpointUrl, resolveLimits, systemTimers } from '@aepkit/envelope/internal';
+import type { Closed, MemoryOptions, ReconnectOptions, Refused, ResumeItem } from '@aepkit/resume';
 
-import type { ErrorFrame, Identity, Role } from './frame.js';
-import type { CommandDelivery, SocketStatus } from './socket-client.js';
-import type { WebSocketConstructor } from './web-socket-like.js';
+import type { WebSocketConstructor } from './client-socket.js';
+import type { ErrorFrame, HelloFrame, Identity, Role } from './frame.js';
+
+/**
+ * Why a connection ended.
+ *
+ * - `ended`: the endpoint closed it. `detail` is its reason, for example `slow-consumer` or `shutdown`.
+ * - `cut`: the connection was lost.
+ * - `no-answer`: it could not be opened, or there was no `hello` in time.
+ * - `silent`: nothing arrived for `silenceTimeoutMs`.
+ * - `unavailable`: the endpoint answered 429, 5xx, or close code 1013.
+ * - `protocol`: one side violated AEP-0003, for example with a binary message.
+ * - `overrun`: Events arrived faster than you read them, and the socket cannot be paused. The client reconnects when there is space.
+ */
+export type ClosedReason = 'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'overrun';
+
+/** An item of a subscription. */
+export type SocketItem = ResumeItem<ClosedReason>;
+
+/** The `hello` of the endpoint, with the selected version (AEP-0003 §4). */
+export type EndpointHello = HelloFrame & { readonly version: string };
+
+/** State of the connection for sending and commands. */
+export type SocketStatus = { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Refused;
+
+/** Receives commands for this peer. */
+export type CommandDelivery = (command: WireEvent) => void;
 
 /** Limits of a client, with defaults. */
 const LIMITS = {
@@ -14,19 +38,8 @@ const LIMITS = {
   pingIntervalMs: 30_000,
   /** Maximum silence of the endpoint in milliseconds. Then the client reconnects (AEP-0003 §3.5). Default: 90 s. */
   silenceTimeoutMs: 90_000,
-  /** Maximum delay before the first reconnect in milliseconds. It doubles each time. Default: 500 ms. */
-  minBackoffMs: 500,
-  /** Maximum delay before a reconnect in milliseconds. Default: 30 s. */
-  maxBackoffMs: 30_000,
-  /** Time for closing a connection, in milliseconds. Default: 2 s. */
-  leaveMs: 2_000,
   /** Time for the answer to a `roster` request, in milliseconds. Default: 10 s. */
   requestTimeoutMs: 10_000,
-  /**
-   * Maximum number of positions in a `subscribe`. For more, the client requests `all`. Default: 1,000, which all endpoints must accept
-   * (AEP-0003 §6.5).
-   */
-  maxPositions: 1_000,
   /**
    * Maximum size of received Events that you have not read yet, in bytes per subscription. Each Event counts as its text plus 512. Default:
    * 16 MiB.
@@ -43,7 +56,7 @@ const LIMITS = {
 };
 
 /** Options of {@link connectSocket}. `Infinity` turns a limit off. */
-export interface SocketClientOptions extends MemoryOptions, Partial<Readonly<typeof LIMITS>> {
+export interface SocketClientOptions extends MemoryOptions, ReconnectOptions, Partial<Readonly<typeof LIMITS>> {
   /** Address of the socket, for example `ws://127.0.0.1:4319/socket`. `http` and `https` are changed to `ws` and `wss`. */
   readonly url: string | URL;
   /** Access token. Never part of an item, an error or a frame. */
@@ -74,81 +87,35 @@ export interface SocketClientOptions extends MemoryOptions, Partial<Readonly<typ
   readonly retryRefused?: boolean;
   /** Default: `ws` in Node, otherwise the global WebSocket. */
   readonly webSocket?: WebSocketConstructor;
-  /** Random numbers for delays, from 0 to 1. Default: `Math.random`. */
-  readonly random?: () => number;
-  /** Default: the global timers. */
-  readonly timers?: Timers;
 }
 
-type Limits = Required<Partial<Readonly<typeof LIMITS>>>;
-
-/** Validated {@link SocketClientOptions} with defaults. */
-export interface SocketClientSettings
-  extends Limits,
-    Pick<SocketClientOptions, 'identity' | 'capabilities' | 'onCommand' | 'onStatus' | 'onRefused'>,
-    Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'retryRefused' | 'webSocket' | 'random' | 'timers'>> {
-  /** Contains the token if `tokenIn` is `query`, so never show it. */
-  readonly url: string;
-  /** Options for the memory of each subscription. */
-  readonly memory: MemoryOptions;
-}
+/** Validated {@link SocketClientOptions} with defaults. `url` contains the token if `tokenIn` is `query`, so never show it. */
+export type SocketClientSettings = SocketClientOptions & typeof LIMITS & Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'webSocket' | 'timers'>>;
 
 /** Differences between Node and browsers. */
-export interface SocketPlatform {
+interface SocketPlatform {
   readonly webSocket: WebSocketConstructor | undefined;
   readonly tokenIn: 'header' | 'query';
 }
 
 /** Adds defaults. Throws `RangeError` or `TypeError` for invalid options. */
 export function resolveClientOptions(options: SocketClientOptions, platform: SocketPlatform): SocketClientSettings {
-  const { token, identity, tokenIn = platform.tokenIn } = options;
-  const webSocket = options.webSocket ?? platform.webSocket;
-  if (webSocket === undefined) throw new TypeError('this platform has no WebSocket. Pass one as webSocket');
-  if (token !== undefined && !/^[\x21-\x7e]+$/.test(token)) throw new TypeError('token must be visible ASCII');
+  const { token, identity, tokenIn = platform.tokenIn, webSocket = platform.webSocket, versions = SUPPORTED_VERSIONS, timers = systemTimers } = options;
   const role = options.role ?? (identity?.agent === undefined ? 'consumer' : 'both');
-  if (role !== 'consumer' && (identity?.agent ?? '') === '') throw new TypeError(`role ${role} requires identity.agent`);
-  const versions = options.versions ?? SUPPORTED_VERSIONS;
-  if (versions.length === 0) throw new RangeError('versions must not be empty');
   const limits = resolveLimits(options, LIMITS);
-  if (limits.minBackoffMs > limits.maxBackoffMs) throw new RangeError('minBackoffMs must not exceed maxBackoffMs');
+  const authorization = bearer(token);
+  if (webSocket === undefined) throw new TypeError('this platform has no WebSocket. Pass one as webSocket');
+  if (role !== 'consumer' && (identity?.agent ?? '') === '') throw new TypeError(`role ${role} requires identity.agent`);
+  if (versions.length === 0) throw new RangeError('versions must not be empty');
   if (limits.pingIntervalMs > limits.silenceTimeoutMs) throw new RangeError('pingIntervalMs must not exceed silenceTimeoutMs');
-  const { retryRefused = false, random = Math.random, timers = systemTimers } = options;
-  return {
-    ...options,
-    ...limits,
-    url: socketUrl(options.url, tokenIn === 'query' ? token : undefined),
-    headers: { ...options.headers, ...(token === undefined || tokenIn === 'query' ? {} : { authorization: `Bearer ${token}` }) },
-    role,
-    versions,
-    retryRefused,
-    memory: options,
-    webSocket,
-    random,
-    timers,
-  };
+  const url = socketUrl(options.url, tokenIn === 'query' ? token : undefined);
+  const headers = { ...options.headers, ...(tokenIn === 'query' ? {} : authorization) };
+  return { ...options, ...limits, url, headers, role, versions, webSocket, timers };
 }
 
-const SCHEMES: ReadonlyMap<string, string> = new Map([
-  ['http:', 'ws:'],
-  ['https:', 'wss:'],
-  ['ws:', 'ws:'],
-  ['wss:', 'wss:'],
-]);
-
 function socketUrl(given: string | URL, token: string | undefined): string {
-  let url: URL;
-  try {
-    url = new URL(given);
-  } catch {
-    // The error of the platform contains the URL, which may contain a token.
-    throw new TypeError('url is not a valid URL');
-  }
-  const scheme = SCHEMES.get(url.protocol);
-  if (scheme === undefined) throw new TypeError('url must be ws, wss, http or https');
-  if (url.username !== '' || url.password !== '') throw new TypeError('url must not contain credentials. Use token instead');
+  const url = endpointUrl(given, ['ws', 'wss', 'http', 'https']);
   if (url.searchParams.has('access_token')) throw new TypeError('url must not contain access_token. Use token instead');
-  url.hash = '';
-  url.protocol = scheme;
   if (token !== undefined) url.searchParams.set('access_token', token);
-  return url.href;
+  return url.href.replace(/^http/, 'ws');
 }

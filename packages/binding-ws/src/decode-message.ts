@@ -1,14 +1,34 @@
-import { decodeUtf8, DEFAULT_MAX_BYTES, EnvelopeError, type ExactJsonValue, parseEvent, parseJson, type WireEvent } from '@aepkit/envelope';
+import { decodeUtf8, DEFAULT_MAX_BYTES, EnvelopeError, parseEvent, parseJson, type WireEvent } from '@aepkit/envelope';
+import { defined, ignoreErrors, isObject } from '@aepkit/envelope/internal';
+import type { DeliveredPosition } from '@aepkit/hub';
 
-import { type Frame, FRAME_TYPES } from './frame.js';
-import type { FrameFault, FrameFaultCode } from './frame-fault.js';
-import { isRecord, ownText } from './own-member.js';
-import { readFrame } from './read-frame.js';
+import type { Frame } from './frame.js';
 
-/** Options of {@link decodeMessage}. */
-export interface DecodeLimits {
-  /** Maximum size of an Event in bytes. Larger ones are `invalid-event`. Default: 1 MiB. */
-  readonly maxEventBytes?: number;
+/**
+ * Why a message is invalid. This is also the `code` of the `error` frame that answers it.
+ *
+ * - `invalid-message`: the text is not a JSON object with a string as `type`.
+ * - `invalid-event`: the `type` has a dot, but the message is not a valid Event.
+ * - `invalid-hello`: a `hello` has an unknown role, a member of the wrong type, or no `identity.agent` although the peer emits.
+ * - `version-unsupported`: `versions` of a `hello` is not a list of strings, or is empty.
+ * - `invalid-filter`: a `subscribe` has no valid `id`. Only certain codes may answer a `subscribe` (AEP-0003 §6.5).
+ * - `limit-exceeded`: a `subscribe` is too long.
+ * - `invalid-request`: the members of another frame are invalid (AEP-0003 §2).
+ */
+export type InvalidMessageCode = 'invalid-message' | 'invalid-event' | 'invalid-hello' | 'version-unsupported' | 'invalid-filter' | 'limit-exceeded' | 'invalid-request';
+
+/** An invalid message. */
+export interface InvalidMessage {
+  readonly type: 'invalid';
+  readonly code: InvalidMessageCode;
+  /** Describes the location, but contains no values of the message. */
+  readonly detail: string;
+  /** `type` of the message, if it is a known frame type. */
+  readonly frame?: string;
+  /** `id` of the frame, if it is valid. */
+  readonly id?: string;
+  /** `id` of the Event, if it has one. */
+  readonly cause?: string;
 }
 
 /** A decoded message. `unknown` is a frame type that AEP 0.1 does not define; ignore it (AEP-0003 §2). */
@@ -16,7 +36,7 @@ export type DecodedMessage =
   | { readonly type: 'event'; readonly wire: WireEvent }
   | { readonly type: 'frame'; readonly frame: Frame }
   | { readonly type: 'unknown' }
-  | FrameFault;
+  | InvalidMessage;
 
 /** Maximum length of a frame in UTF-16 units. Enough for ten thousand positions. */
 const MAX_FRAME_LENGTH = 1024 * 1024;
@@ -29,86 +49,138 @@ const MAX_ECHO = 1024;
  * Decodes a text message: an Event if its `type` has a dot, otherwise a frame (AEP-0003 §2). Never throws for invalid messages.
  *
  * An Event keeps its original text. Frames are checked as strictly as Events: duplicate members, half surrogate pairs and too much nesting are
- * faults. Unknown members are ignored.
+ * invalid. Unknown members are ignored.
  *
  * @example
  * decodeMessage('{"type":"ping","t":1}')   // { type: 'frame', frame: { type: 'ping', t: 1 } }
  */
-export function decodeMessage(message: string | Uint8Array, limits: DecodeLimits = {}): DecodedMessage {
-  const { maxEventBytes = DEFAULT_MAX_BYTES } = limits;
-  let text: string;
+export function decodeMessage(message: string | Uint8Array, { maxEventBytes = DEFAULT_MAX_BYTES }: { readonly maxEventBytes?: number } = {}): DecodedMessage {
+  let text = '';
   try {
     text = typeof message === 'string' ? message : decodeUtf8(message);
+    return decodeText(text, maxEventBytes);
   } catch (error) {
-    return fault('invalid-message', error);
+    return describeInvalid(text, error, 'invalid-filter');
   }
-  // Most messages are Events, so try that first. No text is valid as both.
-  const long = text.length > MAX_FRAME_LENGTH;
-  const probable = long || text.includes('"aep"') ? readEvent(text, maxEventBytes) : undefined;
-  if (probable?.type === 'event') return probable;
-  if (long) return unreadable(text, probable?.detail ?? '', 'limit-exceeded');
-
-  let value: ExactJsonValue;
-  try {
-    value = parseJson(text, { bigints: true, maxBytes: Infinity });
-  } catch (error) {
-    return unreadable(text, error, 'invalid-filter');
-  }
-  if (!isRecord(value)) return fault('invalid-message', '$: expected an object');
-  const type = ownText(value, 'type');
-  if (type === undefined) return fault('invalid-message', '$.type: expected a string');
-  if (!type.includes('.')) {
-    // The numbers in a ping can become longer in the answer.
-    if (type === 'ping' && text.length > MAX_PING_LENGTH) return { ...fault('invalid-request', `$: more than ${String(MAX_PING_LENGTH)} characters`), frame: type };
-    return readFrame(type, value);
-  }
-  const read = probable ?? readEvent(text, maxEventBytes);
-  return read.type === 'event' ? read : { ...read, ...causeOf(value) };
 }
 
-function readEvent(text: string, maxBytes: number): { readonly type: 'event'; readonly wire: WireEvent } | FrameFault {
+/** Throws `EnvelopeError` if the text is not strict JSON. */
+function decodeText(text: string, maxEventBytes: number): DecodedMessage {
+  // Most messages are Events, so try that first. No text is valid as both.
+  const isLong = text.length > MAX_FRAME_LENGTH;
+  const probable = isLong || text.includes('"aep"') ? readEvent(text, maxEventBytes) : undefined;
+  if (probable?.type === 'event') return probable;
+  if (isLong) return describeInvalid(text, probable?.detail, 'limit-exceeded');
+  const value = parseJson(text, { bigints: true, maxBytes: Infinity });
+  const members = membersOf(value);
+  const { type } = members;
+  if (typeof type !== 'string') return invalid('invalid-message', isObject(value) ? '$.type: expected a string' : '$: expected an object');
+  if (type.includes('.')) {
+    const read = probable ?? readEvent(text, maxEventBytes);
+    return read.type === 'event' ? read : defined({ ...read, cause: echoed(members.id) });
+  }
+  if (!isFrameType(type)) return { type: 'unknown' };
+  // The numbers in a ping can become longer in the answer.
+  const isLongPing = type === 'ping' && text.length > MAX_PING_LENGTH;
+  const frame = isLongPing ? invalid('invalid-request', `$: more than ${MAX_PING_LENGTH} characters`) : FRAME_READERS[type](members);
+  return frame.type === 'invalid' ? { ...frame, frame: type } : { type: 'frame', frame };
+}
+
+/**
+ * Handles text that is too long or not strict JSON. Parses it again leniently, because the answer depends on the intended type. `subscribe` is
+ * the error code for a `subscribe`, which only allows certain codes (AEP-0003 §6.5).
+ */
+function describeInvalid(text: string, reason: unknown, subscribe: 'invalid-filter' | 'limit-exceeded'): DecodedMessage {
+  const { type, id } = membersOf(ignoreErrors((): unknown => JSON.parse(text)));
+  if (typeof type !== 'string') return invalid('invalid-message', reason);
+  if (type.includes('.')) return defined({ ...invalid('invalid-event', reason), cause: echoed(id) });
+  if (!isFrameType(type)) return { type: 'unknown' };
+  const code = type === 'subscribe' ? subscribe : type === 'hello' ? 'invalid-hello' : 'invalid-request';
+  return defined({ ...invalid(code, reason), frame: type, id: echoed(id) });
+}
+
+function isFrameType(type: string): type is Frame['type'] {
+  return Object.hasOwn(FRAME_READERS, type);
+}
+
+/** Returns an `id` if it can be copied into an error frame. */
+function echoed(id: unknown): string | undefined {
+  return isName(id) && id.length <= MAX_ECHO && id.isWellFormed() ? id : undefined;
+}
+
+function readEvent(text: string, maxBytes: number): { readonly type: 'event'; readonly wire: WireEvent } | InvalidMessage {
   try {
     // Passing options costs time, so omit the default limit.
     return { type: 'event', wire: maxBytes === DEFAULT_MAX_BYTES ? parseEvent(text) : parseEvent(text, { maxBytes }) };
   } catch (error) {
-    return fault('invalid-event', error);
+    return invalid('invalid-event', error);
   }
 }
 
-/**
- * Handles text that is not valid strict JSON. Parses it again leniently, because the answer depends on the intended type. `subscribe` is
- * the error code for a `subscribe`, which only allows certain codes (AEP-0003 §6.5).
- */
-function unreadable(text: string, reason: unknown, subscribe: 'invalid-filter' | 'limit-exceeded'): FrameFault | { readonly type: 'unknown' } {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return fault('invalid-message', reason);
-  }
-  const type = isRecord(value) ? ownText(value, 'type') : undefined;
-  if (!isRecord(value) || type === undefined) return fault('invalid-message', reason);
-  if (type.includes('.')) return { ...fault('invalid-event', reason), ...causeOf(value) };
-  if (!KNOWN.has(type)) return { type: 'unknown' };
-  const id = shortText(value, 'id');
-  const code = type === 'subscribe' ? subscribe : type === 'hello' ? 'invalid-hello' : 'invalid-request';
-  return { ...fault(code, reason), frame: type, ...(id === undefined ? {} : { id }) };
-}
-
-const KNOWN: ReadonlySet<string> = new Set(FRAME_TYPES);
-
-function causeOf(value: Readonly<Record<string, unknown>>): { readonly cause?: string } {
-  const cause = shortText(value, 'id');
-  return cause === undefined ? {} : { cause };
-}
-
-function shortText(value: Readonly<Record<string, unknown>>, name: string): string | undefined {
-  const text = ownText(value, name);
-  return text === undefined || text === '' || text.length > MAX_ECHO || !text.isWellFormed() ? undefined : text;
-}
-
-function fault(code: FrameFaultCode, reason: unknown): FrameFault {
-  if (typeof reason === 'string') return { type: 'fault', code, detail: reason };
-  if (reason instanceof EnvelopeError) return { type: 'fault', code, detail: reason.message };
+function invalid(code: InvalidMessageCode, reason: unknown): InvalidMessage {
+  if (typeof reason === 'string') return { type: 'invalid', code, detail: reason };
+  if (reason instanceof EnvelopeError) return { type: 'invalid', code, detail: reason.message };
   throw reason;
 }
+
+type Members = Readonly<Record<string, unknown>>;
+
+const INVALID_ID = '$.id: expected a non-empty string';
+
+/** Validates the members of each frame type (AEP-0003 §2). Unknown members are ignored. */
+export const FRAME_READERS: Readonly<Record<Frame['type'], (members: Members) => Frame | InvalidMessage>> = {
+  hello: readHello,
+  // Keep any value, even null: ignoring a filter or capture level would deliver too much.
+  subscribe: ({ id, filter, from, capture }) => (isName(id) ? defined({ type: 'subscribe', id, filter, from, capture }) : invalid('invalid-filter', INVALID_ID)),
+  subscribed: ({ id }) => withId('subscribed', id),
+  unsubscribe: ({ id }) => withId('unsubscribe', id),
+  unsubscribed: ({ id }) => withId('unsubscribed', id),
+  roster({ id, entries }) {
+    if (entries === undefined || !isName(id)) return withId('roster', id);
+    if (Array.isArray(entries) && entries.every((entry) => typeof membersOf(entry).session === 'string')) return { type: 'roster', id, entries };
+    return { ...invalid('invalid-request', '$.entries: expected a list of objects with a session'), id };
+  },
+  error({ code, id, cause, versions, detail }) {
+    if (typeof code !== 'string') return invalid('invalid-request', '$.code: expected a string');
+    return defined({ type: 'error', code, id: asString(id), cause: asString(cause), versions: isStrings(versions) ? versions : undefined, detail: asString(detail) });
+  },
+  'replay-exhausted'({ sub, session, earliest }) {
+    const { epoch, seq } = membersOf(earliest);
+    if (typeof sub === 'string' && isName(session) && isCount(epoch) && isCount(seq)) return { type: 'replay-exhausted', sub, session, earliest: { epoch, seq } };
+    return invalid('invalid-request', '$: expected sub, session and earliest with epoch and seq');
+  },
+  // A `closing` is only informative, so omit its invalid parts (AEP-0003 §3.5).
+  closing: ({ reason, delivered }) => ({ type: 'closing', reason: asString(reason) ?? '', delivered: Array.isArray(delivered) ? delivered.flatMap(readPosition) : [] }),
+  ping: ({ t }) => defined({ type: 'ping', t }),
+  pong: ({ t }) => defined({ type: 'pong', t }),
+};
+
+function readHello({ versions, role, identity = null, capabilities = null }: Members): Frame | InvalidMessage {
+  if (!isStrings(versions) || versions.length === 0) return invalid('version-unsupported', '$.versions: expected a non-empty list of strings');
+  if (role !== 'emitter' && role !== 'consumer' && role !== 'both') return invalid('invalid-hello', '$.role: expected emitter, consumer or both');
+  if (identity !== null && !isObject(identity)) return invalid('invalid-hello', '$.identity: expected an object');
+  const { agent, instance, card } = membersOf(identity);
+  if (agent !== undefined && !isName(agent)) return invalid('invalid-hello', '$.identity.agent: expected a non-empty string');
+  if (instance !== undefined && !isName(instance)) return invalid('invalid-hello', '$.identity.instance: expected a non-empty string');
+  if (capabilities !== null && !isObject(capabilities)) return invalid('invalid-hello', '$.capabilities: expected an object');
+  return defined({ type: 'hello', versions, role, identity: identity === null ? undefined : defined({ agent, instance, card }), capabilities: capabilities ?? undefined });
+}
+
+function withId(type: 'subscribed' | 'unsubscribe' | 'unsubscribed' | 'roster', id: unknown): Frame | InvalidMessage {
+  return isName(id) ? { type, id } : invalid('invalid-request', INVALID_ID);
+}
+
+function readPosition(entry: unknown): DeliveredPosition[] {
+  const { sub, session, epoch, seq } = membersOf(entry);
+  return typeof sub === 'string' && typeof session === 'string' && isCount(epoch) && isCount(seq) ? [{ sub, session, epoch, seq }] : [];
+}
+
+/** Returns the own members of a parsed object, so that no inherited one is read. Other values have none. */
+function membersOf(value: unknown): Members {
+  return Object.assign(Object.create(null) as Members, isObject(value) ? value : {});
+}
+
+const asString = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
+const isName = (value: unknown): value is string => typeof value === 'string' && value !== '';
+const isStrings = (value: unknown): value is string[] => Array.isArray(value) && value.every((item) => typeof item === 'string');
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;

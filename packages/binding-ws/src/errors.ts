@@ -14,20 +14,10 @@
 export type SocketClientErrorCode = (typeof SOCKET_CLIENT_ERROR_CODES)[number];
 
 /** All error codes of the client. */
-export const SOCKET_CLIENT_ERROR_CODES = [
-  'closed',
-  'refused',
-  'disconnected',
-  'queue-full',
-  'too-large',
-  'not-offered',
-  'timeout',
-  'already-running',
-  'store-failed',
-] as const;
+export const SOCKET_CLIENT_ERROR_CODES = ['closed', 'refused', 'disconnected', 'queue-full', 'too-large', 'not-offered', 'timeout', 'already-running', 'store-failed'] as const;
 
 /** Optional properties of a {@link SocketClientError}. */
-export interface SocketClientErrorFacts {
+export interface SocketClientErrorInfo {
   /** Error code of the endpoint. */
   readonly reason?: string | undefined;
   /** Index of the first rejected Event in the call. */
@@ -42,7 +32,7 @@ export class SocketClientError extends Error {
   readonly reason: string | undefined;
   readonly index: number | undefined;
 
-  constructor(code: SocketClientErrorCode, message: string, { reason, index, cause }: SocketClientErrorFacts = {}) {
+  constructor(code: SocketClientErrorCode, message: string, { reason, index, cause }: SocketClientErrorInfo = {}) {
     super(message, cause === undefined ? undefined : { cause });
     this.code = code;
     this.reason = reason;

@@ -1,23 +1,6 @@
 import type { ExactJsonObject, Position } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 import type { DeliveredPosition, RosterEntry } from '@aepkit/hub';
-
-/** Frame types of AEP 0.1 (AEP-0003 §2). */
-export const FRAME_TYPES = [
-  'hello',
-  'subscribe',
-  'subscribed',
-  'unsubscribe',
-  'unsubscribed',
-  'roster',
-  'error',
-  'replay-exhausted',
-  'closing',
-  'ping',
-  'pong',
-] as const;
-
-/** One of {@link FRAME_TYPES}. */
-export type FrameType = (typeof FRAME_TYPES)[number];
 
 /** Role of a peer on a connection (AEP-0003 §4). */
 export type Role = 'emitter' | 'consumer' | 'both';
@@ -55,26 +38,8 @@ export interface SubscribeFrame {
   readonly capture?: unknown;
 }
 
-/** Confirms a subscription. */
-export interface SubscribedFrame {
-  readonly type: 'subscribed';
-  readonly id: string;
-}
-
-/** Ends a subscription. */
-export interface UnsubscribeFrame {
-  readonly type: 'unsubscribe';
-  readonly id: string;
-}
-
-/** Confirms the end of a subscription. */
-export interface UnsubscribedFrame {
-  readonly type: 'unsubscribed';
-  readonly id: string;
-}
-
 /** Requests the claims of connected peers. With `entries`, it is the answer (AEP-0003 §4.1). */
-export interface RosterFrame {
+interface RosterFrame {
   readonly type: 'roster';
   readonly id: string;
   readonly entries?: readonly RosterEntry[];
@@ -94,31 +59,10 @@ export interface ErrorFrame {
   readonly detail?: string;
 }
 
-/** Events after a requested position are missing (AEP-0003 §5). */
-export interface ReplayExhaustedFrame {
-  readonly type: 'replay-exhausted';
-  readonly sub: string;
-  readonly session: string;
-  readonly earliest: Pick<Position, 'epoch' | 'seq'>;
-}
-
-/** Announces the end of the connection (AEP-0003 §3.5). */
-export interface ClosingFrame {
-  readonly type: 'closing';
-  readonly reason: string;
-  readonly delivered: readonly DeliveredPosition[];
-}
-
-/** Requests a `pong` (AEP-0003 §3.5). */
+/** A `ping` requests a `pong` (AEP-0003 §3.5). A `pong` of this endpoint also means that all earlier Events are stored. */
 export interface PingFrame {
-  readonly type: 'ping';
+  readonly type: 'ping' | 'pong';
   /** Any value. The answer contains a copy. */
-  readonly t?: unknown;
-}
-
-/** Answers a `ping`. From this endpoint, it also means that all earlier Events are stored. */
-export interface PongFrame {
-  readonly type: 'pong';
   readonly t?: unknown;
 }
 
@@ -126,12 +70,64 @@ export interface PongFrame {
 export type Frame =
   | HelloFrame
   | SubscribeFrame
-  | SubscribedFrame
-  | UnsubscribeFrame
-  | UnsubscribedFrame
+  | { readonly type: 'subscribed' | 'unsubscribe' | 'unsubscribed'; readonly id: string }
   | RosterFrame
   | ErrorFrame
-  | ReplayExhaustedFrame
-  | ClosingFrame
-  | PingFrame
-  | PongFrame;
+  /** Events after a requested position are missing (AEP-0003 §5). */
+  | { readonly type: 'replay-exhausted'; readonly sub: string; readonly session: string; readonly earliest: Pick<Position, 'epoch' | 'seq'> }
+  /** Announces the end of the connection (AEP-0003 §3.5). */
+  | { readonly type: 'closing'; readonly reason: string; readonly delivered: readonly DeliveredPosition[] }
+  | PingFrame;
+
+/** Close codes of this binding (RFC 6455 §7.4). AEP-0003 defines none. */
+export const CLOSE_CODES = {
+  /** Normal end. */
+  normal: 1000,
+  /** The endpoint or the client shuts down. */
+  shutdown: 1001,
+  /** `hello-required` and `version-unsupported`. */
+  protocol: 1002,
+  /** Binary message. */
+  binary: 1003,
+  /** Text that is not valid UTF-8. */
+  encoding: 1007,
+  /** Slow consumer, or too many unreadable messages. */
+  policy: 1008,
+  /** Message above the limit. */
+  tooLarge: 1009,
+  /** Unexpected error on this side. */
+  internal: 1011,
+  /** No Events can be stored, or there are too many connections. Try again later. */
+  overload: 1013,
+} as const;
+
+/** One of {@link CLOSE_CODES}. */
+export type CloseCode = (typeof CLOSE_CODES)[keyof typeof CLOSE_CODES];
+
+/**
+ * Returns the JSON text of a frame. Omits members that are `undefined`. Integers in `bigint`s keep all digits.
+ *
+ * @example
+ * encodeFrame({ type: 'subscribed', id: 's' })   // {"type":"subscribed","id":"s"}
+ */
+export function encodeFrame(frame: Frame): string {
+  return exactJson(frame);
+}
+
+/**
+ * Returns the JSON text of a value from `parseJson` with `bigints: true`. All numbers keep their value, including large integers and -0. Members
+ * that are `undefined` are omitted.
+ */
+export function exactJson(value: unknown): string {
+  if (typeof value === 'function' || typeof value === 'symbol') throw new TypeError(`a ${typeof value} cannot be written as JSON`);
+  if (typeof value === 'bigint') return exactInteger(value);
+  if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : JSON.stringify(value ?? null);
+  if (Array.isArray(value)) return `[${value.map(exactJson).join(',')}]`;
+  const members = Object.entries(defined(value)).map(([name, member]) => `${JSON.stringify(name)}:${exactJson(member)}`);
+  return `{${members.join(',')}}`;
+}
+
+/** Writes trailing zeros as an exponent. Otherwise, a number like 1e300 would become much longer. */
+function exactInteger(value: bigint): string {
+  return String(value).replace(/0{24,}$/, (zeros) => `e${zeros.length}`);
+}

@@ -4,12 +4,9 @@ import type { ResolvedBindingOptions } from './binding-options.js';
 import type { Wire } from './wire.js';
 
 /** Functions of the connection. */
-export interface LivenessHost {
+interface LivenessHost {
   readonly wire: Pick<Wire, 'buffered' | 'ping' | 'unfinished'>;
-  readonly options: Pick<
-    ResolvedBindingOptions,
-    'pingMs' | 'idleTimeoutMs' | 'messageTimeoutMs' | 'probeTimeoutMs' | 'highWaterMarkBytes' | 'maxBufferedBytes' | 'timers' | 'now'
-  >;
+  readonly options: ResolvedBindingOptions;
   /** Whether the connection is not being read now. */
   paused(): boolean;
   /** Sends a `ping` frame. */
@@ -27,16 +24,17 @@ export class Liveness {
   #aliveAt: number;
   /** Number of times that data has arrived. */
   #heard = 0;
-  #pingAt = Infinity;
+  #pingAt: number;
   #stopTimer = (): void => undefined;
   #stopProbe: (() => void) | undefined;
-  #stopped = false;
   /** Whether the previous check found no sign of life. */
-  #suspected = false;
+  #isSuspected = false;
 
   constructor(host: LivenessHost) {
     this.#host = host;
     this.#aliveAt = host.options.now();
+    this.#pingAt = this.#aliveAt + host.options.pingMs;
+    this.#scheduleCheck();
   }
 
   /** Called when data has arrived. */
@@ -45,23 +43,15 @@ export class Liveness {
     this.#aliveAt = this.#host.options.now();
   }
 
-  start(): void {
-    const { now, pingMs } = this.#host.options;
-    this.#pingAt = now() + pingMs;
-    this.#next();
-  }
-
   stop(): void {
-    this.#stopped = true;
     this.#stopTimer();
     this.#stopProbe?.();
   }
 
   /** Sends a ping immediately, and ends the connection if there is no sign of life. */
   probe(): void {
-    if (this.#stopProbe !== undefined || this.#stopped) return;
+    if (this.#stopProbe !== undefined) return;
     const { timers, probeTimeoutMs, highWaterMarkBytes } = this.#host.options;
-    if (probeTimeoutMs === Infinity) return;
     const heard = this.#heard;
     const { buffered } = this.#host.wire;
     this.#ping();
@@ -75,7 +65,7 @@ export class Liveness {
     });
   }
 
-  #look(): void {
+  #check(): void {
     const { wire, options } = this.#host;
     const { now, idleTimeoutMs, messageTimeoutMs, pingMs, maxBufferedBytes } = options;
     // We stopped reading from this peer, so its silence proves nothing.
@@ -83,30 +73,24 @@ export class Liveness {
     const { unfinished } = wire;
     const idle = now() - this.#aliveAt >= idleTimeoutMs;
     const late = unfinished !== undefined && !this.#host.paused() && now() - unfinished.since >= messageTimeoutMs;
-    if (idle || late) {
-      if (this.#suspected) {
-        this.#host.end(idle ? 'idle-timeout' : 'message-timeout');
-        return;
-      }
-      // If this process was blocked, data may have arrived but not been read. So check twice.
-      this.#suspected = true;
-      this.#next();
+    if ((idle || late) && this.#isSuspected) {
+      this.#host.end(idle ? 'idle-timeout' : 'message-timeout');
       return;
     }
-    this.#suspected = false;
-    if (now() >= this.#pingAt) {
+    // If this process was blocked, data may have arrived but not been read. So check twice.
+    this.#isSuspected = idle || late;
+    if (!this.#isSuspected && now() >= this.#pingAt) {
       this.#pingAt = now() + pingMs;
       this.#ping();
     }
-    this.#next();
+    this.#scheduleCheck();
   }
 
-  #next(): void {
-    if (this.#stopped) return;
+  #scheduleCheck(): void {
     const { timers, now, idleTimeoutMs, messageTimeoutMs } = this.#host.options;
     const { unfinished } = this.#host.wire;
     const due = Math.min(this.#pingAt, this.#aliveAt + idleTimeoutMs, (unfinished?.since ?? now()) + messageTimeoutMs);
-    this.#stopTimer = after(timers, Math.max(1, due - now()), () => this.#look());
+    this.#stopTimer = after(timers, Math.max(1, due - now()), () => this.#check());
   }
 
   #ping(): void {

@@ -1,19 +1,15 @@
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { type AepEvent, createId, isCommand, type WireEvent } from '@aepkit/envelope';
+import { defined, ignoreErrors, isObject, within } from '@aepkit/envelope/internal';
 import type { RosterEntry } from '@aepkit/hub';
-import type { SavedPosition } from '@aepkit/resume';
+import type { Refused, SubscribeOptions, SubscriptionStats } from '@aepkit/resume';
 
-import type { HelloFrame } from './frame.js';
-import type { Closed, Refused, SocketItem } from './socket-item.js';
-import type { SubscribeOptions } from './subscribe-options.js';
-
-/** The `hello` of the endpoint, with the selected version (AEP-0003 §4). */
-export type EndpointHello = HelloFrame & { readonly version: string };
-
-/** State of the connection for sending and commands. */
-export type SocketStatus = { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed | Refused;
-
-/** Receives commands for this peer. */
-export type CommandDelivery = (command: WireEvent) => void;
+import { ClientConnection, refusedItem } from './client-connection.js';
+import { type EndpointHello, resolveClientOptions, type SocketClientOptions, type SocketClientSettings, type SocketStatus } from './client-options.js';
+import type { WebSocketConstructor } from './client-socket.js';
+import { SocketSubscription } from './client-subscription.js';
+import { SocketClientError } from './errors.js';
+import { CLOSE_CODES, type Frame } from './frame.js';
+import { SendQueue } from './send-queue.js';
 
 /**
  * Result of sending a command. The answer of its target arrives as Events (AEP-0004 §3).
@@ -41,42 +37,58 @@ export interface SendOptions {
 }
 
 /** Counts of a {@link SocketClient}. */
-export interface SocketClientStats {
-  /** Connections that were opened, including the `hello` of the endpoint. */
-  readonly opened: number;
-  /** Received Events without duplicates. Includes replacements. */
-  readonly events: number;
-  /** Dropped duplicates, and Events from before a live start. */
-  readonly duplicates: number;
-  /** Events that were received again with more content. */
-  readonly replaced: number;
-  /** Unreadable messages. */
-  readonly invalid: number;
+export interface SocketClientStats extends Readonly<SubscriptionStats> {
   /** Size of unconfirmed Events in bytes. */
   readonly queuedBytes: number;
 }
 
 /**
- * A subscription. Iterate over it once. Requesting the next item means that you have processed the previous one; only then its position is
- * saved. Leaving the loop ends the subscription.
+ * A client of an endpoint (AEP-0003 §3.5). It reconnects after each break and resumes its subscriptions. `await using` closes it.
+ *
+ * Each subscription has its own connection, because Events do not name their subscription. Another connection is for sending, commands and the
+ * roster, so that a slow reader never delays them.
  */
-export interface SocketSubscription extends AsyncIterable<SocketItem> {
-  /** Resolves to `true` when the endpoint has accepted the subscription, or `false` if it ended before that. */
-  readonly opened: Promise<boolean>;
-  /** Returns the position of the last processed Event for each session and source. */
-  positions(): SavedPosition[];
-  /** Calls a handler for each item and waits for it. If it throws, the subscription ends with this error. */
-  run(handler: (item: SocketItem) => void | Promise<void>): Promise<void>;
-  /** Ends the subscription. The loop finishes without an error. */
-  close(): void;
-}
+export class SocketClient implements AsyncDisposable {
+  readonly #settings: SocketClientSettings;
+  readonly #counts = { events: 0, duplicates: 0, replaced: 0, invalid: 0, opened: 0 };
+  readonly #subscriptions = new Map<SocketSubscription, ClientConnection>();
+  readonly #connection: ClientConnection;
+  readonly #queue: SendQueue;
+  /** Requests for the roster without an answer, by id. */
+  readonly #rosters = new Map<string, PromiseWithResolvers<readonly RosterEntry[]>>();
+  #lastRoster = 0;
+  /** Set if the client was closed, or the endpoint has rejected it. */
+  #failure: SocketClientError | undefined;
 
-/** A client of an endpoint (AEP-0003 §3.5). It reconnects after each break and resumes its subscriptions. `await using` closes it. */
-export interface SocketClient extends AsyncDisposable {
+  constructor(settings: SocketClientSettings) {
+    const { role, capabilities, onCommand, onStatus } = settings;
+    const identity = role === 'consumer' ? settings.identity : { instance: createId(), ...settings.identity };
+    this.#settings = settings;
+    this.#connection = new ClientConnection(settings, defined({ role, identity, capabilities }), {
+      opened: (endpoint) => this.#handleStatus({ type: 'open', endpoint }),
+      closed: (status) => this.#handleStatus(status),
+      event: (wire) => {
+        if (isCommand(wire.event.type)) ignoreErrors(() => onCommand?.(wire));
+      },
+      frame: (frame) => this.#handleFrame(frame),
+      invalid: () => this.#counts.invalid++,
+    });
+    this.#queue = new SendQueue(settings, this.#connection);
+    // A client that only subscribes does not need this connection.
+    if (role !== 'consumer' || capabilities !== undefined || onCommand !== undefined || onStatus !== undefined) this.#connection.connect();
+  }
+
   /** The `hello` of the endpoint, or `undefined` while no connection is open. */
-  readonly endpoint: EndpointHello | undefined;
+  get endpoint(): EndpointHello | undefined {
+    return [this.#connection, ...this.#subscriptions.values()].find(({ endpoint }) => endpoint !== undefined)?.endpoint;
+  }
+
   /** Subscribes to Events, over a connection of its own. Throws {@link SocketClientError} `closed`, or `RangeError` or `TypeError` for invalid options. */
-  subscribe(options?: SubscribeOptions): SocketSubscription;
+  subscribe(options: SubscribeOptions = {}): SocketSubscription {
+    if (this.#failure?.code === 'closed') throw this.#failure;
+    return new SocketSubscription(options, { settings: this.#settings, counts: this.#counts, subscriptions: this.#subscriptions });
+  }
+
   /**
    * Sends Events in the order of the calls. Resolves when the endpoint has confirmed all of them. After a reconnect, unconfirmed Events are
    * sent again with the same text.
@@ -84,12 +96,112 @@ export interface SocketClient extends AsyncDisposable {
    * Rejects with {@link SocketClientError}: `refused` contains `index` and `reason` of the first rejected Event, and all others were
    * accepted. Rejects with `EnvelopeError` for an invalid Event.
    */
-  send(events: readonly (WireEvent | AepEvent)[], options?: SendOptions): Promise<void>;
+  async send(events: readonly (WireEvent | AepEvent)[], { resend = true, signal }: SendOptions = {}): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure;
+    signal?.throwIfAborted();
+    const isConnected = this.#connection.connect(!resend);
+    if (!isConnected && !resend) throw new SocketClientError('disconnected', 'There is no connection.', { reason: 'not-written' });
+    await this.#queue.add(events, !resend, signal);
+  }
+
   /** Sends a command once, over the current or next connection. Retry it yourself if necessary (AEP-0004 §2). */
-  command(command: WireEvent | AepEvent): Promise<CommandReceipt>;
+  async command(command: WireEvent | AepEvent): Promise<CommandReceipt> {
+    if (this.#failure?.code === 'closed') throw this.#failure;
+    if (!this.#connection.connect()) return { type: 'not-sent', detail: this.#failure?.message ?? 'There is no connection.' };
+    try {
+      await this.#queue.add([command], true);
+      return { type: 'sent' };
+    } catch (error) {
+      if (!(error instanceof SocketClientError)) throw error;
+      const { code, reason = '', message: detail } = error;
+      if (code === 'refused') return { type: 'refused', code: reason, detail };
+      return { type: reason === 'written' ? 'unknown' : 'not-sent', detail };
+    }
+  }
+
   /** Returns the claims of connected peers (AEP-0003 §4.1). Rejects with `not-offered`, `refused`, `timeout`, `disconnected` or `closed`. */
-  roster(): Promise<readonly RosterEntry[]>;
-  stats(): SocketClientStats;
+  async roster(): Promise<readonly RosterEntry[]> {
+    if (!this.#connection.connect()) throw this.#failure ?? new SocketClientError('disconnected', 'There is no connection.');
+    const id = `r-${++this.#lastRoster}`;
+    const answer = Promise.withResolvers<readonly RosterEntry[]>();
+    this.#rosters.set(id, answer);
+    this.#requestRoster(id);
+    const entries = await within(this.#settings.timers, this.#settings.requestTimeoutMs, answer.promise).finally(() => this.#rosters.delete(id));
+    if (entries === undefined) throw new SocketClientError('timeout', 'No answer in time.');
+    return entries;
+  }
+
+  /** Returns counters of all connections and subscriptions. */
+  stats(): SocketClientStats {
+    return { ...this.#counts, queuedBytes: this.#queue.bytes };
+  }
+
   /** Closes all connections and subscriptions. Unconfirmed Events are rejected with `closed`. */
-  close(): Promise<void>;
+  async close(): Promise<void> {
+    const closing = [this.#connection, ...this.#subscriptions.values()].map((connection) => connection.close('client-closed'));
+    for (const subscription of this.#subscriptions.keys()) subscription.close();
+    this.#fail(new SocketClientError('closed', 'The client was closed.'));
+    await Promise.all(closing);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #requestRoster(id: string): void {
+    const { endpoint } = this.#connection;
+    // Unknown frames are ignored, so an endpoint without this capability would not answer.
+    if (isObject(endpoint?.capabilities?.roster)) this.#connection.send({ type: 'roster', id });
+    else if (endpoint !== undefined) this.#rosters.get(id)?.reject(new SocketClientError('not-offered', 'The endpoint has no roster.'));
+  }
+
+  #handleStatus(status: SocketStatus): void {
+    if (status.type === 'open') {
+      this.#counts.opened += 1;
+      this.#queue.flush();
+      for (const id of this.#rosters.keys()) this.#requestRoster(id);
+    } else if (status.type === 'closed') {
+      this.#queue.closed(status.code === CLOSE_CODES.tooLarge);
+      for (const { reject } of this.#rosters.values()) reject(new SocketClientError('disconnected', 'The connection ended.'));
+    } else {
+      this.#fail(rejectionError(status, 'connection'));
+    }
+    ignoreErrors(() => this.#settings.onStatus?.(status));
+  }
+
+  #handleFrame(frame: Frame): void {
+    if (frame.type === 'pong') this.#queue.pong(frame.t);
+    if (frame.type === 'roster' && frame.entries !== undefined) this.#rosters.get(frame.id)?.resolve(frame.entries);
+    if (frame.type !== 'error') return;
+    const { id = '', cause } = frame;
+    this.#rosters.get(id)?.reject(rejectionError(refusedItem(frame), 'request'));
+    if (cause === undefined) return;
+    this.#queue.reject(frame);
+    ignoreErrors(() => this.#settings.onRefused?.({ ...frame, cause }));
+  }
+
+  #fail(error: SocketClientError): void {
+    this.#failure = error;
+    this.#queue.end(error);
+    for (const { reject } of this.#rosters.values()) reject(error);
+  }
+}
+
+function rejectionError({ code, detail }: Refused, subject: string): SocketClientError {
+  return new SocketClientError('refused', detail || `The endpoint rejected the ${subject}.`, { reason: code });
+}
+
+/**
+ * Creates a client for the socket of an endpoint (AEP-0003 §3.5). It reconnects until you close it or the endpoint rejects it permanently.
+ * Node uses `ws`, which can send the token as a header, stop reading, and limit the size of messages.
+ *
+ * @example
+ * const client = connectSocket({ url: 'ws://127.0.0.1:4319/socket' });
+ * for await (const item of client.subscribe({ filter: { type: 'attention.*' } })) {
+ *   if (item.type === 'event') console.log(item.event.json);
+ * }
+ */
+export function connectSocket(options: SocketClientOptions): SocketClient {
+  const { WebSocket: webSocket } = globalThis as { readonly WebSocket?: unknown };
+  return new SocketClient(resolveClientOptions(options, { webSocket: webSocket as WebSocketConstructor | undefined, tokenIn: 'query' }));
 }

@@ -1,37 +1,17 @@
-import type { IncomingMessage } from 'node:http';
+import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
-import { queryParameters, RouteError } from '@aepkit/envelope/internal';
+import { ignoreErrors, queryParameters, RouteError, Wakeup } from '@aepkit/envelope/internal';
 import { type WebSocket, WebSocketServer } from 'ws';
 
-import { resolveBindingOptions, type ResolvedBindingOptions, type WebSocketBindingOptions } from './binding-options.js';
-import { nodeWire } from './node-wire.js';
-import { rejectUpgrade, type WsRefusalError } from './reject-upgrade.js';
+import { resolveBindingOptions, type ResolvedBindingOptions, type WebSocketBindingOptions, type WsRejectionError } from './binding-options.js';
 import { ServerConnection } from './server-connection.js';
-import type { Wire } from './wire.js';
-
-/** The WebSocket part of an endpoint. */
-export interface WebSocketBinding {
-  /**
-   * Handles an `upgrade` event of `node:http` or `node:https`. Check the path before. Rejects it with an HTTP response: 400, 401, 403, 405,
-   * 414, 421, 426 or 503.
-   */
-  handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
-  /** Number of connections, including those without a `hello`. */
-  readonly connections: number;
-  /**
-   * Checks a connection and ends it if the peer does not answer. A router uses this if two connections claim a session (AEP-0004 §4.5).
-   * Unknown ids are ignored.
-   */
-  probe(connection: string): void;
-  /** Closes all connections and rejects new ones. Close the hub first, so that it can tell consumers their positions. */
-  close(): Promise<void>;
-}
+import { nodeWire, type Wire } from './wire.js';
 
 const RETRY_AFTER = { 'Retry-After': '1' };
 
-let made = 0;
+let lastId = 0;
 
 /**
  * Creates the WebSocket part of an endpoint (AEP-0003 §3.5). It receives Events and commands, and serves subscriptions and replays.
@@ -42,90 +22,85 @@ let made = 0;
  * attachWebSocket(server, binding);
  */
 export function webSocketBinding(options: WebSocketBindingOptions): WebSocketBinding {
-  const resolved = resolveBindingOptions(options);
-  const server = upgrader(resolved);
-  const peers = new Map<string, { readonly connection: ServerConnection; readonly wire: Wire }>();
-  let opening = 0;
-  let unfinished = 0;
-  let closed: PromiseWithResolvers<void> | undefined;
+  return new WebSocketBinding(resolveBindingOptions(options));
+}
 
-  /** Ends the connections with the largest incomplete messages until the total is below the limit. */
-  const relieve = (): void => {
-    while (unfinished > resolved.maxUnfinishedBytes) {
-      let worst: ServerConnection | undefined;
-      let most = 0;
-      for (const { connection, wire } of peers.values()) {
-        const bytes = wire.unfinished?.bytes ?? 0;
-        if (bytes <= most) continue;
-        most = bytes;
-        worst = connection;
-      }
-      if (worst === undefined) return;
-      worst.drop();
+/** The WebSocket part of an endpoint. */
+export class WebSocketBinding {
+  readonly #options: ResolvedBindingOptions;
+  readonly #server: WebSocketServer;
+  readonly #peers = new Map<string, { readonly connection: ServerConnection; readonly wire: Wire }>();
+  readonly #empty = new Wakeup();
+  #opening = 0;
+  #unfinishedBytes = 0;
+  #isClosed = false;
+
+  constructor(options: ResolvedBindingOptions) {
+    this.#options = options;
+    this.#server = upgrader(options);
+  }
+
+  /** Number of connections, including those without a `hello`. */
+  get connections(): number {
+    return this.#peers.size;
+  }
+
+  /**
+   * Handles an `upgrade` event of `node:http` or `node:https`. Check the path before. Rejects it with an HTTP response: 400, 401, 403, 405,
+   * 414, 421, 426 or 503.
+   */
+  readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+    const { access, maxOpening, maxUrlChars, onRefusal } = this.#options;
+    const { url = '' } = request;
+    // Without a listener, a reset socket would end the process.
+    socket.on('error', () => socket.destroy());
+    try {
+      if (this.#isClosed) throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
+      if (this.#opening >= maxOpening) throw new RouteError(503, 'unavailable', 'Too many connections are being opened.', RETRY_AFTER);
+      if (url.length > maxUrlChars) throw new RouteError(414, 'invalid-request', `The URL is longer than ${maxUrlChars} characters.`);
+      const token = queryParameters(url, ['access_token'], 'invalid-request').get('access_token');
+      const principal = access.authenticate(requestInfo(request, token), { queryToken: true });
+      this.#server.handleUpgrade(request, socket, head, (ws) => this.#accept(ws, socket, principal));
+    } catch (thrown) {
+      const error = streamRejection(thrown) as RouteError<WsRejectionError>;
+      ignoreErrors(() => onRefusal?.(error.describe(thrown)));
+      rejectUpgrade(socket, error);
     }
   };
 
-  const welcome = (ws: WebSocket, socket: Duplex, principal: Principal): void => {
-    const id = `ws${String(++made)}`;
-    const wire = nodeWire(ws, socket, resolved.now, (change) => {
-      unfinished += change;
-      if (unfinished > resolved.maxUnfinishedBytes) relieve();
-    });
-    opening++;
-    const connection = new ServerConnection({
-      id,
-      principal,
-      wire,
-      options: resolved,
-      opened: () => {
-        opening--;
-      },
-      gone: () => {
-        peers.delete(id);
-        if (peers.size === 0) closed?.resolve();
-      },
-    });
-    peers.set(id, { connection, wire });
-    wire.listen(connection);
-  };
+  /**
+   * Checks a connection and ends it if the peer does not answer. A router uses this if two connections claim a session (AEP-0004 §4.5).
+   * Unknown ids are ignored.
+   */
+  readonly probe = (connection: string): void => this.#peers.get(connection)?.connection.probe();
 
-  return {
-    handleUpgrade(request, socket, head) {
-      // Without a listener, a reset socket would end the process.
-      socket.on('error', () => socket.destroy());
-      try {
-        if (closed !== undefined) throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
-        if (opening >= resolved.maxOpening) throw new RouteError(503, 'unavailable', 'Too many connections are being opened.', RETRY_AFTER);
-        const { url = '' } = request;
-        if (url.length > resolved.maxUrlChars) throw new RouteError(414, 'invalid-request', `The URL is longer than ${String(resolved.maxUrlChars)} characters.`);
-        const token = queryParameters(url, ['access_token'], 'invalid-request').get('access_token');
-        const principal = resolved.access.authenticate(requestInfo(request, token), { queryToken: true });
-        server.handleUpgrade(request, socket, head, (ws) => welcome(ws, socket, principal));
-      } catch (thrown) {
-        const error = streamRejection(thrown) as RouteError<WsRefusalError>;
-        try {
-          resolved.onRefusal(error.describe(thrown));
-        } catch {
-          // A faulty callback must not affect the request.
-        }
-        rejectUpgrade(socket, error);
-      }
-    },
-    get connections() {
-      return peers.size;
-    },
-    probe(connection) {
-      peers.get(connection)?.connection.probe();
-    },
-    close() {
-      if (closed === undefined) {
-        closed = Promise.withResolvers();
-        for (const { connection } of [...peers.values()]) connection.end('shutdown');
-        if (peers.size === 0) closed.resolve();
-      }
-      return closed.promise;
-    },
-  };
+  /** Closes all connections and rejects new ones. Close the hub first, so that it can tell consumers their positions. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const { connection } of this.#peers.values()) connection.end('shutdown');
+    if (this.#peers.size > 0) await this.#empty.wait();
+  }
+
+  #accept(ws: WebSocket, socket: Duplex, principal: Principal): void {
+    const id = `ws${++lastId}`;
+    const gone = (): void => {
+      this.#peers.delete(id);
+      if (this.#peers.size === 0) this.#empty.wake();
+    };
+    const wire: Wire = nodeWire(ws, socket, this.#options.now, () => connection, (change) => this.#countUnfinished(change));
+    const connection = new ServerConnection({ id, principal, wire, options: this.#options, opened: () => this.#opening--, gone });
+    this.#opening++;
+    this.#peers.set(id, { connection, wire });
+  }
+
+  /** Above the limit, destroys the connection with the largest incomplete message. That calls this method again. */
+  #countUnfinished(change: number): void {
+    this.#unfinishedBytes += change;
+    if (this.#unfinishedBytes <= this.#options.maxUnfinishedBytes) return;
+    const largest = [...this.#peers.values()].reduce((a, b) => ((b.wire.unfinished?.bytes ?? 0) > (a.wire.unfinished?.bytes ?? 0) ? b : a));
+    largest.connection.end('limit-exceeded');
+    largest.wire.destroy();
+  }
 }
 
 function upgrader({ maxMessageBytes }: ResolvedBindingOptions): WebSocketServer {
@@ -148,3 +123,44 @@ function upgrader({ maxMessageBytes }: ResolvedBindingOptions): WebSocketServer 
 const MAX_FRAGMENTS = 4_096;
 /** The largest message can only be sent if its fragments have at least this size on average. */
 const MIN_CHUNK_BYTES = 512;
+
+/**
+ * Serves a binding at a path of a Node HTTP or HTTPS server, by default `/socket` (AEP-0003 §3.5). Upgrades of other paths go to other
+ * listeners, or get 404 if there are none. Returns a function that removes the binding.
+ *
+ * @example
+ * const detach = attachWebSocket(server, binding, { path: '/aep/socket' });
+ */
+export function attachWebSocket(
+  server: Pick<Server, 'on' | 'off' | 'listenerCount'>,
+  binding: Pick<WebSocketBinding, 'handleUpgrade'>,
+  { path = '/socket' }: { readonly path?: string } = {},
+): () => void {
+  const listener = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+    const [pathname] = (request.url ?? '').split(/[?#]/, 1);
+    if (pathname === path) {
+      binding.handleUpgrade(request, socket, head);
+    } else if (server.listenerCount('upgrade') === 1) {
+      socket.on('error', () => socket.destroy());
+      rejectUpgrade(socket, new RouteError(404, 'invalid-request', 'There is no WebSocket at this path.'));
+    }
+  };
+  server.on('upgrade', listener);
+  return () => void server.off('upgrade', listener);
+}
+
+/** Rejects an upgrade with a plain HTTP response and ends the socket. */
+export function rejectUpgrade(socket: Duplex, { status, code: error, message: detail, headers, members }: RouteError): void {
+  if (socket.destroyed) return;
+  const body = JSON.stringify({ error, detail, ...members });
+  const head = {
+    Connection: 'close',
+    'Content-Type': 'application/json',
+    'Content-Length': String(Buffer.byteLength(body)),
+    'Cache-Control': 'no-store',
+    ...headers,
+  };
+  const lines = Object.entries(head).map(([name, value]) => `${name}: ${value}\r\n`);
+  socket.once('finish', () => socket.destroy());
+  socket.end(`HTTP/1.1 ${String(status)} ${STATUS_CODES[status] ?? 'Refused'}\r\n${lines.join('')}\r\n${body}`);
+}

@@ -1,4 +1,11 @@
-import type { CloseCode } from './close-codes.js';
+import type { Duplex } from 'node:stream';
+
+import type { WebSocket } from 'ws';
+
+import type { CloseCode } from './frame.js';
+
+/** A message: UTF-8 text, or a binary message without its content. `leaving`: the peer has started to close, or violated the WebSocket protocol. */
+export type Message = Uint8Array | 'binary' | 'leaving';
 
 /** Output of a connection. There is one per WebSocket, and tests replace it. */
 export interface Wire {
@@ -25,15 +32,76 @@ export interface Wire {
 
 /** Events of a {@link Wire}. */
 export interface WireEvents {
-  /** A text message in UTF-8. */
-  text(message: Uint8Array): void;
-  binary(): void;
   /** Data has arrived, even if it is only part of a message. */
   alive(): void;
   /** Some buffered bytes were sent. */
-  relieved(): void;
-  /** The peer has started the close handshake or violated the WebSocket protocol. The socket closes automatically. Can be called several times. */
-  leaving(): void;
+  sent(): void;
   /** The connection has ended. This is the last call. */
   gone(): void;
+
+  receive(message: Message): void;
+}
+
+/** Size of a masked control frame without its payload (RFC 6455 §5.2). */
+const CONTROL_HEADER_BYTES = 6;
+
+/**
+ * Wraps a WebSocket of `ws` as a {@link Wire}. Frames are written directly to the socket. Without compression, `ws` also writes its control frames
+ * there in one piece, so frames never mix.
+ *
+ * An incomplete message counts with the bytes since the last complete one, without control frames. If a chunk completes a message, the rest of
+ * this chunk is not counted. `onUnfinished` receives every change, for a sum over all connections.
+ */
+export function nodeWire(ws: WebSocket, socket: Duplex, now: () => number, events: () => WireEvents, onUnfinished: (change: number) => void): Wire {
+  let unfinished: Wire['unfinished'];
+  /** Bytes of the current chunk that do not count. */
+  let finishedBytes = 0;
+  const sent = (): void => events().sent();
+  const setUnfinished = (bytes: number): void => {
+    const change = bytes - (unfinished?.bytes ?? 0);
+    unfinished = bytes === 0 ? undefined : { bytes, since: unfinished?.since ?? now() };
+    onUnfinished(change);
+  };
+  ws.on('message', (data, isBinary) => {
+    finishedBytes = Infinity;
+    events().receive(isBinary ? 'binary' : (data as Buffer));
+  });
+  for (const name of ['ping', 'pong'] as const) ws.on(name, (data) => (finishedBytes += CONTROL_HEADER_BYTES + data.length));
+  // Runs after the listener of `ws`, when all messages of the chunk are complete.
+  socket.on('data', (chunk: Uint8Array) => {
+    if (!socket.destroyed) setUnfinished(Math.max(0, (unfinished?.bytes ?? 0) + chunk.length - finishedBytes));
+    finishedBytes = 0;
+    events().alive();
+    if (ws.readyState !== ws.OPEN) events().receive('leaving');
+  });
+  ws.on('error', () => events().receive('leaving'));
+  ws.on('close', () => {
+    setUnfinished(0);
+    events().gone();
+  });
+  return {
+    get buffered() {
+      return socket.writableLength;
+    },
+    get unfinished() {
+      return unfinished;
+    },
+    write(bytes) {
+      if (ws.readyState === ws.OPEN) socket.write(bytes, sent);
+    },
+    cork: () => socket.cork(),
+    uncork: () => socket.uncork(),
+    ping: () => ws.ping(),
+    pause: () => ws.pause(),
+    resume() {
+      ws.resume();
+      // The time in which we did not read does not count.
+      unfinished &&= { ...unfinished, since: now() };
+    },
+    close: (code, reason) => ws.close(code, reason),
+    destroy() {
+      ws.terminate();
+      setUnfinished(0);
+    },
+  };
 }

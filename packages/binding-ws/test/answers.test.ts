@@ -81,7 +81,7 @@ const AUTHORIZED = {
 // To record intended changes: npx vitest run --project binding-ws answers -u
 it('WebSocket binding answers as recorded in answers.txt', async () => {
   const hub = { commands: createRouter(), maxSubscriptions: 2 };
-  const open = await endpoint({ hub, buffer: { perSession: 3 }, ws: { maxUrlChars: 150, maxHelloBytes: 900, maxEventBytes: 1000, maxMessageBytes: 2000, maxFaults: 4 } });
+  const open = await endpoint({ hub, buffer: { perSession: 3 }, ws: { maxUrlChars: 150, maxHelloBytes: 900, maxEventBytes: 1000, maxMessageBytes: 2000, maxInvalidMessages: 4 } });
   const records = [await recordAnswers(open.port, { ...CONVERSATIONS, ...ENDED, ...UPGRADES })];
   const live = {
     'a shutdown': [upgradeRequest(), frame(CONSUMER), frame({ type: 'subscribe', id: 's' }), /"subscribed"/, () => open.emit(buildWire({ id: 'e9', seq: 9 })), () => open.hub.close(), /\x88[^]{3}/, CLOSE],

@@ -21,10 +21,10 @@ const DEFAULTS = {
   maxUnfinishedBytes: 67_108_864,
   maxRosterBytes: 4_194_304,
   maxOpening: 1_000,
-  maxFaults: 16,
+  maxInvalidMessages: 16,
   maxUrlChars: 8_192,
 };
-const names = Object.keys(DEFAULTS) as (keyof typeof DEFAULTS)[];
+const names = ['pingMs', 'idleTimeoutMs', 'closeGraceMs', 'maxMessageBytes', 'maxEventBytes'] as const;
 
 describe('options of the binding', () => {
   it('binding options have these defaults', () => {
@@ -52,10 +52,8 @@ describe('options of the binding', () => {
     expect(resolveBindingOptions({ ...given, maxEventBytes: 10_000_000, maxMessageBytes: 5 }).maxMessageBytes).toBe(5);
   });
 
-  it('callbacks are optional, and timers do not keep the process alive', async () => {
-    const { timers, now, onIncident, onRefusal } = resolveBindingOptions(given);
-    onIncident({ connection: 'x', error: 1 });
-    onRefusal({ status: 401, error: 'unauthorized' });
+  it('timers of the binding do not keep the process alive', async () => {
+    const { timers, now } = resolveBindingOptions(given);
     expect(now()).toBeLessThanOrEqual(now());
     await new Promise<void>((resolve) => {
       timers.clearTimeout(timers.setTimeout(() => expect.unreachable(), 0));

@@ -34,12 +34,12 @@ describe('client part of the README', () => {
     const source = read('../src/client-options.ts');
     const numbers = readme.replaceAll(/(\d+) MiB/g, (_, count: string) => String(Number(count) * 1024 * 1024));
     const options = [...source.matchAll(/^ {2}(\w+): ([\d_]+),$/gm)];
-    expect(options).toHaveLength(13);
+    expect(options).toHaveLength(9);
     for (const [, name = '', value = ''] of options) {
       expect(readme).toContain(`\`${name}\``);
       expect(numbers).toContain(value.replaceAll('_', ''));
     }
-    for (const name of ['maxSeen', 'maxSessions', 'tokenIn', 'onCommand']) expect(readme).toContain(`\`${name}\``);
+    for (const name of ['minBackoffMs', 'maxBackoffMs', 'maxSeen', 'maxSessions', 'tokenIn', 'onCommand']) expect(readme).toContain(`\`${name}\``);
   });
 
   it('README has at most 8 KB', () => {

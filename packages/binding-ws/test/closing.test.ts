@@ -2,7 +2,7 @@ import type { CloseReason, Sink } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { closingText } from '../src/closing-text.js';
+import { closingText } from '../src/server-frames.js';
 import { BOTH, CONSUMER, ids, newHub, opened, settle } from './server-support.js';
 
 describe('the end of a connection', () => {
@@ -38,7 +38,7 @@ describe('the end of a connection', () => {
     peer.connection.end('idle-timeout');
     expect(peer.heard()).toEqual([{ type: 'closing', reason: 'idle-timeout', delivered: [{ sub: 'a', session: 's1', epoch: 0, seq: 1 }] }]);
     peer.wire.buffered = 0;
-    peer.connection.relieved();
+    peer.connection.sent();
     await peer.emit(buildWire({ seq: 3 }));
     expect(peer.heard()).toEqual([]);
   });
@@ -62,7 +62,7 @@ describe('the end of a connection', () => {
     peer.connection.end('shutdown');
     peer.heard();
     await peer.say(buildWire().json, { type: 'ping' });
-    peer.connection.binary();
+    peer.connection.receive('binary');
     await settle();
     expect(peer.heard()).toEqual([]);
     expect(peer.hub.stats().admitted).toBe(0);
@@ -82,8 +82,8 @@ describe('the end of a connection', () => {
 
   it('server closes the connection after a protocol violation', async () => {
     const peer = await opened();
-    peer.connection.leaving();
-    peer.connection.leaving();
+    peer.connection.receive('leaving');
+    peer.connection.receive('leaving');
     await settle();
     expect(peer.heard()).toEqual([]);
     expect(peer.hub.stats().connections).toBe(0);
@@ -94,10 +94,10 @@ describe('the end of a connection', () => {
   it("server handles all messages before the peer's close frame, and does not wait for an answer", async () => {
     const peer = await opened({ binding: { maxBufferedBytes: 1_000 } });
     peer.wire.buffered = 2_000;
-    peer.connection.text(new TextEncoder().encode(buildWire().json));
-    peer.connection.text(new TextEncoder().encode(buildWire().json));
-    peer.connection.leaving();
-    peer.connection.text(new TextEncoder().encode(buildWire().json));
+    peer.connection.receive(new TextEncoder().encode(buildWire().json));
+    peer.connection.receive(new TextEncoder().encode(buildWire().json));
+    peer.connection.receive('leaving');
+    peer.connection.receive(new TextEncoder().encode(buildWire().json));
     await settle();
     expect(peer.hub.stats()).toMatchObject({ admitted: 2, connections: 0 });
     expect(peer.wire.closed).toBeUndefined();
@@ -105,7 +105,7 @@ describe('the end of a connection', () => {
     expect(peer.wire.destroyed).toBe(true);
     const { machine } = await import('./server-support.js');
     const early = machine();
-    early.connection.leaving();
+    early.connection.receive('leaving');
     await settle();
     expect(early.calls.opened).toBe(1);
     expect(early.heard()).toEqual([]);
@@ -241,11 +241,11 @@ describe('a slow consumer', () => {
     await peer.emit(buildWire({ id: '2' }));
     expect(ids(peer.heard())).toEqual(['1']);
     peer.wire.buffered = 501;
-    peer.connection.relieved();
+    peer.connection.sent();
     await settle();
     expect(ids(peer.heard())).toEqual([]);
     peer.wire.buffered = 500;
-    peer.connection.relieved();
+    peer.connection.sent();
     await settle();
     expect(ids(peer.heard())).toEqual(['2']);
   });

@@ -1,10 +1,9 @@
-import { wireEvent, parseEvent, parseJson } from '@aepkit/envelope';
+import { parseEvent, parseJson, wireEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { exactJson } from '../src/exact-json.js';
-import { selectVersion } from '../src/select-version.js';
-import { textFrame, wsEncoder } from '../src/text-frame.js';
+import { exactJson } from '../src/frame.js';
+import { selectVersion, textFrame, wsEncoder } from '../src/server-frames.js';
 import { textsOf } from './server-support.js';
 
 describe('exactJson', () => {

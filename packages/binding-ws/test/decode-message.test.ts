@@ -2,9 +2,8 @@ import { buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { decodeMessage } from '../src/decode-message.js';
-import { encodeFrame } from '../src/encode-frame.js';
-import { FRAME_TYPES, type Frame } from '../src/frame.js';
+import { decodeMessage, FRAME_READERS } from '../src/decode-message.js';
+import { encodeFrame, type Frame } from '../src/frame.js';
 
 const EVENT = buildWire({ id: 'e' }).json;
 const FRAMES: readonly Frame[] = [
@@ -24,8 +23,8 @@ const FRAMES: readonly Frame[] = [
 
 describe('decodeMessage', () => {
   it('decodeMessage supports these frames [B-007]', () => {
-    expect(FRAME_TYPES).toEqual(['hello', 'subscribe', 'subscribed', 'unsubscribe', 'unsubscribed', 'roster', 'error', 'replay-exhausted', 'closing', 'ping', 'pong']);
-    expect(new Set(FRAMES.map(({ type }) => type))).toEqual(new Set(FRAME_TYPES));
+    expect(Object.keys(FRAME_READERS)).toEqual(['hello', 'subscribe', 'subscribed', 'unsubscribe', 'unsubscribed', 'roster', 'error', 'replay-exhausted', 'closing', 'ping', 'pong']);
+    expect(new Set(FRAMES.map(({ type }) => type))).toEqual(new Set(Object.keys(FRAME_READERS)));
   });
 
   it.each(FRAMES.map((frame) => [frame.type, frame]))('decodeMessage reads the result of encodeFrame: %s [B-007]', (_, frame) => {
@@ -84,21 +83,21 @@ describe('decodeMessage', () => {
     ['{"type":"."}', 'invalid-event'],
     ['{"type":"tool.requested","type":"tool.requested"}', 'invalid-event'],
   ])('decodeMessage rejects %j with %s', (text, code) => {
-    expect(decodeMessage(text)).toMatchObject({ type: 'fault', code });
+    expect(decodeMessage(text)).toMatchObject({ type: 'invalid', code });
   });
 
   it('decodeMessage reports the id of an invalid message, and no other content', () => {
-    expect(decodeMessage('{"type":"tool.requested","id":"e1","data":{"secret":"s3cr3t"}}')).toEqual({ type: 'fault', code: 'invalid-event', cause: 'e1', detail: expect.not.stringContaining('s3cr3t') });
-    expect(decodeMessage('{"type":"subscribe","id":"s","filter":{"a":"s3cr3t","a":1}}')).toEqual({ type: 'fault', code: 'invalid-filter', frame: 'subscribe', id: 's', detail: expect.not.stringContaining('s3cr3t') });
+    expect(decodeMessage('{"type":"tool.requested","id":"e1","data":{"secret":"s3cr3t"}}')).toEqual({ type: 'invalid', code: 'invalid-event', cause: 'e1', detail: expect.not.stringContaining('s3cr3t') });
+    expect(decodeMessage('{"type":"subscribe","id":"s","filter":{"a":"s3cr3t","a":1}}')).toEqual({ type: 'invalid', code: 'invalid-filter', frame: 'subscribe', id: 's', detail: expect.not.stringContaining('s3cr3t') });
     for (const id of ['7', '""', `"${'x'.repeat(1_025)}"`, '"\\ud800"']) {
-      expect(decodeMessage(`{"type":"tool.requested","id":${id}}`)).toEqual({ type: 'fault', code: 'invalid-event', detail: expect.any(String) });
+      expect(decodeMessage(`{"type":"tool.requested","id":${id}}`)).toEqual({ type: 'invalid', code: 'invalid-event', detail: expect.any(String) });
     }
   });
 
   it('decodeMessage ignores inherited members', () => {
     Object.defineProperty(Object.prototype, 'id', { value: 'inherited', configurable: true });
     try {
-      expect(decodeMessage('{"type":"subscribe"}')).toMatchObject({ type: 'fault', code: 'invalid-filter' });
+      expect(decodeMessage('{"type":"subscribe"}')).toMatchObject({ type: 'invalid', code: 'invalid-filter' });
       expect(Object.hasOwn(decodeMessage('{"type":"error","code":"x"}'), 'id')).toBe(false);
     } finally {
       Reflect.deleteProperty(Object.prototype, 'id');
@@ -106,17 +105,17 @@ describe('decodeMessage', () => {
   });
 
   it('decodeMessage rejects invalid UTF-8', () => {
-    for (const bytes of [[0xff], [0x22, 0xc3], [0xed, 0xa0, 0x80], [0xc0, 0x80]]) expect(decodeMessage(new Uint8Array(bytes))).toMatchObject({ type: 'fault', code: 'invalid-message' });
+    for (const bytes of [[0xff], [0x22, 0xc3], [0xed, 0xa0, 0x80], [0xc0, 0x80]]) expect(decodeMessage(new Uint8Array(bytes))).toMatchObject({ type: 'invalid', code: 'invalid-message' });
   });
 
   it('decodeMessage limits the size of an Event in bytes', () => {
     const text = buildWire({ id: 'e', data: { text: 'é'.repeat(100) } }).json;
     const bytes = Buffer.byteLength(text);
     expect(decodeMessage(text, { maxEventBytes: bytes })).toMatchObject({ type: 'event' });
-    expect(decodeMessage(text, { maxEventBytes: bytes - 1 })).toMatchObject({ type: 'fault', code: 'invalid-event', cause: 'e' });
+    expect(decodeMessage(text, { maxEventBytes: bytes - 1 })).toMatchObject({ type: 'invalid', code: 'invalid-event', cause: 'e' });
     expect(decodeMessage(JSON.stringify({ type: 'ping', t: 'x'.repeat(500) }), { maxEventBytes: 100 })).toMatchObject({ type: 'frame' });
     const large = text.replace('é', 'x'.repeat(1024 * 1024));
-    expect(decodeMessage(large)).toMatchObject({ type: 'fault', code: 'invalid-event', cause: 'e' });
+    expect(decodeMessage(large)).toMatchObject({ type: 'invalid', code: 'invalid-event', cause: 'e' });
     expect(decodeMessage(large, { maxEventBytes: Infinity })).toMatchObject({ type: 'event' });
     expect(decodeMessage(large.replace('"aep"', '"\\u0061ep"'), { maxEventBytes: Infinity })).toMatchObject({ type: 'event' });
   });
@@ -124,14 +123,14 @@ describe('decodeMessage', () => {
   it('decodeMessage limits the length of frames, and more strictly of pings, because answers can be longer', () => {
     const pad = 'x'.repeat(1024 * 1024);
     expect(decodeMessage(JSON.stringify({ type: 'subscribe', id: 's', pad: pad.slice(100) }))).toMatchObject({ type: 'frame' });
-    expect(decodeMessage(JSON.stringify({ type: 'subscribe', id: 's', pad }))).toMatchObject({ type: 'fault', code: 'limit-exceeded', id: 's' });
-    expect(decodeMessage(JSON.stringify({ type: 'roster', id: 'r', pad }))).toMatchObject({ type: 'fault', code: 'invalid-request', id: 'r' });
+    expect(decodeMessage(JSON.stringify({ type: 'subscribe', id: 's', pad }))).toMatchObject({ type: 'invalid', code: 'limit-exceeded', id: 's' });
+    expect(decodeMessage(JSON.stringify({ type: 'roster', id: 'r', pad }))).toMatchObject({ type: 'invalid', code: 'invalid-request', id: 'r' });
     expect(decodeMessage(JSON.stringify({ type: 'later', pad }))).toEqual({ type: 'unknown' });
     expect(decodeMessage(`{"type":"later","a":1,"a":2}`)).toEqual({ type: 'unknown' });
     const ping = (zeros: number): string => `{"type":"ping","t":[${Array.from({ length: zeros }, () => '1e308').join(',')}]}`;
     const read = decodeMessage(ping(10_000));
     expect(read.type === 'frame' ? encodeFrame(read.frame).length : 0).toBe(ping(10_000).length);
-    expect(decodeMessage(ping(20_000))).toMatchObject({ type: 'fault', code: 'invalid-request' });
+    expect(decodeMessage(ping(20_000))).toMatchObject({ type: 'invalid', code: 'invalid-request' });
   });
 
   it('decodeMessage omits invalid positions of a closing', () => {
@@ -148,7 +147,7 @@ describe('decodeMessage', () => {
     const anything = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc.json(),
-      fc.record({ type: fc.oneof(fc.constantFrom(...FRAME_TYPES, 'a.b', 'tool.requested'), fc.string()), id: fc.anything(), versions: fc.anything(), role: fc.anything() }, { requiredKeys: [] }).map((value) => {
+      fc.record({ type: fc.oneof(fc.constantFrom(...Object.keys(FRAME_READERS), 'a.b', 'tool.requested'), fc.string()), id: fc.anything(), versions: fc.anything(), role: fc.anything() }, { requiredKeys: [] }).map((value) => {
         try {
           return JSON.stringify(value);
         } catch {

@@ -50,8 +50,8 @@ describe('random and mutated messages', () => {
         const peer = machine({ hub, binding: { onIncident: (incident) => incidents.push(incident) } });
         if (greets) await peer.say(BOTH, { type: 'subscribe', id: 'mine', filter: { session: 'mine' }, from: 'all' });
         for (const each of messages) {
-          if (each === 'binary') peer.connection.binary();
-          else peer.connection.text(new TextEncoder().encode(each));
+          if (each === 'binary') peer.connection.receive('binary');
+          else peer.connection.receive(new TextEncoder().encode(each));
         }
         await settle(2);
         await emitter.emit(...buildSession(1, { session: 'mine', first: 6 }), ...buildSession(1, { session: 'secret', first: 6 }));

@@ -4,7 +4,7 @@ import type { Commands, Hub } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { rosterText } from '../src/roster-text.js';
+import { rosterText } from '../src/server-frames.js';
 import { BOTH, CONSUMER, EMITTER, type Machine, newHub, opened, principal } from './server-support.js';
 
 const routed = (): Hub => newHub({ hubOptions: { commands: createRouter() } });

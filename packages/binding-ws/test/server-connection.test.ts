@@ -45,7 +45,7 @@ describe('the opening', () => {
 
   it('server rejects a binary first message too [B-056, B-057]', async () => {
     const peer = machine();
-    peer.connection.binary();
+    peer.connection.receive('binary');
     await settle();
     expect(peer.heard()).toMatchObject([{ type: 'error', code: 'hello-required' }]);
     expect(peer.wire.closed?.code).toBe(1002);
@@ -216,7 +216,7 @@ describe('messages', () => {
   });
 
   it('server answers unreadable messages, and closes after too many', async () => {
-    const peer = await opened({ binding: { maxFaults: 3 } });
+    const peer = await opened({ binding: { maxInvalidMessages: 3 } });
     await peer.say('x', '[]', '{"type":7}');
     expect(peer.heard()).toEqual(Array.from({ length: 3 }, () => ({ type: 'error', code: 'invalid-message', detail: expect.any(String) })));
     await peer.say(BOTH, { type: 'unsubscribe' }, '{"type":"a.b"}');
@@ -228,9 +228,9 @@ describe('messages', () => {
 
   it('server rejects a binary message in order, never reads it, and closes [B-057]', async () => {
     const peer = await opened();
-    peer.connection.text(new TextEncoder().encode('{"type":"ping","t":1}'));
-    peer.connection.binary();
-    peer.connection.text(new TextEncoder().encode('{"type":"ping","t":2}'));
+    peer.connection.receive(new TextEncoder().encode('{"type":"ping","t":1}'));
+    peer.connection.receive('binary');
+    peer.connection.receive(new TextEncoder().encode('{"type":"ping","t":2}'));
     await settle();
     expect(peer.heard()).toEqual([
       { type: 'pong', t: 1 },

@@ -9,13 +9,21 @@ import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
 import { manualClock, type ManualClock, rawClient, type RawClient, turn, upgradeRequest } from '@aepkit/testkit';
 import { type ClientOptions, WebSocket } from 'ws';
 
-import { resolveBindingOptions } from '../src/binding-options.js';
-import { attachWebSocket, webSocketBinding, type WebSocketBinding, type WebSocketBindingOptions } from '../src/server.js';
+import { resolveBindingOptions, type ResolvedBindingOptions } from '../src/binding-options.js';
+import { attachWebSocket, type WebSocketBindingOptions } from '../src/server.js';
+import { WebSocketBinding } from '../src/web-socket-binding.js';
 import { ServerConnection } from '../src/server-connection.js';
 import type { Wire } from '../src/wire.js';
 
 /** A parsed message. */
 export type Said = Record<string, unknown> & { readonly type: string };
+
+/** Tests also lower the limits that are not options. */
+function withLimits(options: WebSocketBindingOptions & Partial<ResolvedBindingOptions>): ResolvedBindingOptions {
+  return { ...resolveBindingOptions(options), ...options };
+}
+
+const createBinding = (options: Parameters<typeof withLimits>[0]): WebSocketBinding => new WebSocketBinding(withLimits(options));
 
 export const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 export const BOTH = { type: 'hello', versions: ['0.1'], role: 'both', identity: { agent: 'a1', instance: 'i1' } };
@@ -113,7 +121,7 @@ export interface MachineOptions {
   readonly hub?: Hub;
   readonly hubOptions?: Partial<HubOptions>;
   readonly buffer?: Partial<ReplayBufferOptions>;
-  readonly binding?: Partial<WebSocketBindingOptions>;
+  readonly binding?: Partial<ResolvedBindingOptions>;
   readonly principal?: Principal;
   readonly clock?: ManualClock;
 }
@@ -149,7 +157,7 @@ export function machine(options: MachineOptions = {}): Machine {
     id: `m${String(++made)}`,
     principal: options.principal ?? principal(),
     wire,
-    options: resolveBindingOptions({
+    options: withLimits({
       hub,
       access: { authenticate: () => principal() },
       timers: { setTimeout: (callback, ms) => clock.setTimeout(callback, ms), clearTimeout: (timer) => clock.clearTimeout(timer as number | undefined) },
@@ -173,7 +181,7 @@ export function machine(options: MachineOptions = {}): Machine {
     async say(...messages) {
       for (const message of messages) {
         connection.alive();
-        connection.text(new TextEncoder().encode(typeof message === 'string' ? message : JSON.stringify(message)));
+        connection.receive(new TextEncoder().encode(typeof message === 'string' ? message : JSON.stringify(message)));
       }
       await settle();
     },
@@ -207,7 +215,7 @@ export interface EndpointOptions {
   readonly hub?: Partial<HubOptions>;
   readonly buffer?: Partial<ReplayBufferOptions>;
   readonly access?: Partial<AccessOptions>;
-  readonly ws?: Partial<WebSocketBindingOptions>;
+  readonly ws?: Partial<ResolvedBindingOptions>;
   readonly path?: string;
 }
 
@@ -241,7 +249,7 @@ const open = new Set<() => Promise<void>>();
 export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint> {
   const hub = newHub({ hubOptions: { ...options.hub }, buffer: { ...options.buffer } });
   const access = new Access({ host: '127.0.0.1', ...options.access });
-  const binding = webSocketBinding({ hub, access, ...options.ws });
+  const binding = createBinding({ hub, access, ...options.ws });
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   attachWebSocket(server, binding, options.path === undefined ? {} : { path: options.path });

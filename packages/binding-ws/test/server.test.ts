@@ -7,7 +7,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 
 import * as server from '../src/server.js';
-import type { EndReason, FrameFaultCode, WsErrorCode, WsRefusalError } from '../src/server.js';
+import type { EndReason, InvalidMessageCode, WsErrorCode, WsRejectionError } from '../src/server.js';
 
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 
@@ -15,10 +15,7 @@ describe('@aepkit/binding-ws/server', () => {
   it('exports these values', () => {
     expect(Object.keys(server).toSorted()).toEqual([
       'CLOSE_CODES',
-      'FRAME_TYPES',
       'attachWebSocket',
-      'decodeMessage',
-      'encodeFrame',
       'rejectUpgrade',
       'webSocketBinding',
       'wsEncoder',
@@ -30,7 +27,7 @@ describe('@aepkit/binding-ws/server', () => {
   });
 
   it('server uses these error codes, which are all in the README', () => {
-    const errors: Record<WsErrorCode | FrameFaultCode, true> = {
+    const errors: Record<WsErrorCode | InvalidMessageCode, true> = {
       'invalid-message': true,
       'invalid-event': true,
       'invalid-hello': true,
@@ -47,7 +44,7 @@ describe('@aepkit/binding-ws/server', () => {
       'too-many-faults': true,
       unavailable: true,
     };
-    const refusals: Record<WsRefusalError, true> = { unauthorized: true, 'invalid-request': true, unavailable: true, 'internal-error': true };
+    const refusals: Record<WsRejectionError, true> = { unauthorized: true, 'invalid-request': true, unavailable: true, 'internal-error': true };
     for (const code of Object.keys({ ...errors, ...refusals })) expect(readme).toContain(`\`${code}\``);
     const reasons: Record<EndReason, true> = {
       shutdown: true,

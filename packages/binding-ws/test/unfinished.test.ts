@@ -1,58 +1,63 @@
-import { describe, expect, it } from 'vitest';
+import { EventEmitter } from 'node:events';
 
-import { Unfinished } from '../src/unfinished.js';
+import { describe, expect, it, vi } from 'vitest';
+
+import { nodeWire } from '../src/wire.js';
 
 describe('Unfinished', () => {
   const make = () => {
     let now = 100;
     let sum = 0;
-    const unfinished = new Unfinished(
-      () => now,
-      (change) => {
-        sum += change;
-      },
-    );
-    return { unfinished, sum: () => sum, tick: () => void (now += 10) };
+    const socket = Object.assign(new EventEmitter(), { destroyed: false });
+    const ws = Object.assign(new EventEmitter(), { resume: vi.fn(), terminate: () => (socket.destroyed = true) });
+    const events = { receive: vi.fn(), alive: vi.fn(), sent: vi.fn(), gone: vi.fn() };
+    const wire = nodeWire(ws as never, socket as never, () => now, () => events, (change) => (sum += change));
+    const peer = {
+      received: (bytes: number) => socket.emit('data', Buffer.alloc(bytes)),
+      control: (bytes: number) => ws.emit('ping', Buffer.alloc(bytes - 6)),
+      complete: () => ws.emit('message', Buffer.alloc(0)),
+    };
+    return { wire, peer, sum: () => sum, tick: () => void (now += 10) };
   };
 
-  it('unfinished counts the bytes since the last complete message, and their start time', () => {
-    const { unfinished, sum, tick } = make();
-    expect(unfinished.state).toBeUndefined();
-    unfinished.received(50);
+  it('nodeWire counts the bytes since the last complete message, and their start time', () => {
+    const { wire, peer, sum, tick } = make();
+    expect(wire.unfinished).toBeUndefined();
+    peer.received(50);
     tick();
-    unfinished.received(30);
-    expect(unfinished.state).toEqual({ bytes: 80, since: 100 });
+    peer.received(30);
+    expect(wire.unfinished).toEqual({ bytes: 80, since: 100 });
     expect(sum()).toBe(80);
-    unfinished.complete();
-    unfinished.received(20);
-    expect(unfinished.state).toBeUndefined();
+    peer.complete();
+    peer.received(20);
+    expect(wire.unfinished).toBeUndefined();
     expect(sum()).toBe(0);
     tick();
-    unfinished.received(5);
-    expect(unfinished.state).toEqual({ bytes: 5, since: 120 });
+    peer.received(5);
+    expect(wire.unfinished).toEqual({ bytes: 5, since: 120 });
   });
 
-  it('unfinished does not count control frames, even in two parts', () => {
-    const { unfinished } = make();
-    unfinished.received(3);
-    unfinished.control(6);
-    unfinished.received(3);
-    expect(unfinished.state).toBeUndefined();
-    unfinished.received(100);
-    unfinished.control(10);
-    unfinished.received(10);
-    expect(unfinished.state?.bytes).toBe(100);
+  it('nodeWire does not count control frames, even in two parts', () => {
+    const { wire, peer } = make();
+    peer.received(3);
+    peer.control(6);
+    peer.received(3);
+    expect(wire.unfinished).toBeUndefined();
+    peer.received(100);
+    peer.control(10);
+    peer.received(10);
+    expect(wire.unfinished?.bytes).toBe(100);
   });
 
-  it('unfinished can restart its time and be stopped', () => {
-    const { unfinished, sum, tick } = make();
-    unfinished.received(7);
+  it('nodeWire can restart its time and be stopped', () => {
+    const { wire, peer, sum, tick } = make();
+    peer.received(7);
     tick();
-    unfinished.restart();
-    expect(unfinished.state).toEqual({ bytes: 7, since: 110 });
-    unfinished.end();
-    unfinished.received(9);
-    expect(unfinished.state).toBeUndefined();
+    wire.resume();
+    expect(wire.unfinished).toEqual({ bytes: 7, since: 110 });
+    wire.destroy();
+    peer.received(9);
+    expect(wire.unfinished).toBeUndefined();
     expect(sum()).toBe(0);
   });
 });

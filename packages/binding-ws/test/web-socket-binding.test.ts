@@ -6,8 +6,8 @@ import { buildSession, buildWire, clientFrame, rawClient, upgradeRequest } from 
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
-import { attachWebSocket } from '../src/attach-web-socket.js';
-import type { WsRefusal } from '../src/server.js';
+import { attachWebSocket } from '../src/web-socket-binding.js';
+import type { WsRejection } from '../src/server.js';
 import { BOTH, closeAll, CONSUMER, EMITTER, endpoint, ids, TOKEN } from './server-support.js';
 
 afterEach(closeAll);
@@ -50,7 +50,7 @@ describe('the upgrade', () => {
   });
 
   it('upgrade needs a token in the header or URL, and is otherwise rejected with 401 [B-171]', async () => {
-    const refusals: WsRefusal[] = [];
+    const refusals: WsRejection[] = [];
     const { url, client } = await endpoint({
       access: { tokens: TOKENS },
       ws: {
@@ -183,7 +183,7 @@ describe('the upgrade', () => {
   });
 
   it('server answers 500 after an internal error, and informs the app', async () => {
-    const refusals: WsRefusal[] = [];
+    const refusals: WsRejection[] = [];
     const { port } = await endpoint({ ws: { access: { authenticate: () => { throw new Error('odd'); } }, onRefusal: (refusal) => refusals.push(refusal) } });
     const client = await rawClient(port);
     client.write(upgradeRequest());

@@ -1,8 +1,12 @@
-import { captureOf, captureRank, comparePositions, dedupeKey, positionOf, sessionKey, type Position, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, resolveLimits } from '@aepkit/envelope/internal';
+import { captureOf, captureRank, comparePositions, dedupeKey, type Position, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
+import { BoundedMap, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
 
-import type { SavedPosition } from './position-store.js';
-import type { ResumeMode } from './resume-item.js';
+import type { ResumeMode } from './resume-plan.js';
+
+/** Progress of one session of one source. */
+export interface SavedPosition extends Position {
+  readonly source: string;
+}
 
 /** Default limits of {@link Memory}. */
 export const MEMORY_LIMITS = {
@@ -29,13 +33,8 @@ export type Verdict = 'new' | 'replaces' | 'redelivered' | 'duplicate';
 export interface Missing {
   readonly source: string;
   readonly session: string;
-  readonly after: { readonly epoch: number; readonly seq: number };
-  readonly earliest: { readonly epoch: number; readonly seq: number };
-}
-
-interface SeqPosition {
-  readonly epoch: number;
-  readonly seq: number;
+  readonly after: SeqPosition;
+  readonly earliest: SeqPosition;
 }
 
 /** Progress of one session of one source. */
@@ -47,7 +46,7 @@ interface Track {
   /** This run wants only Events from here on, because it started live. Absent if it also asked for earlier ones. */
   low: SeqPosition | undefined;
   /** Up to here, ids have been forgotten or were never known. Only the position can show that an Event is a duplicate. */
-  blurred: SeqPosition | undefined;
+  forgotten: SeqPosition | undefined;
   /** Whether this connection has sent an Event at or before the position that `high` had at its start. `end`: the one at that position. */
   touched: 'no' | 'yes' | 'end';
   /** Whether this connection has passed the position that `high` had at its start. Later Events before that position are not part of the replay. */
@@ -61,7 +60,7 @@ interface Seen {
   /** The connection that sent it last. */
   connection: number;
   readonly track: Track | undefined;
-  readonly place: SeqPosition | undefined;
+  readonly reached: SeqPosition | undefined;
 }
 
 /**
@@ -100,7 +99,7 @@ export class Memory {
   /** Throws `RangeError` for an invalid limit. */
   constructor(options: MemoryOptions = {}) {
     const { maxSeen, maxSessions } = resolveLimits(options, MEMORY_LIMITS);
-    this.#seen = new BoundedMap(maxSeen, { onEvict: blur });
+    this.#seen = new BoundedMap(maxSeen, { onEvict: forget });
     this.#seenWithoutPosition = new BoundedMap(maxSeen);
     this.#tracks = new BoundedMap(maxSessions, { onEvict: (track) => void this.#changed.delete(track) });
   }
@@ -108,9 +107,9 @@ export class Memory {
   /** Continues from the positions that an earlier run saved. */
   restore(saved: readonly SavedPosition[]): void {
     for (const { source, session, epoch, seq } of saved) {
-      const place = { epoch, seq };
+      const reached = { epoch, seq };
       const known = this.#tracks.get(sessionKey({ source, session }));
-      if (known === undefined || comparePositions(known.high, place) < 0) this.#addTrack(source, session, place).blurred = place;
+      if (known === undefined || comparePositions(known.high, reached) < 0) this.#addTrack(source, session, reached).forgotten = reached;
     }
   }
 
@@ -149,26 +148,26 @@ export class Memory {
     const { event } = wire;
     const position = positionOf(event);
     if (position === undefined) {
-      this.#remember(this.#seenWithoutPosition, dedupeKey(event), { rank: captureRank(captureOf(event)), connection: this.#connection, track: undefined, place: undefined });
+      this.#remember(this.#seenWithoutPosition, dedupeKey(event), { rank: captureRank(captureOf(event)), connection: this.#connection, track: undefined, reached: undefined });
       return;
     }
-    const place = { epoch: position.epoch, seq: position.seq };
+    const reached = { epoch: position.epoch, seq: position.seq };
     const key = sessionKey({ source: event.source, session: position.session });
     let track = this.#tracks.get(key);
     if (track === undefined) {
-      track = this.#addTrack(event.source, position.session, place);
-      if (this.#beganLive && !this.#given.has(position.session)) track.low = place;
+      track = this.#addTrack(event.source, position.session, reached);
+      if (this.#beganLive && !this.#given.has(position.session)) track.low = reached;
       this.#changed.add(track);
     } else {
-      if (track.low !== undefined && comparePositions(place, track.low) < 0) track.low = place;
-      if (comparePositions(place, track.high) > 0) {
-        track.high = place;
+      if (track.low !== undefined && comparePositions(reached, track.low) < 0) track.low = reached;
+      if (comparePositions(reached, track.high) > 0) {
+        track.high = reached;
         this.#changed.add(track);
       }
       if (track !== this.#latest) this.#tracks.touch(key);
     }
     this.#latest = track;
-    this.#remember(this.#seen, dedupeKey(event), { rank: captureRank(captureOf(event)), connection: this.#connection, track, place });
+    this.#remember(this.#seen, dedupeKey(event), { rank: captureRank(captureOf(event)), connection: this.#connection, track, reached });
   }
 
   /** Returns the position of each session of each source. */
@@ -193,8 +192,8 @@ export class Memory {
       const known = lowest.get(session);
       if (known === undefined || comparePositions(high, known) < 0) lowest.set(session, high);
     }
-    for (const [session, place] of this.#given) if (!lowest.has(session)) lowest.set(session, place);
-    return Array.from(lowest, ([session, place]) => ({ session, ...place }));
+    for (const [session, reached] of this.#given) if (!lowest.has(session)) lowest.set(session, reached);
+    return Array.from(lowest, ([session, reached]) => ({ session, ...reached }));
   }
 
   #verdict(wire: WireEvent, position: Position | undefined, track: Track | undefined): Verdict {
@@ -212,7 +211,7 @@ export class Memory {
       return given !== undefined && comparePositions(position, given) <= 0 ? 'duplicate' : 'new';
     }
     if (track.passed) return 'new';
-    if (track.blurred !== undefined && comparePositions(position, track.blurred) <= 0) return 'duplicate';
+    if (track.forgotten !== undefined && comparePositions(position, track.forgotten) <= 0) return 'duplicate';
     return track.low !== undefined && comparePositions(position, track.low) < 0 ? 'duplicate' : 'new';
   }
 
@@ -239,7 +238,7 @@ export class Memory {
   }
 
   #addTrack(source: string, session: string, high: SeqPosition): Track {
-    const track: Track = { source, session, high, low: undefined, blurred: this.#given.get(session), touched: 'no', passed: false, resumed: undefined };
+    const track: Track = { source, session, high, low: undefined, forgotten: this.#given.get(session), touched: 'no', passed: false, resumed: undefined };
     this.#tracks.set(sessionKey({ source, session }), track);
     this.#latest = track;
     return track;
@@ -252,9 +251,9 @@ export class Memory {
 }
 
 /** Called when an id is forgotten. From now on, its position shows a duplicate. */
-function blur({ track, place }: Seen): void {
-  if (track === undefined || place === undefined) return;
-  if (track.blurred === undefined || comparePositions(track.blurred, place) < 0) track.blurred = place;
+function forget({ track, reached }: Seen): void {
+  if (track === undefined || reached === undefined) return;
+  if (track.forgotten === undefined || comparePositions(track.forgotten, reached) < 0) track.forgotten = reached;
 }
 
 function saved({ source, session, high }: Track): SavedPosition {

@@ -2,7 +2,8 @@ import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { Memory, ProcessedPositions } from '../src/index.js';
+import { Memory } from '../src/index.js';
+import { ProcessedPositions } from '../src/positions.js';
 
 const names = ['__proto__', 'constructor', 'toString', '0', 'a:b', ' ', 'é'];
 const wire = (overrides: EventOverrides) => buildWire(overrides);

@@ -7,7 +7,7 @@ describe('@aepkit/resume', () => {
     const reasons: Record<resume.GapReason, true> = { exhausted: true, 'not-held': true, 'not-listed': true };
     const modes: Record<resume.ResumeMode, true> = { live: true, positions: true, all: true };
     const verdicts: Record<resume.Verdict, true> = { new: true, replaces: true, redelivered: true, duplicate: true };
-    const items: Record<resume.ResumeItem['type'], true> = { open: true, event: true, exhausted: true, gap: true, invalid: true };
-    expect([reasons, modes, verdicts, items].map((words) => Object.keys(words).length)).toEqual([3, 3, 4, 5]);
+    const items: Record<resume.ResumeItem['type'], true> = { open: true, event: true, exhausted: true, gap: true, invalid: true, closed: true, refused: true };
+    expect([reasons, modes, verdicts, items].map((words) => Object.keys(words).length)).toEqual([3, 3, 4, 7]);
   });
 });

@@ -1,7 +1,7 @@
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { eventItem, exhaustedItems } from '../src/index.js';
+import { eventItem, exhaustedItems } from '../src/items.js';
 
 const wire = buildWire({ seq: 4 });
 const position = { session: 's1', epoch: 0, seq: 4 };

@@ -1,7 +1,8 @@
 import { buildWire, turn } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { positionSaver, ProcessedPositions, type SavedPosition } from '../src/index.js';
+import { positionSaver, ProcessedPositions } from '../src/positions.js';
+import type { SavedPosition } from '../src/index.js';
 
 const saved = (session: string, seq: number): SavedPosition => ({ source: 'aep://test/agent/a1/session/s1', session, epoch: 0, seq });
 const at = (session: string, seq: number) => buildWire({ id: `${session}-${seq}`, session, seq });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { sessionFilter } from '../src/index.js';
+import { sessionFilter } from '../src/resume-plan.js';
 
 describe('sessionFilter', () => {
   it('sessionFilter adds the sessions to the filter', () => {

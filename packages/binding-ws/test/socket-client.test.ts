@@ -192,11 +192,11 @@ describe('open connection', () => {
   });
 
   it('client destroys a socket that does not close', async () => {
-    const { client, socket, clock } = scripted({ ...peer, leaveMs: 100 });
+    const { client, socket, clock } = scripted(peer);
     socket().greet();
     socket().stubborn = true;
     const closing = client.close();
-    await clock.advance(100);
+    await clock.advance(2_000);
     await closing;
     expect(socket().terminated).toBe(true);
     expect(clock.pending()).toBe(0);
@@ -513,7 +513,7 @@ describe('stored positions', () => {
     await turn();
     expect(saved).toEqual([[{ source: 'aep://test/agent/a1/session/s1', session: 's1', epoch: 0, seq: 0 }]]);
     expect(subscription.positions()).toMatchObject([{ seq: 0 }]);
-    await iterator.return?.();
+    await iterator.return();
     await client.close();
   });
 

@@ -40,21 +40,21 @@ const command = (id: string): string =>
 const PING = (t: unknown): object => ({ type: 'ping', t });
 
 describe('intake', () => {
-  it('intake combines consecutive Events of a tick into one batch, sends a command alone, and keeps the order', async () => {
+  it('server combines consecutive Events of a tick into one batch, sends a command alone, and keeps the order', async () => {
     const peer = await slow();
     await peer.say(event('1'), event('2'), command('c1'), command('c2'), event('3'), { type: 'later' }, event('4'));
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1', '2'], ['c1'], ['c2'], ['3'], ['4']]);
     expect(peer.batches[0]?.from).toMatchObject({ via: 'connection', connection: { id: peer.connection.id, role: 'both', agent: 'a1', instance: 'i1' } });
   });
 
-  it('intake sends the next batch before the previous one is committed', async () => {
+  it('server sends the next batch before the previous one is committed', async () => {
     const peer = await slow();
     await peer.say(event('1'));
     await peer.say(event('2'));
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1'], ['2']]);
   });
 
-  it('intake limits the number and size of Events in a batch', async () => {
+  it('server limits the number and size of Events in a batch', async () => {
     const peer = await slow();
     await peer.say(...Array.from({ length: 1_500 }, (_, i) => event(String(i))));
     expect(peer.batches.map(({ ids }) => ids.length).every((length) => length <= 1_000)).toBe(true);
@@ -64,7 +64,7 @@ describe('intake', () => {
     expect(peer.batches.map(({ ids }) => ids.length)).toEqual([2, 2, 1]);
   });
 
-  it('intake answers a ping after all earlier Events are stored, not before', async () => {
+  it('server answers a ping after all earlier Events are stored, not before', async () => {
     const peer = await slow();
     await peer.say(PING('at once'), event('1'), PING('a'), event('2'), PING('b'), PING('c'));
     expect(peer.heard()).toEqual([{ type: 'pong', t: 'at once' }]);
@@ -77,7 +77,7 @@ describe('intake', () => {
     expect(peer.heard()).toEqual(['a', 'b', 'c'].map((t) => ({ type: 'pong', t })));
   });
 
-  it('intake never answers a ping after an Event that was not stored', async () => {
+  it('server never answers a ping after an Event that was not stored', async () => {
     for (const code of ['unavailable', 'closing'] as const) {
       const peer = await slow();
       await peer.say(event('1'), PING('a'), event('2'), PING('b'));
@@ -91,7 +91,7 @@ describe('intake', () => {
     }
   });
 
-  it('intake keeps the order of answers: everything after a ping waits for its pong', async () => {
+  it('server keeps the order of answers: everything after a ping waits for its pong', async () => {
     const peer = await slow();
     await peer.say(event('1'), PING('a'), { type: 'subscribe', id: 's' }, event('2'), command('c'), 'odd');
     expect(peer.heard()).toEqual([]);
@@ -102,7 +102,7 @@ describe('intake', () => {
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1'], ['2'], ['c']]);
   });
 
-  it('intake answers a rejected command in order, and continues', async () => {
+  it('server answers a rejected command in order, and continues', async () => {
     const peer = await slow();
     peer.state.error = new HubError('command-refused', 'no', { index: 0, refusal: { type: 'refused', code: 'no-route', detail: 'none' } });
     await peer.say(PING('a'), command('c'), PING('b'));
@@ -123,7 +123,7 @@ describe('intake', () => {
     ],
     ['an async function that does not report accepted batches', (ingest) => async (events, { accepted: _, ...from }) => await ingest(events, from)],
   ])('with ingest wrapped in %s', (_, wrap) => {
-    it('intake keeps the order of batches, even after the hub was overloaded', async () => {
+    it('server keeps the order of batches, even after the hub was overloaded', async () => {
       const peer = await slow({ wrap });
       // The hub is ready again for the next call.
       peer.state.refusals = 1;
@@ -141,7 +141,7 @@ describe('intake', () => {
     });
   });
 
-  it('intake lets no batch overtake one that waits for an overloaded hub', async () => {
+  it('server lets no batch overtake one that waits for an overloaded hub', async () => {
     const peer = await slow();
     peer.state.room = false;
     await peer.say(event('1'), command('c'));
@@ -157,7 +157,7 @@ describe('intake', () => {
     expect(peer.heard()).toEqual([{ type: 'pong', t: 'a' }]);
   });
 
-  it('intake lets no batch overtake one that is rejected once', async () => {
+  it('server lets no batch overtake one that is rejected once', async () => {
     for (const together of [true, false]) {
       const peer = await slow();
       // The hub is ready again for the next call.
@@ -170,7 +170,7 @@ describe('intake', () => {
     }
   });
 
-  it('intake gives up if the hub is overloaded for too long', async () => {
+  it('server gives up if the hub is overloaded for too long', async () => {
     const peer = await slow();
     peer.state.room = false;
     await peer.say(event('1'), PING('a'));
@@ -183,7 +183,7 @@ describe('intake', () => {
     expect(peer.clock.pending()).toBe(0);
   });
 
-  it('intake stops waiting when the peer has disconnected', async () => {
+  it('server stops waiting when the peer has disconnected', async () => {
     const peer = await slow();
     peer.state.room = false;
     await peer.say(event('1'));
@@ -243,12 +243,12 @@ describe('reading', () => {
     expect(said.length).toBeLessThan(60);
     peer.wire.stuck = false;
     peer.wire.buffered = 999;
-    peer.connection.relieved();
+    peer.connection.sent();
     await settle();
     expect(peer.heard()).toEqual(Array.from({ length: 500 - said.length }, (_, i) => ({ type: 'pong', t: said.length + i })));
     expect(peer.wire.paused).toBe(true);
     peer.wire.buffered = 500;
-    peer.connection.relieved();
+    peer.connection.sent();
     expect(peer.wire.paused).toBe(false);
   });
 

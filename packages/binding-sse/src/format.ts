@@ -1,0 +1,73 @@
+import { decodeUtf8, type Position } from '@aepkit/envelope';
+import { ignoreErrors, utf8Length } from '@aepkit/envelope/internal';
+
+/** Maximum length of an `id:` value in bytes of UTF-8. nginx accepts header lines of 8 KB, Node 16 KB for all headers. */
+export const MAX_EVENT_ID_BYTES = 4096;
+
+/** Bytes of an id that are reserved for epoch, seq and their colons. */
+const POSITION_BYTES = 36;
+
+/** The last comment of a stream says why it ends. */
+export const CLOSING_COMMENTS = ['shutting-down', 'slow-consumer', 'replay-stalled', 'replay-evicted', 'unavailable', 'replay-done', 'internal-error'] as const;
+
+/**
+ * Returns a position as the `id:` of an SSE message: `{session}:{epoch}:{seq}` (AEP-0003 §3.3).
+ *
+ * Returns `undefined` if a `Last-Event-ID` header could not contain the session: if it is empty, has a control character other than a tab inside,
+ * starts with a space or tab, or makes the id longer than {@link MAX_EVENT_ID_BYTES}. Such an Event is sent without an id. Resume its session with `from`.
+ *
+ * @example
+ * formatEventId({ session: 'a:b', epoch: 3, seq: 17 }) // 'a:b:3:17'
+ */
+export function formatEventId({ session, epoch, seq }: Position): string | undefined {
+  const fitsHeader = session !== '' && !/^[\t ]|[\0-\x08\n-\x1f\x7f]/.test(session) && utf8Length(session) + POSITION_BYTES <= MAX_EVENT_ID_BYTES;
+  return fitsHeader ? `${session}:${epoch}:${seq}` : undefined;
+}
+
+/**
+ * Reads an `id:` value or a `Last-Event-ID` header. `epoch` and `seq` come after the last two colons, because the session may contain colons, too
+ * (AEP-0003 §3.3). Returns `undefined` if it is not a position.
+ *
+ * @example
+ * parseEventId('a:b:c:3:17') // { session: 'a:b:c', epoch: 3, seq: 17 }
+ */
+export function parseEventId(id: string): Position | undefined {
+  return matchedPosition(/^(.+):(\d{1,16}):(\d{1,16})$/s.exec(id));
+}
+
+/**
+ * Reads a `Last-Event-ID` header. Returns `malformed` if it is not a position. The stream is live then, because a browser can neither
+ * correct the header nor recover from an error status (AEP-0003 §3.3).
+ */
+export function readLastEventId(header: string | undefined): Position | 'malformed' | undefined {
+  if (header === undefined || header === '') return undefined;
+  return parseEventId(fromLatin1(header)) ?? 'malformed';
+}
+
+/** Browsers send UTF-8, but Node returns one character per byte. */
+function fromLatin1(header: string): string {
+  if (/[^\0-\u00ff]/.test(header)) return header;
+  return ignoreErrors(() => decodeUtf8(Uint8Array.from(header, (character) => character.charCodeAt(0)))) ?? header;
+}
+
+/**
+ * Returns the comment for a gap marker, without the colon and the space before it (AEP-0003 §3.3). CR, LF and NUL in the session are percent-encoded,
+ * because the comment must stay on one line. So is a `%` that could be read as one of these.
+ *
+ * @example
+ * formatExhausted({ session: 'build 7', epoch: 0, seq: 12 }) // 'replay-exhausted build 7 0:12'
+ */
+export function formatExhausted({ session, epoch, seq }: Position): string {
+  return `replay-exhausted ${session.replace(/[\0\r\n]|%(?=0[0adAD]|25)/g, encodeURIComponent)} ${epoch}:${seq}`;
+}
+
+/** Reads a comment that {@link formatExhausted} wrote. Returns `undefined` for other comments. */
+export function parseExhausted(comment: string): Position | undefined {
+  const position = matchedPosition(/^replay-exhausted (.+) (\d{1,16}):(\d{1,16})$/s.exec(comment));
+  return position && { ...position, session: position.session.replace(/%(?:0[0adAD]|25)/g, decodeURIComponent) };
+}
+
+function matchedPosition(match: RegExpExecArray | null): Position | undefined {
+  const position = { session: match?.[1] ?? '', epoch: Number(match?.[2]), seq: Number(match?.[3]) };
+  return Number.isSafeInteger(position.epoch) && Number.isSafeInteger(position.seq) ? position : undefined;
+}

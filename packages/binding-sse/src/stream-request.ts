@@ -1,0 +1,110 @@
+import { after, bearer, defined, endpointUrl, type FetchLike, parseRetryAfter, resolveLimits, responseObject, systemTimers } from '@aepkit/envelope/internal';
+import type { Closed, MemoryOptions, ReconnectOptions, Refused, ResumeItem, ResumeRequest, SubscribeOptions } from '@aepkit/resume';
+
+/**
+ * Reason for the end of a stream.
+ *
+ * - `ended`: the endpoint ended it. `detail` has its last comment, for example `slow-consumer` or `shutting-down`.
+ * - `cut`: the connection broke.
+ * - `no-answer`: there was no connection, or no response in time.
+ * - `silent`: there was no data for `heartbeatTimeoutMs`.
+ * - `unavailable`: 429 or 5xx.
+ * - `protocol`: the data is not a valid event stream, for example a line that never ends.
+ * - `complete`: a request with `live: false` got its whole replay. The run has ended.
+ * - `no-content`: 204. The endpoint wants no further requests. The run has ended.
+ */
+export type ClosedReason = 'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'complete' | 'no-content';
+
+/** Item of an {@link SseConsumer}. */
+export type SseItem = ResumeItem<ClosedReason>;
+
+/** Default limits of a consumer. */
+const LIMITS = {
+  /** Time without data until the client reconnects, in milliseconds. Default: 45 s, three heartbeats of our endpoints. */
+  heartbeatTimeoutMs: 45_000,
+  /** Time for a response, in milliseconds. Default: 15 s. */
+  connectTimeoutMs: 15_000,
+  /** Maximum size of an SSE message in bytes. Default: 4 MiB. */
+  maxMessageBytes: 4_194_304,
+  /** Maximum length of the URL in characters. Default: 7,500, because nginx accepts 8 KB. */
+  maxUrlChars: 7_500,
+};
+
+/** Options of {@link SseConsumer}. `Infinity` means no limit. */
+export interface SseConsumerOptions extends SubscribeOptions, ReconnectOptions, MemoryOptions, Partial<Readonly<typeof LIMITS>> {
+  /** URL of the stream, for example `http://127.0.0.1:4319/stream`. Its other parameters are kept. */
+  readonly url: string | URL;
+  /** Sent as `Authorization: Bearer`. Never part of the URL, an item or an error. */
+  readonly token?: string;
+  /** Further request headers. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** `false` ends the run after the replay. Requires `from` or saved positions. Default `true`. */
+  readonly live?: boolean;
+  /** Ends the run. */
+  readonly signal?: AbortSignal;
+  /** Default: the global one. */
+  readonly fetch?: FetchLike;
+  /** Returns milliseconds since 1970, for dates in `Retry-After`. Default `Date.now`. */
+  readonly now?: () => number;
+}
+
+/** Fills in the defaults. Throws `RangeError` or `TypeError` for invalid options. */
+export function resolveConsumerOptions(options: SseConsumerOptions): ConsumerSettings {
+  const url = endpointUrl(options.url);
+  for (const name of ['filter', 'capture', 'from', 'live']) {
+    if (url.searchParams.has(name)) throw new TypeError(`url must not contain the parameter ${name}. Use the option instead`);
+  }
+  const given = Object.fromEntries(Object.entries(options.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]));
+  const headers = { ...given, accept: 'text/event-stream', ...bearer(options.token) };
+  return { ...options, ...resolveLimits(options, LIMITS), url: url.href, headers, live: options.live ?? true, timers: options.timers ?? systemTimers };
+}
+
+/** {@link SseConsumerOptions} with defaults. */
+export type ConsumerSettings = SseConsumerOptions & typeof LIMITS & Required<Pick<SseConsumerOptions, 'headers' | 'live' | 'timers'>> & { readonly url: string };
+
+/** Returns the URL that requests a stream from these positions. `filter` is JSON text. */
+export function streamUrl({ url, capture, live }: ConsumerSettings, filter: string | undefined, { resume, positions }: Omit<ResumeRequest, 'unlisted'>): string {
+  const from = { live: undefined, all: 'all', positions: JSON.stringify(positions) }[resume];
+  const parameters = Object.entries(defined({ filter, capture, live: live ? undefined : '0', from }));
+  const query = parameters.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&');
+  return query === '' ? url : `${url}${url.includes('?') ? '&' : '?'}${query}`;
+}
+
+/** The end of an attempt, with the `Retry-After` of the endpoint in milliseconds. */
+export type Ending = Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined };
+
+/** Result of one request. */
+type Answer = { readonly type: 'stream'; readonly body: ReadableStream<Uint8Array> } | Refused | Ending;
+
+/** Sends one request. Never rejects. `abort` ends it, and the stream that it opened. */
+export async function openStream(settings: ConsumerSettings, url: string, abort: AbortController): Promise<Answer> {
+  const { fetch = globalThis.fetch, now = Date.now, headers, timers, connectTimeoutMs } = settings;
+  const cancel = after(timers, connectTimeoutMs, () => abort.abort());
+  try {
+    return await readAnswer(await fetch(url, { headers, cache: 'no-store', signal: abort.signal }), now());
+  } catch (thrown) {
+    // Do not pass on the message, because it can contain the URL with a token.
+    const code = (thrown as { cause?: { code?: unknown } } | undefined)?.cause?.code;
+    return { type: 'closed', reason: 'no-answer', detail: abort.signal.aborted ? 'No answer in time.' : (shorten(code) ?? 'No connection.') };
+  } finally {
+    cancel();
+  }
+}
+
+async function readAnswer(response: Response, now: number): Promise<Answer> {
+  const { status, headers, body } = response;
+  if (status === 204) return { type: 'closed', reason: 'no-content' };
+  if (status === 429 || status === 408 || status === 425 || status >= 500) {
+    return { type: 'closed', reason: 'unavailable', status, retryAfterMs: parseRetryAfter(headers.get('retry-after'), now) };
+  }
+  if (status !== 200) {
+    const { error, detail } = await responseObject(response);
+    return { type: 'refused', status, code: shorten(error) ?? 'refused', detail: shorten(detail) ?? `The endpoint answered ${status}.` };
+  }
+  if (body !== null && /^text\/event-stream\s*(?:;|$)/i.test(headers.get('content-type') ?? '')) return { type: 'stream', body };
+  return { type: 'refused', status, code: 'not-an-event-stream', detail: 'The response is not a text/event-stream.' };
+}
+
+function shorten(value: unknown): string | undefined {
+  return typeof value === 'string' ? value.slice(0, 1_000) : undefined;
+}

@@ -1,0 +1,78 @@
+import { after, type Timers } from '@aepkit/envelope/internal';
+
+/** What is known about the end of a socket. */
+export interface SocketEnd {
+  readonly code?: number | undefined;
+  readonly reason?: unknown;
+  /** HTTP status of a rejected upgrade. */
+  readonly status?: number | undefined;
+  /** Error code of the system, for example `ECONNREFUSED`. */
+  readonly errno?: string | undefined;
+}
+
+/** Calls back at the end of a socket. Messages of errors are not passed on, because they can contain the URL with the token. */
+export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
+  let failure: SocketEnd = {};
+  socket.onerror = (event?: { readonly message?: unknown; readonly error?: { readonly code?: unknown } }) => {
+    const status = /^Unexpected server response: ([1-5]\d\d)$/.exec(String(event?.message))?.[1];
+    failure = { status: status === undefined ? undefined : Number(status), errno: /^[A-Z0-9_]{1,40}$/.exec(String(event?.error?.code))?.[0] };
+  };
+  socket.onclose = ({ code, reason }: SocketEnd) => callback({ ...failure, code, reason });
+}
+
+/** The WebSocket functions that the client needs. Browsers, Node and `ws` have them. */
+export interface WebSocketLike {
+  binaryType: string;
+  /** Number of unsent bytes, if known. */
+  readonly bufferedAmount?: number;
+  onopen: ((event: never) => void) | null;
+  onmessage: ((event: never) => void) | null;
+  onclose: ((event: never) => void) | null;
+  onerror: ((event: never) => void) | null;
+  send(text: string): void;
+  close(code?: number, reason?: string): void;
+  /** Destroys the connection, if supported. */
+  terminate?(): void;
+  /** Stops reading, if supported. Unread data then stays in the network. */
+  pause?(): void;
+  resume?(): void;
+}
+
+/** Third argument of the constructor of `ws`. Others ignore it. */
+export interface WebSocketSettings {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly maxPayload: number;
+  readonly perMessageDeflate: false;
+}
+
+/** A WebSocket constructor. */
+export type WebSocketConstructor = new (url: string, protocols: string[], settings: WebSocketSettings) => WebSocketLike;
+
+/** Closes a socket and ignores its further events. Destroys it after `CLOSE_TIMEOUT_MS`. Resolves when it is closed. */
+export function closeSocket(socket: WebSocketLike, code: number, timers: Timers): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<undefined>();
+  const cancel = after(timers, CLOSE_TIMEOUT_MS, () => {
+    socket.terminate?.();
+    resolve(undefined);
+  });
+  socket.onopen = null;
+  socket.onmessage = null;
+  // Keep an error handler, because `ws` throws errors without one.
+  socket.onerror = () => undefined;
+  socket.onclose = () => {
+    cancel();
+    resolve(undefined);
+  };
+  // A paused socket does not notice its end.
+  socket.resume?.();
+  try {
+    socket.close(code);
+  } catch {
+    // Browsers only allow 1000 and application codes here.
+    socket.close();
+  }
+  return promise;
+}
+
+/** Time for closing a connection, in milliseconds. */
+export const CLOSE_TIMEOUT_MS = 2_000;

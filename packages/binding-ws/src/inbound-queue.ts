@@ -1,0 +1,206 @@
+import { isCommand, type WireEvent } from '@aepkit/envelope';
+import { after, Fifo } from '@aepkit/envelope/internal';
+import { HubError, type Ingress } from '@aepkit/hub';
+
+import type { ResolvedBindingOptions } from './binding-options.js';
+import { type DecodedMessage, decodeMessage } from './decode-message.js';
+import type { Frame, PingFrame } from './frame.js';
+import { errorFrameOf } from './server-frames.js';
+import type { Message, Wire } from './wire.js';
+
+/** Maximum number of Events, and their maximum length in UTF-16 units, in a batch for the hub. */
+const MAX_BATCH_EVENTS = 1_000;
+const MAX_BATCH_LENGTH = 256 * 1024;
+/** Additional memory for a queued message in bytes. */
+const MESSAGE_OVERHEAD_BYTES = 64;
+/** Delay before the next attempt if the hub is overloaded. */
+const OVERLOAD_RETRY_MS = 20;
+
+export type Read = DecodedMessage | { readonly type: 'binary' | 'leaving' };
+
+/** Functions of the connection. They are called in the order of the messages. */
+interface InboundHost {
+  readonly wire: Wire;
+  readonly options: ResolvedBindingOptions;
+  readonly ingress: Ingress;
+  /** Handles a message that is neither an Event nor a ping. */
+  handle(message: Read): void;
+  send(frame: Frame): void;
+  /** No more Events can be stored, so the connection must end and stop this queue. */
+  fail(reason: 'unavailable' | 'internal-error', error: unknown): void;
+  /** Called when {@link InboundQueue.pendingBytes} has decreased. */
+  onProgress(): void;
+}
+
+/** Events for one call of the hub, and the answers to the pings that follow them. */
+interface Batch {
+  readonly events: WireEvent[];
+  readonly pongs: PingFrame[];
+  bytes: number;
+  isSettled?: true;
+}
+
+/**
+ * Handles the messages of a peer strictly in order.
+ *
+ * Consecutive Events of a tick become one batch for the hub; a command is a batch of its own. The next batch does not wait until the
+ * previous one is stored. A `pong` does wait, so it confirms all earlier Events (AEP-0003 §3.5). All other messages wait for earlier pings,
+ * so that answers keep their order.
+ */
+export class InboundQueue {
+  /** Size of queued messages and uncommitted Events in bytes. */
+  pendingBytes = 0;
+  readonly #host: InboundHost;
+  readonly #messages = new Fifo<Message>();
+  /** The next message, already decoded. */
+  #next: Read | undefined;
+  /** Batches from the oldest one that is not stored yet. */
+  readonly #batches: Batch[] = [];
+  /** The last batch, until the hub has accepted it. */
+  #offered: Batch | undefined;
+  #cancelRetry: (() => void) | undefined;
+  #isScheduled = false;
+  #isStopped = false;
+
+  constructor(host: InboundHost) {
+    this.#host = host;
+  }
+
+  /** Adds a message. It is handled at the end of the tick, together with others of the same tick. */
+  push(message: Message): void {
+    if (this.#isStopped) return;
+    this.#messages.push(message);
+    this.pendingBytes += sizeOf(message);
+    this.wake();
+  }
+
+  /** Continues after answers can be sent again. */
+  wake(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    queueMicrotask(() => this.#run());
+  }
+
+  /** Stops handling messages and answering pings, because queued Events may never be stored. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#batches.length = 0;
+    while (this.#messages.length > 0) this.#take();
+    this.#cancelRetry?.();
+  }
+
+  #run(): void {
+    this.#isScheduled = false;
+    // Combine all answers of this tick into one write.
+    this.#host.wire.cork();
+    try {
+      while (!this.#isStopped && this.#offered === undefined && this.#step());
+    } catch (error) {
+      this.#host.fail('internal-error', error);
+    }
+    this.#host.wire.uncork();
+    this.#host.onProgress();
+  }
+
+  /** Handles a batch of Events or another message. Returns false if nothing more can be done now. */
+  #step(): boolean {
+    const next = this.#peek();
+    if (next === undefined || this.#mustWait(next)) return false;
+    this.#next = undefined;
+    if (next.type === 'event') this.#ingest(next.wire);
+    else if (next.type === 'frame' && next.frame.type === 'ping') this.#answerPing({ type: 'pong', t: next.frame.t });
+    else this.#host.handle(next);
+    return true;
+  }
+
+  /** A message that gets an answer waits while too many bytes are unsent, and for earlier pongs. */
+  #mustWait(next: Read): boolean {
+    if (next.type === 'leaving' || (next.type === 'event' && !isCommand(next.wire.event.type))) return false;
+    if (this.#host.wire.buffered >= this.#host.options.maxBufferedBytes) return true;
+    const isPing = next.type === 'frame' && next.frame.type === 'ping';
+    return !isPing && this.#batches.some(({ pongs }) => pongs.length > 0);
+  }
+
+  #take(): Message | undefined {
+    const message = this.#messages.shift();
+    if (message !== undefined) this.pendingBytes -= sizeOf(message);
+    return message;
+  }
+
+  #peek(): Read | undefined {
+    const message = this.#next === undefined ? this.#take() : undefined;
+    if (message !== undefined) this.#next = typeof message === 'string' ? { type: message } : decodeMessage(message, this.#host.options);
+    return this.#next;
+  }
+
+  #answerPing(pong: PingFrame): void {
+    const last = this.#batches.at(-1);
+    if (last === undefined) this.#host.send(pong);
+    else last.pongs.push(pong);
+  }
+
+  #ingest(first: WireEvent): void {
+    const batch: Batch = { events: [first], bytes: first.json.length, pongs: [] };
+    const maxEvents = isCommand(first.event.type) ? 1 : MAX_BATCH_EVENTS;
+    while (batch.events.length < maxEvents && batch.bytes < MAX_BATCH_LENGTH) {
+      const next = this.#peek();
+      if (next?.type !== 'event' || isCommand(next.wire.event.type)) break;
+      this.#next = undefined;
+      batch.events.push(next.wire);
+      batch.bytes += next.wire.json.length;
+    }
+    this.#batches.push(batch);
+    this.pendingBytes += batch.bytes;
+    void this.#offer(batch, this.#host.options.now());
+  }
+
+  /**
+   * Passes a batch to the hub. The next one must wait until the hub has accepted this one. Otherwise, it could overtake a batch that the
+   * hub rejected because it was overloaded. The hub accepts or rejects during the call, but a wrapper around it may do so later.
+   */
+  async #offer(batch: Batch, since: number): Promise<void> {
+    const { options, ingress } = this.#host;
+    this.#offered = batch;
+    try {
+      await options.hub.ingest(batch.events, { ...ingress, accepted: () => this.#continueAfter(batch) });
+      this.#settle(batch);
+    } catch (error) {
+      if (!this.#isStopped) this.#handleRejection(batch, since, error);
+    }
+  }
+
+  #handleRejection(batch: Batch, since: number, error: unknown): void {
+    const { timers, now, overloadTimeoutMs } = this.#host.options;
+    if (!(error instanceof HubError)) {
+      this.#host.fail('internal-error', error);
+    } else if (error.code === 'overloaded' && now() - since < overloadTimeoutMs) {
+      this.#cancelRetry = after(timers, OVERLOAD_RETRY_MS, () => void this.#offer(batch, since));
+    } else if (error.code === 'overloaded' || error.code === 'unavailable') {
+      this.#host.fail('unavailable', error);
+    } else if (error.code === 'closing') {
+      // The hub also ends the connection. No pong may confirm these Events.
+      this.stop();
+    } else {
+      for (const { event } of batch.events) this.#host.send({ type: 'error', ...errorFrameOf(error), cause: event.id });
+      this.#settle(batch);
+    }
+  }
+
+  #settle(batch: Batch): void {
+    batch.isSettled = true;
+    this.pendingBytes -= batch.bytes;
+    while (this.#batches[0]?.isSettled) {
+      for (const pong of this.#batches.shift()?.pongs ?? []) this.#host.send(pong);
+    }
+    this.#continueAfter(batch);
+  }
+
+  #continueAfter(batch: Batch): void {
+    if (this.#offered === batch) this.#offered = undefined;
+    this.wake();
+  }
+}
+
+function sizeOf(message: Message): number {
+  return MESSAGE_OVERHEAD_BYTES + (typeof message === 'string' ? 0 : message.length);
+}

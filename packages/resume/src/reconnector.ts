@@ -1,0 +1,58 @@
+import { after, backoffMs, resolveLimits, systemTimers, type Timers } from '@aepkit/envelope/internal';
+
+/** Default delays of a {@link Reconnector}. */
+const BACKOFF = {
+  /** Maximum delay before the second attempt, in milliseconds. It doubles each time. Default: 500 ms. */
+  minBackoffMs: 500,
+  /** Maximum delay before an attempt, in milliseconds. Default: 30 s. */
+  maxBackoffMs: 30_000,
+};
+
+/** Longest `Retry-After` that a client obeys. */
+const MAX_RETRY_AFTER_MS = 300_000;
+
+/** Options of a {@link Reconnector}. */
+export interface ReconnectOptions extends Partial<Readonly<typeof BACKOFF>> {
+  /** Returns a number from 0 up to but not including 1. Default: `Math.random`. */
+  readonly random?: () => number;
+  /** Default: the global timers. */
+  readonly timers?: Timers;
+}
+
+/** Connects again after each break. The delay doubles until a connection was useful. */
+export class Reconnector {
+  /** Shortest delay that the endpoint has asked for, in milliseconds. */
+  retryMs = 0;
+  readonly #options: Required<ReconnectOptions>;
+  readonly #connect: () => void;
+  #failures = 0;
+  #cancel: (() => void) | undefined;
+
+  /** Throws `RangeError` for invalid options. */
+  constructor({ random = Math.random, timers = systemTimers, ...delays }: ReconnectOptions, connect: () => void) {
+    this.#options = { ...resolveLimits(delays, BACKOFF), random, timers };
+    this.#connect = connect;
+    if (this.#options.minBackoffMs > this.#options.maxBackoffMs) throw new RangeError('minBackoffMs must not exceed maxBackoffMs');
+  }
+
+  /** Call this if a connection was useful. The next delay is then short again. */
+  reset(): void {
+    this.#failures = 0;
+  }
+
+  /** Plans the next attempt, and returns its delay in milliseconds. `retryAfterMs` is the `Retry-After` of the endpoint. */
+  schedule(retryAfterMs?: number): number {
+    const { minBackoffMs, maxBackoffMs: maxMs, random, timers } = this.#options;
+    const minMs = Math.min(maxMs, Math.max(minBackoffMs, this.retryMs));
+    // Add a random delay. Otherwise all rejected clients would return at the same time.
+    const requestedMs = retryAfterMs === undefined ? 0 : Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + Math.round(minMs * random());
+    const delayMs = Math.max(requestedMs, backoffMs(this.#failures++, { minMs, maxMs, random }));
+    this.#cancel = after(timers, delayMs, this.#connect);
+    return delayMs;
+  }
+
+  /** Cancels the planned attempt. */
+  cancel(): void {
+    this.#cancel?.();
+  }
+}

@@ -1,0 +1,246 @@
+import type { Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
+import { Fifo, Wakeup } from '@aepkit/envelope/internal';
+
+import { eventItem, exhaustedItems, type ResumeItem } from './items.js';
+import { Memory, type MemoryOptions, type SavedPosition } from './memory.js';
+import { type PositionSaver, positionSaver, type PositionStore, ProcessedPositions } from './positions.js';
+import { type ResumeOptions, resumePlan, type ResumeRequest, sessionFilter } from './resume-plan.js';
+
+/** Additional memory for a queued item in bytes. */
+const ITEM_OVERHEAD_BYTES = 512;
+
+/** Options of a subscription, for all transports. */
+export interface SubscribeOptions {
+  /** An attr-match filter. A string must be JSON and is sent unchanged. Default: all Events. */
+  readonly filter?: JsonObject | string;
+  /** Only receive Events of these sessions. The `filter` must then have no `session`. */
+  readonly sessions?: readonly string[];
+  /** Where to start without saved positions: with all stored Events, or after certain positions. Default: only new Events. */
+  readonly from?: 'all' | readonly Position[];
+  /** Maximum capture level of received Events. Default: as stored. */
+  readonly capture?: Capture;
+  /**
+   * How to resume if the filter does not name the sessions. `all` requests all stored Events and drops known ones. This misses nothing, but
+   * after a live start also delivers older Events of new sessions. `positions` only requests known sessions, and reports a `gap`. Default: `all`.
+   */
+  readonly resume?: 'all' | 'positions';
+  /** Also deliver Events that their emitter has sent again, but not those that a replay repeats. A relay needs this (AEP-0003 §5). Default: `false`. */
+  readonly redeliveries?: boolean;
+  /** Stores positions, to resume after a restart. Default: none. */
+  readonly positions?: PositionStore;
+}
+
+/** Counters of a client. */
+export interface SubscriptionStats {
+  /** Received Events without duplicates. Includes replacements. */
+  events: number;
+  /** Dropped duplicates, and Events from before a live start. */
+  duplicates: number;
+  /** Events that were received again with more content. */
+  replaced: number;
+  /** Unreadable messages. */
+  invalid: number;
+  /** Connections that were opened. */
+  opened: number;
+}
+
+type Options = SubscribeOptions & MemoryOptions & Pick<ResumeOptions, 'live'>;
+
+/**
+ * A subscription that continues where it was after each break, or reports what is missing. A subclass adds the transport.
+ *
+ * Iterate over it once. An item counts as processed when you ask for the next one. Only then its position is saved. Leaving the loop ends the
+ * subscription. A reconnect continues after the last received Event, because unread items stay in the queue.
+ */
+export abstract class Subscription<Reason extends string> implements AsyncIterable<ResumeItem<Reason>> {
+  protected readonly counts: SubscriptionStats;
+  /** JSON text of the filter. */
+  protected readonly filter: string | undefined;
+  /** Size of unread items in bytes. */
+  protected queuedBytes = 0;
+  readonly #options: Options;
+  readonly #sessions: ReadonlySet<string> | undefined;
+  readonly #memory: Memory;
+  readonly #processed: ProcessedPositions;
+  readonly #saver: PositionSaver | undefined;
+  readonly #arrival = new Wakeup();
+  readonly #stop = new AbortController();
+  #items = new Fifo<ResumeItem<Reason>>();
+  #failure: { readonly error: unknown } | undefined;
+  /** The current request, then its alternatives. */
+  #requests: ResumeRequest[] = [];
+  /** The only sessions to request, if the subscription wants just a replay after positions. */
+  #replayed: ReadonlySet<string> | undefined;
+  #isResuming = false;
+  #isAllRejected = false;
+  #isAllSupported = true;
+  #isBeingRead = false;
+
+  /** Throws `RangeError` or `TypeError` for invalid options. Several subscriptions can share their `counts`. */
+  constructor(options: Options, counts: SubscriptionStats = { events: 0, duplicates: 0, replaced: 0, invalid: 0, opened: 0 }) {
+    ({ filter: this.filter, sessions: this.#sessions } = sessionFilter(options));
+    this.counts = counts;
+    this.#options = options;
+    this.#memory = new Memory(options);
+    this.#processed = new ProcessedPositions(options);
+    this.#saver = options.positions && positionSaver(options.positions, () => this.#processed.takeChanged(), (message, cause) => this.createError('store-failed', message, cause));
+  }
+
+  /** Returns the position of the last processed Event for each session and source. */
+  positions(): SavedPosition[] {
+    return this.#processed.list();
+  }
+
+  /** Calls a handler for each item and waits for it. If it throws, the subscription ends with this error. */
+  async run(handler: (item: ResumeItem<Reason>) => void | Promise<void>): Promise<void> {
+    for await (const item of this) await handler(item);
+  }
+
+  /** Ends the subscription and drops unread items. The loop finishes without an error. */
+  close(): void {
+    this.#items = new Fifo();
+    this.end();
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<ResumeItem<Reason>, void, undefined> {
+    if (this.#isBeingRead) throw this.createError('already-running', 'The subscription can be read only once. Create a new one.');
+    this.#isBeingRead = true;
+    try {
+      while (this.#items.length > 0 || !this.ended.aborted) {
+        const item = this.#items.shift();
+        if (item === undefined) {
+          const arrival = this.#arrival.wait();
+          this.onIdle?.();
+          await arrival;
+          continue;
+        }
+        this.queuedBytes -= sizeOf(item);
+        this.onQueueChange?.();
+        yield item;
+        if (item.type !== 'event') continue;
+        this.#processed.processed(item.event);
+        this.#saver?.changed();
+      }
+      if (this.#failure !== undefined) throw this.#failure.error;
+    } finally {
+      this.close();
+      await this.#saver?.flush();
+    }
+  }
+
+  /** Opens the first connection. */
+  protected abstract connect(): void;
+  /** Returns how many of these positions fit into one request. */
+  protected abstract fit(positions: readonly Position[]): number;
+  /** Creates an error that the iteration throws. */
+  protected abstract createError(code: 'already-running' | 'store-failed', message: string, cause?: unknown): Error;
+  /** Called when the reader has processed all items and waits for more. */
+  protected onIdle?(): void;
+  /** Called when `queuedBytes` has changed. */
+  protected onQueueChange?(): void;
+
+  /** Aborts at the end of the subscription. The subclass then closes its connection. */
+  protected get ended(): AbortSignal {
+    return this.#stop.signal;
+  }
+
+  /** Loads the saved positions, if there is a store, and connects. */
+  protected start(): void {
+    if (this.#saver === undefined) this.#startAt([]);
+    else this.#saver.load().then((saved) => this.#startAt(saved), (error: unknown) => this.end({ error }));
+  }
+
+  /** Returns the best request for a new connection. */
+  protected firstRequest(): ResumeRequest | undefined {
+    const { from, resume: prefer = 'all', live = true } = this.#options;
+    this.#isAllRejected = false;
+    this.#requests = resumePlan({
+      from,
+      prefer,
+      live,
+      resuming: this.#isResuming,
+      positions: this.#memory.resumePositions(),
+      sessions: this.#sessions ?? this.#replayed,
+      // If the filter does not name the replayed sessions, `all` would also return others.
+      all: this.#isAllSupported && (this.#replayed === undefined || this.#sessions !== undefined),
+      fit: (positions) => this.fit(positions),
+    });
+    return this.#beginRequest();
+  }
+
+  /** Returns an alternative for a request that the endpoint has rejected as malformed or too long. */
+  protected nextRequest(): ResumeRequest | undefined {
+    if (this.#requests.shift()?.resume === 'all') this.#isAllRejected = true;
+    return this.#beginRequest();
+  }
+
+  /** Call this when the endpoint has accepted a request. */
+  protected accept({ resume, unlisted }: ResumeRequest): void {
+    // Only now is it clear that `all` was the problem, and not the filter.
+    if (this.#isAllRejected) this.#isAllSupported = false;
+    this.#isResuming = true;
+    this.push({ type: 'open', resume });
+    if (unlisted) this.push({ type: 'gap', reason: 'not-listed' });
+  }
+
+  /** Queues an Event, unless it is a duplicate. Returns whether it was new. */
+  protected receive(event: WireEvent): boolean {
+    const { verdict, missing } = this.#memory.judge(event);
+    const isNew = verdict === 'new' || verdict === 'replaces';
+    this.counts[isNew ? 'events' : 'duplicates'] += 1;
+    if (verdict === 'replaces') this.counts.replaced += 1;
+    if (isNew) this.#memory.taken(event);
+    if (missing !== undefined) this.push({ type: 'gap', reason: 'not-held', ...missing });
+    if (isNew || (verdict === 'redelivered' && this.#options.redeliveries === true)) this.push(eventItem(event, verdict));
+    return isNew;
+  }
+
+  /** Queues the items for a gap marker of the endpoint (AEP-0003 §5). */
+  protected receiveGapMarker(earliest: Position): void {
+    for (const item of exhaustedItems(earliest, this.#requests[0]?.positions ?? [])) this.push(item);
+  }
+
+  /** Queues an item. After `refused`, the subscription ends. */
+  protected push(item: ResumeItem<Reason>): void {
+    if (this.ended.aborted) return;
+    if (item.type === 'invalid') this.counts.invalid += 1;
+    this.#items.push(item);
+    this.queuedBytes += sizeOf(item);
+    this.#arrival.wake();
+    if (item.type === 'refused') this.end();
+    else this.onQueueChange?.();
+  }
+
+  /** Ends the subscription. The reader still gets the queued items, and then the error, if there is one. */
+  protected end(failure?: { readonly error: unknown }): void {
+    this.#failure ??= failure;
+    this.#stop.abort();
+    this.#arrival.wake();
+  }
+
+  #startAt(saved: readonly SavedPosition[]): void {
+    const { from, live } = this.#options;
+    this.#processed.restore(saved);
+    this.#memory.restore(saved);
+    this.#isResuming = saved.length > 0;
+    if (!this.#isResuming && from !== 'all') {
+      this.#memory.startAfter(from ?? []);
+      if (live === false && from !== undefined) this.#replayed = new Set(from.map(({ session }) => session));
+    }
+    if (!this.ended.aborted) this.connect();
+  }
+
+  #beginRequest(): ResumeRequest | undefined {
+    const [request] = this.#requests;
+    // Events can arrive before the answer to the request.
+    if (request !== undefined) this.#memory.connected(request.resume, request.positions);
+    return request;
+  }
+}
+
+/** Each item counts with the length of the text that the endpoint has chosen. */
+function sizeOf(item: ResumeItem): number {
+  if (item.type === 'event') return ITEM_OVERHEAD_BYTES + item.event.json.length;
+  if (item.type === 'invalid') return ITEM_OVERHEAD_BYTES + item.detail.length;
+  return ITEM_OVERHEAD_BYTES + ('session' in item ? item.session.length : 0);
+}
