@@ -1,10 +1,7 @@
-import { parseJson, type JsonObject, type JsonValue } from '@aepkit/envelope';
-import { resolveLimits, responseText, systemTimers, type Timers } from '@aepkit/envelope/internal';
+import { type JsonObject, type JsonValue, parseJson } from '@aepkit/envelope';
+import { bearer, defined, endpointUrl, type FetchLike, isObject, resolveLimits, responseText, systemTimers, type Timers, withDeadline } from '@aepkit/envelope/internal';
 
-import { deadline } from './deadline.js';
-import type { FetchLike } from './emitter-options.js';
 import { DiscoverError } from './errors.js';
-import { bearer, httpTarget } from './http-target.js';
 
 /** Default limits of {@link discover}. */
 const LIMITS = {
@@ -58,28 +55,25 @@ export interface DiscoverOptions extends Partial<Readonly<typeof LIMITS>> {
  * ```
  */
 export async function discover(url: string | URL, options: DiscoverOptions = {}): Promise<Discovery> {
-  const target = httpTarget(url);
-  const headers = { accept: 'application/json', ...bearer(options.token) };
-  const fetch: FetchLike = options.fetch ?? ((input, init) => globalThis.fetch(input, init));
+  const { fetch = globalThis.fetch, timers = systemTimers, token, signal } = options;
   const { timeoutMs, maxBytes } = resolveLimits(options, LIMITS);
-  const until = deadline(options.signal, timeoutMs, options.timers ?? systemTimers);
-  try {
-    const response = await fetch(target, { method: 'GET', headers, signal: until.signal, credentials: 'omit' });
-    if (response.status !== 200) {
+  const target = endpointUrl(url).href;
+  const headers = { accept: 'application/json', ...bearer(token) };
+  return withDeadline(timers, timeoutMs, signal, async (deadline) => {
+    const response = await fetch(target, { method: 'GET', headers, signal: deadline, credentials: 'omit' });
+    const { status } = response;
+    if (status !== 200) {
       await response.body?.cancel();
-      const code = response.status === 401 || response.status === 403 ? 'unauthorized' : 'not-found';
-      throw new DiscoverError(code, `the endpoint answered ${String(response.status)}`, { status: response.status });
+      throw new DiscoverError(status === 401 || status === 403 ? 'unauthorized' : 'not-found', `the endpoint answered ${status}`, { status });
     }
     const text = await responseText(response, maxBytes);
     if (text === undefined) throw invalid('is too large');
-    return readDocument(text, response.url === '' ? target : response.url);
-  } catch (cause) {
+    return readDocument(text, response.url || target);
+  }).catch((cause: unknown) => {
     if (cause instanceof DiscoverError) throw cause;
-    if (options.signal?.aborted === true) throw new DiscoverError('aborted', 'the caller aborted the request', { cause: options.signal.reason });
+    if (signal?.aborted === true) throw new DiscoverError('aborted', 'the caller aborted the request', { cause: signal.reason });
     throw new DiscoverError('network', 'the endpoint did not answer', { cause });
-  } finally {
-    until.close();
-  }
+  });
 }
 
 function readDocument(text: string, url: string): Discovery {
@@ -94,19 +88,8 @@ function readDocument(text: string, url: string): Discovery {
   if (capabilities !== undefined && !isObject(capabilities)) throw invalid('needs an object as capabilities');
   const events = resolve(endpoints, 'events', url);
   const stream = resolve(endpoints, 'stream', url);
-  const socket = resolve(endpoints, 'socket', url);
-  return {
-    url,
-    versions: aep,
-    endpoints: {
-      ...(events === undefined ? {} : { events }),
-      ...(stream === undefined ? {} : { stream }),
-      ...(socket === undefined ? {} : { socket: socket.replace(/^http/, 'ws') }),
-    },
-    ...(role === undefined ? {} : { role }),
-    ...(capabilities === undefined ? {} : { capabilities }),
-    document,
-  };
+  const socket = resolve(endpoints, 'socket', url)?.replace(/^http/, 'ws');
+  return defined({ url, versions: aep, endpoints: defined({ events, stream, socket }), role, capabilities, document });
 }
 
 function readJson(text: string): JsonValue {
@@ -127,10 +110,6 @@ function resolve(endpoints: JsonObject, name: 'events' | 'stream' | 'socket', ur
   return href;
 }
 
-function isObject(value: JsonValue | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function invalid(says: string, cause?: unknown): DiscoverError {
-  return new DiscoverError('invalid-document', `the discovery document ${says}`, { status: 200, ...(cause === undefined ? {} : { cause }) });
+function invalid(problem: string, cause?: unknown): DiscoverError {
+  return new DiscoverError('invalid-document', `the discovery document ${problem}`, { status: 200, cause });
 }

@@ -1,3 +1,5 @@
+import { defined } from '@aepkit/envelope/internal';
+
 /**
  * Code of an {@link HttpEmitError}. Only `network`, `unavailable` and `overloaded` were tried several times.
  *
@@ -31,17 +33,7 @@ export type HttpEmitErrorCode =
   | 'queue-full';
 
 /** Details of an {@link HttpEmitError}. */
-export interface HttpEmitErrorDetails {
-  readonly status?: number;
-  readonly reason?: string;
-  readonly detail?: string;
-  readonly index?: number;
-  readonly versions?: readonly string[];
-  readonly retryAfterMs?: number;
-  readonly accepted?: number;
-  readonly attempts?: number;
-  readonly cause?: unknown;
-}
+export type HttpEmitErrorDetails = Partial<Omit<HttpEmitError, 'name' | 'code' | 'message' | 'stack'>>;
 
 /** Thrown by {@link HttpEmitter.send}. Never contains a token. */
 export class HttpEmitError extends Error {
@@ -60,21 +52,14 @@ export class HttpEmitError extends Error {
   /** Delay that the endpoint asked for, in milliseconds. */
   readonly retryAfterMs: number | undefined;
   /** Number of Events of the call that were accepted before the error, always the first ones. */
-  readonly accepted: number;
+  readonly accepted: number = 0;
   /** Number of requests for the failed batch. */
-  readonly attempts: number;
+  readonly attempts: number = 0;
 
-  constructor(code: HttpEmitErrorCode, message: string, details: HttpEmitErrorDetails = {}) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause });
+  constructor(code: HttpEmitErrorCode, message: string, { cause, ...details }: HttpEmitErrorDetails = {}) {
+    super(message, defined({ cause }));
     this.code = code;
-    this.status = details.status;
-    this.reason = details.reason;
-    this.detail = details.detail;
-    this.index = details.index;
-    this.versions = details.versions;
-    this.retryAfterMs = details.retryAfterMs;
-    this.accepted = details.accepted ?? 0;
-    this.attempts = details.attempts ?? 0;
+    Object.assign(this, details);
   }
 }
 

@@ -1,17 +1,65 @@
+import { setImmediate as yieldTick } from 'node:timers/promises';
+
+import type { Access } from '@aepkit/access';
 import { isSupportedVersion } from '@aepkit/envelope';
-import { RouteError } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors, resolveLimits, RouteError } from '@aepkit/envelope/internal';
+import { type Hub, HubError } from '@aepkit/hub';
 import { Hono } from 'hono';
 
-import { answerEarly, renderError } from './answer.js';
-import { viewReader } from './body-reader.js';
-import { bodyShape } from './content-type.js';
-import { corsHeaders, preflightHeaders } from './cors.js';
-import { discoveryDocument } from './discovery-document.js';
-import type { BudgetShare } from './byte-budget.js';
-import { resolveOptions, type HttpBindingOptions } from './options.js';
-import { readEvents } from './read-events.js';
-import { type HttpRefusal, rejectionOf } from './rejections.js';
-import { requestView, type RequestView } from './request-view.js';
+import { type BodyReaderOptions, resolveBodyOptions, viewReader, type WithBody } from './read-body.js';
+import { type EventBounds, readEvents } from './read-events.js';
+import { errorResponse, type HttpRejection, rejectionOf } from './rejections.js';
+import { bodyShape, corsHeaders, preflightHeaders, requestView, type RequestView } from './request.js';
+
+/** Default limits of Events. */
+const EVENT_LIMITS = {
+  /** Maximum size of an Event in bytes. Default: 1 MiB. */
+  maxEventBytes: 1_048_576,
+  /** Maximum number of Events in one request. As many blank lines are skipped. Default: 10,000. */
+  maxLines: 10_000,
+};
+
+/**
+ * URL references of the routes in the discovery document (AEP-0003 §3.4). Each has to start with `/` or be a full URL, because the document
+ * has two URLs that a client may use to resolve them.
+ */
+export interface HttpEndpoints {
+  /** Default `/events`. With a path prefix: `/prefix/events`. */
+  readonly events?: string;
+  /** Default: not in the document. */
+  readonly stream?: string;
+  /** Default: not in the document. */
+  readonly socket?: string;
+}
+
+/** Options of {@link httpBinding}. `Infinity` means no limit. */
+export interface HttpBindingOptions extends BodyReaderOptions, Partial<Readonly<typeof EVENT_LIMITS>> {
+  /** Receives the Events, and describes the endpoint for the discovery document. */
+  readonly hub: Pick<Hub, 'ingest' | 'info'>;
+  /** Decides who may emit, whether discovery is public, and which origins get CORS headers. */
+  readonly access: Pick<Access, 'admit' | 'checkOrigin' | 'checkDiscovery' | 'crossOrigin'>;
+  /** Other routes of the endpoint, for the discovery document. */
+  readonly endpoints?: HttpEndpoints;
+  /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
+  readonly onRefusal?: (refusal: HttpRejection) => void;
+}
+
+/** Fills in the defaults. Throws RangeError for an invalid number and TypeError for other invalid options. */
+export function resolveOptions(options: HttpBindingOptions): Required<HttpBindingOptions> {
+  const limits = resolveLimits(options, EVENT_LIMITS);
+  const { hub, access, endpoints = {}, onRefusal = () => undefined } = options;
+  return { ...limits, ...resolveBodyOptions(options, limits.maxEventBytes), hub, access, endpoints: resolveEndpoints(endpoints), onRefusal };
+}
+
+function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints): HttpEndpoints {
+  for (const [name, reference] of Object.entries({ events, stream, socket })) {
+    if (reference === undefined) continue;
+    const isPath = reference.startsWith('/') && !reference.startsWith('//');
+    const isUrl = URL.canParse(reference) && /^(?:https?|wss?):$/.test(new URL(reference).protocol);
+    if (!isPath && !isUrl) throw new TypeError(`endpoints.${name} must start with "/" or be a full http, https, ws or wss URL`);
+  }
+  return defined({ events, stream, socket });
+}
 
 /**
  * Creates the routes of the HTTP POST binding (AEP-0003 §3.2, §3.4): `POST /events`, `GET /events` and `GET /.well-known/aep`. Mount them with
@@ -26,116 +74,64 @@ import { requestView, type RequestView } from './request-view.js';
  * ```
  */
 export function httpBinding(options: HttpBindingOptions): Hono {
-  const settings = resolveOptions(options);
-  const { hub, access } = settings;
-  const bodies = viewReader(settings);
-  const eventBounds = { maxEventBytes: settings.maxEventBytes, maxLines: settings.maxLines, yieldTick };
+  const resolved = resolveOptions(options);
+  const settings = { ...resolved, yieldTick, withBody: viewReader(resolved) };
+  // Use one handler per path, because Hono then does not create a chain.
+  const app = new Hono();
+  app.all('/events', (c) => answer(requestView(c), 'events', settings));
+  app.all('/.well-known/aep', (c) => answer(requestView(c), 'discovery', settings));
+  return app;
+}
 
-  const reject = (request: RequestView, route: HttpRefusal['route'], thrown: unknown): Response | Promise<Response> => {
+type Settings = Required<HttpBindingOptions> & EventBounds & { readonly withBody: WithBody };
+
+async function answer(request: RequestView, route: HttpRejection['route'], settings: Settings): Promise<Response> {
+  const { hub, access, endpoints, onRefusal, timers } = settings;
+  const { method, info } = request;
+  const origin = request.header('origin') === undefined ? undefined : access.crossOrigin(info);
+  const cors = corsHeaders(origin);
+  try {
+    if (method === 'POST' && route === 'events') {
+      const accepted = await ingest(request, settings);
+      return new Response(`{"accepted":${accepted}}`, { status: 202, headers: { 'content-type': 'application/json', ...cors } });
+    }
+    if (method === 'GET' || method === 'HEAD') {
+      access.checkDiscovery(info);
+      const { versions: aep, role, capabilities } = hub.info();
+      return new Response(JSON.stringify({ aep, role, endpoints, capabilities }), { headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...cors } });
+    }
+    access.checkOrigin(info);
+    if (method === 'OPTIONS' && origin !== undefined) return new Response(null, { status: 204, headers: preflightHeaders(origin) });
+    const allow = route === 'events' ? 'GET, HEAD, POST' : 'GET, HEAD';
+    throw new RouteError(405, 'method-not-allowed', `the methods here are ${allow}`, { allow });
+  } catch (thrown) {
     const error = rejectionOf(thrown);
-    try {
-      settings.onRefusal({ route, ...error.describe(thrown) });
-    } catch {
-      // An error in a counter must not change the response.
-    }
-    const { text, headers } = renderError(error);
-    Object.assign(headers, originHeaders(request));
-    if (request.incoming !== undefined && mayHaveBody(request)) return answerEarly(request.incoming, error.status, text, headers, settings.timers);
-    return new Response(text, { status: error.status, headers });
-  };
+    ignoreErrors(() => onRefusal({ route: method === 'GET' || method === 'HEAD' ? 'discovery' : route, ...error.describe(thrown) }));
+    return errorResponse(request, error, cors, timers);
+  }
+}
 
-  const originHeaders = ({ info, header }: RequestView): Record<string, string> | undefined =>
-    header('origin') === undefined ? undefined : corsHeaders(access.crossOrigin(info));
-
-  const discover = (request: RequestView): Response | Promise<Response> => {
-    try {
-      access.checkDiscovery(request.info);
-      const text = JSON.stringify(discoveryDocument(hub.info(), settings.endpoints));
-      return new Response(text, {
-        status: 200,
-        headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...originHeaders(request) },
-      });
-    } catch (error) {
-      return reject(request, 'discovery', error);
-    }
-  };
-
-  const emit = async (request: RequestView): Promise<Response> => {
-    const share = bodies.open();
-    let accepted: number;
-    try {
-      accepted = await take(request, share);
-    } catch (error) {
-      share.close();
-      return reject(request, 'events', error);
-    }
-    share.close();
-    return new Response(`{"accepted":${String(accepted)}}`, { status: 202, headers: { 'content-type': 'application/json', ...originHeaders(request) } });
-  };
-
-  const take = async (request: RequestView, share: BudgetShare): Promise<number> => {
-    const { header } = request;
-    const principal = access.admit(request.info, 'emit', { queryToken: false });
-    const version = header('aep-version');
-    if (!isSupportedVersion(version)) throw unsupportedVersion(version, hub.info().versions);
-    const shape = bodyShape(header('content-type'));
-    const maxBytes = shape === 'single' ? Math.min(settings.maxEventBytes, settings.maxBodyBytes) : settings.maxBodyBytes;
-    const body = await bodies.read(request, { maxBytes, maxLineBytes: settings.maxEventBytes }, share);
-    const found = readEvents(body, shape, eventBounds);
-    const { events, lines } = found instanceof Promise ? await found : found;
+/** Checks a POST and passes its Events to the hub. Resolves with their number after the commit. */
+function ingest(request: RequestView, settings: Settings): Promise<number> {
+  const { hub, access, maxEventBytes, maxBodyBytes, withBody } = settings;
+  const principal = access.admit(request.info, 'emit', { queryToken: false });
+  const version = request.header('aep-version');
+  if (!isSupportedVersion(version)) throw unsupportedVersion(version, hub.info().versions);
+  const shape = bodyShape(request.header('content-type'));
+  return withBody(request, shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes, async (body) => {
+    const { events, lines } = await readEvents(body, shape, settings);
     try {
       await hub.ingest(events, { principal, via: 'post' });
+      return events.length;
     } catch (error) {
-      const index = indexOf(error);
+      const index = error instanceof HubError ? error.index : undefined;
       throw index === undefined ? error : rejectionOf(error, { index, line: lines[index] ?? 1 });
     }
-    return events.length;
-  };
-
-  /** Answers all other methods. `OPTIONS` is allowed only for the preflight of an allowed origin. */
-  const otherMethod = (request: RequestView, route: HttpRefusal['route'], allow: string): Response | Promise<Response> => {
-    try {
-      access.checkOrigin(request.info);
-      const origin = request.method === 'OPTIONS' ? access.crossOrigin(request.info) : undefined;
-      if (origin !== undefined) return new Response(null, { status: 204, headers: preflightHeaders(origin) });
-      throw new RouteError(405, 'method-not-allowed', `the methods here are ${allow}`, { allow });
-    } catch (error) {
-      return reject(request, route, error);
-    }
-  };
-
-  const app = new Hono();
-  // Use one handler per path, because Hono then does not create a chain.
-  app.all('/events', (c) => {
-    const request = requestView(c);
-    if (request.method === 'POST') return emit(request);
-    if (request.method === 'GET' || request.method === 'HEAD') return discover(request);
-    return otherMethod(request, 'events', 'GET, HEAD, POST');
   });
-  app.all('/.well-known/aep', (c) => {
-    const request = requestView(c);
-    if (request.method === 'GET' || request.method === 'HEAD') return discover(request);
-    return otherMethod(request, 'discovery', 'GET, HEAD');
-  });
-  return app;
 }
 
 function unsupportedVersion(given: string | undefined, versions: readonly string[]): RouteError {
   // Leave out the Upgrade header (O-11). HTTP/2 forbids it, and a client behind a proxy would lose the response.
   const detail = given === undefined ? 'the header AEP-Version is missing' : 'AEP-Version is not a supported version';
   return new RouteError(426, 'unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, {}, { versions });
-}
-
-function indexOf(error: unknown): number | undefined {
-  return typeof error === 'object' && error !== null && 'index' in error && typeof error.index === 'number' ? error.index : undefined;
-}
-
-function mayHaveBody({ header }: RequestView): boolean {
-  return header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
-}
-
-function yieldTick(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
 }

@@ -1,10 +1,75 @@
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { backoffMs, delay } from '@aepkit/envelope/internal';
+import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import {
+  backoffMs,
+  bearer,
+  defined,
+  delay,
+  endpointUrl,
+  type FetchLike,
+  ignoreErrors,
+  isWireEvent,
+  parseRetryAfter,
+  resolveLimits,
+  responseObject,
+  systemTimers,
+  type Timers,
+  utf8Length,
+  withDeadline,
+  within,
+} from '@aepkit/envelope/internal';
 
-import { resolveEmitterOptions, type EmitterSettings, type HttpEmitterOptions, type HttpRetry } from './emitter-options.js';
 import { HttpEmitError, type HttpEmitErrorCode } from './errors.js';
-import { encodeEvent, halve, renderBatch, splitBatches, type OutgoingBatch } from './outgoing-batch.js';
-import { postBatch, type Answer, type Failure } from './post-batch.js';
+
+/** Default limits of {@link HttpEmitter}. */
+const LIMITS = {
+  /** Maximum number of Events in one request. Default: 1,000. */
+  maxBatchEvents: 1_000,
+  /** Maximum size of a request in bytes. A larger single Event is sent alone. Default: 4 MiB. */
+  maxBatchBytes: 4_194_304,
+  /** Maximum size of waiting Events in bytes. Default: 64 MiB. */
+  maxQueuedBytes: 67_108_864,
+  /** Maximum number of requests for one batch. Default: 8. */
+  maxAttempts: 8,
+  /** Maximum time for one batch, in milliseconds. Default: 60 s. */
+  maxRetryMs: 60_000,
+  /** Time for one request, in milliseconds. Default: 30 s. */
+  requestTimeoutMs: 30_000,
+  /** Maximum delay before the second attempt, in milliseconds. It doubles each time. Default: 200 ms. */
+  minBackoffMs: 200,
+  /** Maximum delay before an attempt, in milliseconds. `Retry-After` is added to it. Default: 10 s. */
+  maxBackoffMs: 10_000,
+};
+
+/** A failed attempt that will be repeated. */
+export interface HttpRetry {
+  /** Number of attempts so far. */
+  readonly attempt: number;
+  /** Status of the response, if there was one. */
+  readonly status?: number;
+  /** Delay before the next attempt, in milliseconds. */
+  readonly delayMs: number;
+}
+
+/** Options of {@link HttpEmitter}. `Infinity` means no limit. */
+export interface HttpEmitterOptions extends Partial<Readonly<typeof LIMITS>> {
+  /** URL to POST to, for example `http://127.0.0.1:4319/events` or `discovery.endpoints.events`. Must not contain credentials. */
+  readonly url: string | URL;
+  /** Sent as `Authorization: Bearer`. Never part of an error. */
+  readonly token?: string;
+  /** Default: the global `fetch`. */
+  readonly fetch?: FetchLike;
+  /** Called before each repeated attempt. For counters. Errors that it throws are ignored. */
+  readonly onRetry?: (retry: HttpRetry) => void;
+  /** Milliseconds since 1970. Default `Date.now`. */
+  readonly now?: () => number;
+  /** Returns a number from 0 up to but not including 1. Default `Math.random`. */
+  readonly random?: () => number;
+  /** Default: the global timers. */
+  readonly timers?: Timers;
+}
+
+/** {@link HttpEmitterOptions} with all defaults. */
+type EmitterSettings = HttpEmitterOptions & typeof LIMITS & Required<Pick<HttpEmitterOptions, 'now' | 'random' | 'timers'>> & { readonly url: string };
 
 /** Result of {@link HttpEmitter.send}. Every Event was accepted. */
 export interface Receipt {
@@ -36,10 +101,12 @@ export class HttpEmitter {
   readonly #settings: EmitterSettings;
   #tail: Promise<unknown> = Promise.resolve();
   #queuedBytes = 0;
+  readonly #authorization: Record<string, string>;
 
   /** Throws RangeError or TypeError for invalid options. The message never contains URL or token. */
-  constructor(options: HttpEmitterOptions) {
-    this.#settings = resolveEmitterOptions(options);
+  constructor({ now = Date.now, random = Math.random, timers = systemTimers, ...options }: HttpEmitterOptions) {
+    this.#settings = { ...options, ...resolveLimits(options, LIMITS), url: endpointUrl(options.url).href, now, random, timers };
+    this.#authorization = bearer(options.token);
   }
 
   /** Size of Events that are waiting or in flight, in bytes. */
@@ -53,95 +120,81 @@ export class HttpEmitter {
    * Throws {@link HttpEmitError}. Its `accepted` is the number of Events that were accepted before the error. Later Events were not sent. Throws
    * `EnvelopeError` for an invalid Event, and sends nothing. After an error, later calls continue.
    */
-  async send(events: WireEvent | AepEvent | readonly (WireEvent | AepEvent)[], options: SendOptions = {}): Promise<Receipt> {
-    const { signal } = options;
-    const list = isList(events) ? events : [events];
-    const lines = list.map(encodeEvent);
-    const bytes = lines.reduce((sum, line) => sum + line.length, 0);
-    if (this.#queuedBytes + bytes > this.#settings.maxQueuedBytes) {
-      throw new HttpEmitError('queue-full', `more than ${String(this.#settings.maxQueuedBytes)} bytes are waiting`);
-    }
+  async send(events: WireEvent | AepEvent | readonly (WireEvent | AepEvent)[], { signal }: SendOptions = {}): Promise<Receipt> {
+    const { maxQueuedBytes, maxBatchEvents, maxBatchBytes, timers } = this.#settings;
+    const lines = [events].flat().map(encodeEvent);
+    const bytes = lines.reduce((sum, line) => sum + utf8Length(line), 0);
+    if (this.#queuedBytes + bytes > maxQueuedBytes) throw new HttpEmitError('queue-full', `more than ${maxQueuedBytes} bytes are waiting`);
     this.#queuedBytes += bytes;
-    const earlier = this.#tail;
-    const run = turnOrAbort(earlier, signal).then(() => deliver(lines, this.#settings, signal));
     // An aborted call settles immediately, but later calls still wait for earlier ones.
-    this.#tail = Promise.allSettled([earlier, run]).then(() => undefined);
+    const sending = within(timers, Infinity, this.#tail, signal).then(() => this.#sendBatches(splitBatches(lines, maxBatchEvents, maxBatchBytes), signal));
+    this.#tail = Promise.allSettled([this.#tail, sending]).then(() => undefined);
+    return { accepted: lines.length, requests: await sending.finally(() => (this.#queuedBytes -= bytes)) };
+  }
+
+  /** Returns the number of requests. */
+  async #sendBatches(batches: readonly OutgoingBatch[], signal: AbortSignal | undefined): Promise<number> {
+    let requests = 0;
+    for (const batch of batches) requests += await this.#sendBatch(batch, signal);
+    return requests;
+  }
+
+  async #sendBatch(batch: OutgoingBatch, signal: AbortSignal | undefined): Promise<number> {
+    const { minBackoffMs: minMs, maxBackoffMs: maxMs, maxAttempts, maxRetryMs, requestTimeoutMs, onRetry, now, random, timers } = this.#settings;
+    const isAborted = (): boolean => signal?.aborted === true;
+    const startedAt = now();
+    let attempt = 0;
+    while (!isAborted()) {
+      attempt += 1;
+      const error = await withDeadline(timers, requestTimeoutMs, signal, (deadline) => this.#post(batch, attempt, deadline));
+      if (error === undefined) return attempt;
+      if (error.status === 413 && batch.lines.length > 1) return attempt + (await this.#sendBatches(halve(batch), signal));
+      if (isAborted()) break;
+      const delayMs = (error.retryAfterMs ?? 0) + backoffMs(attempt - 1, { minMs, maxMs, random });
+      if (!TEMPORARY.has(error.code) || attempt >= maxAttempts || now() - startedAt + delayMs > maxRetryMs) throw error;
+      ignoreErrors(() => onRetry?.(defined({ attempt, delayMs, status: error.status })));
+      await delay(timers, delayMs, signal);
+    }
+    throw new HttpEmitError('aborted', 'the caller aborted the request', { accepted: batch.offset, attempts: attempt, cause: signal?.reason });
+  }
+
+  /** Sends one request, and returns its error. */
+  async #post(batch: OutgoingBatch, attempts: number, signal: AbortSignal): Promise<HttpEmitError | undefined> {
+    const { fetch = globalThis.fetch, url } = this.#settings;
+    const { body, contentType } = renderBatch(batch);
+    const headers = { 'content-type': contentType, 'aep-version': AEP_VERSION, ...this.#authorization };
     try {
-      return await run;
-    } finally {
-      this.#queuedBytes -= bytes;
+      // A redirected POST becomes a GET, and its 200 would look like success.
+      return await this.#readResponse(await fetch(url, { method: 'POST', headers, body, signal, redirect: 'manual', credentials: 'omit' }), batch, attempts);
+    } catch (cause) {
+      return new HttpEmitError('network', 'the endpoint did not answer', { accepted: batch.offset, attempts, cause });
     }
   }
-}
 
-function isList(events: WireEvent | AepEvent | readonly (WireEvent | AepEvent)[]): events is readonly (WireEvent | AepEvent)[] {
-  return Array.isArray(events);
-}
-
-function turnOrAbort(earlier: Promise<unknown>, signal: AbortSignal | undefined): Promise<void> {
-  if (signal === undefined) return earlier.then(() => undefined);
-  return new Promise((resolve) => {
-    const go = (): void => {
-      signal.removeEventListener('abort', go);
-      resolve();
-    };
-    if (signal.aborted) go();
-    else signal.addEventListener('abort', go);
-    void earlier.then(go);
-  });
-}
-
-async function deliver(lines: readonly Uint8Array[], settings: EmitterSettings, signal: AbortSignal | undefined): Promise<Receipt> {
-  const batches = splitBatches(lines, settings.maxBatchEvents, settings.maxBatchBytes).reverse();
-  let requests = 0;
-  for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) {
-    const outcome = await deliverBatch(batch, settings, signal);
-    requests += outcome.requests;
-    if (outcome.halve) batches.push(...halve(batch).reverse());
-  }
-  return { accepted: lines.length, requests };
-}
-
-async function deliverBatch(
-  batch: OutgoingBatch,
-  settings: EmitterSettings,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly requests: number; readonly halve: boolean }> {
-  const { body, contentType } = renderBatch(batch);
-  const started = settings.now();
-  for (let attempt = 1; ; attempt += 1) {
-    if (isAborted(signal)) throw aborted(batch, attempt - 1, signal);
-    const result = await postBatch(body, contentType, settings, signal);
-    if (result.type === 'answer' && result.status === 202) return { requests: attempt, halve: false };
-    if (result.type === 'answer' && result.status === 413 && batch.lines.length > 1) return { requests: attempt, halve: true };
-    if (isAborted(signal)) throw aborted(batch, attempt, signal);
-    const error = describe(result, batch, attempt);
-    if (!mayPass(result)) throw error;
-    const { minBackoffMs: minMs, maxBackoffMs: maxMs, random } = settings;
-    const asked = result.type === 'answer' ? (result.retryAfterMs ?? 0) : 0;
-    const delayMs = asked + backoffMs(attempt - 1, { minMs, maxMs, random });
-    if (attempt >= settings.maxAttempts || settings.now() - started + delayMs > settings.maxRetryMs) throw error;
-    tellRetry(settings, { attempt, delayMs, ...(result.type === 'answer' ? { status: result.status } : {}) });
-    if (!(await delay(settings.timers, delayMs, signal))) throw aborted(batch, attempt, signal);
+  async #readResponse(response: Response, { lines, offset }: OutgoingBatch, attempts: number): Promise<HttpEmitError | undefined> {
+    const { token, now } = this.#settings;
+    const { status } = response;
+    const body = await responseObject(response);
+    if (status === 202) return undefined;
+    const [reason, detail] = [body.error, body.detail].map((text) => safeText(text, token));
+    const problem = [reason, detail].filter((text) => text !== undefined).join(': ');
+    const hasIndex = Number.isSafeInteger(body.index) && Number(body.index) >= 0;
+    // If the request had only one Event, that one is invalid.
+    const index = hasIndex ? offset + Number(body.index) : lines.length === 1 && (status === 400 || status === 413) ? offset : undefined;
+    const versions = Array.isArray(body.versions) ? body.versions.filter((version) => typeof version === 'string') : undefined;
+    const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'), now());
+    const message = `the endpoint answered ${status}${problem === '' ? '' : `, ${problem}`}`;
+    return new HttpEmitError(codeOf(status), message, { status, accepted: offset, attempts, reason, detail, index, versions, retryAfterMs });
   }
 }
 
-function isAborted(signal: AbortSignal | undefined): boolean {
-  return signal?.aborted === true;
+/** Returns a short form of a string from the endpoint, without the token. */
+function safeText(value: unknown, token: string | undefined): string | undefined {
+  if (typeof value !== 'string') return undefined;
+  return (token === undefined ? value : value.replaceAll(token, '[token]')).slice(0, 1_000);
 }
 
-function tellRetry(settings: EmitterSettings, retry: HttpRetry): void {
-  try {
-    settings.onRetry(retry);
-  } catch {
-    // An error in a counter must not lose Events.
-  }
-}
-
-/** 408 is a network failure as seen by the endpoint: the request was incomplete. */
-function mayPass(result: Answer | Failure): boolean {
-  return result.type === 'failure' || result.status === 408 || result.status === 429 || (result.status >= 500 && result.status <= 599);
-}
+const TEMPORARY: ReadonlySet<HttpEmitErrorCode> = new Set(['network', 'overloaded', 'unavailable']);
 
 const CODES: ReadonlyMap<number, HttpEmitErrorCode> = new Map([
   [400, 'invalid-event'],
@@ -159,27 +212,45 @@ function codeOf(status: number): HttpEmitErrorCode {
   return CODES.get(status) ?? (status >= 400 && status <= 499 ? 'refused' : 'unexpected-answer');
 }
 
-function describe(result: Answer | Failure, batch: OutgoingBatch, attempts: number): HttpEmitError {
-  const accepted = batch.offset;
-  if (result.type === 'failure') {
-    return new HttpEmitError('network', 'the endpoint did not answer', { accepted, attempts, cause: result.cause });
-  }
-  const { status, reason, detail, versions, retryAfterMs } = result;
-  // If the request had only one Event, that one is invalid.
-  const index = result.index ?? (batch.lines.length === 1 && (status === 400 || status === 413) ? 0 : undefined);
-  const says = [reason, detail].filter((text) => text !== undefined).join(': ');
-  return new HttpEmitError(codeOf(status), `the endpoint answered ${String(status)}${says === '' ? '' : `, ${says}`}`, {
-    status,
-    accepted,
-    attempts,
-    ...(reason === undefined ? {} : { reason }),
-    ...(detail === undefined ? {} : { detail }),
-    ...(index === undefined ? {} : { index: batch.offset + index }),
-    ...(versions === undefined ? {} : { versions }),
-    ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
-  });
+/** Events of one request. A repeated request sends the same bytes. */
+interface OutgoingBatch {
+  readonly lines: readonly string[];
+  /** EventLocation of the first Event in the call of `send`. */
+  readonly offset: number;
 }
 
-function aborted(batch: OutgoingBatch, attempts: number, signal: AbortSignal | undefined): HttpEmitError {
-  return new HttpEmitError('aborted', 'the caller aborted the request', { accepted: batch.offset, attempts, cause: signal?.reason });
+/** Returns the text of an Event, or serialises one that was built in code. Throws `EnvelopeError` for an invalid Event. */
+export function encodeEvent(event: WireEvent | AepEvent): string {
+  return (isWireEvent(event) ? event : wireEvent(event)).json;
+}
+
+/** Splits Events by number and size, in order. A line that is larger than a batch is sent alone. The endpoint decides whether it is too large. */
+export function splitBatches(lines: readonly string[], maxEvents: number, maxBytes: number): OutgoingBatch[] {
+  const batches: { lines: string[]; offset: number; bytes: number }[] = [];
+  for (const [offset, line] of lines.entries()) {
+    const bytes = utf8Length(line) + 1;
+    const last = batches.at(-1);
+    if (last === undefined || last.lines.length >= maxEvents || last.bytes + bytes > maxBytes) {
+      batches.push({ lines: [line], offset, bytes });
+    } else {
+      last.lines.push(line);
+      last.bytes += bytes;
+    }
+  }
+  return batches;
+}
+
+/** Splits a batch in two, in order. */
+export function halve(batch: OutgoingBatch): [OutgoingBatch, OutgoingBatch] {
+  const middle = Math.ceil(batch.lines.length / 2);
+  return [
+    { lines: batch.lines.slice(0, middle), offset: batch.offset },
+    { lines: batch.lines.slice(middle), offset: batch.offset + middle },
+  ];
+}
+
+/** Returns body and media type of a batch (AEP-0003 §3.2). */
+export function renderBatch({ lines }: OutgoingBatch): { body: Uint8Array<ArrayBuffer>; contentType: string } {
+  const isSingle = lines.length === 1;
+  return { body: new TextEncoder().encode(lines.join('\n') + (isSingle ? '' : '\n')), contentType: isSingle ? 'application/json' : 'application/x-ndjson' };
 }

@@ -1,9 +1,80 @@
-import type { IncomingMessage } from 'node:http';
+import { constants } from 'node:buffer';
+import { Readable } from 'node:stream';
+import { promisify } from 'node:util';
+import { brotliDecompress, gunzip, inflate as inflateDeflate, type Zlib } from 'node:zlib';
 
-import { after, RouteError, type Timers } from '@aepkit/envelope/internal';
+import { after, resolveLimits, RouteError, serial, systemTimers, type Timers } from '@aepkit/envelope/internal';
+import type { Context } from 'hono';
 
-import type { BudgetShare } from './byte-budget.js';
-import { brokenOff, overloaded, tooLarge, tooSlow } from './rejections.js';
+import { type Coding, contentCoding, requestView, type RequestView } from './request.js';
+
+/** Default limits of request bodies. */
+const BODY_LIMITS = {
+  /** Maximum size of a body in bytes, both as sent and decompressed. Default: 16 MiB. */
+  maxBodyBytes: 16_777_216,
+  /** Maximum size of all bodies that are being read, in bytes. Further requests get 503. Default: 256 MiB. */
+  maxPendingBytes: 268_435_456,
+  /** Time for a body, in milliseconds. Later the request gets 408. Default: 60 s. */
+  bodyTimeoutMs: 60_000,
+};
+
+/** Options of {@link bodyReader}. `Infinity` means no limit. */
+export interface BodyReaderOptions extends Partial<Readonly<typeof BODY_LIMITS>> {
+  /** Default: the global timers. */
+  readonly timers?: Timers;
+}
+
+/** Fills in the default limits of bodies. Throws RangeError. */
+export function resolveBodyOptions(options: BodyReaderOptions, maxEventBytes?: number): Required<BodyReaderOptions> {
+  const resolved = { ...resolveLimits(options, BODY_LIMITS), timers: options.timers ?? systemTimers };
+  if (resolved.maxPendingBytes < Math.min(resolved.maxBodyBytes, maxEventBytes ?? Infinity)) throw new RangeError('maxPendingBytes must not be smaller than one body');
+  return resolved;
+}
+
+/** Reads bodies of requests within common limits. */
+export interface BodyReader {
+  /**
+   * Reads and decompresses a body, and calls `use` with its bytes. They count towards the limit until that settles. Rejects with a RouteError if the
+   * body is rejected. Answer with its `status`, `headers` and message.
+   */
+  take<T>(c: Context, use: (bytes: Uint8Array) => T | Promise<T>): Promise<T>;
+}
+
+/**
+ * Creates a reader for bodies of your own routes. It limits size and time, decompresses `gzip`, `deflate` and `br`, and rejects incomplete bodies.
+ * Throws RangeError or TypeError for invalid options.
+ *
+ * @example
+ * const bodies = bodyReader({ maxBodyBytes: 65_536 });
+ * app.post('/notes', async (c) => c.json(await bodies.take(c, keepNote)));
+ */
+export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
+  const settings = resolveBodyOptions(options);
+  const withBody = viewReader(settings);
+  return { take: (c, use) => withBody(requestView(c), settings.maxBodyBytes, use) };
+}
+
+/** {@link BodyReader.take} with a limit in bytes for this body. */
+export type WithBody = <T>(request: RequestView, maxBytes: number, use: (body: Buffer) => T | Promise<T>) => Promise<T>;
+
+/** Creates a {@link WithBody} whose calls share one byte budget. */
+export function viewReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs, timers }: Required<BodyReaderOptions>): WithBody {
+  const openShare = byteBudget(maxPendingBytes);
+  // A body counts only after it was decompressed, so decompress one at a time. That also keeps a core for the event loop.
+  const oneAtATime = serial();
+  return async (request, maxBytes, use) => {
+    const { header, incoming } = request;
+    const coding = contentCoding(header('content-encoding'));
+    if (Number(header('content-length') ?? 0) > maxBytes) throw tooLarge(maxBytes, 'sent');
+    const bounds = { maxBytes, timeoutMs, timers, share: openShare() };
+    try {
+      const sent = await (incoming === undefined || incoming.readableDidRead ? readStream(request.body(), bounds) : readIncoming(incoming, bounds));
+      return await use(coding === undefined ? sent : await oneAtATime(() => inflate(sent, coding, bounds)));
+    } finally {
+      bounds.share.close();
+    }
+  };
+}
 
 /** Limits for one body. */
 export interface BodyBounds {
@@ -13,81 +84,85 @@ export interface BodyBounds {
   readonly share: BudgetShare;
 }
 
-/** Reads the body of a Node request, in the chunks in which it arrives. Rejects with {@link RouteError}. */
-export function readIncoming(incoming: IncomingMessage, bounds: BodyBounds): Promise<readonly Uint8Array[]> {
+/** Reads the body of a Node request. Rejects with {@link RouteError}. */
+export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, timers, share }: BodyBounds): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    // The client disconnected earlier, so there will be no event.
-    if (incoming.destroyed) {
-      reject(brokenOff());
-      return;
-    }
     const chunks: Buffer[] = [];
     let size = 0;
-    const stop = (error: RouteError): void => {
+    const stop = (error?: RouteError): void => {
       cancel();
-      incoming.off('data', onData);
-      reject(error);
+      incoming.off('data', onData).off('close', onClose).off('end', stop);
+      if (error !== undefined) reject(error);
+      else resolve(chunks.length > 1 ? Buffer.concat(chunks.splice(0)) : (chunks[0] ?? Buffer.alloc(0)));
     };
     const onData = (chunk: Buffer): void => {
       size += chunk.length;
-      if (size > bounds.maxBytes) stop(tooLarge(bounds.maxBytes, 'sent'));
-      else if (!bounds.share.take(chunk.length)) stop(overloaded());
-      else chunks.push(chunk);
+      if (size > maxBytes) stop(tooLarge(maxBytes, 'sent'));
+      else if (share.take(chunk.length)) chunks.push(chunk);
+      else stop(overloaded());
     };
-    incoming.on('data', onData);
-    const onClose = (): void => {
-      stop(brokenOff());
-    };
-    incoming.on('close', onClose);
-    incoming.on('end', () => {
-      cancel();
-      incoming.off('close', onClose);
-      resolve(chunks);
-    });
-    // A late reset needs a listener.
-    incoming.on('error', ignore);
-    const cancel = after(bounds.timers, bounds.timeoutMs, () => {
-      stop(tooSlow(bounds.timeoutMs));
-    });
+    const onClose = (): void => stop(new RouteError(400, 'invalid-event', 'the body is incomplete', {}, { code: 'body-aborted' }));
+    const cancel = after(timers, timeoutMs, () => stop(new RouteError(408, 'timeout', `the body took longer than ${timeoutMs} ms`, {}, { code: 'body-timeout' })));
+    // The listener for errors stays, because a late reset needs one.
+    incoming.on('data', onData).on('end', stop).on('close', onClose).on('error', onClose);
+    if (incoming.destroyed) onClose();
   });
 }
 
-/** Reads a web body, in the chunks in which it arrives. Rejects with {@link RouteError}. */
-export async function readStream(body: ReadableStream<Uint8Array> | null, bounds: BodyBounds): Promise<readonly Uint8Array[]> {
-  if (body === null) return [];
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  const state = { late: false };
-  const reader = body.getReader();
-  const cancel = after(bounds.timers, bounds.timeoutMs, () => {
-    state.late = true;
-    void reader.cancel().catch(ignore);
-  });
-  try {
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (state.late) throw tooSlow(bounds.timeoutMs);
-      if (done) return chunks;
-      size += value.length;
-      if (size > bounds.maxBytes) throw tooLarge(bounds.maxBytes, 'sent');
-      if (!bounds.share.take(value.length)) throw overloaded();
-      chunks.push(value);
-    }
-  } catch (error) {
-    void reader.cancel().catch(ignore);
-    throw error instanceof RouteError ? error : state.late ? tooSlow(bounds.timeoutMs) : brokenOff();
-  } finally {
-    cancel();
-  }
+/** Reads a web body in the same way, and cancels its rest. */
+export function readStream(body: ReadableStream<Uint8Array> | null, bounds: BodyBounds): Promise<Buffer> {
+  const stream = body === null ? Readable.from([]) : Readable.fromWeb(body);
+  return readIncoming(stream, bounds).finally(() => stream.destroy());
 }
 
-/** Returns the body as one buffer. Copies it only if there are several chunks. */
-export function joinChunks(chunks: readonly Uint8Array[]): Buffer {
-  const [only] = chunks;
-  if (only !== undefined && chunks.length === 1) return Buffer.from(only.buffer, only.byteOffset, only.byteLength);
-  return Buffer.concat(chunks);
+const DECOMPRESSORS = { gzip: promisify(gunzip), deflate: promisify(inflateDeflate), br: promisify(brotliDecompress) };
+
+/** Decompresses a body up to a limit, whatever length it states. Several gzip members are one body. Rejects with {@link RouteError}. */
+export async function inflate(bytes: Uint8Array, coding: Coding, { maxBytes, share }: Pick<BodyBounds, 'maxBytes' | 'share'>): Promise<Buffer> {
+  const options = { maxOutputLength: Math.min(maxBytes, constants.MAX_LENGTH), chunkSize: 65_536, info: true };
+  const result = (await DECOMPRESSORS[coding](bytes, options).catch((error: unknown) => {
+    if (error instanceof RangeError) throw tooLarge(maxBytes, 'inflated');
+  })) as { readonly buffer: Buffer; readonly engine: Zlib } | undefined;
+  // zlib ignores data after the end. Events in there would be lost although the response is 202.
+  if (result?.engine.bytesWritten !== bytes.length) throw new RouteError(400, 'invalid-event', `the body is not valid ${coding}`, {}, { code: 'invalid-encoding' });
+  if (!share.take(result.buffer.length)) throw overloaded();
+  return result.buffer;
 }
 
-function ignore(): void {
-  // 'close' reports the same.
+/** Bytes that one request has reserved. */
+interface BudgetShare {
+  /** Reserves bytes. Returns `false`, and reserves none, if that would exceed the limit. */
+  take(bytes: number): boolean;
+  /** Releases everything. */
+  close(): void;
+}
+
+/** Limits the size of all bodies that are being read. Returns a function that opens the share of a request. */
+export function byteBudget(maxBytes: number): () => BudgetShare {
+  let total = 0;
+  return () => {
+    let reserved = 0;
+    return {
+      take(bytes) {
+        if (total + bytes > maxBytes) return false;
+        total += bytes;
+        reserved += bytes;
+        return true;
+      },
+      close() {
+        total -= reserved;
+        reserved = 0;
+      },
+    };
+  };
+}
+
+/** The body is too large. */
+function tooLarge(maxBytes: number, what: 'sent' | 'inflated'): RouteError {
+  return new RouteError(413, 'too-large', `the body is larger than ${String(maxBytes)} bytes${what === 'inflated' ? ' when inflated' : ''}`, {}, { code: 'body-too-large' });
+}
+
+/** There is no room for another body now. */
+function overloaded(): RouteError {
+  return new RouteError(503, 'overloaded', 'too many bodies are being read', {}, { code: 'bodies-pending' });
 }

@@ -3,9 +3,8 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import { DEFAULT_MAX_BYTES, parseEvent, type ParseOptions, type WireEvent } from '@aepkit/envelope';
 import { RouteError } from '@aepkit/envelope/internal';
 
-import type { BodyShape } from './content-type.js';
-import { joinChunks } from './read-body.js';
-import { type Place, rejectionOf } from './rejections.js';
+import { type EventLocation, rejectionOf } from './rejections.js';
+import type { BodyShape } from './request.js';
 
 /** Limits of the Events in one body. */
 export interface EventBounds {
@@ -16,7 +15,7 @@ export interface EventBounds {
 }
 
 /** Events of a body, and for each the number of its line, from 1. */
-export interface BodyEvents {
+interface BodyEvents {
   readonly events: readonly WireEvent[];
   readonly lines: readonly number[];
 }
@@ -36,36 +35,25 @@ const SPACE = 0x20;
 const TAB = 0x09;
 const UNBOUNDED: ParseOptions = { maxBytes: Infinity };
 
-/**
- * Reads the Events of a body, or throws {@link RouteError} for the whole (AEP-0003 §3.2). The sizes of all lines are checked before any is parsed
- * (O-10). A small body is read synchronously.
- */
-export function readEvents(body: readonly Uint8Array[], shape: BodyShape, bounds: EventBounds): BodyEvents | Promise<BodyEvents> {
-  const bytes = joinChunks(body);
-  const found = shape === 'single' ? [wholeBody(bytes, bounds)] : findLines(bytes, bounds);
-  const lines = found.map(({ line }) => line);
+/** Reads the Events of a body, or rejects with {@link RouteError} for the whole (AEP-0003 §3.2). Checks the sizes of all lines before it parses any (O-10). */
+export async function readEvents(bytes: Buffer, shape: BodyShape, bounds: EventBounds): Promise<BodyEvents> {
+  if (shape === 'single' && bytes.length > bounds.maxEventBytes) throw oversize({ index: 0, line: 1 }, bounds);
+  const found = shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : findLines(bytes, bounds);
   const parse = parser(bytes, bounds);
   const events: WireEvent[] = [];
-  parseTick(found, events, parse);
-  return events.length === found.length ? { events, lines } : parseRest(found, events, parse, bounds).then(() => ({ events, lines }));
-}
-
-async function parseRest(found: readonly Line[], events: WireEvent[], parse: (line: Line) => WireEvent, { yieldTick }: EventBounds): Promise<void> {
-  while (events.length < found.length) {
-    await yieldTick();
-    parseTick(found, events, parse);
-  }
-}
-
-function parseTick(found: readonly Line[], events: WireEvent[], parse: (line: Line) => WireEvent): void {
-  const stop = (found[events.length]?.start ?? 0) + TICK_BYTES;
-  for (let next = found[events.length]; next !== undefined && next.start < stop; next = found[events.length]) {
+  let tickStart = 0;
+  for (const next of found) {
+    if (next.start - tickStart >= TICK_BYTES) {
+      tickStart = next.start;
+      await bounds.yieldTick();
+    }
     try {
       events.push(parse(next));
     } catch (error) {
       throw rejectionOf(error, { index: events.length, line: next.line });
     }
   }
+  return { events, lines: found.map(({ line }) => line) };
 }
 
 /** Each line becomes a string of its own. So a stored Event does not keep the memory of its batch. */
@@ -75,11 +63,6 @@ function parser(bytes: Buffer, { maxEventBytes }: EventBounds): (line: Line) => 
   // If the body is not UTF-8, `parseEvent` gets bytes and finds the invalid line.
   const encoding = isAscii(bytes) ? 'latin1' : isUtf8(bytes) ? 'utf8' : undefined;
   return ({ start, end }) => parseEvent(encoding === undefined ? bytes.subarray(start, end) : bytes.toString(encoding, start, end), options);
-}
-
-function wholeBody(bytes: Buffer, bounds: EventBounds): Line {
-  if (bytes.length > bounds.maxEventBytes) throw oversize({ index: 0, line: 1 }, bounds);
-  return { start: 0, end: bytes.length, line: 1 };
 }
 
 /** Lines end only at LF. U+2028, U+2029 and U+0085 are content. */
@@ -107,6 +90,6 @@ function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
   return true;
 }
 
-function oversize(place: Place, bounds: EventBounds): RouteError {
-  return new RouteError(413, 'too-large', `the line is longer than ${String(bounds.maxEventBytes)} bytes`, {}, { code: 'too-large', ...place });
+function oversize(location: EventLocation, bounds: EventBounds): RouteError {
+  return new RouteError(413, 'too-large', `the line is longer than ${String(bounds.maxEventBytes)} bytes`, {}, { code: 'too-large', ...location });
 }

@@ -1,30 +1,35 @@
+import type { IncomingMessage } from 'node:http';
+import { setImmediate as nextTick } from 'node:timers/promises';
+
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
-import { type RejectedRequest, RouteError } from '@aepkit/envelope/internal';
+import { type RejectedRequest, RouteError, type Timers, within } from '@aepkit/envelope/internal';
 import { HubError } from '@aepkit/hub';
 
+import type { RequestView } from './request.js';
+
 /** Information about a rejected request. Contains no token and no content. */
-export interface HttpRefusal extends RejectedRequest {
+export interface HttpRejection extends RejectedRequest {
   /** The route that rejected it. */
   readonly route: 'events' | 'discovery';
 }
 
-/** Place of an Event in its request: `index` from 0, `line` from 1. */
-export interface Place {
+/** EventLocation of an Event in its request: `index` from 0, `line` from 1. */
+export interface EventLocation {
   readonly index: number;
   readonly line: number;
 }
 
-/** Returns the error response for an error, with the place of the Event in the request. An unknown error becomes a 500 without details. */
-export function rejectionOf(error: unknown, place?: Place): RouteError {
+/** Returns the error response for an error, with the location of the Event in the request. An unknown error becomes a 500 without details. */
+export function rejectionOf(error: unknown, location?: EventLocation): RouteError {
   if (error instanceof RouteError) return error;
   if (error instanceof EnvelopeError) {
     const { status, code, message, path } = error;
-    return new RouteError(status, status === 413 ? 'too-large' : 'invalid-event', message, {}, { ...place, path, code });
+    return new RouteError(status, status === 413 ? 'too-large' : 'invalid-event', message, {}, { ...location, path, code });
   }
   if (error instanceof HubError) {
     const { status, code, detail } = error;
-    return new RouteError(status, code === 'unauthorized' ? 'forbidden' : code, detail, {}, { ...place, code });
+    return new RouteError(status, code === 'unauthorized' ? 'forbidden' : code, detail, {}, { ...location, code });
   }
   if (error instanceof AccessError) {
     const { status, code, message, wwwAuthenticate } = error;
@@ -34,22 +39,41 @@ export function rejectionOf(error: unknown, place?: Place): RouteError {
   return new RouteError(500, 'internal-error', 'the request could not be handled');
 }
 
-/** The body is too large. */
-export function tooLarge(maxBytes: number, what: 'sent' | 'inflated'): RouteError {
-  return new RouteError(413, 'too-large', `the body is larger than ${String(maxBytes)} bytes${what === 'inflated' ? ' when inflated' : ''}`, {}, { code: 'body-too-large' });
+/** How much of a rejected body is read, and for how long. */
+const LINGER_BYTES = 67_108_864;
+const LINGER_MS = 3_000;
+
+/**
+ * Returns an error response. If the body of the request may still arrive (O-19), the whole response is sent immediately. But the connection closes
+ * only after the rest of the body was read, up to a limit. If it closed on unread data, the system of the client would drop the response.
+ */
+export async function errorResponse({ incoming, header }: RequestView, error: RouteError, cors: Record<string, string> | undefined, timers: Timers): Promise<Response> {
+  const { status, members: { index, line, path, code, versions } } = error;
+  const text = JSON.stringify({ error: error.code, detail: error.message, index, line, path, code, versions });
+  const headers = { 'content-type': 'application/json', ...error.headers, ...(status === 503 ? { 'retry-after': '1' } : {}), ...cors };
+  const hasBody = header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
+  // A body that arrived together with its head is complete one tick later. Then the connection can stay open.
+  if (hasBody && incoming?.complete === false) await nextTick();
+  if (!hasBody || incoming === undefined || incoming.complete || incoming.destroyed || incoming.httpVersionMajor >= 2) return new Response(text, { status, headers });
+  const bytes = Buffer.from(text);
+  const body = new ReadableStream<Uint8Array>({
+    async start(controller) {
+      controller.enqueue(bytes);
+      await within(timers, LINGER_MS, discardBody(incoming));
+      controller.close();
+    },
+  });
+  return new Response(body, { status, headers: { ...headers, 'content-length': String(bytes.length), connection: 'close' } });
 }
 
-/** There is no room for another body now. */
-export function overloaded(): RouteError {
-  return new RouteError(503, 'overloaded', 'too many bodies are being read', {}, { code: 'bodies-pending' });
-}
-
-/** The body is incomplete after the time limit. */
-export function tooSlow(timeoutMs: number): RouteError {
-  return new RouteError(408, 'timeout', `the body took longer than ${String(timeoutMs)} ms`, {}, { code: 'body-timeout' });
-}
-
-/** The body is incomplete, because the client disconnected. Nobody reads the response. */
-export function brokenOff(): RouteError {
-  return new RouteError(400, 'invalid-event', 'the body is incomplete', {}, { code: 'body-aborted' });
+/** Reads and drops data until the end or the limit. */
+function discardBody(incoming: IncomingMessage): Promise<unknown> {
+  return new Promise((resolve) => {
+    let size = 0;
+    incoming.on('data', (chunk: Buffer) => {
+      size += chunk.length;
+      if (size > LINGER_BYTES) resolve(undefined);
+    });
+    incoming.on('end', resolve).on('close', resolve).on('error', resolve).resume();
+  });
 }

@@ -1,7 +1,7 @@
 export { RouteError } from '@aepkit/envelope/internal';
-export { bodyReader } from './body-reader.js';
+export { bodyReader } from './read-body.js';
 export { httpBinding } from './http-binding.js';
 
-export type { BodyReader } from './body-reader.js';
-export type { BodyReaderOptions, HttpBindingOptions, HttpEndpoints } from './options.js';
-export type { HttpRefusal } from './rejections.js';
+export type { BodyReader, BodyReaderOptions } from './read-body.js';
+export type { HttpBindingOptions, HttpEndpoints } from './http-binding.js';
+export type { HttpRejection } from './rejections.js';

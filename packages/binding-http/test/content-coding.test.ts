@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { contentCoding } from '../src/content-coding.js';
+import { contentCoding } from '../src/request.js';
 
 describe('contentCoding', () => {
   it.each([

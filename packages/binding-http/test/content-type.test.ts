@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { bodyShape } from '../src/content-type.js';
+import { bodyShape } from '../src/request.js';
 
 describe('bodyShape', () => {
   it.each([

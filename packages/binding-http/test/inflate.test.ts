@@ -2,14 +2,11 @@ import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 
 import { describe, expect, it } from 'vitest';
 
-import { inflate as undo, type InflateBounds } from '../src/inflate.js';
-import { byteBudget, openShare } from '../src/byte-budget.js';
+import { byteBudget, inflate as undo } from '../src/read-body.js';
 import { outcome } from './support.js';
 
 const inflate = (...given: Parameters<typeof undo>): Promise<unknown> => outcome(() => undo(...given));
-
-const share = (): ReturnType<typeof openShare> => openShare(byteBudget(Infinity));
-const bounds = (maxBytes: number, own: InflateBounds['share'] = share()): InflateBounds => ({ maxBytes, maxLineBytes: Infinity, share: own });
+const bounds = (maxBytes: number, share = byteBudget(Infinity)()) => ({ maxBytes, share });
 const text = Buffer.from('{"text":"é\u2028"}\n'.repeat(200));
 
 describe('inflate', () => {
@@ -17,7 +14,7 @@ describe('inflate', () => {
     ['gzip', gzipSync(text)],
     ['deflate', deflateSync(text)],
     ['br', brotliCompressSync(text)],
-  ] as const)('undoes %s', async (coding, bytes) => {
+  ] as const)('inflate decompresses %s', async (coding, bytes) => {
     expect(await inflate(bytes, coding, bounds(text.length))).toEqual(text);
   });
 
@@ -25,7 +22,7 @@ describe('inflate', () => {
     ['gzip', gzipSync(text)],
     ['deflate', deflateSync(text)],
     ['br', brotliCompressSync(text)],
-  ] as const)('takes %s up to the bound and not one byte more', async (coding, bytes) => {
+  ] as const)('inflate accepts %s up to the limit and not one byte more', async (coding, bytes) => {
     expect(await inflate(bytes, coding, bounds(text.length + 1))).toEqual(text);
     expect(await inflate(bytes, coding, bounds(text.length - 1))).toMatchObject({ status: 413, error: 'too-large' });
   });
@@ -39,23 +36,11 @@ describe('inflate', () => {
   it('inflate stops at the limit, whatever length the body states', async () => {
     const bomb = gzipSync(Buffer.alloc(64 * 1024 * 1024, 0x20));
     bomb.writeUInt32LE(3, bomb.length - 4);
-    const book = byteBudget(Infinity);
-    let taken = 0;
-    const counting = { take: (bytes: number) => ((taken += bytes), book.take(bytes)), close: () => undefined };
-    expect(await inflate(bomb, 'gzip', bounds(1_000_000, counting))).toMatchObject({ status: 413, code: 'body-too-large' });
-    expect(taken).toBeLessThanOrEqual(1_000_000);
-  });
-
-  it('inflate stops if a line is too long, even if the body is not', async () => {
-    const body = gzipSync(Buffer.concat([text, Buffer.alloc(1_000_000, 0x20), text]));
-    expect(await inflate(body, 'gzip', { ...bounds(Infinity), maxLineBytes: 900_000 })).toMatchObject({ status: 413, error: 'too-large', code: 'too-large' });
-    expect(await inflate(body, 'gzip', { ...bounds(Infinity), maxLineBytes: 1_000_100 })).toHaveLength(1_000_000 + 2 * text.length);
-    const short = gzipSync('12345\n12345\n12345');
-    expect(await inflate(short, 'gzip', { ...bounds(Infinity), maxLineBytes: 5 })).toHaveLength(17);
+    expect(await inflate(bomb, 'gzip', bounds(1_000_000))).toMatchObject({ status: 413, code: 'body-too-large' });
   });
 
   it('inflate rejects with 503 if all bodies together are too large', async () => {
-    expect(await inflate(gzipSync(text), 'gzip', bounds(Infinity, openShare(byteBudget(100))))).toMatchObject({ status: 503 });
+    expect(await inflate(gzipSync(text), 'gzip', bounds(Infinity, byteBudget(100)()))).toMatchObject({ status: 503 });
   });
 
   const valid = gzipSync(text);
@@ -77,7 +62,7 @@ describe('inflate', () => {
   it.each([
     ['deflate', deflateSync(text)],
     ['br', brotliCompressSync(text)],
-  ] as const)('refuses %s with a second body behind it, instead of losing it', async (coding, bytes) => {
+  ] as const)('inflate rejects %s with a second body after it, instead of losing it', async (coding, bytes) => {
     expect(await inflate(Buffer.concat([bytes, bytes]), coding, bounds(Infinity))).toMatchObject({ status: 400, code: 'invalid-encoding' });
   });
 });

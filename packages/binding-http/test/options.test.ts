@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { resolveOptions } from '../src/options.js';
+import { resolveOptions } from '../src/http-binding.js';
 import { httpBinding, type HttpBindingOptions } from '../src/server.js';
 
 const base = { hub: {} as HttpBindingOptions['hub'], access: {} as HttpBindingOptions['access'] };

@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import { manualClock, turn } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { byteBudget, openShare } from '../src/byte-budget.js';
+import { byteBudget } from '../src/read-body.js';
 import * as body from '../src/read-body.js';
 import { outcome } from './support.js';
 
@@ -14,7 +14,7 @@ const readStream = (...given: Parameters<typeof body.readStream>): Promise<unkno
 const text = Buffer.from('{"a":"zwölf 漢字 👍 \u2028"}\n');
 
 function bounds(overrides: Partial<body.BodyBounds> = {}): body.BodyBounds {
-  return { maxBytes: Infinity, timeoutMs: Infinity, timers: manualClock(), share: openShare(byteBudget(Infinity)), ...overrides };
+  return { maxBytes: Infinity, timeoutMs: Infinity, timers: manualClock(), share: byteBudget(Infinity)(), ...overrides };
 }
 
 /** The part of a Node request that the reader uses. */
@@ -45,7 +45,6 @@ function web(chunks: readonly Uint8Array[], end: 'close' | 'error' | 'hang' = 'c
 const cuts = Array.from({ length: text.length + 1 }, (_, at) => [text.subarray(0, at), text.subarray(at)]);
 const bytewise = Array.from(text, (byte) => Buffer.from([byte]));
 
-const joined = async (read: Promise<unknown>): Promise<Buffer> => body.joinChunks((await read) as readonly Uint8Array[]);
 
 describe('readIncoming', () => {
   it('readIncoming reads a body at every split point and byte by byte', async () => {
@@ -57,7 +56,7 @@ describe('readIncoming', () => {
         await turn();
       }
       source.end();
-      expect(await joined(body)).toEqual(Buffer.concat(chunks));
+      expect(await body).toEqual(Buffer.concat(chunks));
     }
   });
 
@@ -72,7 +71,7 @@ describe('readIncoming', () => {
       for (const chunk of bytewise) source.write(chunk);
       // The body does not end. It is rejected as soon as it is too large.
       if (passes) source.end();
-      if (passes) expect(await joined(body)).toEqual(text);
+      if (passes) expect(await body).toEqual(text);
       else expect(await body).toMatchObject({ status: 413, error: 'too-large' });
       if (!passes) expect(source.listenerCount('data')).toBe(0);
     }
@@ -80,7 +79,7 @@ describe('readIncoming', () => {
 
   it('readIncoming rejects with 503 if all bodies together are too large', async () => {
     const source = incoming();
-    const body = readIncoming(source, bounds({ share: openShare(byteBudget(text.length - 1)) }));
+    const body = readIncoming(source, bounds({ share: byteBudget(text.length - 1)() }));
     source.write(text);
     expect(await body).toMatchObject({ status: 503, error: 'overloaded' });
   });
@@ -125,18 +124,18 @@ describe('readIncoming', () => {
 describe('readStream', () => {
   it('readStream reads a body at every split point and byte by byte', async () => {
     for (const chunks of [...cuts, bytewise, [text], []]) {
-      expect(await joined(readStream(web(chunks).stream, bounds()))).toEqual(Buffer.concat(chunks));
+      expect(await readStream(web(chunks).stream, bounds())).toEqual(Buffer.concat(chunks));
     }
     expect(await readStream(null, bounds())).toHaveLength(0);
   });
 
   it('readStream accepts a body up to its limit, and cancels the rest', async () => {
-    expect(await joined(readStream(web(bytewise).stream, bounds({ maxBytes: text.length })))).toEqual(text);
-    const long = web(bytewise);
+    expect(await readStream(web(bytewise).stream, bounds({ maxBytes: text.length }))).toEqual(text);
+    const long = web(bytewise, 'hang');
     expect(await readStream(long.stream, bounds({ maxBytes: text.length - 1 }))).toMatchObject({ status: 413 });
     expect(long.cancelled()).toBe(true);
-    const full = web([text]);
-    expect(await readStream(full.stream, bounds({ share: openShare(byteBudget(1)) }))).toMatchObject({ status: 503 });
+    const full = web([text], 'hang');
+    expect(await readStream(full.stream, bounds({ share: byteBudget(1)() }))).toMatchObject({ status: 503 });
     expect(full.cancelled()).toBe(true);
   });
 

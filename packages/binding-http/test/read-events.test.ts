@@ -1,15 +1,15 @@
 import { buildEvent, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import type { BodyShape } from '../src/content-type.js';
-import { readEvents, type EventBounds } from '../src/read-events.js';
+import type { BodyShape } from '../src/request.js';
+import { type EventBounds, readEvents } from '../src/read-events.js';
 import { outcome } from './support.js';
 
 const BOUNDS: EventBounds = { maxEventBytes: 1_048_576, maxLines: 10_000, yieldTick: () => Promise.resolve() };
 
 async function read(body: string | Uint8Array | readonly Uint8Array[], shape: BodyShape, bounds: Partial<EventBounds> = {}): Promise<unknown> {
   const chunks = typeof body === 'string' ? [Buffer.from(body)] : body instanceof Uint8Array ? [body] : body;
-  return await outcome(async () => (await readEvents(chunks, shape, { ...BOUNDS, ...bounds })).events.map(({ json }) => json));
+  return await outcome(async () => (await readEvents(Buffer.concat(chunks), shape, { ...BOUNDS, ...bounds })).events.map(({ json }) => json));
 }
 
 const a = buildWire().json;
@@ -137,15 +137,15 @@ describe('readEvents of a batch', () => {
     expect(await read([...events, '[]', a].join('\n'), 'batch', { yieldTick })).toMatchObject({ status: 400, index: 3_000, line: 3_001 });
   });
 
-  it('readEvents returns a small batch synchronously', () => {
-    expect(readEvents([Buffer.from(`${a}\n`)], 'batch', BOUNDS)).toMatchObject({ events: [{ json: a }] });
+  it('readEvents reads a small batch within one tick', async () => {
+    expect(await read(`${a}\n`, 'batch', { yieldTick: () => expect.unreachable() })).toEqual([a]);
   });
 });
 
-it('readEvents returns the line of each Event', () => {
+it('readEvents returns the line of each Event', async () => {
   const body = [Buffer.from(`\n${a}\n\r\n`), Buffer.from(`${b}\n${c}`)];
-  expect(readEvents(body, 'batch', BOUNDS)).toMatchObject({ lines: [2, 4, 5] });
-  expect(readEvents([Buffer.from(a)], 'single', BOUNDS)).toMatchObject({ lines: [1] });
+  expect(await readEvents(Buffer.concat(body), 'batch', BOUNDS)).toMatchObject({ lines: [2, 4, 5] });
+  expect(await readEvents(Buffer.from(a), 'single', BOUNDS)).toMatchObject({ lines: [1] });
 });
 
 describe('readEvents of a body in chunks', () => {

@@ -31,7 +31,7 @@ describe('README', () => {
   });
 
   it('README explains every option, error and code, and has at most 8 KB', () => {
-    const options = [...`${read('../src/options.ts')}${read('../src/emitter-options.ts')}`.matchAll(/^ {2}(\w+): [\d_]+,$/gm)].map(([, name = '']) => name);
+    const options = [...['read-body', 'http-binding', 'http-emitter'].map((name) => read(`../src/${name}.ts`)).join('').matchAll(/^ {2}(\w+): [\d_]+,$/gm)].map(([, name = '']) => name);
     expect(options).toHaveLength(13);
     for (const name of options) expect(readme).toContain(`\`${name}\``);
     const codes = [...read('../src/errors.ts').matchAll(/^ {2}\| '([a-z-]+)'/gm)].map(([, code]) => code ?? '');

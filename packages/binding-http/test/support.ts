@@ -10,7 +10,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';
 
-import { httpBinding, type HttpBindingOptions, type HttpRefusal } from '../src/server.js';
+import { httpBinding, type HttpBindingOptions, type HttpRejection } from '../src/server.js';
 
 /** A token that is long enough for `@aepkit/access`. */
 export const TOKEN = 'secret-secret-secret-secret-0001';
@@ -21,7 +21,7 @@ export interface Endpoint extends AsyncDisposable {
   readonly hub: Hub;
   /** Texts of the committed Events in order, including duplicates. */
   readonly kept: string[];
-  readonly refusals: HttpRefusal[];
+  readonly refusals: HttpRejection[];
   readonly port: number;
   readonly url: string;
   readonly server: Server;
@@ -46,7 +46,7 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
     for (const event of events) kept.push(event.json);
   });
   const hub = new Hub({ id: 'test', log, ...options.hub });
-  const refusals: HttpRefusal[] = [];
+  const refusals: HttpRejection[] = [];
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();
   app.route(options.prefix ?? '/', httpBinding({ hub, access, onRefusal: (refusal) => refusals.push(refusal), ...options.binding }));

@@ -1,0 +1,93 @@
+import type { IncomingMessage } from 'node:http';
+
+import { type RequestInfo, requestInfo } from '@aepkit/access';
+import { RouteError } from '@aepkit/envelope/internal';
+import type { Context } from 'hono';
+
+/** A request as this package uses it. */
+export interface RequestView {
+  readonly method: string;
+  /** For `@aepkit/access`. */
+  readonly info: RequestInfo;
+  /** Returns the value of a header by its lower-case name. */
+  readonly header: (name: string) => string | undefined;
+  /** The request of Node, if the app runs on `@hono/node-server` or similar. */
+  readonly incoming: IncomingMessage | undefined;
+  /** Returns the web body. Throws TypeError if a middleware has read it, because that may have replaced invalid bytes. */
+  body(): ReadableStream<Uint8Array> | null;
+}
+
+const QUERY_TOKEN = /[?&]access_token=([^&#]*)/;
+
+/** Creates a {@link RequestView}. */
+export function requestView({ env, req }: Context): RequestView {
+  const incoming = (env as { readonly incoming?: IncomingMessage } | undefined)?.incoming;
+  // No route here accepts a token in the URL. Access rejects it.
+  const info = requestInfo(incoming ?? req.raw, QUERY_TOKEN.exec(req.url)?.[1]);
+  return {
+    method: req.method,
+    info,
+    header: (name) => info.header(name) ?? undefined,
+    incoming,
+    body() {
+      const { raw } = req;
+      if (raw.bodyUsed || raw.body?.locked === true) throw new TypeError('a middleware before httpBinding has read the body');
+      return raw.body;
+    },
+  };
+}
+
+/** The two forms of a POST body (AEP-0003 §3.2). */
+export type BodyShape = 'single' | 'batch';
+
+const SHAPES: ReadonlyMap<string, BodyShape> = new Map([['application/json', 'single'], ['application/x-ndjson', 'batch']]);
+
+/** Reads a `Content-Type` header (AEP-0003 §3.2). Ignores the case of the media type. Parameters are allowed, but no charset except UTF-8. */
+export function bodyShape(header: string | null | undefined): BodyShape {
+  if (header === null || header === undefined) throw unsupported('Content-Type is missing; use application/json for one Event, application/x-ndjson for a batch');
+  return SHAPES.get(header) ?? shapeWithParameters(header);
+}
+
+function shapeWithParameters(header: string): BodyShape {
+  // Split at semicolons outside quoted strings.
+  const [type = '', ...parameters] = Array.from(header.toLowerCase().matchAll(/(?:"(?:\\.|[^"\\])*"?|[^;"])*;?/g), ([part]) => part.replace(/;$/, '').trim());
+  const shape = SHAPES.get(type);
+  if (shape === undefined) throw unsupported('Content-Type is neither application/json nor application/x-ndjson');
+  const charsets = parameters.filter((parameter) => parameter.startsWith('charset='));
+  if (charsets.some((charset) => charset !== 'charset=utf-8' && charset.replace(/\\(.)/g, '$1') !== 'charset="utf-8"')) throw unsupported('the only supported charset is utf-8');
+  return shape;
+}
+
+function unsupported(detail: string): RouteError {
+  return new RouteError(415, 'unsupported-media-type', detail, { accept: [...SHAPES.keys()].join(', ') });
+}
+
+/** A compression of request bodies that the binding accepts. */
+export type Coding = 'gzip' | 'deflate' | 'br';
+
+const CODINGS = 'gzip, deflate, br';
+
+/** Reads a `Content-Encoding` header. Only one coding is allowed. Two of them would multiply the cost of a small body. */
+export function contentCoding(header: string | null | undefined): Coding | undefined {
+  const coding = header?.trim().toLowerCase() ?? '';
+  if (coding === '' || coding === 'identity') return undefined;
+  if (coding === 'gzip' || coding === 'deflate' || coding === 'br') return coding;
+  if (coding === 'x-gzip') return 'gzip';
+  throw new RouteError(415, 'unsupported-content-encoding', `Content-Encoding is not one of ${CODINGS}`, { 'accept-encoding': CODINGS });
+}
+
+/** Returns the headers of a response to a page of an allowed origin (O-33). Credentials are not allowed, because tokens are sent in headers. */
+export function corsHeaders(origin: string | undefined): Record<string, string> | undefined {
+  if (origin === undefined) return undefined;
+  return { 'access-control-allow-origin': origin, 'access-control-expose-headers': 'retry-after', vary: 'origin' };
+}
+
+/** Returns the headers of the response to a preflight request. */
+export function preflightHeaders(origin: string): Record<string, string> {
+  return {
+    ...corsHeaders(origin),
+    'access-control-allow-methods': 'GET, HEAD, POST',
+    'access-control-allow-headers': 'authorization, content-type, content-encoding, aep-version',
+    'access-control-max-age': '600',
+  };
+}
