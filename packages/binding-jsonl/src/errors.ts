@@ -84,3 +84,18 @@ export class JsonlFollowError extends Error {
     this.errno = errorCode(details.cause);
   }
 }
+
+const CODES_BY_ERRNO: readonly (readonly [JsonlWriteErrorCode, readonly string[]])[] = [
+  ['no-space', ['ENOSPC', 'EDQUOT', 'EFBIG']],
+  ['unwritable', ['EACCES', 'EPERM', 'EROFS', 'EISDIR', 'ENOENT', 'ENOTDIR', 'ELOOP', 'ENAMETOOLONG']],
+  ['broken-pipe', ['EPIPE', 'ECONNRESET']],
+  ['closed', ['ERR_STREAM_DESTROYED', 'ERR_STREAM_WRITE_AFTER_END']],
+];
+
+/** Wraps an error of the system. Without `path`, it comes from a stream. */
+export function writeError(cause: unknown, path?: string, code?: JsonlWriteErrorCode): JsonlWriteError {
+  if (cause instanceof JsonlWriteError) return cause;
+  const detail = errorCode(cause) ?? (cause instanceof Error ? cause.message : String(cause));
+  const known = CODES_BY_ERRNO.find(([, errnos]) => errnos.includes(detail))?.[0];
+  return new JsonlWriteError(code ?? known ?? 'io', `${path ?? 'cannot write to the stream'}: ${detail}`, { path, cause });
+}

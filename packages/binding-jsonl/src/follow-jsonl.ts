@@ -1,13 +1,10 @@
 import { errorCode } from '@aepkit/spool/files';
 
 import { JsonlFollowError } from './errors.js';
-import { isMissing } from './file-system.js';
-import type { FollowItem, JsonlPosition } from './follow-item.js';
-import { resolveFollowOptions, type FollowOptions, type FollowSettings } from './follow-options.js';
-import { pathOption } from './writer-options.js';
-import { compareAge, placesOf, siblingsOf, type Sibling } from './siblings.js';
+import { isMissing, pathOption } from './file-system.js';
+import { type FollowItem, type FollowOptions, type FollowSettings, type JsonlPosition, resolveFollowOptions } from './follow-options.js';
 import { Tail, type TailStart } from './tail.js';
-import { Wake, type Changes, type WatchPlace } from './wake.js';
+import { type Changes, compareAge, type Sibling, siblingsOf, type WatchedName, watchedNames, Watcher } from './watcher.js';
 
 /** A followed file. Iterate over it once. */
 export interface JsonlFollower extends AsyncIterable<FollowItem> {
@@ -54,7 +51,7 @@ class Follower implements JsonlFollower {
   readonly #path: string;
   readonly #settings: FollowSettings;
   #started = false;
-  #places: readonly WatchPlace[] = [];
+  #names: readonly WatchedName[] = [];
   #current: Tail | undefined;
   /** The file that becomes the current one after all earlier files were read. */
   #next: Tail | undefined;
@@ -91,20 +88,20 @@ class Follower implements JsonlFollower {
   }
 
   async *#batches(): Batches {
-    const wake = new Wake(this.#settings);
+    const watcher = new Watcher(this.#settings);
     try {
-      await this.#watch(wake);
+      await this.#watch(watcher);
       yield* this.#begin();
       do {
-        const changes = wake.take();
-        if (changes.polled) await this.#watch(wake);
-        for (const { directory, error } of wake.failures()) yield note({ type: 'polling', directory, errno: errorCode(error) });
-        yield* this.#look(wake, changes);
-      } while (!this.#settings.once && (await wake.wait()));
+        const changes = watcher.take();
+        if (changes.polled) await this.#watch(watcher);
+        for (const { directory, error } of watcher.failures()) yield note({ type: 'polling', directory, errno: errorCode(error) });
+        yield* this.#checkFiles(watcher, changes);
+      } while (!this.#settings.once && (await watcher.wait()));
     } catch (error) {
       throw this.#failure(error);
     } finally {
-      wake.close();
+      watcher.close();
       const open = [this.#current, this.#next, ...this.#late.map(({ tail }) => tail)];
       await Promise.all(open.map(async (tail) => tail?.close()));
     }
@@ -121,8 +118,8 @@ class Follower implements JsonlFollower {
 
   /** Finds the files of a position by their content, even if they were renamed, and yields everything written since. */
   async *#resume(from: JsonlPosition, siblings: readonly Sibling[]): Batches {
-    for (const place of from.late ?? []) {
-      const tail = await this.#find(place, siblings);
+    for (const position of from.late ?? []) {
+      const tail = await this.#find(position, siblings);
       if (tail !== undefined) yield* this.#addLate(tail);
     }
     const own = await this.#find(from, siblings);
@@ -143,42 +140,42 @@ class Follower implements JsonlFollower {
   }
 
   /** Opens the file of a position: first by inode, then by content. */
-  async #find(place: JsonlPosition, siblings: readonly Sibling[]): Promise<Tail | undefined> {
+  async #find(position: JsonlPosition, siblings: readonly Sibling[]): Promise<Tail | undefined> {
     const info = await this.#info();
     const files = info === undefined ? [] : [{ path: this.#path, info }];
     files.push(...siblings.toReversed());
-    const same = files.filter((file) => file.info.id === place.file);
-    const others = place.offset === 0 ? [] : files.filter((file) => file.info.id !== place.file);
+    const same = files.filter((file) => file.info.id === position.file);
+    const others = position.offset === 0 ? [] : files.filter((file) => file.info.id !== position.file);
     for (const file of [...same, ...others]) {
-      if (file.info.size < place.offset || this.#isOpen(file.info.id)) continue;
-      const tail = await this.#open(file.path, place);
+      if (file.info.size < position.offset || this.#isOpen(file.info.id)) continue;
+      const tail = await this.#open(file.path, position);
       if (tail !== undefined) return tail;
     }
     return undefined;
   }
 
-  async *#look(wake: Wake, { polled, siblingsChanged }: Changes): Batches {
+  async *#checkFiles(watcher: Watcher, { polled, siblingsChanged }: Changes): Batches {
     if (this.#current !== undefined) yield* this.#drainCurrent(this.#current);
-    if (siblingsChanged) yield* this.#lookAtLate();
+    if (siblingsChanged) yield* this.#checkLateFiles();
     while (!this.#isAborted()) {
       const info = await this.#info();
       if (info === undefined) {
         if (polled && !this.#absent) yield note({ type: 'missing', path: this.#path });
         this.#absent ||= polled;
         const fresh = siblingsChanged ? await this.#scan() : [];
-        if (fresh.length > 0) yield* this.#moveOn(undefined, fresh);
+        if (fresh.length > 0) yield* this.#switchFile(undefined, fresh);
         return;
       }
       this.#absent = false;
       if (info.id === this.#current?.id) return;
       this.#next = this.#takeLate(info.id) ?? (await this.#open(this.#path, 'start'));
       if (this.#next === undefined) {
-        wake.again();
+        watcher.again();
         return;
       }
       // The file was moved away and back between the two calls.
       if (this.#next.id === this.#current?.id) await this.#dropNext();
-      else yield* this.#moveOn(this.#next, await this.#scan());
+      else yield* this.#switchFile(this.#next, await this.#scan());
     }
   }
 
@@ -186,7 +183,7 @@ class Follower implements JsonlFollower {
    * Switches to the next file. Reads the old file to its end, then the files that were rotated in between. If there is no file at the path,
    * the latest rotated file becomes the current one.
    */
-  async *#moveOn(next: Tail | undefined, between: readonly Sibling[]): Batches {
+  async *#switchFile(next: Tail | undefined, between: readonly Sibling[]): Batches {
     const previous = this.#current;
     if (previous !== undefined) {
       yield* this.#drainCurrent(previous);
@@ -220,7 +217,7 @@ class Follower implements JsonlFollower {
   }
 
   /** Checks rotated files for late lines. A writer that looked up the path just before the rotation still writes into the renamed file. */
-  async *#lookAtLate(): Batches {
+  async *#checkLateFiles(): Batches {
     const now = this.#settings.now();
     for (const late of [...this.#late]) {
       const truncated = yield* this.#drain(late.tail);
@@ -298,17 +295,17 @@ class Follower implements JsonlFollower {
   }
 
   async #list(): Promise<readonly Sibling[]> {
-    const siblings = await siblingsOf(this.#places, this.#settings.isRotated, this.#settings.fileSystem);
+    const siblings = await siblingsOf(this.#names, this.#settings.isRotated, this.#settings.fileSystem);
     this.#knownBefore = this.#known;
     const open = [this.#current, this.#next, ...this.#late.map(({ tail }) => tail)];
     this.#known = new Set([...siblings.map(({ info }) => info.key), ...open.flatMap((tail) => tail?.key ?? [])]);
     return siblings;
   }
 
-  async #watch(wake: Wake): Promise<void> {
+  async #watch(watcher: Watcher): Promise<void> {
     const { fileSystem } = this.#settings;
-    this.#places = await placesOf(this.#path, fileSystem);
-    await wake.watch(this.#places, async (directory) => (await fileSystem.info(directory))?.id);
+    this.#names = await watchedNames(this.#path, fileSystem);
+    await watcher.watch(this.#names, async (directory) => (await fileSystem.info(directory))?.id);
   }
 
   async #info(): Promise<Sibling['info'] | undefined> {

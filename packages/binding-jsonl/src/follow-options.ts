@@ -1,12 +1,52 @@
 import { checkDuration, checkInteger, checkLimit, systemTimers, type Timers } from '@aepkit/envelope/internal';
 
-import { nodeWatch, type DirectoryWatch } from './directory-watch.js';
 import { JsonlFollowError } from './errors.js';
-import { nodeFileSystem, type JsonlFileSystem } from './file-system.js';
-import type { JsonlPosition } from './follow-item.js';
-import { resolveReaderOptions, type JsonlReaderOptions } from './reader-options.js';
-import { isRotatedName } from './rotated-name.js';
+import { isRotatedName } from './file-names.js';
+import { type JsonlFileSystem, nodeFileSystem } from './file-system.js';
+import type { JsonlItem } from './jsonl-item.js';
+import { type JsonlReaderOptions, resolveReaderOptions } from './jsonl-reader.js';
+import { type DirectoryWatch, nodeWatch } from './watcher.js';
 
+/** Position in a followed file, as plain JSON. Pass it as `from` to continue there (AEP-0003 §7). */
+export interface JsonlPosition {
+  /** Device and inode of the file. */
+  readonly file: string;
+  /** Byte offset after the last complete line that the caller received. */
+  readonly offset: number;
+  /** Number of the line that starts at `offset`. */
+  readonly line: number;
+  /** Digest of the bytes before `offset`. Detects truncated files and reused inodes. */
+  readonly check: string;
+  /** Positions in rotated files that may still receive late lines. */
+  readonly late?: readonly JsonlPosition[];
+}
+
+/** An item of a reader, with the id of its file. */
+export type FollowedLine = JsonlItem & { readonly file: string };
+
+/**
+ * A change of the followed file.
+ *
+ * - `opened`: starts to read `file` at `offset`. `path` differs from the followed path if the file was rotated.
+ * - `rotated`: another file is at the path. `file` was read to its end, at `offset`.
+ * - `truncated`: `file` was cut or rewritten after it had been read up to `offset`. Reading starts again at 0. Unread lines are lost,
+ *   unless a copy was found.
+ * - `missing`: there is no file at the path.
+ * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path.
+ * - `polling`: the system cannot watch the folder, so changes are found by polling.
+ */
+export type FollowNote =
+  | { readonly type: 'opened'; readonly file: string; readonly path: string; readonly offset: number; readonly line: number }
+  | { readonly type: 'rotated'; readonly file: string; readonly offset: number }
+  | { readonly type: 'truncated'; readonly file: string; readonly offset: number }
+  | { readonly type: 'missing'; readonly path: string }
+  | { readonly type: 'lost'; readonly file: string; readonly offset: number }
+  | { readonly type: 'polling'; readonly directory: string; readonly errno: string | undefined };
+
+/** An item that a follower yields. */
+export type FollowItem = FollowedLine | FollowNote;
+
+/** Options of {@link followJsonl}. */
 export interface FollowOptions extends Omit<JsonlReaderOptions, 'offset' | 'line'> {
   /**
    * Where to start: at the beginning (`start`, the default), after the last complete line (`end`), or at a stored position. After `end`,
@@ -69,14 +109,14 @@ export function resolveFollowOptions(options: FollowOptions): FollowSettings {
 /** The caller stored the position in a file, so validate it. */
 function checkFrom(from: unknown): 'start' | 'end' | JsonlPosition {
   if (from === 'start' || from === 'end') return from;
-  const late = isPlace(from) ? (from.late ?? []) : undefined;
-  if (!isPlace(from) || !Array.isArray(late) || !late.every((place) => isPlace(place) && place.late === undefined)) {
+  const late = isPosition(from) ? (from.late ?? []) : undefined;
+  if (!isPosition(from) || !Array.isArray(late) || !late.every((position) => isPosition(position) && position.late === undefined)) {
     throw new JsonlFollowError('invalid-position', 'from must be start, end, or a position that a follower returned');
   }
   return from;
 }
 
-function isPlace(value: unknown): value is JsonlPosition {
+function isPosition(value: unknown): value is JsonlPosition {
   if (typeof value !== 'object' || value === null) return false;
   const { file, offset, line, check } = value as Readonly<Record<string, unknown>>;
   return typeof file === 'string' && typeof check === 'string' && isWhole(offset, 0) && isWhole(line, 1);

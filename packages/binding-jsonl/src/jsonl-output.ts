@@ -1,9 +1,49 @@
-import { resolveLimits } from '@aepkit/envelope/internal';
-import { errorCode } from '@aepkit/spool/files';
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { isWireEvent, resolveLimits } from '@aepkit/envelope/internal';
 
-import { JsonlWriteError } from './errors.js';
-import { outgoingLines, type Writable } from './outgoing.js';
-import { OUTPUT_LIMITS } from './writer-options.js';
+import { JsonlWriteError, writeError } from './errors.js';
+
+/** An Event to write: as received, or built in code. */
+export type Writable = WireEvent | AepEvent;
+
+/** An Event to write, copied so that later changes by the caller do not affect it. */
+interface OutgoingLine extends WireEvent {
+  /** Size of the text in bytes, with its line feed. */
+  readonly size: number;
+}
+
+/** Returns one line per Event. Throws `EnvelopeError` or {@link JsonlWriteError} if one of them cannot be written. */
+export function outgoingLines(events: Writable | readonly Writable[], maxLineBytes: number): OutgoingLine[] {
+  return (Array.isArray(events) ? (events as readonly Writable[]) : [events as Writable]).map((event) => outgoingLine(event, maxLineBytes));
+}
+
+/** Returns the size of lines in bytes. Throws {@link JsonlWriteError} `queue-full` if they must not be queued. */
+export function checkRoom(lines: readonly OutgoingLine[], queuedBytes: number, maxQueuedBytes: number): number {
+  const size = lines.reduce((sum, line) => sum + line.size, 0);
+  // If nothing is waiting, accept a call of any size: its Events are in memory anyway.
+  if (queuedBytes > 0 && queuedBytes + size > maxQueuedBytes) throw new JsonlWriteError('queue-full', `more than ${maxQueuedBytes} bytes are waiting`);
+  return size;
+}
+
+/** A line contains exactly one Event and ends in its only line feed (AEP-0003 §3.1). */
+function outgoingLine(event: Writable, maxLineBytes: number): OutgoingLine {
+  const wire = isWireEvent(event) ? event : wireEvent(event, { maxBytes: Infinity });
+  const { json } = wire;
+  if (json === '' || json.includes('\n') || json.includes('\r')) {
+    throw new JsonlWriteError('not-one-line', 'the JSON text of the Event contains a line break');
+  }
+  const size = Buffer.byteLength(json) + 1;
+  if (size - 1 > maxLineBytes) throw new JsonlWriteError('too-large', `the Event is larger than ${String(maxLineBytes)} bytes`);
+  return { event: wire.event, json, size };
+}
+
+/** Limits of a writer, with defaults. */
+export const OUTPUT_LIMITS = {
+  /** Maximum size of a line in bytes, without its line feed. Default: 1 MiB. */
+  maxLineBytes: 1_048_576,
+  /** Maximum number of bytes that wait to be written. Default: 64 MiB. */
+  maxQueuedBytes: 67_108_864,
+};
 
 /** Options of {@link JsonlOutput}. `Infinity` turns a limit off. */
 export type JsonlOutputOptions = Partial<Readonly<typeof OUTPUT_LIMITS>>;
@@ -30,7 +70,7 @@ export class JsonlOutput {
     this.#limits = resolveLimits(options, OUTPUT_LIMITS);
     // Without a listener, an error of the pipe would end the process.
     stream.on('error', (error: unknown) => {
-      this.#failure ??= failureOf(error);
+      this.#failure ??= writeError(error);
     });
     stream.on('close', () => {
       this.#failure ??= new JsonlWriteError('closed', 'the stream is closed');
@@ -46,36 +86,13 @@ export class JsonlOutput {
     if (this.#failure !== undefined) throw this.#failure;
     const lines = outgoingLines(events, this.#limits.maxLineBytes);
     if (lines.length === 0) return;
-    const waiting = this.#stream.writableLength ?? 0;
-    const size = lines.reduce((sum, line) => sum + line.size, 0);
-    if (waiting > 0 && waiting + size > this.#limits.maxQueuedBytes) {
-      throw new JsonlWriteError('queue-full', `more than ${String(this.#limits.maxQueuedBytes)} bytes are waiting`);
-    }
+    checkRoom(lines, this.#stream.writableLength ?? 0, this.#limits.maxQueuedBytes);
     const text = lines.map(({ json }) => `${json}\n`).join('');
     await new Promise<void>((resolve, reject) => {
       this.#stream.write(text, 'utf8', (error) => {
         if (error === undefined || error === null) resolve();
-        else reject((this.#failure ??= failureOf(error)));
+        else reject((this.#failure ??= writeError(error)));
       });
     });
-  }
-}
-
-function failureOf(error: unknown): JsonlWriteError {
-  const errno = errorCode(error);
-  const detail = errno ?? (error instanceof Error ? error.message : String(error));
-  switch (errno) {
-    case 'EPIPE':
-    case 'ECONNRESET':
-      return new JsonlWriteError('broken-pipe', `the reader has closed the stream: ${detail}`, { cause: error });
-    case 'ERR_STREAM_DESTROYED':
-    case 'ERR_STREAM_WRITE_AFTER_END':
-      return new JsonlWriteError('closed', `the stream is closed: ${detail}`, { cause: error });
-    case 'ENOSPC':
-    case 'EDQUOT':
-    case 'EFBIG':
-      return new JsonlWriteError('no-space', detail, { cause: error });
-    default:
-      return new JsonlWriteError('io', detail, { cause: error });
   }
 }

@@ -1,17 +1,43 @@
-import { decodeUtf8, EnvelopeError, type ParseOptions } from '@aepkit/envelope';
+import type { ParseOptions } from '@aepkit/envelope';
+import { checkInteger, checkLimit, LineBuffer, resolveLimits } from '@aepkit/envelope/internal';
 
-import type { JsonlItem, JsonlNote, JsonlStats, JsonlTail } from './jsonl-item.js';
-import { LineBuffer } from './line-buffer.js';
-import { lineParseOptions, readLine } from './read-line.js';
-import { resolveReaderOptions, type JsonlReaderOptions, type ReaderSettings } from './reader-options.js';
+import { type JsonlBad, type JsonlItem, type JsonlLineRange, type JsonlStats, type JsonlTail, lineParseOptions, readLine } from './jsonl-item.js';
+import { isBlank, splitLines } from './line-reader.js';
 
-const LF = 0x0a;
+/** Limits of a line, with defaults. */
+const LINE_LIMITS = {
+  /** Maximum size of a line in bytes, without its line feed. Default: 1 MiB. */
+  maxLineBytes: 1_048_576,
+  /** Maximum nesting of arrays and objects in an Event. Default: 64. */
+  maxDepth: 64,
+};
+
+/** Options of a reader. `Infinity` turns a limit off. */
+export interface JsonlReaderOptions extends Partial<Readonly<typeof LINE_LIMITS>> {
+  /** Maximum number of unsupported versions that are reported. Lines of further versions are only counted. Default: 16. */
+  readonly maxVersions?: number;
+  /** Byte offset of the first byte to read. Must be the start of a line. Default: 0. */
+  readonly offset?: number;
+  /** Number of the line that starts at `offset`. Default: 1. */
+  readonly line?: number;
+}
+
+/** {@link JsonlReaderOptions} with defaults. */
+type ReaderSettings = Required<JsonlReaderOptions>;
+
+/** Adds defaults. Throws RangeError. */
+export function resolveReaderOptions(options: JsonlReaderOptions): ReaderSettings {
+  const { maxVersions = 16, offset = 0, line = 1 } = options;
+  return {
+    ...resolveLimits(options, LINE_LIMITS),
+    maxVersions: checkLimit('maxVersions', maxVersions, 0),
+    offset: checkInteger('offset', offset),
+    line: checkInteger('line', line, 1),
+  };
+}
+
 const CR = 0x0d;
 const BYTE_ORDER_MARK = 0xfeff;
-const BLANK = /^[ \t\r]*$/;
-
-/** Number of bytes decoded together. Texts of Events are slices of a decoded block, so a stored Event keeps up to this much in memory. */
-const BLOCK_BYTES = 8_192;
 
 /**
  * Reads JSONL (AEP-0003 §3.1) from chunks of any size and returns an item for each complete line.
@@ -61,31 +87,20 @@ export class JsonlReader {
     // Offsets count bytes, and decoding may have replaced some. So strings are not accepted.
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
     const items: JsonlItem[] = [];
-    let at = 0;
-    if (this.#pending.length > 0) {
-      const end = nextLineFeed(chunk, 0);
-      this.#pending.append(end < 0 ? chunk : chunk.subarray(0, end));
-      if (end < 0) return items;
-      this.#finishPending(items);
-      at = end + 1;
-    }
-    while (at < chunk.length) {
-      let end = lastLineFeed(chunk, at, Math.min(chunk.length, at + BLOCK_BYTES));
-      if (end < 0) end = nextLineFeed(chunk, at + BLOCK_BYTES);
-      if (end < 0) break;
-      // Do not decode a line that exceeds the limit.
-      if (end - at > BLOCK_BYTES && end - at > this.#settings.maxLineBytes) this.#tooLong(end - at, items);
-      else this.#readBlock(chunk.subarray(at, end + 1), items);
-      at = end + 1;
-    }
-    if (at < chunk.length) this.#pending.append(chunk.subarray(at));
+    splitLines(chunk, this.#pending, this.#settings.maxLineBytes, (size, text) => {
+      const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
+      const item = text === undefined ? this.#unreadable(size, range) : this.#read(this.#trim(text, range, items), range);
+      if (item !== undefined) items.push(item);
+      this.#line += 1;
+      this.#offset = range.end;
+    });
     return items;
   }
 
   /** Returns the incomplete last line, if there is one. Later bytes can still complete it. */
   tail(): JsonlTail | undefined {
-    if (this.#pending.length === 0) return undefined;
-    return { type: 'tail', line: this.#line, start: this.#offset, end: this.#offset + this.#pending.length };
+    if (this.#pending.size === 0) return undefined;
+    return { type: 'tail', line: this.#line, start: this.#offset, end: this.#offset + this.#pending.size };
   }
 
   /** Returns how many lines of each kind were read. */
@@ -94,141 +109,81 @@ export class JsonlReader {
     return { lines: events + bad + blank + skipped, events, bad, blank, skipped };
   }
 
-  #finishPending(items: JsonlItem[]): void {
-    const length = this.#pending.length;
-    if (this.#pending.isTooLong) this.#tooLong(length, items);
-    else this.#readBytes(this.#pending.bytes(), items);
-    this.#pending.clear();
+  /** Removes a byte-order mark and a CR. Adds a note for the first of each. */
+  #trim(text: string, range: JsonlLineRange, items: JsonlItem[]): string {
+    const hasMark = range.start === 0 && text.charCodeAt(0) === BYTE_ORDER_MARK;
+    const hasCr = text.charCodeAt(text.length - 1) === CR;
+    if (hasMark) items.push({ type: 'note', code: 'byte-order-mark', ...range });
+    if (hasCr && !this.#crlf) items.push({ type: 'note', code: 'crlf', ...range });
+    this.#crlf ||= hasCr;
+    return hasMark || hasCr ? text.slice(hasMark ? 1 : 0, hasCr ? -1 : undefined) : text;
   }
 
-  /** Reads a block of complete lines, each with its line feed. */
-  #readBlock(block: Uint8Array, items: JsonlItem[]): void {
-    let text: string;
-    try {
-      text = decodeUtf8(block);
-    } catch {
-      this.#readEach(block, items);
-      return;
-    }
-    const isAscii = text.length === block.length;
-    let from = 0;
-    for (let at = 0; at < text.length; ) {
-      const end = text.indexOf('\n', at);
-      const size = isAscii ? end - at : nextLineFeed(block, from) - from;
-      this.#readText(text.slice(at, end), size, items);
-      at = end + 1;
-      from += size + 1;
-    }
-  }
-
-  /** Reads lines separately, because one of them is not valid UTF-8. */
-  #readEach(block: Uint8Array, items: JsonlItem[]): void {
-    for (let at = 0; at < block.length; ) {
-      const end = nextLineFeed(block, at);
-      this.#readBytes(block.subarray(at, end), items);
-      at = end + 1;
-    }
-  }
-
-  #readBytes(bytes: Uint8Array, items: JsonlItem[]): void {
-    let text: string;
-    try {
-      text = decodeUtf8(bytes);
-    } catch (error) {
-      if (!(error instanceof EnvelopeError)) throw error;
-      if (bytes.length > this.#settings.maxLineBytes) {
-        this.#tooLong(bytes.length, items);
-        return;
-      }
-      if (bytes.at(-1) === CR) this.#noteCrlf(bytes.length, items);
-      this.#bad(error, bytes.length, items);
-      return;
-    }
-    this.#readText(text, bytes.length, items);
-  }
-
-  /** Reads one line. `size` is its length in bytes without the line feed. */
-  #readText(line: string, size: number, items: JsonlItem[]): void {
-    if (size > this.#settings.maxLineBytes) {
-      this.#tooLong(size, items);
-      return;
-    }
-    let text = line;
-    if (this.#offset === 0 && text.charCodeAt(0) === BYTE_ORDER_MARK) {
-      text = text.slice(1);
-      items.push(this.#note('byte-order-mark', size));
-    }
-    if (text.charCodeAt(text.length - 1) === CR) {
-      text = text.slice(0, -1);
-      this.#noteCrlf(size, items);
-    }
-    if (text.length === 0 || BLANK.test(text)) {
-      const start = this.#offset;
-      items.push({ type: 'blank', line: this.#line, start, end: this.#advance(size) });
-      this.#counts.blank += 1;
-      return;
-    }
-    const verdict = readLine(text, this.#parse);
-    if (verdict.type === 'event') {
-      const start = this.#offset;
-      items.push({ type: 'event', event: verdict.event, line: this.#line, start, end: this.#advance(size) });
+  #read(text: string, { line, start, end }: JsonlLineRange): JsonlItem | undefined {
+    const result = isBlank(text) ? ({ type: 'blank' } as const) : readLine(text, this.#parse);
+    if (result.type === 'event') {
       this.#counts.events += 1;
-    } else if (verdict.type === 'bad') {
-      this.#bad(verdict, size, items);
-    } else {
-      this.#skip(verdict.version, size, items);
+      return { type: 'event', event: result.event, line, start, end };
+    }
+    this.#counts[result.type === 'version' ? 'skipped' : result.type] += 1;
+    if (result.type !== 'version') return { ...result, line, start, end };
+    // Report each unsupported version once (AEP-0003 §3.1).
+    if (this.#versions.has(result.version) || this.#versions.size >= this.#settings.maxVersions) return undefined;
+    this.#versions.add(result.version);
+    return { type: 'skipped-version', version: result.version, line, start, end };
+  }
+
+  #unreadable(size: number, range: JsonlLineRange): JsonlBad {
+    const { maxLineBytes } = this.#settings;
+    this.#counts.bad += 1;
+    if (size > maxLineBytes) return { type: 'bad', code: 'line-too-long', path: '$', message: `$: the line is larger than ${maxLineBytes} bytes`, ...range };
+    return { type: 'bad', code: 'invalid-utf8', path: '$', message: '$: the bytes are not UTF-8 (AEP-0001 §5)', ...range };
+  }
+}
+
+/** A source of bytes: a Node stream, a web stream, or any iterable. */
+export type ByteSource = AsyncIterable<Uint8Array> | Iterable<Uint8Array> | ReadableStream<Uint8Array>;
+
+/** Maximum number of bytes per step, so that a large chunk does not produce a large list of items. */
+const STEP_BYTES = 65_536;
+
+/**
+ * Reads JSONL from a stream or another source; see {@link JsonlReader}. If the last line has no line feed, the last item is a `tail`.
+ *
+ * Errors of the source are passed on. Throws RangeError for invalid options.
+ *
+ * @example
+ * ```ts
+ * for await (const item of readJsonl(createReadStream(path))) {
+ *   if (item.type === 'event') show(item.event.json);
+ * }
+ * ```
+ */
+export async function* readJsonl(source: ByteSource, options: JsonlReaderOptions = {}): AsyncGenerator<JsonlItem, void, void> {
+  const reader = new JsonlReader(options);
+  for await (const chunk of iterate(source)) {
+    for (let at = 0; at < chunk.length; at += STEP_BYTES) {
+      for (const item of reader.push(chunk.subarray(at, at + STEP_BYTES))) yield item;
     }
   }
-
-  /** Skips a line of an unsupported version. Reports each version once (AEP-0003 §3.1). */
-  #skip(version: string, size: number, items: JsonlItem[]): void {
-    const { maxVersions } = this.#settings;
-    const line = this.#line;
-    const start = this.#offset;
-    const end = this.#advance(size);
-    this.#counts.skipped += 1;
-    if (this.#versions.has(version) || this.#versions.size >= maxVersions) return;
-    this.#versions.add(version);
-    items.push({ type: 'skipped-version', version, line, start, end });
-  }
-
-  #bad({ code, path, message }: Pick<EnvelopeError, 'code' | 'path' | 'message'>, size: number, items: JsonlItem[]): void {
-    const start = this.#offset;
-    items.push({ type: 'bad', code, path, message, line: this.#line, start, end: this.#advance(size) });
-    this.#counts.bad += 1;
-  }
-
-  #tooLong(size: number, items: JsonlItem[]): void {
-    const start = this.#offset;
-    const message = `$: the line is larger than ${String(this.#settings.maxLineBytes)} bytes`;
-    items.push({ type: 'bad', code: 'line-too-long', path: '$', message, line: this.#line, start, end: this.#advance(size) });
-    this.#counts.bad += 1;
-  }
-
-  #noteCrlf(size: number, items: JsonlItem[]): void {
-    if (this.#crlf) return;
-    this.#crlf = true;
-    items.push(this.#note('crlf', size));
-  }
-
-  #note(code: JsonlNote['code'], size: number): JsonlNote {
-    return { type: 'note', code, line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
-  }
-
-  #advance(size: number): number {
-    this.#line += 1;
-    this.#offset += size + 1;
-    return this.#offset;
-  }
+  const tail = reader.tail();
+  if (tail !== undefined) yield tail;
 }
 
-function nextLineFeed(bytes: Uint8Array, from: number): number {
-  for (let at = from; at < bytes.length; at += 1) if (bytes[at] === LF) return at;
-  return -1;
+/** Some browsers cannot iterate over a web stream. */
+function iterate(source: ByteSource): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
+  return Symbol.asyncIterator in source || Symbol.iterator in source ? source : drain(source);
 }
 
-/** Returns the index of the last line feed in `[from, to)`. */
-function lastLineFeed(bytes: Uint8Array, from: number, to: number): number {
-  for (let at = to - 1; at >= from; at -= 1) if (bytes[at] === LF) return at;
-  return -1;
+async function* drain(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+  const reader: ReadableStreamDefaultReader<Uint8Array> = stream.getReader();
+  try {
+    for (;;) {
+      const { done, value } = await reader.read();
+      if (done) return;
+      yield value;
+    }
+  } finally {
+    await reader.cancel();
+  }
 }

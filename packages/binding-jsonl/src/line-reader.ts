@@ -1,13 +1,49 @@
-import { decodeUtf8 } from '@aepkit/envelope';
-import { checkLimit } from '@aepkit/envelope/internal';
-
-import { LineBuffer } from './line-buffer.js';
-import { LINE_LIMITS } from './reader-options.js';
+import { decodeUtf8, DEFAULT_MAX_BYTES } from '@aepkit/envelope';
+import { checkLimit, ignoreErrors, LineBuffer } from '@aepkit/envelope/internal';
 
 const LF = 0x0a;
-const BYTE_ORDER_MARK = 0xfeff;
-const BLANK = /^[ \t]*$/;
+/** Returns whether a line has only white space. */
+export const isBlank = (line: string): boolean => /^[ \t\r]*$/.test(line);
 
+/** Number of bytes decoded together. Texts of Events are slices of a decoded block, so a stored Event keeps up to this much in memory. */
+const BLOCK_BYTES = 8_192;
+
+/** Receives the size of a line in bytes, without its line feed, and its text. The text is missing if the line is too long or not UTF-8. */
+type OnLine = (size: number, text: string | undefined) => void;
+
+/** Calls back for each line that a chunk completes. The rest of the chunk stays in `pending`. */
+export function splitLines(chunk: Uint8Array, pending: LineBuffer, maxLineBytes: number, onLine: OnLine): void {
+  let start = 0;
+  /** Up to here, lines are decoded separately. */
+  let separateUntil = pending.size > 0 ? 1 : 0;
+  for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
+    const blockEnd = start < separateUntil ? 0 : chunk.lastIndexOf(LF, start + Math.min(BLOCK_BYTES, maxLineBytes)) + 1;
+    if (blockEnd > start && splitBlock(chunk.subarray(start, blockEnd), onLine)) {
+      start = blockEnd;
+      continue;
+    }
+    separateUntil = Math.max(separateUntil, blockEnd);
+    const { bytes, size } = pending.finish(chunk.subarray(start, end));
+    onLine(size, size > maxLineBytes ? undefined : ignoreErrors(() => decodeUtf8(bytes)));
+    start = end + 1;
+  }
+  pending.append(chunk.subarray(start));
+}
+
+/** Decodes complete lines together, which is faster. Returns false if one of them is not UTF-8. */
+function splitBlock(block: Uint8Array, onLine: OnLine): boolean {
+  const text = ignoreErrors(() => decodeUtf8(block));
+  if (text === undefined) return false;
+  let start = 0;
+  for (const line of text.split('\n').slice(0, -1)) {
+    const size = text.length === block.length ? line.length : block.indexOf(LF, start) - start;
+    onLine(size, line);
+    start += size + 1;
+  }
+  return true;
+}
+
+/** Options of {@link LineReader}. */
 export interface LineReaderOptions {
   /** Maximum size of a line in bytes, without its line feed. `Infinity` turns the limit off. Default: 1 MiB. */
   readonly maxLineBytes?: number;
@@ -34,44 +70,19 @@ export class LineReader {
   #first = true;
 
   constructor(options: LineReaderOptions = {}) {
-    this.#maxLineBytes = checkLimit('maxLineBytes', options.maxLineBytes ?? LINE_LIMITS.maxLineBytes);
+    this.#maxLineBytes = checkLimit('maxLineBytes', options.maxLineBytes ?? DEFAULT_MAX_BYTES);
     this.#pending = new LineBuffer(this.#maxLineBytes);
   }
 
   /** Reads the next bytes and returns an item for each line that they complete. `chunk` can be reused afterwards. */
   push(chunk: Uint8Array): LineItem[] {
     const items: LineItem[] = [];
-    let at = 0;
-    for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, at)) {
-      const piece = chunk.subarray(at, end);
-      if (this.#pending.length === 0) this.#read(piece, piece.length > this.#maxLineBytes, items);
-      else {
-        this.#pending.append(piece);
-        this.#read(this.#pending.isTooLong ? piece : this.#pending.bytes(), this.#pending.isTooLong, items);
-        this.#pending.clear();
-      }
-      at = end + 1;
-    }
-    if (at < chunk.length) this.#pending.append(chunk.subarray(at));
+    splitLines(chunk, this.#pending, this.#maxLineBytes, (size, line) => {
+      const text = line?.replace(this.#first ? /^\ufeff|\r$/g : /\r$/, '');
+      this.#first = false;
+      if (text === undefined) items.push({ type: 'bad', code: size > this.#maxLineBytes ? 'line-too-long' : 'invalid-utf8' });
+      else if (!isBlank(text)) items.push({ type: 'line', text });
+    });
     return items;
-  }
-
-  #read(bytes: Uint8Array, tooLong: boolean, items: LineItem[]): void {
-    const first = this.#first;
-    this.#first = false;
-    if (tooLong) {
-      items.push({ type: 'bad', code: 'line-too-long' });
-      return;
-    }
-    let text: string;
-    try {
-      text = decodeUtf8(bytes);
-    } catch {
-      items.push({ type: 'bad', code: 'invalid-utf8' });
-      return;
-    }
-    if (first && text.charCodeAt(0) === BYTE_ORDER_MARK) text = text.slice(1);
-    if (text.endsWith('\r')) text = text.slice(0, -1);
-    if (!BLANK.test(text)) items.push({ type: 'line', text });
   }
 }

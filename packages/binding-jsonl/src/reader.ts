@@ -1,19 +1,6 @@
-export { JsonlReader } from './jsonl-reader.js';
+export { JsonlReader, readJsonl } from './jsonl-reader.js';
 export { LineReader } from './line-reader.js';
-export { readJsonl } from './read-jsonl.js';
 
-export type { ByteSource } from './read-jsonl.js';
-export type {
-  JsonlBad,
-  JsonlBadCode,
-  JsonlBlank,
-  JsonlEvent,
-  JsonlItem,
-  JsonlNote,
-  JsonlLineRange,
-  JsonlSkippedVersion,
-  JsonlStats,
-  JsonlTail,
-} from './jsonl-item.js';
+export type { ByteSource, JsonlReaderOptions } from './jsonl-reader.js';
+export type { JsonlBad, JsonlBadCode, JsonlBlank, JsonlEvent, JsonlItem, JsonlLineRange, JsonlNote, JsonlSkippedVersion, JsonlStats, JsonlTail } from './jsonl-item.js';
 export type { LineItem, LineReaderOptions } from './line-reader.js';
-export type { JsonlReaderOptions } from './reader-options.js';

@@ -1,10 +1,8 @@
 import { createHash } from 'node:crypto';
 
-import type { JsonlFile } from './file-system.js';
-import type { FollowItem, JsonlPosition } from './follow-item.js';
-import type { FollowSettings } from './follow-options.js';
+import { type JsonlFile, lastLineStart, readRange } from './file-system.js';
+import type { FollowItem, FollowSettings, JsonlPosition } from './follow-options.js';
 import { JsonlReader } from './jsonl-reader.js';
-import { lastLineStart, readRange } from './torn-tail.js';
 
 /** Number of bytes before a position that identify it: several lines with Event ids. */
 const WINDOW_BYTES = 4_096;
@@ -13,7 +11,7 @@ const WINDOW_BYTES = 4_096;
 export type TailStart = 'start' | 'end' | JsonlPosition;
 
 /** Result of one read. */
-export type TailRead = { readonly type: 'items'; readonly items: FollowItem[] } | { readonly type: 'end' } | { readonly type: 'truncated' };
+type TailRead = { readonly type: 'items'; readonly items: FollowItem[] } | { readonly type: 'end' } | { readonly type: 'truncated' };
 
 /** An open file that is read as it grows. Its inode cannot be reused while it is open. */
 export class Tail {
@@ -32,7 +30,7 @@ export class Tail {
   #boundary: Buffer;
   /** Position of the last chunk while its items are handed out. The buffer still contains it, after the compared bytes. */
   #chunk: { readonly base: number; readonly start: number } | undefined;
-  #given: { readonly offset: number; readonly line: number };
+  #delivered: { readonly offset: number; readonly line: number };
   #position: JsonlPosition | undefined;
 
   private constructor(file: JsonlFile, names: { id: string; key: string; path: string }, settings: FollowSettings, start: { offset: number; line: number; window: Uint8Array }) {
@@ -47,7 +45,7 @@ export class Tail {
     this.#window = Buffer.from(start.window);
     this.#boundary = this.#window;
     this.#read = offset;
-    this.#given = { offset, line };
+    this.#delivered = { offset, line };
   }
 
   /** Opens a file. Returns `undefined` if it is not the file of the position. */
@@ -89,21 +87,21 @@ export class Tail {
 
   /** Call this after the caller has received an item. */
   delivered(item: FollowItem): void {
-    if ('end' in item && item.type !== 'note' && item.type !== 'tail') this.#given = { offset: item.end, line: item.line + 1 };
+    if ('end' in item && item.type !== 'note' && item.type !== 'tail') this.#delivered = { offset: item.end, line: item.line + 1 };
   }
 
   /** Call this after the caller has received all items of the last read. */
   deliveredAll(): void {
     const { offset, line } = this.#reader;
-    this.#given = { offset, line };
-    this.#boundary = this.#ahead();
+    this.#delivered = { offset, line };
+    this.#boundary = this.#bytesBefore();
     this.#chunk = undefined;
   }
 
   /** Returns the position after the last item that the caller received. */
   position(): JsonlPosition {
-    if (this.#position?.offset !== this.#given.offset) {
-      this.#position = { file: this.id, ...this.#given, check: checkOf(this.#ahead()) };
+    if (this.#position?.offset !== this.#delivered.offset) {
+      this.#position = { file: this.id, ...this.#delivered, check: checkOf(this.#bytesBefore()) };
     }
     return this.#position;
   }
@@ -121,7 +119,7 @@ export class Tail {
     this.#chunk = undefined;
     this.#window = Buffer.alloc(0);
     this.#boundary = this.#window;
-    this.#given = { offset: 0, line: 1 };
+    this.#delivered = { offset: 0, line: 1 };
     this.#position = undefined;
   }
 
@@ -130,8 +128,8 @@ export class Tail {
   }
 
   /** Returns the bytes before the caller's position. */
-  #ahead(): Buffer {
-    const { offset } = this.#given;
+  #bytesBefore(): Buffer {
+    const { offset } = this.#delivered;
     if (this.#chunk === undefined || offset <= this.#chunk.start) return this.#boundary;
     const end = offset - this.#chunk.base;
     return Buffer.from(this.#buffer.subarray(Math.max(0, end - WINDOW_BYTES), end));

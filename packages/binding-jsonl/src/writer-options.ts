@@ -1,17 +1,8 @@
-import { randomBytes } from 'node:crypto';
-
-import { backgroundTimers, checkInteger, checkLimit, MAX_TIMER_MS, resolveLimits, type Timers } from '@aepkit/envelope/internal';
+import { backgroundTimers, checkInteger, checkLimit, ignoreErrors, MAX_TIMER_MS, resolveLimits, type Timers } from '@aepkit/envelope/internal';
 
 import type { JsonlWriteError } from './errors.js';
-import { nodeFileSystem, type JsonlFileSystem } from './file-system.js';
-
-/** Limits of a writer, with defaults. */
-export const OUTPUT_LIMITS = {
-  /** Maximum size of a line in bytes, without its line feed. Default: 1 MiB. */
-  maxLineBytes: 1_048_576,
-  /** Maximum number of bytes that wait to be written. Default: 64 MiB. */
-  maxQueuedBytes: 67_108_864,
-};
+import { type JsonlFileSystem, nodeFileSystem } from './file-system.js';
+import { OUTPUT_LIMITS } from './jsonl-output.js';
 
 /**
  * When lines are flushed to the disk.
@@ -47,8 +38,6 @@ export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMIT
   readonly onError?: (error: JsonlWriteError) => void;
   /** Clock for names of rotated files, in milliseconds since 1970. Default: `Date.now`. */
   readonly now?: () => number;
-  /** Returns twelve hex digits that make the name of a rotated file unique. Default: random. */
-  readonly suffix?: () => string;
   /** Default: global timers that do not keep the process alive. */
   readonly timers?: Timers;
   readonly fileSystem?: JsonlFileSystem;
@@ -67,10 +56,7 @@ export interface JsonlLogOptions extends JsonlCommonOptions {
 }
 
 /** {@link JsonlCommonOptions} with defaults. */
-export interface WriterSettings extends Required<Omit<JsonlCommonOptions, 'onRotate' | 'onError'>> {
-  readonly onRotate: (rotation: JsonlRotation) => void;
-  readonly onError: (error: JsonlWriteError) => void;
-}
+export type WriterSettings = Required<JsonlCommonOptions>;
 
 /** Adds defaults. Throws RangeError or TypeError. */
 export function resolveWriterOptions(options: JsonlCommonOptions): WriterSettings {
@@ -83,30 +69,11 @@ export function resolveWriterOptions(options: JsonlCommonOptions): WriterSetting
     rotateBytes: checkLimit('rotateBytes', rotateBytes),
     fileMode: checkInteger('fileMode', fileMode, 0, 0o7777),
     directoryMode: checkInteger('directoryMode', directoryMode, 0, 0o7777),
-    onRotate: (rotation) => {
-      ignoreThrow(() => onRotate?.(rotation));
-    },
-    onError: (error) => {
-      ignoreThrow(() => onError?.(error));
-    },
+    onRotate: (rotation) => ignoreErrors(() => onRotate?.(rotation)),
+    onError: (error) => ignoreErrors(() => onError?.(error)),
     now: options.now ?? Date.now,
-    suffix: options.suffix ?? (() => randomBytes(6).toString('hex')),
     // A timer for syncing must not keep the program alive: the system already has the lines.
     timers: options.timers ?? backgroundTimers,
     fileSystem: options.fileSystem ?? nodeFileSystem,
   };
-}
-
-/** Returns a path option. Throws TypeError if it is not a path. */
-export function pathOption(name: string, value: unknown): string {
-  if (typeof value !== 'string' || value === '' || value.includes('\0')) throw new TypeError(`${name} must be a path`);
-  return value;
-}
-
-function ignoreThrow(run: () => void): void {
-  try {
-    run();
-  } catch {
-    // A faulty callback must not affect the writing.
-  }
 }

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { nodeWatch } from '../src/directory-watch.js';
+import { nodeWatch } from '../src/watcher.js';
 
 describe('nodeWatch', () => {
   it('nodeWatch reports the name of a changed file', async () => {

@@ -176,8 +176,8 @@ describe('JsonlReader', () => {
         const expected = places.filter((_, index) => !isVersion(lines[index]!) || lines.findIndex(isVersion) === index);
         const found = items.filter(({ type }) => type !== 'note' && type !== 'tail');
         // After a byte-order mark, only the first line can state a version.
-        const placesOf = (list: readonly { line: number; start: number; end: number }[]): unknown[] => list.map(({ line, start, end }) => ({ line, start, end }));
-        if (!lines.some((line) => /^\xef\xbb\xbf.*7\.0/.test(line))) expect(placesOf(found)).toEqual(placesOf(expected));
+        const watchedNames = (list: readonly { line: number; start: number; end: number }[]): unknown[] => list.map(({ line, start, end }) => ({ line, start, end }));
+        if (!lines.some((line) => /^\xef\xbb\xbf.*7\.0/.test(line))) expect(watchedNames(found)).toEqual(watchedNames(expected));
         expect(items.filter(({ type }) => type === 'tail')).toEqual(last === '' ? [] : [{ type: 'tail', line: lines.length + 1, start: offset, end: offset + last.length }]);
       }),
       { numRuns: 300, seed: 11 },

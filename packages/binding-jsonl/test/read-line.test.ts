@@ -1,7 +1,7 @@
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { lineParseOptions, readLine } from '../src/read-line.js';
+import { lineParseOptions, readLine } from '../src/jsonl-item.js';
 
 const options = lineParseOptions(1_000, 64);
 

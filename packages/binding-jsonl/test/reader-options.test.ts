@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { JsonlReader, type JsonlReaderOptions } from '../src/reader.js';
-import { resolveReaderOptions } from '../src/reader-options.js';
+import { resolveReaderOptions } from '../src/jsonl-reader.js';
 
 describe('resolveReaderOptions', () => {
   it('resolveReaderOptions adds the documented defaults', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { isRotatedName, rotatedPath } from '../src/rotated-name.js';
+import { isRotatedName, rotatedPath } from '../src/file-names.js';
 
 describe('rotatedPath', () => {
   it('rotatedPath returns names that sort by time and match isRotatedName', () => {

@@ -3,12 +3,12 @@ import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { isRotatedName } from '../src/rotated-name.js';
-import { compareAge, placesOf, siblingsOf, type Sibling } from '../src/siblings.js';
+import { isRotatedName } from '../src/file-names.js';
+import { compareAge, type Sibling, siblingsOf, watchedNames } from '../src/watcher.js';
 import { nodeFileSystem } from '../src/writer.js';
 
-describe('placesOf', () => {
-  it('placesOf returns the folder of the path and of the target of a symbolic link', async () => {
+describe('watchedNames', () => {
+  it('watchedNames returns the folder of the path and of the target of a symbolic link', async () => {
     await using dir = await tempDir();
     mkdirSync(dir.file('store'));
     writeFileSync(dir.file('store', 'one'), '');
@@ -16,11 +16,11 @@ describe('placesOf', () => {
     symlinkSync(dir.file('store', 'one'), dir.file('link'));
     symlinkSync(dir.file('gone'), dir.file('dangling'));
     symlinkSync(dir.file('store'), dir.file('alias'));
-    expect(await placesOf(dir.file('plain'), nodeFileSystem)).toEqual([{ directory: dir.path, base: 'plain' }]);
-    expect(await placesOf(dir.file('missing'), nodeFileSystem)).toEqual([{ directory: dir.path, base: 'missing' }]);
-    expect(await placesOf(dir.file('dangling'), nodeFileSystem)).toEqual([{ directory: dir.path, base: 'dangling' }]);
-    expect(await placesOf(dir.file('alias', 'one'), nodeFileSystem)).toEqual([{ directory: dir.file('alias'), base: 'one' }]);
-    expect(await placesOf(dir.file('link'), nodeFileSystem)).toEqual([
+    expect(await watchedNames(dir.file('plain'), nodeFileSystem)).toEqual([{ directory: dir.path, base: 'plain' }]);
+    expect(await watchedNames(dir.file('missing'), nodeFileSystem)).toEqual([{ directory: dir.path, base: 'missing' }]);
+    expect(await watchedNames(dir.file('dangling'), nodeFileSystem)).toEqual([{ directory: dir.path, base: 'dangling' }]);
+    expect(await watchedNames(dir.file('alias', 'one'), nodeFileSystem)).toEqual([{ directory: dir.file('alias'), base: 'one' }]);
+    expect(await watchedNames(dir.file('link'), nodeFileSystem)).toEqual([
       { directory: dir.path, base: 'link' },
       { directory: dir.file('store'), base: 'one' },
     ]);

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { fileEnd, lastLineStart, readRange } from '../src/torn-tail.js';
-import { nodeFileSystem, type JsonlFile } from '../src/writer.js';
+import { fileEnd, lastLineStart, readRange } from '../src/file-system.js';
+import { type JsonlFile, nodeFileSystem } from '../src/writer.js';
 
 async function withFile<T>(content: string, run: (file: JsonlFile) => Promise<T>): Promise<T> {
   await using dir = await tempDir();

@@ -14,7 +14,6 @@ describe('resolveWriterOptions', () => {
       fileMode: 0o600,
       directoryMode: 0o700,
     });
-    expect(resolveWriterOptions({}).suffix()).toMatch(/^[0-9a-f]{12}$/);
   });
 
   it('resolveWriterOptions accepts Infinity', () => {

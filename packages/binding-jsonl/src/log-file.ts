@@ -1,0 +1,212 @@
+import { randomBytes } from 'node:crypto';
+import { dirname, resolve } from 'node:path';
+
+import { JsonlWriteError, writeError } from './errors.js';
+import { rotatedPath } from './file-names.js';
+import { type FileEnd, fileEnd, isMissing, type JsonlFile } from './file-system.js';
+import type { WriterSettings } from './writer-options.js';
+
+/** Counts of a writer. */
+export interface JsonlWriterStats {
+  /** Lines written. */
+  lines: number;
+  bytes: number;
+  /** System calls. */
+  writes: number;
+  /** Incomplete lines that were terminated. */
+  repairs: number;
+  /** Rotations by this writer. */
+  rotations: number;
+}
+
+const LF = 0x0a;
+
+/** A line that waits for its file. */
+export interface QueuedLine {
+  readonly json: string;
+  /** Size in bytes, with the line feed. */
+  readonly size: number;
+  readonly path: string;
+  /** The same for all lines of one call of `append`. */
+  readonly call: unknown;
+  /** Set if the line may be missing in the file. */
+  error?: JsonlWriteError;
+}
+
+interface OpenFile {
+  readonly file: JsonlFile;
+  readonly id: string;
+  /** The end of the file after our last complete write. Another size shows that it must be checked again. */
+  end?: FileEnd;
+}
+
+/** Writes to the file at one path, whichever file that currently is. Calls must not overlap. */
+export class LogFile {
+  readonly #path: string;
+  readonly #settings: WriterSettings;
+  readonly #counts: JsonlWriterStats;
+  #open: OpenFile | undefined;
+  #isSynced = true;
+  /** After a failed rotation: the file size at which to try again. */
+  #rotateAgainAt = 0;
+
+  constructor(path: string, settings: WriterSettings, counts: JsonlWriterStats) {
+    this.#path = path;
+    this.#settings = settings;
+    this.#counts = counts;
+  }
+
+  /** Writes lines in batches. Never rejects, but sets the `error` of lines. */
+  async write(lines: readonly QueuedLine[]): Promise<void> {
+    let batch: QueuedLine[] = [];
+    let size = 0;
+    for (const [index, line] of lines.entries()) {
+      if (size > 0 && size + line.size > this.#settings.maxBatchBytes) {
+        await this.#writeBatch(batch, size);
+        batch = [];
+        size = 0;
+      }
+      const previous = lines[index - 1];
+      if (previous?.error !== undefined && previous.call === line.call) {
+        // Do not write the rest of a failed call: it would follow a gap that nobody knows about.
+        line.error = previous.error;
+      } else {
+        batch.push(line);
+        size += line.size;
+      }
+    }
+    if (size > 0) await this.#writeBatch(batch, size);
+  }
+
+  /**
+   * Renames the file, unless it is empty or missing. If another writer has just rotated, this renames the new, small file. No Events are lost,
+   * because names of rotated files are unique and every writer looks up the path.
+   */
+  async rotate(): Promise<string | undefined> {
+    const { fileSystem, now, onRotate } = this.#settings;
+    const to = rotatedPath(this.#path, now(), randomBytes(6).toString('hex'));
+    try {
+      if (((await fileSystem.info(this.#path))?.size ?? 0) === 0) return undefined;
+      await fileSystem.rename(this.#path, to);
+    } catch (error) {
+      if (isMissing(error)) return undefined;
+      throw writeError(error, this.#path, 'rotate-failed');
+    }
+    this.#rotateAgainAt = 0;
+    this.#counts.rotations += 1;
+    await this.release();
+    onRotate({ path: this.#path, to });
+    return to;
+  }
+
+  async sync(): Promise<void> {
+    if (this.#isSynced) return;
+    await this.#open?.file.sync().catch((error: unknown) => Promise.reject(writeError(error, this.#path, 'sync-failed')));
+    this.#isSynced = true;
+  }
+
+  async close(): Promise<void> {
+    const open = this.#open;
+    try {
+      if (this.#settings.fsync !== 'never') await this.sync();
+    } finally {
+      this.#open = undefined;
+      await open?.file.close();
+    }
+  }
+
+  /** Closes the file. Reports an error to `onError`, because it does not concern the calls that are waiting. */
+  release(): Promise<void> {
+    return this.close().catch((error: unknown) => this.#settings.onError(writeError(error, this.#path)));
+  }
+
+  async #writeBatch(lines: readonly QueuedLine[], size: number): Promise<void> {
+    const bytes = render(lines, size);
+    let reached = 0;
+    let failure: JsonlWriteError | undefined;
+    try {
+      const { open, end } = await this.#prepare(size);
+      // The first byte is a line feed, which terminates an incomplete last line of the file.
+      reached = await this.#writeFrom(open, bytes, end.torn ? 0 : 1);
+      if (reached === bytes.length) open.end = { size: end.size + size + (end.torn ? 1 : 0), torn: false };
+      else reached = Math.max(reached, await this.#writeFrom(open, bytes, retryStart(bytes, reached)));
+      if (reached < bytes.length) throw new JsonlWriteError('short-write', 'the system wrote only a part of the lines', { path: this.#path });
+      if (this.#settings.fsync === 'always') await this.sync();
+    } catch (error) {
+      failure = writeError(error, this.#path);
+    }
+    let lineEnd = 1;
+    for (const line of lines) {
+      lineEnd += line.size;
+      if (lineEnd <= reached) this.#counts.lines += 1;
+      if (failure !== undefined && (lineEnd > reached || failure.code === 'sync-failed')) line.error = failure;
+    }
+  }
+
+  /** Makes one system call. Returns the offset in `bytes` that it reached. */
+  async #writeFrom({ file }: OpenFile, bytes: Buffer, start: number): Promise<number> {
+    const written = await file.write(bytes.subarray(start));
+    this.#isSynced = false;
+    this.#counts.writes += 1;
+    this.#counts.bytes += written;
+    if (written > 0 && bytes[start] === LF) this.#counts.repairs += 1;
+    return start + written;
+  }
+
+  /** Returns the file that is at the path now, with room for `size` more bytes. */
+  async #prepare(size: number): Promise<{ readonly open: OpenFile; readonly end: FileEnd }> {
+    const { fileSystem, rotateBytes, onError } = this.#settings;
+    for (;;) {
+      const info = await fileSystem.info(this.#path);
+      // The file was renamed or deleted, so continue in a new one.
+      if (info?.id !== this.#open?.id) await this.release();
+      const open = (this.#open ??= await openForAppend(this.#path, this.#settings));
+      // Another process may have died while writing.
+      const end = open.end !== undefined && open.end.size === info?.size ? open.end : await fileEnd(open.file);
+      if (end.size === 0 || end.size + size <= rotateBytes || end.size < this.#rotateAgainAt) return { open, end };
+      await this.rotate().catch((error: unknown) => {
+        // Storing Events matters more than the size limit, so continue in the old file.
+        this.#rotateAgainAt = end.size + rotateBytes;
+        onError(writeError(error, this.#path));
+      });
+    }
+  }
+}
+
+/** Returns a line feed, followed by the lines. */
+function render(lines: readonly QueuedLine[], size: number): Buffer {
+  const bytes = Buffer.allocUnsafe(size + 1).fill(LF);
+  let at = 1;
+  for (const { json } of lines) at += bytes.write(json, at) + 1;
+  return bytes;
+}
+
+/**
+ * Returns where to continue after a short write. A cut line is terminated and written again, because another process may have appended a line after
+ * our half. A line that lacks only its line feed just gets that.
+ */
+function retryStart(bytes: Buffer, reached: number): number {
+  return bytes[reached - 1] === LF ? reached : bytes.lastIndexOf(LF, reached);
+}
+
+/** Opens a file. Creates it and its folders if they are missing. */
+async function openForAppend(path: string, { fileSystem, fileMode, directoryMode, fsync }: WriterSettings): Promise<OpenFile> {
+  let topmost = resolve(path);
+  const file = await fileSystem.openAppend(path, fileMode).catch(async (error: unknown) => {
+    if (!isMissing(error)) throw error;
+    topmost = (await fileSystem.makeDirectory(dirname(path), directoryMode)) ?? topmost;
+    return fileSystem.openAppend(path, fileMode);
+  });
+  try {
+    const { id, isFile, size } = await file.info();
+    if (!isFile) throw new JsonlWriteError('unwritable', 'the path is not a regular file', { path });
+    if (fsync !== 'never' && (size === 0 || topmost !== resolve(path))) {
+      // A new file or folder is only safe on the disk after its parent was synced.
+      for (let created = resolve(path); created.length >= topmost.length; created = dirname(created)) await fileSystem.syncDirectory(dirname(created));
+    }
+    return { file, id };
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
+}
