@@ -1,4 +1,4 @@
-import { CAPTURES, compareCapture, type Capture } from '@aepkit/envelope';
+import { type Capture, CAPTURES, compareCapture } from '@aepkit/envelope';
 
 /** Capture level, unless `ceiling` sets another (AEP-0003 §9.1). */
 export const DEFAULT_CEILING: Capture = 'metadata';

@@ -1,36 +1,13 @@
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { utf8Length } from '@aepkit/envelope/internal';
-import { createInbox, type AckDraft, type Decision, type Inbox, type Rejection } from '@aepkit/control';
+import { type AckDraft, checkAnswer, createInbox, type Decision, type Inbox, type Rejection } from '@aepkit/control';
+import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+import { defined, ignoreErrors, utf8Length } from '@aepkit/envelope/internal';
 
-import { commandFit, type CheckedAnswer } from './command-fit.js';
-import { commandSession, type CommandSession } from './command-session.js';
-import { ignoreThrow } from './event-maker.js';
+import type { CheckedAnswer, CommandDecision, CommandSession } from './emission.js';
+import { EmitterError } from './errors.js';
+import { readEmission } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
-import type { OwnedSession, Session } from './session.js';
+import type { OwnedSession } from './session.js';
 import type { TransportPeer } from './transport.js';
-
-/** Decision of an agent about a command (AEP-0004 §3). */
-export type CommandDecision =
-  /**
-   * The agent is going to try. `execute` runs once, after the ack. Events that it emits on its `session` have the command as their default cause.
-   */
-  | { readonly type: 'accepted'; readonly execute?: (session: CommandSession, ack: AepEvent) => void | Promise<void> }
-  /** The agent declines. `detail` is only sent at the capture levels `redacted` and `full`. */
-  | Rejection;
-
-/**
- * Decides about a command for a session of the emitter. It is called once per command, even if the command arrives again. It must only decide: put
- * the work into `execute`. After four fifths of the ack window, the answer is `busy`, and the decision is ignored.
- *
- * The emitter itself answers `invalid` in these cases. It checks them again when it creates the ack:
- *
- * - The session has ended.
- * - A `control.attention.respond` does not match an open request (AEP-0002 §5.3, AEP-0008).
- * - A `control.cancel` names a run that has ended or is unknown.
- *
- * `respond` is the checked answer of a `control.attention.respond`.
- */
-export type CommandHandler = (command: AepEvent, session: Session, respond?: CheckedAnswer) => CommandDecision | Promise<CommandDecision>;
 
 /** Functions of an emitter that its command inbox needs. */
 export interface CommandHost {
@@ -69,7 +46,7 @@ export function commandInbox(settings: EmitterSettings, host: CommandHost): Inbo
     },
     createAck: (draft) => session(draft.session).makeAck(draft.type, emissionOf(draft)).wire,
     emit: (ack) => session(ack.event.session).offerAck({ wire: ack, bytes: utf8Length(ack.json) }),
-    onIncident: ({ error }) => ignoreThrow(() => onTrouble?.({ type: 'command', error })),
+    onIncident: ({ error }) => ignoreErrors(() => onTrouble?.({ type: 'command', error })),
     timers: settings.timers,
   });
 }
@@ -109,6 +86,61 @@ function prepared(decision: CommandDecision, { command, owned, respond, answerin
       } finally {
         if (respond !== undefined) answering.delete(respond.request);
       }
+    },
+  };
+}
+
+/** Result of checking a command. */
+type CommandFit = { readonly type: 'fits'; readonly respond?: CheckedAnswer } | Rejection;
+
+/**
+ * Checks whether a command matches its session: the answered request must be open and the answer valid, and a cancelled run must not have ended.
+ * While an answer is being executed, another answer to the same request gets `busy`.
+ */
+function commandFit({ type, subject, run, data }: AepEvent, session: OwnedSession, answering: WeakSet<object>): CommandFit {
+  if (session.ended) return invalid('the session has ended');
+  if (type === 'control.cancel' && data?.scope === 'run' && session.lacksRun(run ?? '')) return invalid('run: no such run is open');
+  if (type !== 'control.attention.respond') return { type: 'fits' };
+  const request = session.request(subject);
+  if (request === undefined) return invalid('subject: no such request is open');
+  const { kind, options, fields } = request;
+  const offered = defined({ kind, options, fields });
+  const verdict = checkAnswer({ data: offered }, data?.answer);
+  if (verdict.type === 'invalid') return invalid(verdict.detail);
+  if (answering.has(request)) return { type: 'rejected', reason: 'busy', detail: 'another answer is being applied' };
+  return { type: 'fits', respond: { request, answer: verdict.answer } };
+}
+
+function invalid(detail: string): Rejection {
+  return { type: 'rejected', reason: 'invalid', detail };
+}
+
+function commandSession(command: AepEvent, session: OwnedSession, respond: CheckedAnswer | undefined): CommandSession {
+  const linked = (emission: unknown): never => {
+    const given = readEmission(emission as Parameters<typeof readEmission>[0]);
+    return (given.cause === undefined ? { ...given, cause: command.id } : given) as never;
+  };
+  return {
+    name: session.name,
+    source: session.source,
+    epoch: session.epoch,
+    get ended() {
+      return session.ended;
+    },
+    get openRequests() {
+      return session.openRequests;
+    },
+    emit: (type, ...[emission]) => session.emit(type, linked(emission)),
+    end: (emission) => session.end(linked(emission)),
+    release: () => session.release(),
+    settle() {
+      if (respond === undefined) throw new EmitterError('unknown-request', 'the command answers none', { path: '$.subject' });
+      const { request, answer } = respond;
+      const attributes = { subject: request.id, ...(request.run === undefined ? {} : { run: request.run }) };
+      // The ceiling may remove text and free text of forms.
+      const data = { answer: answer as JsonObject, via: 'control' as const, by: command.agent };
+      const cause = session.emit('attention.answered', { ...attributes, cause: command.id, data });
+      session.emit('attention.resolved', { ...attributes, cause, data: { resolution: 'answered' } });
     },
   };
 }

@@ -1,5 +1,8 @@
-import type { Capture, ExtensionValue, JsonObject, Severity } from '@aepkit/envelope';
+import type { EffectiveAnswer, Rejection } from '@aepkit/control';
+import type { AepEvent, Capture, ExtensionValue, JsonObject, Severity } from '@aepkit/envelope';
 import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
+
+import type { RequestMemory } from './epoch-store.js';
 
 /** A type outside the registry: `x.{vendor}.{category}.{rest}` (AEP-0001 §6). */
 export type VendorType = `x.${string}.${string}.${string}`;
@@ -65,3 +68,79 @@ export type EmissionArguments<Type extends PayloadType | VendorType> = object ex
 export type AgentEmissionArguments<Type extends AgentType> = object extends EmissionData<Type>
   ? [emission?: Omit<EmissionAttributes, 'run' | 'step' | 'late'> & EmissionData<Type>]
   : [emission: Omit<EmissionAttributes, 'run' | 'step' | 'late'> & EmissionData<Type>];
+
+/** Default attributes for all Events of a session. */
+export type SessionAttributes = Pick<EmissionAttributes, 'extensions' | 'traceparent'>;
+
+/** Options of `session.end`. */
+export type SessionEnd = EmissionAttributes & {
+  readonly data?: PayloadOf<'session.ended'>;
+  /** Event that closes open requests for attention. Default: `attention.resolved` with `dismissed`. */
+  readonly requests?: 'dismissed' | 'timeout';
+};
+
+/** A session of an emitter. Only this emitter assigns its positions (AEP-0001 §5.2). */
+export interface Session {
+  readonly name: string;
+  readonly source: string;
+  readonly epoch: number;
+  /** Whether `session.ended` was emitted, in this process or before. */
+  readonly ended: boolean;
+  /** Ids of the open requests for attention, oldest first. */
+  readonly openRequests: readonly string[];
+  /**
+   * Adds an Event to the queue. Returns its id. Throws {@link EmitterError} for an invalid Event. Then nothing was sent, and no position was used.
+   * Errors of the transport are not thrown.
+   *
+   * `session.ended` closes open requests first, as `end` does.
+   *
+   * @example
+   * const call = session.emit('tool.requested', { run, data: { tool: { name: 'Bash', call_id: 'c1' }, args } });
+   */
+  emit<Type extends SessionType | VendorType>(type: Type, ...emission: EmissionArguments<Type>): string;
+  /** Ends the session: closes open requests, marks unfinished tool calls, and emits `session.ended`. Returns the id of that Event (AEP-0002 §7.2). */
+  end(emission?: SessionEnd): string;
+  /** Releases the session without ending it, so that another process can continue it. Afterwards `emit` throws `closed`. */
+  release(): void;
+}
+
+/** Checked answer of a `control.attention.respond`. */
+export interface CheckedAnswer {
+  /** Open request that it answers. */
+  readonly request: RequestMemory;
+  /** Answer to use. Text that names an option is replaced by that option, and unknown fields of a form are removed (AEP-0002 §5.3, AEP-0008). */
+  readonly answer: EffectiveAnswer;
+}
+
+/** Session for `execute`. Its Events have the command as their default cause (AEP-0004 §6). */
+export interface CommandSession extends Session {
+  /**
+   * Reports that the answer of a `control.attention.respond` has taken effect. Emits `attention.answered` and `attention.resolved` with the subject,
+   * cause and run of the request (AEP-0004 §5). Throws {@link EmitterError} `unknown-request` for a command of another type, and `second-terminal` if the
+   * request is already closed.
+   */
+  settle(): void;
+}
+
+/** Decision of an agent about a command (AEP-0004 §3). */
+export type CommandDecision =
+  /**
+   * The agent is going to try. `execute` runs once, after the ack. Events that it emits on its `session` have the command as their default cause.
+   */
+  | { readonly type: 'accepted'; readonly execute?: (session: CommandSession, ack: AepEvent) => void | Promise<void> }
+  /** The agent declines. `detail` is only sent at the capture levels `redacted` and `full`. */
+  | Rejection;
+
+/**
+ * Decides about a command for a session of the emitter. It is called once per command, even if the command arrives again. It must only decide: put
+ * the work into `execute`. After four fifths of the ack window, the answer is `busy`, and the decision is ignored.
+ *
+ * The emitter itself answers `invalid` in these cases. It checks them again when it creates the ack:
+ *
+ * - The session has ended.
+ * - A `control.attention.respond` does not match an open request (AEP-0002 §5.3, AEP-0008).
+ * - A `control.cancel` names a run that has ended or is unknown.
+ *
+ * `respond` is the checked answer of a `control.attention.respond`.
+ */
+export type CommandHandler = (command: AepEvent, session: Session, respond?: CheckedAnswer) => CommandDecision | Promise<CommandDecision>;

@@ -1,22 +1,20 @@
 import type { Inbox } from '@aepkit/control';
-import { epochOf, type AepEvent, type Severity, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { type AepEvent, epochOf, type Severity, type WireEvent } from '@aepkit/envelope';
+import { BoundedMap, defined, ignoreErrors, within } from '@aepkit/envelope/internal';
 
-import { commandInbox, peerOf, type CommandHost } from './commands.js';
-import { DeliveryLedger, FLUSH_GRACE_MS } from './delivery-ledger.js';
-import type { AgentEmissionArguments, AgentType } from './emission.js';
+import { identifier } from './check-input.js';
+import { type CommandHost, commandInbox, peerOf } from './commands.js';
+import type { AgentEmissionArguments, AgentType, Session, SessionAttributes } from './emission.js';
 import type { SessionMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
-import { checkAgentType, draft, extensionsOf, ignoreThrow, make } from './event-maker.js';
-import { EventQueue, keepOf } from './event-queue.js';
-import { flushTimeout, type FlushOptions, type FlushOutcome } from './flush-outcome.js';
-import { identifier } from './identifiers.js';
+import { checkAgentType, draft, extensionsOf, make, type SizedWire } from './event-maker.js';
+import { EventQueue, priorityOf } from './event-queue.js';
 import { Losses, type LossReason } from './losses.js';
-import { resolveOptions, type EmitterOptions, type EmitterSettings } from './options.js';
-import { Sender } from './sender.js';
-import { OwnedSession, type Session, type SessionAttributes, type SessionHost } from './session.js';
+import { type EmitterOptions, type EmitterSettings, resolveOptions } from './options.js';
+import { type FlushOptions, type FlushOutcome, flushTimeout, Sender } from './sender.js';
 import { SessionState } from './session-state.js';
-import type { SizedWire } from './wire-of.js';
+import { OwnedSession, type SessionHost } from './session.js';
+import { pendingOf } from './transport.js';
 
 /** Options of `emitter.session`. */
 export interface SessionOptions extends SessionAttributes {
@@ -90,17 +88,16 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
   readonly #queue: EventQueue;
   readonly #sender: Sender;
   readonly #losses: Losses;
-  readonly #ledger: DeliveryLedger;
   /** Open and ended sessions, and those that are being opened. */
   readonly #sessions = new Map<string, Promise<OwnedSession>>();
-  readonly #ended = new Map<string, Promise<OwnedSession>>();
-  /** Who counts what is dropped. */
+  readonly #ended: BoundedMap<Promise<OwnedSession>>;
+  /** The same sessions after they were opened. */
   readonly #owners = new Map<string, OwnedSession>();
   /** Latest epoch of each session name. */
   readonly #epochs: BoundedMap<number>;
   readonly #inbox: Inbox | undefined;
   #agentDrops = 0;
-  #agentTold = 0;
+  #reportedAgentDrops = 0;
   #emitted = 0;
   #closing: Promise<FlushOutcome> | undefined;
 
@@ -108,21 +105,9 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
     this.settings = settings;
     this.#queue = new EventQueue(settings);
     this.#losses = new Losses(settings.onLoss);
-    this.#ledger = new DeliveryLedger(settings.transport);
+    this.#ended = new BoundedMap(settings.maxSessions, { onEvict: (_, name) => this.#owners.delete(name) });
     this.#epochs = new BoundedMap<number>(settings.maxSessions);
-    this.#sender = new Sender(this.#queue, settings, {
-      sent: (events) => {
-        this.#ledger.taken(events);
-      },
-      lost: (reason, entries, error) => {
-        this.#ledger.lost(error);
-        for (const { wire } of entries) this.#lose(reason, wire, error);
-      },
-      failed: (failure) => {
-        this.#ledger.failed(failure.error);
-        ignoreThrow(() => settings.onError?.(failure));
-      },
-    });
+    this.#sender = new Sender(this.#queue, settings, (reason, wire, error) => this.#lose(reason, wire, error));
     this.#inbox = commandInbox(settings, this);
     settings.transport.attach?.(peerOf(settings, this.#inbox));
   }
@@ -154,9 +139,9 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
     if (this.isClosed()) throw new EmitterError('closed', 'the emitter was closed');
     const event = draft(type, emission, this.settings);
     checkAgentType(event.type);
-    const told = this.#agentDrops;
-    const made = make(event, { id: this.settings.createId(), source: this.settings.source(), drops: told === this.#agentTold ? undefined : told }, this.settings);
-    if (this.offer(made)) this.#agentTold = told;
+    const drops = this.#agentDrops;
+    const made = make(event, { id: this.settings.createId(), source: this.settings.source(), drops: drops === this.#reportedAgentDrops ? undefined : drops }, this.settings);
+    if (this.offer(made)) this.#reportedAgentDrops = drops;
     else this.#agentDrops += 1;
     return made.wire.event.id;
   }
@@ -178,11 +163,11 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
   stats(): EmitterStats {
     return {
       emitted: this.#emitted,
-      sent: this.#ledger.sent,
-      spooled: this.#ledger.spooled,
+      sent: this.#sender.sent,
+      spooled: pendingOf(this.settings.transport),
       queued: this.#queue.count,
       queuedBytes: this.#queue.bytes,
-      failures: this.#ledger.failures,
+      failures: this.#sender.failures,
       sessions: this.#sessions.size,
       lost: this.#losses.byReason,
       lostBySeverity: this.#losses.bySeverity,
@@ -195,7 +180,7 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
 
   offer({ wire, bytes }: SizedWire): boolean {
     const dropped = this.#queue.offer(wire, bytes);
-    if (dropped === undefined && this.settings.throwWhenFull && keepOf(wire) === 2) {
+    if (dropped === undefined && this.settings.throwWhenFull && priorityOf(wire) === 2) {
       throw new EmitterError('queue-full', 'the queue is full of Events that are never dropped');
     }
     this.#emitted += 1;
@@ -217,7 +202,7 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
     try {
       epochs?.note?.(session, note);
     } catch (error) {
-      ignoreThrow(() => onTrouble?.({ type: 'memory', error }));
+      ignoreErrors(() => onTrouble?.({ type: 'memory', error }));
     }
   }
 
@@ -226,13 +211,6 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
     if (opening === undefined) return;
     this.#sessions.delete(session.name);
     this.#ended.set(session.name, opening);
-    if (this.#ended.size > this.settings.maxSessions) {
-      for (const oldest of this.#ended.keys()) {
-        this.#ended.delete(oldest);
-        this.#owners.delete(oldest);
-        break;
-      }
-    }
   }
 
   released(session: OwnedSession): void {
@@ -281,46 +259,26 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
   }
 
   async #flush(timeoutMs: number): Promise<FlushOutcome> {
-    const { transport, timers } = this.settings;
-    const order = this.#queue.newest;
-    const abort = new AbortController();
-    let timer: unknown;
-    const over = new Promise<void>((resolve) => {
-      if (timeoutMs === Infinity || transport.flush === undefined) return;
-      timer = timers.setTimeout(() => {
-        abort.abort();
-        timer = timers.setTimeout(resolve, FLUSH_GRACE_MS);
-      }, timeoutMs);
-    });
-    await this.#sender.flush(order, timeoutMs);
-    await Promise.race([this.#ledger.flush(abort.signal), over]);
-    timers.clearTimeout(timer);
-    const { oldest, count, bytes } = this.#queue;
-    return this.#outcome(oldest === undefined || oldest > order, count, bytes);
+    const done = await this.#sender.flush(timeoutMs);
+    return this.#outcome(done, this.#queue.count, this.#queue.bytes);
   }
 
   #outcome(done: boolean, left: number, leftBytes: number): FlushOutcome {
-    const { spooled } = this.#ledger;
-    const trouble = this.#ledger.trouble(!done || spooled > 0);
-    return { done, left, leftBytes, spooled, lost: this.#losses.total, ...(trouble === undefined ? {} : { trouble }) };
+    const spooled = pendingOf(this.settings.transport);
+    return defined({ done, left, leftBytes, spooled, lost: this.#losses.total, trouble: this.#sender.lastError(!done || spooled > 0) });
   }
 
   async #close(timeoutMs: number): Promise<FlushOutcome> {
+    const { transport, epochs, timers } = this.settings;
     // No more acks: a repeated command goes to the next process that owns the session.
     this.#inbox?.close();
-    await this.#flush(timeoutMs);
-    const { transport, epochs, timers } = this.settings;
-    // Do not wait for a transport that hangs, because the program is ending.
-    let timer: unknown;
-    const enough = new Promise<void>((resolve) => {
-      timer = timers.setTimeout(resolve, CLOSE_GRACE_MS);
-    });
+    await this.#sender.flush(timeoutMs);
     const ending = [this.#sender.stop().then(() => transport.close?.()), Promise.resolve().then(() => epochs?.close?.())];
-    await Promise.race([Promise.allSettled(ending), enough]);
-    timers.clearTimeout(timer);
-    const left = this.#queue.clear();
-    for (const { wire } of left) this.#lose('closed', wire);
-    this.#losses.tell();
-    return this.#outcome(left.length === 0, left.length, left.reduce((sum, { bytes }) => sum + bytes, 0));
+    // Do not wait for a transport that hangs, because the program is ending.
+    await within(timers, CLOSE_GRACE_MS, Promise.allSettled(ending));
+    const { count, bytes } = this.#queue;
+    for (const { wire } of this.#queue.clear()) this.#lose('closed', wire);
+    this.#losses.report();
+    return this.#outcome(count === 0, count, bytes);
   }
 }

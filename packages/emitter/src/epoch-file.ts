@@ -1,5 +1,145 @@
-export { DEFAULT_MAX_REMEMBERED_SESSIONS, fileEpochs } from './file-epochs.js';
+import { appendFileSync } from 'node:fs';
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { digest } from '@aepkit/envelope';
+import { checkLimit, defined, ignoreErrors, own, ownString } from '@aepkit/envelope/internal';
+import { errorCode, makeFolder, replaceFile } from '@aepkit/spool/files';
+
+import { ignoreMissing, nextEpoch } from './epoch-counter.js';
+import type { EpochStore, RequestMemory, SessionMemory, SessionNote } from './epoch-store.js';
+import { EpochStoreError } from './errors.js';
+
 export { EpochStoreError } from './errors.js';
 
 export type { EpochStoreErrorCode } from './errors.js';
-export type { FileEpochsOptions } from './file-epochs.js';
+
+/** Number of ended runs that are remembered for each session. */
+const MAX_CLOSED_RUNS = 10_000;
+
+/** Options of {@link fileEpochs}. */
+export interface FileEpochsOptions {
+  /** Folder of the store. If it is missing, it is created for its owner only. */
+  readonly path: string;
+  /**
+   * Number of sessions whose ends and open requests are remembered. Those that were unused for longest are forgotten first, but their epochs are
+   * never used again. `Infinity` turns the limit off. Default 10,000.
+   */
+  readonly maxSessions?: number;
+  /** Returns milliseconds since 1970. Default `Date.now`. */
+  readonly now?: () => number;
+}
+
+/**
+ * Creates an epoch store in a folder that several processes can share (AEP-0001 §7.2). Each epoch is used once, even if a process is killed or the
+ * machine loses power. Ends and open requests survive a killed process, but possibly not a power failure.
+ *
+ * Throws RangeError or TypeError for invalid options. The store rejects with {@link EpochStoreError}.
+ *
+ * @example
+ * const emitter = createEmitter({ agent, transport, epochs: fileEpochs({ path: '/var/lib/me/epochs' }) });
+ */
+export function fileEpochs(options: FileEpochsOptions): EpochStore {
+  const { path, maxSessions = 10_000, now = Date.now } = options;
+  if (typeof path !== 'string' || path === '') throw new TypeError('path must name a folder');
+  checkLimit('maxSessions', maxSessions);
+  const counter = join(path, 'counter');
+  const folder = join(path, 'sessions');
+  /** Files of the sessions that this process has open. */
+  const files = new Map<string, string>();
+  /** Files whose last line may be incomplete. */
+  const torn = new Set<string>();
+  let closed = false;
+
+  return {
+    async open(session, source, above) {
+      if (closed) throw new EpochStoreError('closed', `the store ${path} is closed`);
+      try {
+        makeFolder(folder);
+        const epoch = await nextEpoch(counter, Math.floor(now()), above);
+        const file = join(folder, `${digest(session)}.jsonl`);
+        const memory = await recall(file, session, source);
+        files.set(session, file);
+        torn.delete(file);
+        if (memory === undefined) await prune(folder, maxSessions, new Set(files.values()));
+        return { epoch, ...(memory ?? { source }) };
+      } catch (error) {
+        if (error instanceof EpochStoreError) throw error;
+        const code = errorCode(error);
+        throw new EpochStoreError(code === 'ENOTDIR' || code === 'EEXIST' ? 'not-a-store' : 'unavailable', `${path}: ${code ?? 'unknown error'}`, { cause: error });
+      }
+    },
+
+    note(session: string, note: SessionNote) {
+      const file = files.get(session);
+      if (file === undefined) return;
+      // A full disk may have left half of a line. Start a new one.
+      const separator = torn.has(file) ? '\n' : '';
+      torn.add(file);
+      // Append the line in one call, so that other processes never see half of it.
+      appendFileSync(file, `${separator}${JSON.stringify(note)}\n`, { mode: 0o600 });
+      torn.delete(file);
+      if (note.type === 'ended') files.delete(session);
+    },
+
+    close() {
+      closed = true;
+      files.clear();
+      return Promise.resolve();
+    },
+  };
+}
+
+/** Returns the notes of a session. Creates its file if it is missing. */
+async function recall(file: string, session: string, source: string): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
+  const text = (await readFile(file, 'utf8').catch(ignoreMissing)) ?? '';
+  const memory = readNotes(text, session);
+  const next = compacted(session, memory ?? { source });
+  if (next !== text) await replaceFile(file, next, { sync: true });
+  return memory;
+}
+
+/** Forgets the sessions that were unused for longest. It removes a tenth more than needed, so that it does not run each time. */
+async function prune(folder: string, maxSessions: number, keep: ReadonlySet<string>): Promise<void> {
+  if (maxSessions === Infinity) return;
+  const names = await readdir(folder);
+  if (names.length <= maxSessions) return;
+  const ages = await Promise.all(
+    names.map(async (name) => {
+      const file = join(folder, name);
+      return { file, touched: await stat(file).then(({ mtimeMs }) => mtimeMs, () => Infinity) };
+    }),
+  );
+  const surplus = names.length - Math.max(1, Math.floor(maxSessions * 0.9));
+  const oldest = ages.filter(({ file, touched }) => touched !== Infinity && !keep.has(file)).sort((a, b) => a.touched - b.touched);
+  for (const { file } of oldest.slice(0, surplus)) await rm(file, { force: true });
+}
+
+/** Returns the shortest file of notes for a session. */
+function compacted(session: string, { source, ended, closedRuns = [], requests = [] }: Omit<SessionMemory, 'epoch'>): string {
+  const notes = [
+    { type: 'session', session, source },
+    ...closedRuns.map((run) => ({ type: 'run-closed', run })),
+    ...requests.map((request) => ({ type: 'requested', request })),
+    ...(ended === true ? [{ type: 'ended' }] : []),
+  ];
+  return notes.map((note) => `${JSON.stringify(note)}\n`).join('');
+}
+
+/** Parses a file of notes. Undefined if it belongs to another session. Skips an incomplete line, which a crash may have left. */
+function readNotes(text: string, session: string): Omit<SessionMemory, 'epoch'> | undefined {
+  const notes = text.split('\n').map((line) => ignoreErrors((): unknown => JSON.parse(line)));
+  const ofType = (type: string): unknown[] => notes.filter((note) => own(note, 'type') === type);
+  const source = ownString(ofType('session').findLast((note) => own(note, 'session') === session), 'source');
+  if (source === undefined) return undefined;
+  const closedRuns = [...new Set(ofType('run-closed').flatMap((note) => ownString(note, 'run') ?? []))].slice(-MAX_CLOSED_RUNS);
+  const settled = new Set(ofType('settled').map((note) => ownString(note, 'id')));
+  const requests = ofType('requested').flatMap((note) => readRequest(own(note, 'request'))).filter(({ id }) => !settled.has(id));
+  return { source, ended: ofType('ended').length > 0, closedRuns, requests };
+}
+
+function readRequest(value: unknown): RequestMemory[] {
+  const [id, kind, subject, run] = ['id', 'kind', 'subject', 'run'].map((name) => ownString(value, name));
+  const [options, fields] = [own(value, 'options'), own(value, 'fields')].map((list) => (Array.isArray(list) ? list : undefined));
+  return id === undefined || kind === undefined ? [] : [defined({ id, kind, subject, run, options, fields })];
+}

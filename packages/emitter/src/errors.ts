@@ -60,11 +60,7 @@ export const EMITTER_ERROR_CODES = [
 ] as const;
 
 /** Optional members of an {@link EmitterError}. */
-export interface EmitterErrorFacts {
-  readonly path?: string;
-  readonly issues?: readonly PayloadIssue[];
-  readonly cause?: unknown;
-}
+export type EmitterErrorInfo = Partial<Pick<EmitterError, 'path' | 'issues' | 'cause'>>;
 
 /** Thrown by all functions that emit. Recognise it by `name` and `code`. The message never contains your values. */
 export class EmitterError extends Error {
@@ -75,24 +71,17 @@ export class EmitterError extends Error {
   /** With `invalid-payload`: the problems that validation found. */
   readonly issues: readonly PayloadIssue[];
 
-  constructor(code: EmitterErrorCode, says: string, facts: EmitterErrorFacts = {}) {
-    const path = facts.path ?? '$';
-    super(`${path}: ${says}`, facts.cause === undefined ? undefined : { cause: facts.cause });
+  constructor(code: EmitterErrorCode, message: string, info: EmitterErrorInfo = {}) {
+    const path = info.path ?? '$';
+    super(`${path}: ${message}`, info.cause === undefined ? undefined : { cause: info.cause });
     this.code = code;
     this.path = path;
-    this.issues = facts.issues ?? [];
+    this.issues = info.issues ?? [];
   }
 }
 
 /** Members of a {@link TransportError}. */
-export interface TransportErrorFacts {
-  readonly retryable: boolean;
-  readonly accepted?: number;
-  readonly index?: number;
-  readonly retryAfterMs?: number;
-  readonly code?: string;
-  readonly cause?: unknown;
-}
+export type TransportErrorInfo = Pick<TransportError, 'retryable'> & Partial<Pick<TransportError, 'accepted' | 'index' | 'retryAfterMs' | 'code' | 'cause'>>;
 
 /**
  * Thrown by a transport. Any other error counts as `retryable`.
@@ -112,13 +101,13 @@ export class TransportError extends Error {
   /** Code for `trouble` in the outcome of `flush`. Default: the code of `cause`. */
   readonly code: string | undefined;
 
-  constructor(says: string, facts: TransportErrorFacts) {
-    super(says, facts.cause === undefined ? undefined : { cause: facts.cause });
-    this.retryable = facts.retryable;
-    this.accepted = facts.accepted ?? 0;
-    this.index = facts.index;
-    this.retryAfterMs = facts.retryAfterMs;
-    this.code = facts.code;
+  constructor(message: string, info: TransportErrorInfo) {
+    super(message, info.cause === undefined ? undefined : { cause: info.cause });
+    this.retryable = info.retryable;
+    this.accepted = info.accepted ?? 0;
+    this.index = info.index;
+    this.retryAfterMs = info.retryAfterMs;
+    this.code = info.code;
   }
 }
 
@@ -126,7 +115,7 @@ export class TransportError extends Error {
  * Returns the valid members of a {@link TransportError}, also from another copy of this package. Undefined for other errors, which count as
  * `retryable`.
  */
-export function transportFacts(error: unknown, events: number): Pick<TransportError, 'retryable' | 'accepted' | 'index' | 'retryAfterMs'> | undefined {
+export function transportErrorInfo(error: unknown, events: number): Pick<TransportError, 'retryable' | 'accepted' | 'index' | 'retryAfterMs'> | undefined {
   if (!(error instanceof Error) || error.name !== 'TransportError') return undefined;
   const { retryable, accepted, index, retryAfterMs } = error as Partial<TransportError>;
   const taken = typeof accepted === 'number' && Number.isInteger(accepted) ? Math.max(0, Math.min(accepted, events)) : 0;
@@ -154,8 +143,8 @@ export class EpochStoreError extends Error {
   override readonly name = 'EpochStoreError';
   readonly code: EpochStoreErrorCode;
 
-  constructor(code: EpochStoreErrorCode, says: string, options?: ErrorOptions) {
-    super(says, options);
+  constructor(code: EpochStoreErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options);
     this.code = code;
   }
 }

@@ -1,5 +1,7 @@
 import {
   AEP_VERSION,
+  type AepEvent,
+  type Capture,
   CAPTURES,
   CATEGORIES,
   checkExtensions,
@@ -9,19 +11,19 @@ import {
   isAgentScoped,
   isForeignEmitter,
   isVendorType,
-  type AepEvent,
-  type Capture,
   type JsonObject,
+  validateEvent,
+  type WireEvent,
+  wireEvent,
 } from '@aepkit/envelope';
-import { checkEmission, lowerData, typeEntry, validatePayload, type FieldSpec, type PayloadIssue } from '@aepkit/taxonomy';
+import { ignoreErrors, utf8Length } from '@aepkit/envelope/internal';
+import { checkEmission, type FieldSpec, lowerData, type PayloadIssue, typeEntry, validatePayload } from '@aepkit/taxonomy';
 
 import { categoryOf } from './ceilings.js';
+import { identifier, snapshot, subjectIdentifier } from './check-input.js';
 import type { EmissionAttributes } from './emission.js';
 import { EmitterError, type EmitterErrorCode } from './errors.js';
-import { identifier, subjectIdentifier } from './identifiers.js';
 import type { EmitterSettings } from './options.js';
-import { snapshot } from './snapshot.js';
-import { wireOf, type SizedWire } from './wire-of.js';
 
 /** Name of the extension attribute that counts what was dropped (AEP-0003 §8.4). */
 export const DROPS_ATTRIBUTE = 'aepkitdrops';
@@ -46,8 +48,8 @@ export interface Draft {
   readonly capture: Capture | undefined;
 }
 
-/** Position and attributes of an Event in its session. */
-export interface Place {
+/** Id and position of an Event, and what its session adds to it. */
+interface EventIdentity {
   readonly id: string;
   readonly source: string;
   readonly session?: string;
@@ -108,39 +110,39 @@ export function draft(type: unknown, emission: AnyEmission | undefined, settings
 }
 
 /** Creates the Event: removes content above the ceiling, sets the capture level, and checks the result (AEP-0001 §10). */
-export function make(draft: Draft, place: Place, settings: EmitterSettings): SizedWire {
+export function make(draft: Draft, identity: EventIdentity, settings: EmitterSettings): SizedWire {
   const { type, subject, original, members } = draft;
   const { agent, redactor, onTrouble } = settings;
   const configured = settings.ceilingOf(type);
   const ceiling = draft.capture !== undefined && compareCapture(draft.capture, configured) < 0 ? draft.capture : configured;
-  const event: Mutable = { aep: AEP_VERSION, id: place.id, type };
+  const event: Mutable = { aep: AEP_VERSION, id: identity.id, type };
   if (subject !== undefined) event.subject = subject;
   event.time = draft.time;
-  event.source = place.source;
+  event.source = identity.source;
   event.agent = agent;
-  if (place.session !== undefined) event.session = place.session;
+  if (identity.session !== undefined) event.session = identity.session;
   if (draft.run !== undefined) event.run = draft.run;
   if (draft.step !== undefined) event.step = draft.step;
-  if (place.seq !== undefined) event.seq = place.seq;
+  if (identity.seq !== undefined) event.seq = identity.seq;
   // A missing epoch means 0.
-  if (place.epoch !== undefined && place.epoch !== 0) event.epoch = place.epoch;
+  if (identity.epoch !== undefined && identity.epoch !== 0) event.epoch = identity.epoch;
   if (draft.cause !== undefined) event.cause = draft.cause;
   if (draft.traceparent !== undefined) event.traceparent = draft.traceparent;
   if (draft.severity !== undefined) event.severity = draft.severity;
   if (original !== undefined || members !== undefined) {
     const whole = members === undefined ? (original ?? {}) : { ...original, ...members };
     // Check the complete payload first. Removing content must not hide a mistake.
-    refuseIssues(validatePayload({ type, data: whole } as unknown as AepEvent));
-    const { capture, data, failure } = lowerData(type, whole, ceiling, { agent, subject, fields: place.fields, redactor });
-    if (failure !== undefined) ignoreThrow(() => onTrouble?.({ type: 'redaction', error: failure }));
+    throwIssues(validatePayload({ type, data: whole } as unknown as AepEvent));
+    const { capture, data, failure } = lowerData(type, whole, ceiling, { agent, subject, fields: identity.fields, redactor });
+    if (failure !== undefined) ignoreErrors(() => onTrouble?.({ type: 'redaction', error: failure }));
     if (capture !== 'metadata') event.capture = capture;
     if (data !== undefined) event.data = data;
   } else if (ceiling === 'none') event.capture = 'none';
   // Extensions cannot replace the members above, because their names were checked.
   for (const [name, value] of Object.entries(draft.extensions)) event[name] = value === 0 ? 0 : value;
-  if (place.drops !== undefined) event[DROPS_ATTRIBUTE] = place.drops;
+  if (identity.drops !== undefined) event[DROPS_ATTRIBUTE] = identity.drops;
   const made = event as unknown as AepEvent;
-  refuseIssues(checkEmission(made));
+  throwIssues(checkEmission(made));
   try {
     return wireOf(made, settings.maxEventBytes);
   } catch (error) {
@@ -158,14 +160,6 @@ export function checkSessionType(type: string): void {
 /** Throws unless an agent can emit the type without a session. */
 export function checkAgentType(type: string): void {
   if (!isAgentScoped(type)) throw new EmitterError('wrong-scope', 'this type belongs to a session', { path: '$.type' });
-}
-
-export function ignoreThrow(call: () => void): void {
-  try {
-    call();
-  } catch {
-    // A callback must not stop the program.
-  }
 }
 
 /** Vendor types of the category `agent` are not allowed in 0.1: such types have no session, but vendor types need one. */
@@ -217,17 +211,42 @@ export function extensionsOf(given: unknown): Readonly<Record<string, unknown>> 
   return copy;
 }
 
-function refuseIssues(all: readonly PayloadIssue[]): void {
+function throwIssues(all: readonly PayloadIssue[]): void {
   const issues = all.filter(({ severity, code }) => severity === 'error' || GRAVE.has(code));
   const [first] = issues;
   if (first === undefined) return;
-  const says = first.message.startsWith(`${first.path}: `) ? first.message.slice(first.path.length + 2) : first.message;
-  throw new EmitterError('invalid-payload', says, { path: first.path, issues });
+  const problem = first.message.startsWith(`${first.path}: `) ? first.message.slice(first.path.length + 2) : first.message;
+  throw new EmitterError('invalid-payload', problem, { path: first.path, issues });
 }
 
 function fromEnvelope(error: unknown): unknown {
   if (!(error instanceof EnvelopeError)) return error;
   const { path } = error;
-  const says = error.message.slice(path.length + 2);
-  return new EmitterError(path.startsWith('$.data') ? 'invalid-payload' : 'invalid-attribute', says, { path, cause: error });
+  const problem = error.message.slice(path.length + 2);
+  return new EmitterError(path.startsWith('$.data') ? 'invalid-payload' : 'invalid-attribute', problem, { path, cause: error });
+}
+
+/** An Event with its JSON text and size. */
+export interface SizedWire {
+  readonly wire: WireEvent;
+  /** Size of the JSON text in bytes. */
+  readonly bytes: number;
+}
+
+/**
+ * Returns the same as `wireEvent`, but faster, because it does not parse the JSON text again. That is safe, since `data` is a snapshot. Throws
+ * EnvelopeError, and {@link EmitterError} `too-large`.
+ */
+function wireOf(event: AepEvent, maxBytes: number): SizedWire {
+  // JSON.stringify cannot write a `bigint`, so use `wireEvent`.
+  if (Object.values(event).some((value) => typeof value === 'bigint')) return sized(wireEvent(event, { maxBytes: Infinity }), maxBytes);
+  const issue = validateEvent(event);
+  if (issue !== undefined) throw new EnvelopeError(issue);
+  return sized({ event, json: JSON.stringify(event) }, maxBytes);
+}
+
+function sized(wire: WireEvent, maxBytes: number): SizedWire {
+  const bytes = utf8Length(wire.json);
+  if (bytes > maxBytes) throw new EmitterError('too-large', `the Event has ${bytes} bytes, more than ${maxBytes}`);
+  return { wire, bytes };
 }

@@ -1,3 +1,47 @@
-export { jsonlTransport } from './jsonl-transport.js';
+import { JsonlLog, type JsonlLogOptions, JsonlOutput, type JsonlOutputOptions, JsonlWriteError, JsonlWriter, type JsonlWriterOptions } from '@aepkit/binding-jsonl/writer';
+import type { WireEvent } from '@aepkit/envelope';
 
-export type { JsonlTransportOptions } from './jsonl-transport.js';
+import { TransportError } from './errors.js';
+import type { Transport } from './transport.js';
+
+/**
+ * Target of the lines: one file (`path`), one log per session (`root`), or a stream such as standard output (`output`). The other
+ * options are those of `@aepkit/binding-jsonl/writer`.
+ */
+export type JsonlTransportOptions =
+  | JsonlWriterOptions
+  | JsonlLogOptions
+  | (JsonlOutputOptions & { readonly output: NodeJS.WritableStream & { readonly writableLength?: number } });
+
+/**
+ * Creates a transport that writes Events as JSON lines (AEP-0003 §3.1). If the disk is full or a file cannot be opened, the Events wait.
+ *
+ * Throws RangeError or TypeError for invalid options.
+ *
+ * @example
+ * const transport = jsonlTransport({ root: 'logs', fsync: 'always' });
+ */
+export function jsonlTransport(options: JsonlTransportOptions): Transport {
+  if ('output' in options) {
+    const output = new JsonlOutput(options.output, options);
+    return { send: (batch) => attempt(batch, (events) => output.append(events)) };
+  }
+  const writer = 'root' in options ? new JsonlLog(options) : new JsonlWriter(options);
+  return { send: (batch) => attempt(batch, (events) => writer.append(events)), close: () => writer.close() };
+}
+
+async function attempt(batch: readonly WireEvent[], append: (events: readonly WireEvent[]) => Promise<void>): Promise<void> {
+  try {
+    await append(batch);
+  } catch (error) {
+    if (!(error instanceof JsonlWriteError)) throw error;
+    const { code, message, failed } = error;
+    // Some of several files may be written. Events at the start of the batch that were written are not sent again.
+    const accepted = failed === undefined ? 0 : (failed[0] ?? 0);
+    throw new TransportError(message, {
+      retryable: code !== 'too-large' && code !== 'invalid-name' && code !== 'not-one-line',
+      ...(code === 'sync-failed' ? {} : { accepted }),
+      cause: error,
+    });
+  }
+}

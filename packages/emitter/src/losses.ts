@@ -1,4 +1,5 @@
-import { SEVERITIES, severityOf, type AepEvent, type Severity } from '@aepkit/envelope';
+import { type AepEvent, SEVERITIES, type Severity, severityOf } from '@aepkit/envelope';
+import { defined, ignoreErrors } from '@aepkit/envelope/internal';
 
 /** Maximum number of Events in a {@link Loss}. Its `count` includes all. */
 export const MAX_NAMED_LOSSES = 100;
@@ -67,7 +68,7 @@ export class Losses {
     this.#byReason[reason] += 1;
     this.#bySeverity[severity] += 1;
     if (this.#onLoss === undefined) return;
-    if (this.#open.size === 0) queueMicrotask(() => { this.tell(); });
+    if (this.#open.size === 0) queueMicrotask(() => this.report());
     let open = this.#open.get(reason);
     if (open === undefined) {
       open = { count: 0, events: [], light: [], error: undefined };
@@ -77,22 +78,18 @@ export class Losses {
     open.error = error;
     const light = severity === 'debug' || severity === 'info';
     const full = open.events.length >= MAX_NAMED_LOSSES;
-    const place = full ? (light ? undefined : open.light.pop()) : open.events.length;
-    if (place === undefined) return;
-    if (light) open.light.push(place);
-    open.events[place] = { id: event.id, type: event.type, severity, ...(event.session === undefined ? {} : { session: event.session }) };
+    const index = full ? (light ? undefined : open.light.pop()) : open.events.length;
+    if (index === undefined) return;
+    if (light) open.light.push(index);
+    open.events[index] = { id: event.id, type: event.type, severity, ...(event.session === undefined ? {} : { session: event.session }) };
   }
 
   /** Calls `onLoss` for new losses. */
-  tell(): void {
+  report(): void {
     const open = this.#open;
     this.#open = new Map();
     for (const [reason, { count, events, error }] of open) {
-      try {
-        this.#onLoss?.({ reason, count, events, ...(error === undefined ? {} : { error }) });
-      } catch {
-        // A callback must not stop the program.
-      }
+      ignoreErrors(() => this.#onLoss?.(defined({ reason, count, events, error })));
     }
   }
 }

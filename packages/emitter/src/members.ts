@@ -1,19 +1,7 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { isObject } from '@aepkit/envelope/internal';
 
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** Returns an own member: objects from elsewhere may inherit others. */
-export function own(value: unknown, name: string): JsonValue | undefined {
-  return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
-}
-
-/** Returns an own member that is a string. */
-export function textOf(value: unknown, name: string): string | undefined {
-  const member = own(value, name);
-  return typeof member === 'string' ? member : undefined;
-}
+export { isObject, own, ownString as textOf } from '@aepkit/envelope/internal';
 
 /** Returns the objects of a list, at most `max` of them. */
 export function objects(value: unknown, max?: number): readonly JsonObject[] {

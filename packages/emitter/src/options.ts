@@ -1,17 +1,15 @@
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
-import { CATEGORIES, createIdFactory, DEFAULT_MAX_BYTES, sourceUri, type Capture } from '@aepkit/envelope';
+import { type Capture, CATEGORIES, createIdFactory, DEFAULT_MAX_BYTES, sourceUri } from '@aepkit/envelope';
 import { backgroundTimers, checkInteger, MAX_TIMER_MS, resolveLimits, systemTimers, type Timers } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 
-import { ceilingOf, resolveCeilings, type CeilingOptions } from './ceilings.js';
-import { clockEpochs } from './clock-epochs.js';
-import type { CommandHandler } from './commands.js';
-import type { EpochStore } from './epoch-store.js';
-import { identifier } from './identifiers.js';
+import { ceilingOf, type CeilingOptions, resolveCeilings } from './ceilings.js';
+import { identifier } from './check-input.js';
+import type { CommandHandler } from './emission.js';
+import { clockEpochs, type EpochStore } from './epoch-store.js';
 import type { Loss } from './losses.js';
-import type { TransportFailure } from './sender.js';
-import type { Transport } from './transport.js';
+import type { Transport, TransportFailure } from './transport.js';
 
 /** Host part of `source`, unless `host` is set. */
 export const DEFAULT_HOST = 'localhost';
@@ -116,37 +114,23 @@ export interface EmitterOptions extends CeilingOptions, Partial<EmitterLimits> {
   readonly timers?: Timers;
 }
 
-/** Something beside the transport that did not work. */
+/** An error of the redaction pipeline, the epoch store or a command. */
 export interface Trouble {
   readonly type: 'redaction' | 'memory' | 'command';
   readonly error: unknown;
 }
 
 /** {@link EmitterOptions} with their defaults. */
-export interface EmitterSettings extends EmitterLimits {
-  readonly agent: string;
-  readonly source: (session?: string) => string;
-  readonly transport: Transport;
+export interface EmitterSettings extends EmitterLimits, Pick<EmitterOptions, 'accepts' | 'onCommand' | 'onLoss' | 'onError' | 'onTrouble'>, Required<Pick<EmitterOptions, Defaulted>> {
   readonly ceilingOf: (type: string) => Capture;
-  readonly accepts: readonly string[] | undefined;
-  readonly onCommand: CommandHandler | undefined;
-  readonly ackWindowMs: number;
   readonly redactor: Redactor | undefined;
   readonly epochs: EpochStore | undefined;
   readonly throwWhenFull: boolean;
-  readonly batchDelayMs: number;
-  readonly retryBaseMs: number;
-  readonly retryMaxMs: number;
-  readonly onLoss: ((loss: Loss) => void) | undefined;
-  readonly onError: ((failure: TransportFailure) => void) | undefined;
-  readonly onTrouble: ((trouble: Trouble) => void) | undefined;
-  readonly now: () => number;
-  readonly createId: () => string;
-  readonly random: () => number;
-  readonly timers: Timers;
   /** Timers that do not keep the program running. */
   readonly idleTimers: Timers;
 }
+
+type Defaulted = 'agent' | 'source' | 'transport' | 'ackWindowMs' | 'batchDelayMs' | 'retryBaseMs' | 'retryMaxMs' | 'now' | 'createId' | 'random' | 'timers';
 
 /**
  * Returns the options with their defaults. Throws RangeError for an invalid number, level or category, TypeError for an invalid transport or
@@ -159,18 +143,15 @@ export function resolveOptions(options: EmitterOptions): EmitterSettings {
   const ceilings = resolveCeilings(options);
   for (const category of Object.keys(options.ceilings ?? {})) if (!CATEGORIES.includes(category)) throw new RangeError(`ceilings: unknown category ${JSON.stringify(category)}`);
   if (typeof (transport as Partial<Transport> | undefined)?.send !== 'function') throw new TypeError('transport must have a send function');
-  if (!WHEN_FULL.includes(whenFull)) throw new TypeError('whenFull must be report or throw');
+  if (!['report', 'throw'].includes(whenFull)) throw new TypeError('whenFull must be report or throw');
   if ((accepts === undefined) !== (onCommand === undefined)) throw new TypeError('accepts and onCommand go together');
   if (accepts !== undefined && transport.attach === undefined) throw new TypeError('this transport brings no commands; use webSocketTransport');
   if (epochs !== undefined && epochs !== 'clock' && typeof (epochs as Partial<EpochStore>).open !== 'function') throw new TypeError("epochs must be a store, such as fileEpochs returns, or 'clock'");
   return {
+    ...options,
     ...resolveLimits(options, LIMITS),
-    agent,
     source: options.source ?? ((session) => sourceUri({ host, agent, ...(session === undefined ? {} : { session }) })),
-    transport,
     ceilingOf: (type) => ceilingOf(ceilings, type),
-    accepts,
-    onCommand,
     ackWindowMs: milliseconds('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS),
     redactor: redactor === false ? undefined : (redactor ?? createRedactor()),
     epochs: epochs === 'clock' ? clockEpochs(options.now === undefined ? {} : { now }) : epochs,
@@ -178,9 +159,6 @@ export function resolveOptions(options: EmitterOptions): EmitterSettings {
     batchDelayMs: milliseconds('batchDelayMs', options.batchDelayMs ?? 20),
     retryBaseMs: milliseconds('retryBaseMs', options.retryBaseMs ?? 200),
     retryMaxMs: milliseconds('retryMaxMs', options.retryMaxMs ?? 30_000),
-    onLoss: options.onLoss,
-    onError: options.onError,
-    onTrouble: options.onTrouble,
     now,
     createId: options.createId ?? createIdFactory({ now }),
     random: options.random ?? Math.random,
@@ -188,8 +166,6 @@ export function resolveOptions(options: EmitterOptions): EmitterSettings {
     idleTimers: options.timers ?? backgroundTimers,
   };
 }
-
-const WHEN_FULL: readonly string[] = ['report', 'throw'];
 
 /** Returns a time in milliseconds. Throws RangeError unless a timer can count it. */
 export function milliseconds(name: string, value: number): number {

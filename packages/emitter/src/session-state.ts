@@ -1,11 +1,9 @@
-import { digest, type AepEvent, type JsonObject } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { type AepEvent, digest, type JsonObject } from '@aepkit/envelope';
+import { BoundedMap, own, ownString } from '@aepkit/envelope/internal';
 
-import { checkDelta, stateKey, stateRevision } from './check-delta.js';
 import type { RequestMemory, SessionMemory, SessionNote } from './epoch-store.js';
 import { EmitterError } from './errors.js';
-import { own, textOf } from './members.js';
-import { requestOf, sizeOf } from './open-request.js';
+import { checkDelta, requestOf, sizeOf, stateKey, stateRevision } from './payloads.js';
 
 export const RUN_ENDS: ReadonlySet<string> = new Set(['run.finished', 'run.failed', 'run.cancelled']);
 export const TOOL_ENDS: ReadonlySet<string> = new Set(['tool.completed', 'tool.failed', 'tool.denied']);
@@ -44,7 +42,7 @@ export const STATE_TYPES: readonly string[] = Object.freeze([
 ]);
 
 /** The parts of an Event that say something about its session. */
-export interface EventInfo {
+interface EventInfo {
   readonly type: string;
   readonly id?: string;
   readonly subject?: string | undefined;
@@ -91,7 +89,7 @@ export interface OpenRequest {
 }
 
 /** Limits of a {@link SessionState}. */
-export interface StateLimits {
+interface StateLimits {
   readonly maxUnits: number;
   readonly maxRequests: number;
   /** Maximum length of what open requests offer, as JSON. */
@@ -241,7 +239,7 @@ export class SessionState {
       this.#states.set(key, stateRevision(event.data) ?? (type === 'state.delta' ? (this.#states.get(key) ?? -1) : -1));
     } else if (type === 'tool.requested') {
       const tool = own(event.data, 'tool');
-      this.#calls.set(id, { id, name: textOf(tool, 'name') ?? subject ?? '', callId: textOf(tool, 'call_id'), digest: textOf(event.data, 'args_digest'), subject, run, unfinished: false });
+      this.#calls.set(id, { id, name: ownString(tool, 'name') ?? subject ?? '', callId: ownString(tool, 'call_id'), digest: ownString(event.data, 'args_digest'), subject, run, unfinished: false });
     } else if (TOOL_ENDS.has(type)) this.#endCall(event);
     else if (type.startsWith('x.') && type.endsWith(`.${UNFINISHED}`)) this.#markCall(cause);
     else if (ACKS.has(type) && cause !== undefined) this.#acked.set(cause, true);
@@ -256,20 +254,8 @@ export class SessionState {
     } else if (RUN_ENDS.has(type) && run !== undefined) {
       if (this.run?.id === run) this.run = undefined;
       return { type: 'run-closed', run };
-    } else if (type === 'attention.requested') {
-      const { request, options } = requestOf(event);
-      const prompt = textOf(event.data, 'prompt');
-      this.#open(options === undefined ? request : { ...request, options }, cause, prompt === undefined ? undefined : digest(prompt));
-      return { type: 'requested', request };
-    } else if (type === 'attention.answered' && subject !== undefined) {
-      const request = this.#requests.get(subject);
-      if (request !== undefined) request.answer = id;
-      if (request?.memory.kind === 'permission') this.permissionAnsweredAt = Date.parse(event.time ?? '');
-    } else if ((type === 'attention.resolved' || type === 'attention.timeout') && subject !== undefined) {
-      this.#settle(subject);
-      return { type: 'settled', id: subject };
     }
-    return undefined;
+    return type.startsWith('attention.') ? this.#applyAttention(event) : undefined;
   }
 
   /** Takes in an Event of the session from before this process started. */
@@ -300,8 +286,25 @@ export class SessionState {
     units.set(key, unit);
   }
 
+  #applyAttention(event: EventInfo & { readonly id: string }): SessionNote | undefined {
+    const { type, id, subject, cause } = event;
+    if (type === 'attention.requested') {
+      const { request, options } = requestOf(event);
+      const prompt = ownString(event.data, 'prompt');
+      this.#open(options === undefined ? request : { ...request, options }, cause, prompt === undefined ? undefined : digest(prompt));
+      return { type: 'requested', request };
+    }
+    if (subject === undefined) return undefined;
+    const request = this.#requests.get(subject);
+    if (type === 'attention.answered' && request !== undefined) request.answer = id;
+    if (type === 'attention.answered' && request?.memory.kind === 'permission') this.permissionAnsweredAt = Date.parse(event.time ?? '');
+    if (type !== 'attention.resolved' && type !== 'attention.timeout') return undefined;
+    this.#settle(subject);
+    return { type: 'settled', id: subject };
+  }
+
   #endCall(event: EventInfo): void {
-    const id = textOf(own(event.data, 'tool'), 'call_id');
+    const id = ownString(own(event.data, 'tool'), 'call_id');
     const started = this.#calls.get(event.cause ?? '');
     const call = started !== undefined && (id === undefined || started.callId === undefined || started.callId === id) ? started : [...this.#calls.values()].find(({ callId }) => id !== undefined && callId === id);
     if (call !== undefined) this.#calls.delete(call.id);
@@ -364,9 +367,9 @@ function unitKey(event: EventInfo): string | undefined {
       return keyOf(kind, step);
     case 'tool':
       // A call without an id is known by the Event that started it.
-      return keyOf(kind, textOf(own(event.data, 'tool'), 'call_id')) ?? keyOf('call', type === 'tool.requested' ? event.id : event.cause);
+      return keyOf(kind, ownString(own(event.data, 'tool'), 'call_id')) ?? keyOf('call', type === 'tool.requested' ? event.id : event.cause);
     case 'task':
-      return keyOf(kind, textOf(own(event.data, 'task'), 'id'));
+      return keyOf(kind, ownString(own(event.data, 'task'), 'id'));
     case 'subagent':
       return keyOf(kind, subject);
     default:
@@ -389,4 +392,10 @@ function isLaterAttention(type: string): boolean {
 
 function second(what: string, path: string): EmitterError {
   return new EmitterError('second-terminal', `${what} has ended before`, { path });
+}
+
+/** Returns the mark on a call without an end. It does not say how the call ended, because nobody knows, and a late end is still accepted. */
+export function unfinishedCall({ id, name, callId, subject, run }: OpenCall): { readonly cause: string; readonly subject?: string; readonly run?: string; readonly data: JsonObject } {
+  const tool = { name, ...(callId === undefined ? {} : { call_id: callId }) };
+  return { cause: id, ...(subject === undefined ? {} : { subject }), ...(run === undefined ? {} : { run }), data: { tool, inferred: true } };
 }

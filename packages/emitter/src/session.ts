@@ -1,52 +1,17 @@
-import type { PayloadOf } from '@aepkit/taxonomy';
+import type { AepEvent } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
+import { StreamValidator } from '@aepkit/taxonomy';
 
-import { checkAnswered } from './check-answered.js';
-import type { EmissionArguments, EmissionAttributes, SessionType, VendorType } from './emission.js';
+import { snapshot } from './check-input.js';
+import type { EmissionArguments, Session, SessionAttributes, SessionEnd, SessionType, VendorType } from './emission.js';
 import type { RequestMemory, SessionNote } from './epoch-store.js';
 import { EmitterError } from './errors.js';
-import { checkSessionType, draft, make, readEmission, type AnyEmission, type Draft } from './event-maker.js';
+import { type AnyEmission, checkSessionType, type Draft, draft, make, readEmission, type SizedWire } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
-import { unfinishedCall } from './closing.js';
-import { RUN_ENDS, UNFINISHED, type OpenCall, type SessionState } from './session-state.js';
-import type { SizedWire } from './wire-of.js';
+import { type OpenCall, RUN_ENDS, type SessionState, UNFINISHED, unfinishedCall } from './session-state.js';
 
 /** Type of the Event that marks a tool call as unfinished: its run or session has ended, or too many calls are open. */
 export const UNFINISHED_TYPE: VendorType = `x.aepkit.${UNFINISHED}`;
-
-/** Default attributes for all Events of a session. */
-export type SessionAttributes = Pick<EmissionAttributes, 'extensions' | 'traceparent'>;
-
-/** Options of `session.end`. */
-export type SessionEnd = EmissionAttributes & {
-  readonly data?: PayloadOf<'session.ended'>;
-  /** Event that closes open requests for attention. Default: `attention.resolved` with `dismissed`. */
-  readonly requests?: 'dismissed' | 'timeout';
-};
-
-/** A session of an emitter. Only this emitter assigns its positions (AEP-0001 §5.2). */
-export interface Session {
-  readonly name: string;
-  readonly source: string;
-  readonly epoch: number;
-  /** Whether `session.ended` was emitted, in this process or before. */
-  readonly ended: boolean;
-  /** Ids of the open requests for attention, oldest first. */
-  readonly openRequests: readonly string[];
-  /**
-   * Adds an Event to the queue. Returns its id. Throws {@link EmitterError} for an invalid Event. Then nothing was sent, and no position was used.
-   * Errors of the transport are not thrown.
-   *
-   * `session.ended` closes open requests first, as `end` does.
-   *
-   * @example
-   * const call = session.emit('tool.requested', { run, data: { tool: { name: 'Bash', call_id: 'c1' }, args } });
-   */
-  emit<Type extends SessionType | VendorType>(type: Type, ...emission: EmissionArguments<Type>): string;
-  /** Ends the session: closes open requests, marks unfinished tool calls, and emits `session.ended`. Returns the id of that Event (AEP-0002 §7.2). */
-  end(emission?: SessionEnd): string;
-  /** Releases the session without ending it, so that another process can continue it. Afterwards `emit` throws `closed`. */
-  release(): void;
-}
 
 /** Functions of an emitter that a session needs. */
 export interface SessionHost {
@@ -71,12 +36,12 @@ export class OwnedSession implements Session {
   #released = false;
   /** Number of dropped Events, and how many of them were reported in an Event. */
   #drops = 0;
-  #told = 0;
+  #reportedDrops = 0;
 
-  constructor(place: { readonly name: string; readonly source: string; readonly epoch: number }, state: SessionState, attributes: SessionAttributes, host: SessionHost) {
-    this.name = place.name;
-    this.source = place.source;
-    this.epoch = place.epoch;
+  constructor(identity: { readonly name: string; readonly source: string; readonly epoch: number }, state: SessionState, attributes: SessionAttributes, host: SessionHost) {
+    this.name = identity.name;
+    this.source = identity.source;
+    this.epoch = identity.epoch;
     this.#state = state;
     this.#attributes = attributes;
     this.#host = host;
@@ -142,7 +107,7 @@ export class OwnedSession implements Session {
     const event = this.#draft(type, emission, false);
     const made = this.#make(event);
     this.#nextSeq += 1;
-    this.#told = this.#drops;
+    this.#reportedDrops = this.#drops;
     this.#state.apply({ ...event, id: made.wire.event.id, data: event.original });
     return made;
   }
@@ -178,19 +143,9 @@ export class OwnedSession implements Session {
   #make(event: Draft): SizedWire {
     const { settings } = this.#host;
     const request = event.type === 'attention.answered' ? this.#state.request(event.subject) : undefined;
-    const made = make(
-      event,
-      {
-        id: settings.createId(),
-        source: this.source,
-        session: this.name,
-        seq: this.#nextSeq,
-        epoch: this.epoch,
-        fields: request?.fields,
-        drops: this.#drops === this.#told ? undefined : this.#drops,
-      },
-      settings,
-    );
+    const { source, name: session, epoch } = this;
+    const drops = this.#drops === this.#reportedDrops ? undefined : this.#drops;
+    const made = make(event, { id: settings.createId(), source, session, seq: this.#nextSeq, epoch, fields: request?.fields, drops }, settings);
     if (request !== undefined) checkAnswered(made.wire.event, request);
     return made;
   }
@@ -198,10 +153,10 @@ export class OwnedSession implements Session {
   #send(event: Draft): string {
     const made = this.#make(event);
     const { id } = made.wire.event;
-    const told = this.#drops;
+    const drops = this.#drops;
     const kept = this.#host.offer(made);
     this.#nextSeq += 1;
-    if (kept) this.#told = told;
+    if (kept) this.#reportedDrops = drops;
     else this.#drops += 1;
     // Compare the answer with the options that consumers have seen. If content was removed, compare it with the original ones.
     const data = event.type === 'attention.requested' ? (made.wire.event.data ?? event.original) : event.original;
@@ -210,4 +165,48 @@ export class OwnedSession implements Session {
     if (note?.type === 'ended') this.#host.ended(this);
     return id;
   }
+}
+
+/**
+ * Throws {@link EmitterError} `wrong-answer` if an `attention.answered` does not match its request (AEP-0002 §5.3, AEP-0006). Answers in commands are
+ * checked by `checkAnswer` of `@aepkit/control`, which is stricter.
+ */
+function checkAnswered(answer: AepEvent, { id, kind, fields }: RequestMemory): void {
+  const validator = new StreamValidator();
+  const { aep, time, source, agent, session } = answer;
+  validator.push(defined({ aep, id, type: 'attention.requested', time, source, agent, session, seq: 0, data: defined({ kind, prompt: '', fields }) }));
+  const issue = validator.push({ ...answer, epoch: 0, seq: 1 }).find(({ severity }) => severity === 'error');
+  if (issue !== undefined) throw new EmitterError('wrong-answer', issue.code, { path: issue.path ?? '$.data' });
+}
+
+/** Categories that only the program itself can report (AEP-0001 §9). */
+const PROGRAMMATIC: readonly string[] = ['agent.', 'session.', 'run.', 'tool.', 'delegation.', 'control.'];
+const PROGRAMMATIC_TYPES: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
+/** Members that a model can set. */
+const MEMBERS: readonly string[] = ['type', 'subject', 'run', 'step', 'severity', 'data'];
+
+/** Limits for the input of a model. They are much lower than those for programs. */
+const MODEL_LIMITS = { maxDepth: 16, maxUnits: 65_536 };
+
+/**
+ * Emits the Event that a model has passed to an `emit_event` tool. Returns its id. The Event is the same as with `session.emit` (AEP-0001 §9).
+ *
+ * The input can have these members: `{ type, subject?, run?, step?, severity?, data? }`. Throws {@link EmitterError} `not-for-models` for types that the
+ * program itself reports, and the errors of `session.emit`. You can return the message to the model.
+ *
+ * @example
+ * emitFromModel(session, { type: 'progress.status', data: { phase: 'build', percent: 40 } });
+ */
+export function emitFromModel(session: Session, input: unknown): string {
+  const { type, ...emission } = snapshot(input, 'input', MODEL_LIMITS);
+  for (const name of Object.keys(emission)) {
+    if (!MEMBERS.includes(name)) throw new EmitterError('invalid-payload', 'has a member that models cannot set', { path: '$.input' });
+  }
+  if (typeof type !== 'string') throw new EmitterError('unknown-type', 'must be a string', { path: '$.type' });
+  const category = type.startsWith('x.') ? `${type.split('.', 3)[2] ?? ''}.` : type;
+  if (PROGRAMMATIC.some((prefix) => category.startsWith(prefix)) || PROGRAMMATIC_TYPES.has(type)) {
+    throw new EmitterError('not-for-models', 'the program reports this type itself', { path: '$.type' });
+  }
+  // `emit` checks all attributes and the payload.
+  return session.emit(type as VendorType, emission);
 }

@@ -1,4 +1,7 @@
 import type { WireEvent } from '@aepkit/envelope';
+import { ignoreErrors } from '@aepkit/envelope/internal';
+
+import { TransportError } from './errors.js';
 
 /** Options of a call of a transport. */
 export interface TransportOptions {
@@ -38,10 +41,115 @@ export interface Transport {
 
 /** Returns the number of Events that a transport has stored. 0 if it does not return a valid number. */
 export function pendingOf(transport: Transport): number {
+  const pending = ignoreErrors(() => transport.pending?.()) ?? 0;
+  return Number.isSafeInteger(pending) && pending > 0 ? pending : 0;
+}
+
+/** A failed attempt to send a batch. */
+export interface TransportFailure {
+  readonly error: unknown;
+  /** Number of attempts for these Events, including this one. */
+  readonly attempt: number;
+  /** Delay before the next attempt, in milliseconds. */
+  readonly delayMs: number;
+  /** Number of Events in the batch. */
+  readonly events: number;
+}
+
+/** Reason why Events were not delivered. It is safe to print. */
+export interface TransportTrouble {
+  /**
+   * Code of the transport. For HTTP: `unauthorized`, `forbidden`, `refused` (a wrong path) or `network`. `timeout` if there was no answer in time.
+   * `failed` for other errors.
+   */
+  readonly code: string;
+  /** Message of the transport in one line, up to 300 characters. It may contain text from the endpoint. */
+  readonly detail: string;
+}
+
+/** Reason if there was no error, but the time was too short. */
+export const OUT_OF_TIME: TransportTrouble = { code: 'timeout', detail: 'not everything was delivered in time' };
+
+const MAX_DETAIL_LENGTH = 300;
+/** Maximum number of nested causes. They can form a loop. */
+const MAX_CAUSES = 5;
+
+/** Converts any error of a transport. Never throws. */
+export function describeFailure(error: unknown): TransportTrouble {
   try {
-    const pending = transport.pending?.();
-    return typeof pending === 'number' && Number.isSafeInteger(pending) && pending > 0 ? pending : 0;
+    const codes = codesOf(error);
+    const [code = 'failed'] = codes;
+    // For HTTP, only the innermost cause has the reason, such as ECONNREFUSED.
+    const why = codes.length > 1 && codes.at(-1) !== code ? ` (${codes.at(-1) ?? ''})` : '';
+    const message = error instanceof Error ? error.message : typeof error === 'string' ? error : '';
+    return { code: oneLine(code, 100), detail: oneLine(`${message === '' ? 'the transport failed' : message}${why}`, MAX_DETAIL_LENGTH) };
   } catch {
-    return 0;
+    return { code: 'failed', detail: 'the transport failed' };
   }
+}
+
+function codesOf(error: unknown): string[] {
+  const codes: string[] = [];
+  let at = error;
+  for (let depth = 0; depth < MAX_CAUSES && at instanceof Error; depth += 1) {
+    const { code } = at as { code?: unknown };
+    if (typeof code === 'string' && code !== '') codes.push(code);
+    at = at.cause;
+  }
+  return codes;
+}
+
+// A terminal obeys control characters.
+function oneLine(text: string, length: number): string {
+  return text.replaceAll(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, ' ').slice(0, length).toWellFormed();
+}
+
+/** A {@link Transport} that stores Events in an array, for tests and for programs that read their own Events. */
+export interface MemoryTransport extends Transport {
+  /** All Events in order. Their number is not limited. */
+  readonly events: readonly WireEvent[];
+  /** Number of Events in each batch. */
+  readonly batches: readonly number[];
+  readonly closed: boolean;
+  /** Makes all batches fail with this error until `fail(undefined)`. `true` stands for an error that can be retried. */
+  fail(error: true | Error | undefined): void;
+  clear(): void;
+}
+
+/**
+ * Creates a {@link MemoryTransport}.
+ *
+ * @example
+ * const transport = memoryTransport();
+ * const emitter = createEmitter({ agent: 'my-agent', transport });
+ */
+export function memoryTransport(): MemoryTransport {
+  const events: WireEvent[] = [];
+  const batches: number[] = [];
+  let failure: Error | undefined;
+  let closed = false;
+  return {
+    events,
+    batches,
+    get closed() {
+      return closed;
+    },
+    fail(error) {
+      failure = error === true ? new TransportError('told to fail', { retryable: true }) : error;
+    },
+    clear() {
+      events.length = 0;
+      batches.length = 0;
+    },
+    send(batch) {
+      if (failure !== undefined) return Promise.reject(failure);
+      for (const event of batch) events.push(event);
+      batches.push(batch.length);
+      return Promise.resolve();
+    },
+    close() {
+      closed = true;
+      return Promise.resolve();
+    },
+  };
 }

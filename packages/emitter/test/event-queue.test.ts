@@ -1,7 +1,7 @@
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { ENTRY_OVERHEAD_BYTES, EventQueue, keepOf } from '../src/event-queue.js';
+import { ENTRY_OVERHEAD_BYTES, EventQueue, priorityOf } from '../src/event-queue.js';
 
 const wire = (severity?: string, type = 'progress.status') => buildWire({ type, seq: 0, ...(severity === undefined ? {} : { severity }) });
 const names = (queue: EventQueue): string[] => queue.take(1e9, Infinity).map(({ wire: { event } }) => event.severity ?? 'info');
@@ -18,7 +18,7 @@ describe('what is kept', () => {
     [undefined, 'control.accepted', 2],
     ['debug', 'control.rejected', 2],
   ] as const)('%s %s: %i', (severity, type, keep) => {
-    expect(keepOf({ json: '', event: { ...wire(severity).event, type } })).toBe(keep);
+    expect(priorityOf({ json: '', event: { ...wire(severity).event, type } })).toBe(keep);
   });
 });
 
@@ -83,13 +83,13 @@ describe('a queue', () => {
           last = order;
         }
         queue.settle((place) => place % 3 !== 1);
-        const rest = queue.flying.length;
+        const rest = queue.inFlight.length;
         expect(queue.settle(() => true)).toHaveLength(rest);
       }
       expect(queue.count).toBeLessThanOrEqual(50);
       expect(queue.bytes).toBeLessThanOrEqual(40_000);
     }
     queue.clear();
-    expect([queue.count, queue.bytes, queue.waiting, queue.waitingBytes, queue.oldest]).toEqual([0, 0, 0, 0, undefined]);
+    expect([queue.count, queue.bytes, queue.oldest]).toEqual([0, 0, undefined]);
   });
 });

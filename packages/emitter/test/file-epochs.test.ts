@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { drawEpoch } from '../src/epoch-counter.js';
+import { nextEpoch } from '../src/epoch-counter.js';
 import { EpochStoreError, fileEpochs } from '../src/epoch-file.js';
 import type { SessionMemory } from '../src/index.js';
 
@@ -170,6 +170,6 @@ describe('a store of epochs in a folder', () => {
     await using dir = await tempDir();
     await mkdir(dir.file('counter'));
     await writeFile(dir.file('counter', `epoch.${2 ** 53 - 1}`), '');
-    await expect(drawEpoch(dir.file('counter'), 0)).rejects.toMatchObject({ code: 'not-a-store' });
+    await expect(nextEpoch(dir.file('counter'), 0)).rejects.toMatchObject({ code: 'not-a-store' });
   });
 });

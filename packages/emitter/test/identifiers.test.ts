@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { identifier, MAX_IDENTIFIER_LENGTH, MAX_SUBJECT_LENGTH, MAX_SUBJECT_WORDS, subjectIdentifier } from '../src/identifiers.js';
+import { identifier, MAX_IDENTIFIER_LENGTH, MAX_SUBJECT_LENGTH, MAX_SUBJECT_WORDS, subjectIdentifier } from '../src/check-input.js';
 import { collect, emitAny, refusal, rejection } from './support.js';
 
 describe('an identifier', () => {

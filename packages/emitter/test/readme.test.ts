@@ -75,7 +75,7 @@ describe('README', () => {
 
   it('docs/reference.md explains every code, option and default', () => {
     for (const code of EMITTER_ERROR_CODES) expect(reference).toContain(`\`${code}\``);
-    const options = read('../src/options.ts').split('/** Something beside the transport')[0]!;
+    const options = read('../src/options.ts').split('interface Trouble')[0]!;
     for (const [, name] of options.matchAll(/^ {2}readonly (\w+)\??:/gm)) expect(reference).toContain(`\`${name!}\``);
     for (const limit of Object.values(LIMITS)) if (limit !== Infinity) expect(reference.replaceAll(',', '')).toContain(String(limit));
   });

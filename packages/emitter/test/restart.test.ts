@@ -1,14 +1,11 @@
 import { createReadStream } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
-import { epochOf, type AepEvent } from '@aepkit/envelope';
+import { type AepEvent, epochOf } from '@aepkit/envelope';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { faults } from './support.js';
-
-const PROGRAM = fileURLToPath(new URL('./restart-program.mjs', import.meta.url));
+import { bundle, faults } from './support.js';
 const SESSIONS = ['one', 'two', 'three/with a slash'];
 
 async function read(path: string): Promise<AepEvent[]> {
@@ -20,16 +17,17 @@ async function read(path: string): Promise<AepEvent[]> {
 describe('an emitter that is killed', () => {
   it('continues with a higher epoch after each kill, and uses no position twice [E-070, E-071, E-074, E-075, E-132, T-011, T-012, T-175, T-234]', { timeout: 300_000 }, async () => {
     await using dir = await tempDir();
+    const script = await bundle('restart-program.mjs', dir.path);
     const log = dir.file('log.jsonl');
     const args = [dir.file('epochs'), log, ...SESSIONS];
     for (let round = 0; round < 20; round += 1) {
-      const program = launchNode(PROGRAM, { args });
+      const program = launchNode(script, { args });
       // In the middle of its work, a little later each time: it prints a line per batch that was taken.
       await program.output(new RegExp(`^(?:sent\\n){${String(1 + (round % 4))}}`));
       program.child.kill('SIGKILL');
       await program.exit;
     }
-    const last = launchNode(PROGRAM, { args: ['--end', ...args] });
+    const last = launchNode(script, { args: ['--end', ...args] });
     expect(await last.exit).toMatchObject({ code: 0, stderr: '' });
 
     const events = await read(log);
@@ -51,7 +49,7 @@ describe('an emitter that is killed', () => {
       expect(asked.length).toBeGreaterThan(0);
       expect(asked.filter((id) => !closed.has(id))).toEqual([]);
     }
-    const again = launchNode(PROGRAM, { args: ['--end', ...args] });
+    const again = launchNode(script, { args: ['--end', ...args] });
     expect(await again.exit).toMatchObject({ code: 0, stdout: 'second-terminal\nsecond-terminal\nsecond-terminal\n' });
     expect(await read(log)).toHaveLength(events.length);
   });

@@ -1,21 +1,19 @@
 import { createReadStream } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
-import { dedupeKey, epochOf, type AepEvent } from '@aepkit/envelope';
+import { type AepEvent, dedupeKey, epochOf } from '@aepkit/envelope';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { faults } from './support.js';
-
-const PROGRAM = fileURLToPath(new URL('./spool-program.mjs', import.meta.url));
+import { bundle, faults } from './support.js';
 
 it('what was flushed to a spool survives kill -9, and goes out in order when the endpoint is back', { timeout: 300_000 }, async () => {
   await using dir = await tempDir();
+  const script = await bundle('spool-program.mjs', dir.path);
   const kept = new Map<string, number>();
   for (let round = 0; round < 4; round += 1) {
     // Two processes share the folder.
-    const programs = ['a', 'b'].map((name) => launchNode(PROGRAM, { args: [dir.path, name] }));
+    const programs = ['a', 'b'].map((name) => launchNode(script, { args: [dir.path, name] }));
     await Promise.all(programs.map((program) => program.output(new RegExp(`(?:kept.*\\n){${String(3 + round)}}`))));
     for (const program of programs) {
       program.child.kill('SIGKILL');
@@ -23,7 +21,7 @@ it('what was flushed to a spool survives kill -9, and goes out in order when the
       for (const [, key] of stdout.matchAll(/^kept (\S+ \d+) 5$/gm)) kept.set(key!, (kept.get(key!) ?? 0) + 5);
     }
   }
-  for (const name of ['a', 'b']) expect(await launchNode(PROGRAM, { args: ['--end', dir.path, name] }).exit).toMatchObject({ code: 0, stdout: 'true\n', stderr: '' });
+  for (const name of ['a', 'b']) expect(await launchNode(script, { args: ['--end', dir.path, name] }).exit).toMatchObject({ code: 0, stdout: 'true\n', stderr: '' });
 
   const events = new Map<string, AepEvent>();
   for await (const item of readJsonl(createReadStream(dir.file('log.jsonl')))) {

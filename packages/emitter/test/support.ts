@@ -1,3 +1,6 @@
+import { fileURLToPath } from 'node:url';
+
+import { build } from 'esbuild';
 import type { AepEvent, JsonValue } from '@aepkit/envelope';
 import { StreamValidator, type Redactor, type StreamIssue } from '@aepkit/taxonomy';
 import { expect } from 'vitest';
@@ -57,4 +60,11 @@ export function redactorOf(text: (text: string) => string): Redactor {
     return Array.isArray(item) ? item.map((one: JsonValue) => value(one)) : Object.fromEntries(Object.entries(item).map(([name, one]) => [name, value(one)]));
   };
   return { text, value };
+}
+
+/** Bundles a program of this folder. A test that starts it many times then loads one file instead of hundreds. */
+export async function bundle(name: string, folder: string): Promise<string> {
+  const outfile = `${folder}/${name}`;
+  await build({ entryPoints: [fileURLToPath(new URL(name, import.meta.url))], outfile, bundle: true, platform: 'node', format: 'esm', logLevel: 'silent' });
+  return outfile;
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
 import { httpTransport } from '../src/http.js';
-import { TransportError, type Transport } from '../src/index.js';
-import { troubleOf } from '../src/transport-trouble.js';
+import { type Transport, TransportError } from '../src/index.js';
+import { describeFailure } from '../src/transport.js';
 import { collect } from './support.js';
 
 describe('the trouble that a flush tells', () => {
@@ -16,13 +16,13 @@ describe('the trouble that a flush tells', () => {
     [new Error('x'.repeat(1000)), 'failed', 'x'.repeat(300)],
     [new Proxy(new Error('x'), { get: () => { throw new Error('trap'); } }), 'failed', 'the transport failed'],
   ])('can be printed, whatever the error is (%#)', (error, code, detail) => {
-    expect(troubleOf(error)).toEqual({ code, detail });
+    expect(describeFailure(error)).toEqual({ code, detail });
   });
 
   it('ends its search where causes go in a circle', () => {
     const error = new Error('round');
     error.cause = error;
-    expect(troubleOf(error)).toEqual({ code: 'failed', detail: 'round' });
+    expect(describeFailure(error)).toEqual({ code: 'failed', detail: 'round' });
   });
 
   it.each([

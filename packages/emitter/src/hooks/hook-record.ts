@@ -13,7 +13,7 @@ import { fromVersion2 } from './record-2.js';
 export const RECORD_VERSION = 3;
 
 /** Maximum number of Events in a record. */
-export const MAX_RECORD_EVENTS = 100;
+const MAX_RECORD_EVENTS = 100;
 
 /** Maximum number of calls that one record ends. */
 export const MAX_CALLS = 1000;

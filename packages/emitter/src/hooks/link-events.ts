@@ -2,10 +2,9 @@ import { digest, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { gateData } from '@aepkit/taxonomy';
 
 import { ceilingOf } from '../ceilings.js';
-import { unfinishedCall } from '../closing.js';
+import { type OpenCall, type OpenRequest, RUN_ENDS, type SessionState, TOOL_ENDS, UNFINISHED, unfinishedCall } from '../session-state.js';
 import { isObject, own, present, textOf } from '../members.js';
-import { requestOf } from '../open-request.js';
-import { type OpenCall, type OpenRequest, RUN_ENDS, type SessionState, TOOL_ENDS, UNFINISHED } from '../session-state.js';
+import { requestOf } from '../payloads.js';
 import { answersByField } from './answers.js';
 import { idAfter } from './call-key.js';
 import type { RecordedEvent } from './hook-event.js';
