@@ -57,7 +57,8 @@ async function emit(ms, perSecond = Infinity) {
   const pauseMs = (1000 * BATCH_EVENTS * emitters.length) / perSecond;
   const sending = emitters.map(async (emitter) => {
     for (let due = start + Math.random() * pauseMs; performance.now() < start + ms; due += pauseMs) {
-      if (due > performance.now()) await sleep(due - performance.now());
+      const waitMs = due - performance.now();
+      if (waitMs > 0) await sleep(waitMs);
       if (emitter.seq >= SESSION_EVENTS) Object.assign(emitter, { session: randomUUID(), seq: 0 });
       const lines = Array.from({ length: BATCH_EVENTS }, () => eventText(emitter.seq++, { session: emitter.session }));
       const posted = performance.now();
@@ -140,8 +141,8 @@ while (samples.length < SAMPLES) {
 isOver = true;
 await Promise.all(visiting);
 
-// In the first quarter, caches fill.
-for (const name of ['memory MB', 'handles', 'median ms', 'p99 ms']) {
+// In the first quarter, caches fill. On a busy machine, latency follows the column `load`, and processor time says more.
+for (const name of ['memory MB', 'handles', 'median ms', 'p99 ms', 'µs/Event']) {
   const [early, late] = [1, 3].map((quarter) => median(samples.slice((quarter * SAMPLES) / 4, ((quarter + 1) * SAMPLES) / 4).map((figures) => figures[name])));
   bench.row(`${name}, last quarter against the second`, late / early, { atMost: 1.1, note: `${early.toFixed(1)} → ${late.toFixed(1)}` });
 }

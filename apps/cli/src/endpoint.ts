@@ -3,6 +3,7 @@ import { collectorSettings, type CollectorValues, loadSettings } from '@aepkit/c
 import { settingsFile } from '@aepkit/config/folders';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { readPrivateFile } from '@aepkit/spool/files';
+import { isLoopback } from '@aepkit/spool/place';
 
 import { CliError, EXIT } from './command.js';
 import { say } from './terminal.js';
@@ -130,6 +131,9 @@ export interface EndpointFlags {
  */
 export async function findEndpoint({ url, tokenFile }: EndpointFlags, env: Readonly<Record<string, string | undefined>> = process.env): Promise<Endpoint> {
   const endpoint = endpointOf(url, env);
+  const { protocol, hostname } = new URL(endpoint.url);
+  // Not an error: the network may be private, as between containers.
+  if (protocol === 'http:' && !isLoopback(hostname) && (tokenFile ?? endpoint.token) !== undefined) say(`aep: warning: the token is sent to ${hostname} without encryption. Use https`);
   if (tokenFile !== undefined) return { url: endpoint.url, token: await readToken(tokenFile) };
   // Unless an address is named, it is the collector that runs, also if a flag gave it another port.
   const isNamed = url !== undefined || Boolean(env.AEP_URL) || Boolean(env.AEP_PORT);

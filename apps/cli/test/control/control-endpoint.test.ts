@@ -1,7 +1,7 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { findEndpoint } from '../../src/endpoint.js';
 
@@ -9,6 +9,12 @@ const OWNER = 'o'.repeat(43);
 const owner = (over: object = {}): string => JSON.stringify({ url: 'http://127.0.0.1:8787', token: OWNER, pid: process.pid, ...over });
 
 describe('findEndpoint', () => {
+  it('findEndpoint warns if a token would cross the network without TLS', async () => {
+    using write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    for (const url of ['http://plain.example', 'https://safe.example', 'http://[::1]:1']) await findEndpoint({ url }, { AEP_TOKEN: 'secret' });
+    expect(write.mock.calls).toEqual([[expect.stringContaining('plain.example without encryption')]]);
+  });
+
   it.each([
     ['a single token', ' secret-token-1\n', 'secret-token-1'],
     ['the file of an owner', `${owner()}\n`, OWNER],
