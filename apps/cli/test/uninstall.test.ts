@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readdir, utimes } from 'node:fs/promises';
+import { readdir, symlink, utimes } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -25,4 +25,12 @@ it('a collector replaces one from before an upgrade, and uninstall stops it and 
 
   await aep.run(['uninstall', '--yes', '--delete-data'], { env });
   expect(await readdir(home.file('documents'))).toEqual(['thesis.txt']);
+});
+
+it('uninstall deletes a history that was moved to another disk with a link', { timeout: 60_000 }, async () => {
+  await using home = await tempDir();
+  await writeFiles(home, { 'disk/history.sqlite': '', 'disk/thesis.txt': 'mine', '.local/share/other': '' });
+  await symlink(home.file('disk'), home.file('.local/share/aepkit'));
+  expect(await aepIn(home.path).run(['uninstall', '--yes', '--delete-data'])).toMatchObject({ code: 0 });
+  expect(await readdir(home.file('disk'))).toEqual(['thesis.txt']);
 });

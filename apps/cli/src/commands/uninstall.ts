@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readdir, rm } from 'node:fs/promises';
+import { lstat, readdir, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
@@ -42,7 +42,7 @@ async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>):
   const isDeleting = places.length > 0 && (deleteData === true || (yes !== true && (await confirmDeletion(places))));
   if (isDeleting) {
     await stopCollector(dataFolder());
-    for (const place of places) await deletePlace(place, data);
+    for (const place of places) if (existsSync(place)) await deletePlace(place, data);
     say('Deleted history and settings.');
   }
 
@@ -92,8 +92,9 @@ async function confirmDeletion(places: readonly string[]): Promise<boolean> {
 }
 
 async function deletePlace(place: string, data: string): Promise<void> {
-  // A folder that a person has chosen can be any, even the home folder.
-  const isShared = (place === data && !defaultFolders().includes(place)) || isInside(place, MAIN_PROGRAM);
+  // A folder that a person has chosen can be any, even the home folder. Removing only a link to one would leave the history.
+  const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
+  const isShared = isLinked || (place === data && !defaultFolders().includes(place)) || isInside(place, MAIN_PROGRAM);
   const paths = isShared ? (await readdir(place)).filter(isDataFile).map((name) => join(place, name)) : [place];
   for (const path of paths) await rm(path, { recursive: true, force: true });
   // aepkit may have created folders such as ~/.local/state.
