@@ -40,27 +40,30 @@ export class Semaphore {
 
 /** Lets callers wait until some state is reached. */
 export class Condition {
-  readonly #checks = new Set<() => void>();
+  /** Each returns whether it still waits. */
+  #checks: (() => boolean)[] = [];
 
   /** Call this after the state has changed. */
   notify(): void {
-    for (const check of this.#checks) check();
+    if (this.#checks.length > 0) this.#checks = this.#checks.filter((check) => check());
   }
 
   /** Resolves to true when the test passes, or to false after the time. */
-  async until(test: () => boolean, timeoutMs?: number): Promise<boolean> {
-    if (test()) return true;
-    if (timeoutMs === 0) return false;
-    const { promise, resolve } = Promise.withResolvers<boolean>();
-    const check = (): void => {
-      if (test()) resolve(true);
-    };
-    const cancelTimer = after(systemTimers, timeoutMs ?? Infinity, () => resolve(false));
-    this.#checks.add(check);
-    const passed = await promise;
-    this.#checks.delete(check);
-    cancelTimer();
-    return passed;
+  until(test: () => boolean, timeoutMs?: number): Promise<boolean> {
+    if (test() || timeoutMs === 0) return Promise.resolve(test());
+    return new Promise((resolve) => {
+      const cancelTimer = after(systemTimers, timeoutMs ?? Infinity, () => {
+        this.#checks = this.#checks.filter((each) => each !== check);
+        resolve(false);
+      });
+      const check = (): boolean => {
+        if (!test()) return true;
+        cancelTimer();
+        resolve(true);
+        return false;
+      };
+      this.#checks.push(check);
+    });
   }
 }
 

@@ -34,7 +34,7 @@ async function load(): Promise<Identify> {
     const fd = (socket as { _handle?: { fd?: unknown } | null })._handle?.fd;
     length[0] = value.byteLength;
     if (typeof fd !== 'number' || getsockopt(fd, level, name, value, length) !== 0) return undefined;
-    const [pid, uid = -1, gid = -1, firstGroup = -1] = value;
-    return process.platform === 'linux' ? { uid, gid, pid } : { uid, gid: firstGroup };
+    const uid = value[1] ?? -1;
+    return process.platform === 'linux' ? { uid, gid: value[2] ?? -1, pid: value[0] } : { uid, gid: value[3] ?? -1 };
   };
 }

@@ -74,13 +74,15 @@ export abstract class Link {
 
   /** Opens a stream, and waits while `maxLocalStreams` are open. If it throws, nothing was sent. */
   async open(kind: 'uni' | 'bidi', cancellation?: Cancellation): Promise<Stream> {
-    await new Promise<void>((resolve, reject) => {
-      const stopWaiting = this.slots.acquire(resolve);
-      cancellation?.onCancel((error) => {
-        stopWaiting();
-        reject(error);
+    if (!this.slots.tryAcquire()) {
+      await new Promise<void>((resolve, reject) => {
+        const stopWaiting = this.slots.acquire(resolve);
+        cancellation?.onCancel((error) => {
+          stopWaiting();
+          reject(error);
+        });
       });
-    });
+    }
     try {
       if (this.endReason !== undefined) throw this.endReason;
       return this.track(this.freeSlotAfter(await this.createStream(kind)));

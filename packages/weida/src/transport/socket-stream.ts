@@ -9,7 +9,8 @@ import { Stream } from './stream.js';
 /** The two forms of a stream on a socket. Only chunks can tell a finished stream from an abandoned one. */
 export type Framing = 'chunks' | 'plain';
 
-const NOTHING = new Uint8Array(0);
+/** No bytes. */
+export const NOTHING: Uint8Array = new Uint8Array(0);
 const FIN = encodePipeChunk({ type: 'fin' });
 
 /** Returns the form of a stream from its first byte. Chunks start with 0, 1 or 2. */
@@ -103,6 +104,8 @@ export class SocketStream extends Stream {
   protected release(): void {
     // The control connection stays open after HELLO, because its end is the end of the peer.
     if (this.role === 'control') this.#socket.resume();
+    // Closing takes as long as a write, so other messages come first.
+    else if (this.failure === undefined) setImmediate(() => this.#socket.destroy());
     else this.#socket.destroy();
   }
 }

@@ -70,6 +70,7 @@ class DialedLink extends Link {
   readonly #parked = new Set<Stream>();
   /** Limits parked and used reverse connections, so that unread messages leave slots for CREDIT and CURSOR. */
   readonly #reverseSlots: Semaphore;
+  readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
   #token = Buffer.alloc(0);
 
   constructor(control: Connection, open: () => Promise<Connection>, limits: Limits, framing: Framing) {
@@ -104,13 +105,17 @@ class DialedLink extends Link {
 
   protected async createStream(): Promise<Stream> {
     const stream = this.#streamOf(await this.#openSocket(), 'reply');
-    stream.preamble = encodeLocalPreamble({ role: 'transfer', token: this.#token });
+    stream.preamble = this.#preamble('transfer');
     return stream;
   }
 
   protected disconnect(reason: WeidaError): void {
     this.#control.socket.destroy();
     for (const stream of [this.#greeting, ...this.#parked]) stream.abort(reason);
+  }
+
+  #preamble(role: 'transfer' | 'reverse'): Buffer {
+    return (this.#preambles[role] ??= Buffer.from(encodeLocalPreamble({ role, token: this.#token })));
   }
 
   #streamOf(connection: Connection, role: StreamRole): SocketStream {
@@ -124,7 +129,7 @@ class DialedLink extends Link {
     const semaphores = [this.#reverseSlots, this.slots];
     const release = (): void => semaphores.forEach((each) => each.release());
     while (this.endReason === undefined) {
-      for (const each of semaphores) await new Promise<void>((resolve) => each.acquire(resolve));
+      for (const each of semaphores) if (!each.tryAcquire()) await new Promise<void>((resolve) => each.acquire(resolve));
       const connection = await this.#openSocket().catch(ignoreError);
       if (connection === undefined) release();
       else onParked();
@@ -139,7 +144,7 @@ class DialedLink extends Link {
   async #park(connection: Connection, onClose: () => void): Promise<boolean> {
     const stream = this.#streamOf(connection, 'reverse');
     stream.onClose(onClose);
-    if (this.endReason === undefined) connection.socket.write(encodeLocalPreamble({ role: 'reverse', token: this.#token }));
+    if (this.endReason === undefined) connection.socket.write(this.#preamble('reverse'));
     else stream.abort(this.endReason);
     this.#parked.add(stream);
     const wasUsed = (await stream.hasAnswer()) && this.endReason === undefined;

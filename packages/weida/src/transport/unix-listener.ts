@@ -11,7 +11,7 @@ import { Semaphore } from '../waiting.js';
 import { type Identify, loadIdentify } from './credentials.js';
 import { Link, type LinkHandler, type Listener, type PeerIdentity, type TransportOptions } from './link.js';
 import { bindSocketFile } from './socket-file.js';
-import { SocketStream, toWire } from './socket-stream.js';
+import { NOTHING, SocketStream, toWire } from './socket-stream.js';
 import { type Stream } from './stream.js';
 
 /** For each allowed peer, this many sockets can wait for their preamble or for a free place. */
@@ -45,8 +45,8 @@ interface Newcomer {
   stopWaiting?: () => void;
 }
 
-/** The first half of a token finds its group. The whole token is then compared in constant time. */
-const groupKey = (token: Uint8Array): string => String.fromCharCode(...token.subarray(0, GROUP_TOKEN_BYTES / 2));
+/** The first six bytes of a token find its group. The whole token is then compared in constant time. */
+const groupKey = (token: Uint8Array): number => token.reduce((key, byte, index) => (index < 6 ? key * 256 + byte : key), 0);
 
 class Acceptor {
   readonly #identify: Identify;
@@ -54,7 +54,7 @@ class Acceptor {
   readonly #options: TransportOptions;
   readonly #onLink: (link: Link) => void;
   readonly #places: Semaphore;
-  readonly #links = new Map<string, AcceptedLink>();
+  readonly #links = new Map<number, AcceptedLink>();
   /** Oldest first. */
   readonly #newcomers = new Set<Newcomer>();
   #accepted = 0;
@@ -74,7 +74,7 @@ class Acceptor {
       const [oldest] = this.#newcomers;
       if (oldest !== undefined) this.#drop(oldest, new WeidaError('limit-exceeded', 'closed a connection because too many are waiting. Check the clients, or raise maxConnections'));
     }
-    const newcomer: Newcomer = { socket, rest: new Uint8Array(0), cancelTimer: after(systemTimers, this.#limits.helloTimeoutMs, () => this.#expire(newcomer)) };
+    const newcomer: Newcomer = { socket, rest: NOTHING, cancelTimer: after(systemTimers, this.#limits.helloTimeoutMs, () => this.#expire(newcomer)) };
     const reader = new LocalPreambleReader();
     const onData = (bytes: Buffer): void => {
       try {
