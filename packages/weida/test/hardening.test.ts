@@ -1,6 +1,7 @@
 import { hello } from '@aepkit/weida-codec';
 import { describe, expect, it } from 'vitest';
 
+import { consume } from '../src/broker/index.js';
 import { WeidaError } from '../src/index.js';
 import { limitsOf } from '../src/options.js';
 import { Session } from '../src/session.js';
@@ -294,9 +295,11 @@ describe('hostile servers', () => {
     const { path, client } = await place();
     const raw = await rawServer(path);
     expect(await codeOf(client({ maxParkedReverse: 0 }).subscribe('/p').next())).toBe('invalid-argument');
-    client({ maxLocalStreams: 3 }).subscribe('/p');
+    const consumer = consume(client({ maxLocalStreams: 3 }), '/q');
     await settle();
-    for (const { socket } of raw.parked) socket.write(chunk(data('/p')));
+    raw.parked[0]!.socket.write(chunk(data('/q', { reportId: 1, report: [5] })));
+    // Two reverse connections and the open SUBSCRIBE leave no stream for this report.
+    void (await take(consumer)).processed();
     await settle();
     expect([raw.parked.length, raw.transfers.length]).toEqual([2, 1]);
   });
