@@ -41,14 +41,14 @@ export interface HttpBindingOptions extends BodyReaderOptions, Partial<Readonly<
   /** Other routes of the endpoint, for the discovery document. */
   readonly endpoints?: HttpEndpoints;
   /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
-  readonly onRefusal?: (refusal: HttpRejection) => void;
+  readonly onRejection?: (rejection: HttpRejection) => void;
 }
 
 /** Fills in the defaults. Throws RangeError for an invalid number and TypeError for other invalid options. */
 export function resolveOptions(options: HttpBindingOptions): Required<HttpBindingOptions> {
   const limits = resolveLimits(options, EVENT_LIMITS);
-  const { hub, access, endpoints = {}, onRefusal = () => undefined } = options;
-  return { ...limits, ...resolveBodyOptions(options, limits.maxEventBytes), hub, access, endpoints: resolveEndpoints(endpoints), onRefusal };
+  const { hub, access, endpoints = {}, onRejection = () => undefined } = options;
+  return { ...limits, ...resolveBodyOptions(options, limits.maxEventBytes), hub, access, endpoints: resolveEndpoints(endpoints), onRejection };
 }
 
 function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints): HttpEndpoints {
@@ -86,7 +86,7 @@ export function httpBinding(options: HttpBindingOptions): Hono {
 type Settings = Required<HttpBindingOptions> & EventBounds & { readonly withBody: WithBody };
 
 async function answer(request: RequestView, route: HttpRejection['route'], settings: Settings): Promise<Response> {
-  const { hub, access, endpoints, onRefusal, timers } = settings;
+  const { hub, access, endpoints, onRejection, timers } = settings;
   const { method, info } = request;
   const origin = request.header('origin') === undefined ? undefined : access.crossOrigin(info);
   const cors = corsHeaders(origin);
@@ -106,7 +106,7 @@ async function answer(request: RequestView, route: HttpRejection['route'], setti
     throw new RouteError(405, 'method-not-allowed', `the methods here are ${allow}`, { allow });
   } catch (thrown) {
     const error = rejectionOf(thrown);
-    ignoreErrors(() => onRefusal({ route: method === 'GET' || method === 'HEAD' ? 'discovery' : route, ...error.describe(thrown) }));
+    ignoreErrors(() => onRejection({ route: method === 'GET' || method === 'HEAD' ? 'discovery' : route, ...error.describe(thrown) }));
     return errorResponse(request, error, cors, timers);
   }
 }

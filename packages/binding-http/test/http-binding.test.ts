@@ -291,7 +291,7 @@ describe('POST /events', () => {
     const app = httpBinding({
       hub: { ingest: () => Promise.reject(broken), info: () => at.hub.info() },
       access: { admit: () => ({ name: 'x', scopes: new Set(), authenticated: false }), checkOrigin: () => undefined, checkDiscovery: () => undefined, crossOrigin: () => undefined },
-      onRefusal: (refusal) => {
+      onRejection: (refusal) => {
         refusals.push(refusal);
         throw new Error('counter');
       },

@@ -415,7 +415,7 @@ describe('HttpEmitter', () => {
     expect(() => new HttpEmitter({ url: 'http://h/events', ...options })).toThrow(RangeError);
   });
 
-  it.each<[Partial<HttpEmitterOptions>]>([[{ url: 'nowhere' }], [{ url: 'http://a:b@h/' }], [{ token: 'a b' }]])('refuses %j at construction', (options) => {
+  it.each<[Partial<HttpEmitterOptions>]>([[{ url: 'nowhere' }], [{ url: 'http://a:b@h/' }], [{ token: 'a b' }]])('HttpEmitter rejects %j at construction', (options) => {
     expect(() => new HttpEmitter({ url: 'http://h/events', ...options })).toThrow(TypeError);
   });
 });

@@ -49,7 +49,7 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
   const refusals: HttpRejection[] = [];
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();
-  app.route(options.prefix ?? '/', httpBinding({ hub, access, onRefusal: (refusal) => refusals.push(refusal), ...options.binding }));
+  app.route(options.prefix ?? '/', httpBinding({ hub, access, onRejection: (refusal) => refusals.push(refusal), ...options.binding }));
   const server = serve({
     fetch: app.fetch,
     port: 0,

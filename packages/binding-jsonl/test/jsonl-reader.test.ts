@@ -54,7 +54,7 @@ const CASES: [name: string, input: string | Uint8Array, expected: string[], opti
 ];
 
 describe('JsonlReader', () => {
-  it.each<(typeof CASES)[number]>(CASES)('reads %s, whole, at every split point and byte by byte', (_name, input, expected, options) => {
+  it.each<(typeof CASES)[number]>(CASES)('reader reads %s, whole, at every split point and byte by byte', (_name, input, expected, options) => {
     const whole = typeof input === 'string' ? bytes(input) : input;
     const items = read(whole, options);
     expect(items.map(short)).toEqual(expected);

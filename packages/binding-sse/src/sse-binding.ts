@@ -24,7 +24,7 @@ export interface SseBindingOptions extends Partial<SinkOptions> {
   /** Decides who may observe, and which other origins may read. */
   readonly access: Pick<Access, 'admit' | 'crossOrigin'>;
   /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
-  readonly onRefusal?: (rejection: SseRejection) => void;
+  readonly onRejection?: (rejection: SseRejection) => void;
   /** Maximum length of the query string in characters, or `Infinity`. Default: 65,536. */
   readonly maxQueryChars?: number;
 }
@@ -114,7 +114,7 @@ function connect(options: SseBindingOptions, sink: SseSink, principal: Principal
 
 function reject(c: Context, thrown: unknown, options: SseBindingOptions, cors: Readonly<Record<string, string>>): Response {
   const error = rejectionOf(thrown);
-  ignoreErrors(() => options.onRefusal?.(error.describe(thrown)));
+  ignoreErrors(() => options.onRejection?.(error.describe(thrown)));
   const { status, code, message, headers, members } = error;
   return c.json({ error: code, detail: message, ...(members.code === code ? {} : members) }, status as ContentfulStatusCode, {
     'Cache-Control': 'no-store',

@@ -80,6 +80,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
   async #attempt(): Promise<Refused | Ending> {
     this.#request = new AbortController();
     await this.#waitForReader();
+    if (this.ended.aborted) return { type: 'closed', reason: 'ended' };
     let rejection: Refused | undefined;
     for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
       const answer = await openStream(this.#settings, streamUrl(this.#settings, this.filter, request), this.#request);

@@ -287,12 +287,12 @@ describe('refusals come before any byte of a stream', () => {
     expect(await response.json()).toMatchObject({ error: 'not-acceptable' });
   });
 
-  it('GET /stream answers 500 without details, and reports the cause to onRefusal', async () => {
+  it('GET /stream answers 500 without details, and reports the cause to onRejection', async () => {
     const refusals: unknown[] = [];
     const cause = new Error('SECRET');
     const { app } = makeApp({
       sse: {
-        onRefusal: (refusal) => refusals.push(refusal),
+        onRejection: (refusal) => refusals.push(refusal),
         hub: {
           connect: () => {
             throw cause;
@@ -364,7 +364,7 @@ describe('who may read', () => {
 
   it('GET /stream never repeats the token in a response or a report [B-175]', async () => {
     const reports: unknown[] = [];
-    const { app } = makeApp({ access: { tokens }, sse: { onRefusal: (refusal) => reports.push(refusal) } });
+    const { app } = makeApp({ access: { tokens }, sse: { onRejection: (refusal) => reports.push(refusal) } });
     const secret = 'reader-token-0123456789abcdef';
     const paths = ['', '&filter=nonsense', '&from=x', '&capture=x', `&access_token=${secret}`, '&filter=%FF', '&live=0'];
     for (const rest of paths) {

@@ -63,7 +63,7 @@ export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>
   /** `identity` in the `hello` of the endpoint. Default: agent `aepkit`, with the id of the hub as instance. */
   readonly identity?: { readonly agent: string; readonly instance?: string };
   /** Called for each rejected upgrade. Exceptions are ignored. */
-  readonly onRefusal?: (refusal: WsRejection) => void;
+  readonly onRejection?: (rejection: WsRejection) => void;
   /** Called for each connection that ended with `internal-error`. Exceptions are ignored. */
   readonly onIncident?: (incident: WsIncident) => void;
   /** Default: global timers that do not keep the process alive. */

@@ -259,7 +259,7 @@ export class ClientConnection {
   }
 }
 
-/** Returns the item for an `error` frame, with texts of limited length. */
+/** Returns the item for an `error` frame, with strings of limited length. */
 export function refusedItem({ code, detail = '' }: ErrorFrame): Refused {
   return { type: 'refused', code: code.slice(0, 200), detail: detail.slice(0, MAX_DETAIL) };
 }

@@ -1,6 +1,6 @@
 import { after, type Timers } from '@aepkit/envelope/internal';
 
-/** What is known about the end of a socket. */
+/** Information about the end of a socket. */
 export interface SocketEnd {
   readonly code?: number | undefined;
   readonly reason?: unknown;

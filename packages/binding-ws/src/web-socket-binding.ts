@@ -50,7 +50,7 @@ export class WebSocketBinding {
    * 414, 421, 426 or 503.
    */
   readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
-    const { access, maxOpening, maxUrlChars, onRefusal } = this.#options;
+    const { access, maxOpening, maxUrlChars, onRejection } = this.#options;
     const { url = '' } = request;
     // Without a listener, a reset socket would end the process.
     socket.on('error', () => socket.destroy());
@@ -63,7 +63,7 @@ export class WebSocketBinding {
       this.#server.handleUpgrade(request, socket, head, (ws) => this.#accept(ws, socket, principal));
     } catch (thrown) {
       const error = streamRejection(thrown) as RouteError<WsRejectionError>;
-      ignoreErrors(() => onRefusal?.(error.describe(thrown)));
+      ignoreErrors(() => onRejection?.(error.describe(thrown)));
       rejectUpgrade(socket, error);
     }
   };

@@ -39,7 +39,7 @@ const command = (id: string): string =>
   wireEvent({ aep: '0.1', id, type: 'control.cancel', time: '2026-01-01T00:00:00Z', source: 'aep://test/ops', agent: 'ops', session: 's1' }).json;
 const PING = (t: unknown): object => ({ type: 'ping', t });
 
-describe('intake', () => {
+describe('InboundQueue', () => {
   it('server combines consecutive Events of a tick into one batch, sends a command alone, and keeps the order', async () => {
     const peer = await slow();
     await peer.say(event('1'), event('2'), command('c1'), command('c2'), event('3'), { type: 'later' }, event('4'));
@@ -141,7 +141,7 @@ describe('intake', () => {
     });
   });
 
-  it('server lets no batch overtake one that waits for an overloaded hub', async () => {
+  it('server does not let a batch overtake one that waits for an overloaded hub', async () => {
     const peer = await slow();
     peer.state.room = false;
     await peer.say(event('1'), command('c'));
@@ -157,7 +157,7 @@ describe('intake', () => {
     expect(peer.heard()).toEqual([{ type: 'pong', t: 'a' }]);
   });
 
-  it('server lets no batch overtake one that is rejected once', async () => {
+  it('server does not let a batch overtake one that is rejected once', async () => {
     for (const together of [true, false]) {
       const peer = await slow();
       // The hub is ready again for the next call.

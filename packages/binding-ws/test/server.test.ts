@@ -12,7 +12,7 @@ import type { EndReason, InvalidMessageCode, WsErrorCode, WsRejectionError } fro
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 
 describe('@aepkit/binding-ws/server', () => {
-  it('exports these values', () => {
+  it('the server entry exports these values', () => {
     expect(Object.keys(server).toSorted()).toEqual([
       'CLOSE_CODES',
       'attachWebSocket',

@@ -54,7 +54,7 @@ describe('the upgrade', () => {
     const { url, client } = await endpoint({
       access: { tokens: TOKENS },
       ws: {
-        onRefusal: (refusal) => {
+        onRejection: (refusal) => {
           refusals.push(refusal);
           throw new Error('a counter that fails');
         },
@@ -184,7 +184,7 @@ describe('the upgrade', () => {
 
   it('server answers 500 after an internal error, and informs the app', async () => {
     const refusals: WsRejection[] = [];
-    const { port } = await endpoint({ ws: { access: { authenticate: () => { throw new Error('odd'); } }, onRefusal: (refusal) => refusals.push(refusal) } });
+    const { port } = await endpoint({ ws: { access: { authenticate: () => { throw new Error('odd'); } }, onRejection: (refusal) => refusals.push(refusal) } });
     const client = await rawClient(port);
     client.write(upgradeRequest());
     const answer = await client.closed();

@@ -37,7 +37,7 @@ export interface RouterOptions {
    */
   readonly probe?: (connection: PeerConnection) => void;
   /** Called for each command that was not passed on. Must not throw. */
-  readonly onRefusal?: (rejection: Refusal) => void;
+  readonly onRejection?: (rejection: Refusal) => void;
 }
 
 /** Current size of a router. */
@@ -138,7 +138,7 @@ export class Router implements Commands {
     const target = this.#decide(command, from);
     const result = 'type' in target ? target : this.#send(command, target);
     this.#counts[result.type]++;
-    if (result.type === 'refused') this.#options.onRefusal?.({ ...result, command, from });
+    if (result.type === 'refused') this.#options.onRejection?.({ ...result, command, from });
     return result;
   }
 

@@ -373,7 +373,7 @@ describe('refusals', () => {
   it('router reports rejected commands with their sender [C-063]', () => {
     const told: Refusal[] = [];
     const a = peer();
-    const router = routerWith({ onRefusal: (refusal) => told.push(refusal) }, a);
+    const router = routerWith({ onRejection: (refusal) => told.push(refusal) }, a);
     const command = commandOf();
     const answer = router.route(command, sender);
     claim(router, a);

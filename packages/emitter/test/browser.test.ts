@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
 describe('the root entry', () => {
-  it('reaches no Node built-in, and emits with what every browser has', async () => {
+  it('the root entry imports no Node module, and emits with browser APIs only', async () => {
     const result = await build({
       entryPoints: [fileURLToPath(new URL('../src/index.ts', import.meta.url))],
       bundle: true,

@@ -5,14 +5,14 @@ import { clockEpochs } from '../src/index.js';
 const START = Date.UTC(2026, 5, 1);
 
 describe('epochs from the clock', () => {
-  it('are milliseconds, so that a later start has a higher one [E-074, E-075]', async () => {
+  it('epochs from the clock are milliseconds, so that a later start has a higher one [E-074, E-075]', async () => {
     const early = clockEpochs({ now: () => START, steady: () => START });
     const late = clockEpochs({ now: () => START + 1, steady: () => START + 1 });
     expect((await early.open('s', '')).epoch).toBe(START);
     expect((await late.open('s', '')).epoch).toBe(START + 1);
   });
 
-  it('are never given twice, within a millisecond and when the clock steps back [E-075]', async () => {
+  it('epochs from the clock are never given twice, within a millisecond and when the clock steps back [E-075]', async () => {
     let now = START + 1000;
     const store = clockEpochs({ now: () => now, steady: () => START });
     const epochs: number[] = [];
@@ -29,7 +29,7 @@ describe('epochs from the clock', () => {
     expect((await clockEpochs({ now: () => START, steady: () => START + 5000.7 }).open('s', '')).epoch).toBe(START + 5000);
   });
 
-  it.each([0, 1, Date.UTC(2025, 11, 31), Number.NaN, Infinity, 2 ** 60])('are refused while the clock says %d', async (time) => {
+  it.each([0, 1, Date.UTC(2025, 11, 31), Number.NaN, Infinity, 2 ** 60])('epochs from the clock are rejected while the clock says %d', async (time) => {
     await expect(clockEpochs({ now: () => time, steady: () => 0 }).open('s', '')).rejects.toMatchObject({ code: 'invalid-epoch' });
   });
 

@@ -41,7 +41,7 @@ function respond({ command }: Target, subject: string, answer: JsonObject, id = 
 
 const results = (it: Target): unknown[] => acks(it.events()).map(({ type, data }) => data?.reason ?? type);
 
-describe('an answer that does not fit its request', () => {
+describe('an invalid answer', () => {
   it.each([
     ['a required field is missing [T-100]', { values: { count: 3 } }],
     ['none of its fields is answered [T-100]', { values: {} }],
@@ -53,7 +53,7 @@ describe('an answer that does not fit its request', () => {
     ['one of several is no text [T-102]', { values: { where: 'eu', tags: ['a', {}] } }],
     ['a number is out of its range', { values: { where: 'eu', count: 0 } }],
     ['it is text', { text: 'eu' }],
-  ])('is answered invalid without a question to the program, and a better one is taken: %s [T-106, C-014]', async (_, answer) => {
+  ])('emitter rejects an invalid answer without calling onCommand, and accepts a valid one afterwards: %s [T-106, C-014]', async (_, answer) => {
     const decide = settling();
     const it = await target(decide);
     const subject = it.session.emit('attention.requested', { data: FORM });
@@ -65,7 +65,7 @@ describe('an answer that does not fit its request', () => {
     expect(it.session.openRequests).toEqual([]);
   });
 
-  it.each(['yes', '', ' ', 'allow it', 'do not allow', 'later'])('permits nothing: text %j on a permission request [T-112, T-115, T-116]', async (text) => {
+  it.each(['yes', '', ' ', 'allow it', 'do not allow', 'later'])('an invalid answer permits nothing: text %j on a permission request [T-112, T-115, T-116]', async (text) => {
     const decide = settling();
     const it = await target(decide, { ceiling: 'full' });
     const subject = it.session.emit('attention.requested', { data: PERMISSION });
@@ -73,7 +73,7 @@ describe('an answer that does not fit its request', () => {
     expect([results(it), decide.mock.calls.length, it.session.openRequests]).toEqual([['invalid'], 0, [subject]]);
   });
 
-  it('permits nothing, whatever the text [T-115]', async () => {
+  it('an invalid answer permits nothing, whatever the text [T-115]', async () => {
     const it = await target((_command, _session, given) => ({ type: 'accepted', execute: () => void applied.push(given?.answer) }), { ceiling: 'full' });
     const applied: unknown[] = [];
     const subject = it.session.emit('attention.requested', { data: PERMISSION });
@@ -93,14 +93,14 @@ describe('an answer that does not fit its request', () => {
   it.each([
     ['an option that was not offered', { option: 'Allow' }],
     ['fields of no form', { values: { where: 'eu' } }],
-  ])('is answered invalid: %s', async (_, answer) => {
+  ])('emitter rejects an invalid answer: %s', async (_, answer) => {
     const decide = settling();
     const it = await target(decide);
     await it.deliver(respond(it, it.session.emit('attention.requested', { data: PERMISSION }), answer));
     expect([results(it), decide.mock.calls.length]).toEqual([['invalid'], 0]);
   });
 
-  it('is answered invalid where no such request is open: unknown, closed, or of another session', async () => {
+  it('emitter rejects an answer to a request that is unknown, closed, or of another session', async () => {
     const decide = settling();
     const it = await target(decide);
     const closed = it.session.emit('attention.requested', { data: PERMISSION });
@@ -114,12 +114,12 @@ describe('an answer that does not fit its request', () => {
   });
 });
 
-describe('an answer that fits', () => {
+describe('a valid answer', () => {
   it.each([
     [' ALLOW\n', { option: 'allow' }],
     ['yes, GO on', { option: 'allow' }],
     ['No', { option: 'deny' }],
-  ])('comes to the program as what takes effect, and so it is recorded: text %j [T-110, T-111, T-114]', async (text, answer) => {
+  ])('onCommand gets the effective answer, which is also recorded: text %j [T-110, T-111, T-114]', async (text, answer) => {
     const seen: (CheckedAnswer | undefined)[] = [];
     const it = await target(
       (_command, _session, given) => {
@@ -141,7 +141,7 @@ describe('an answer that fits', () => {
     expect(it.events().find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { option: 'deny', text: 'allow' } });
   });
 
-  it('is settled by one call: answered, then resolved, linked by subject and cause, with the run of the request [C-051, C-058, C-060]', async () => {
+  it('a valid answer is settled by one call: answered, then resolved, linked by subject and cause, with the run of the request [C-051, C-058, C-060]', async () => {
     const it = await target(settling());
     it.session.emit('run.started', { run: 'r' });
     const subject = it.session.emit('attention.requested', { run: 'r', data: PERMISSION });
@@ -160,7 +160,7 @@ describe('an answer that fits', () => {
     ['metadata', { answer: { values: { where: 'eu' } }, via: 'control', by: 'human' }],
     ['full', { answer: { values: { where: 'eu', note: 'secret' } }, via: 'control', by: 'human' }],
     ['none', undefined],
-  ] as const)('is recorded under a ceiling of %s', async (ceiling, data) => {
+  ] as const)('a valid answer is recorded under a ceiling of %s', async (ceiling, data) => {
     const it = await target(settling(), { ceiling });
     await it.deliver(respond(it, it.session.emit('attention.requested', { data: FORM }), { values: { where: 'eu', note: 'secret', stray: 1 } }));
     expect(results(it)[0]).toBe('control.accepted');
@@ -168,7 +168,7 @@ describe('an answer that fits', () => {
     expect(it.session.openRequests).toEqual([]);
   });
 
-  it('is held against the labels that were shown: a word that nobody has seen names nothing', async () => {
+  it('emitter compares an answer only with the labels that consumers have seen', async () => {
     for (const [ceiling, result] of [['full', 'control.accepted'], ['metadata', 'invalid']] as const) {
       const it = await target(settling(), { ceiling });
       await it.deliver(respond(it, it.session.emit('attention.requested', { data: PERMISSION }), { text: 'yes, go on' }));
@@ -176,7 +176,7 @@ describe('an answer that fits', () => {
     }
   });
 
-  it('never fails when it is recorded: what control lets through, a stream takes', async () => {
+  it('every answer that control accepts can be recorded in a valid stream', async () => {
     const value = fc.constantFrom<unknown>('eu', 'us', 'a', 'x', '', 1, 2, true, ['a'], ['a', 'b'], [], ['x', 'free'], { a: 1 });
     const values = fc.dictionary(fc.constantFrom('where', 'tags', 'note', 'count', 'other', 'stray'), value).map((given) => ({ where: 'eu', ...given }));
     await fc.assert(
@@ -194,7 +194,7 @@ describe('an answer that fits', () => {
     );
   });
 
-  it('is not there for other commands, which settle nothing', async () => {
+  it('other commands have no answer, and cannot settle a request', async () => {
     const codes: EmitterErrorCode[] = [];
     const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted', execute: (session) => void codes.push(refusal(() => session.settle())) }));
     const it = await target(decide);
@@ -204,7 +204,7 @@ describe('an answer that fits', () => {
 });
 
 describe('two answers to one request', () => {
-  it('have one effect: the later one is invalid, also where its decision was begun before', async () => {
+  it('two answers to one request have one effect: the later one is invalid, also where its decision was begun before', async () => {
     const waiting: ((decision: Awaited<ReturnType<CommandHandler>>) => void)[] = [];
     const executed: string[] = [];
     const it = await target(() => new Promise((resolve) => waiting.push(resolve)));
@@ -226,7 +226,7 @@ describe('two answers to one request', () => {
     expect(it.troubles).toEqual([]);
   });
 
-  it('have one effect: the later one is busy while the first is being applied, and taken when that fails', async () => {
+  it('two answers to one request have one effect: the later one is busy while the first is being applied, and taken when that fails', async () => {
     const { promise, reject } = Promise.withResolvers<undefined>();
     const work = [() => promise, () => undefined];
     const it = await target(() => ({
@@ -286,8 +286,8 @@ describe('a cancel', () => {
   });
 });
 
-describe('what is remembered of open requests', () => {
-  it('lets answers be checked after a restart, by ids, and holds no label at rest', async () => {
+describe('the memory of open requests', () => {
+  it('emitter checks answers by their ids after a restart, and stores no labels', async () => {
     await using dir = await tempDir();
     const epochs = (): ReturnType<typeof fileEpochs> => fileEpochs({ path: dir.file('epochs') });
     const before = await target(settling(), { epochs: epochs(), ceiling: 'full' }, 's');
@@ -311,7 +311,7 @@ describe('what is remembered of open requests', () => {
     expect(it.events().find(({ type }) => type === 'attention.resolved')).toMatchObject({ subject: asked, run: 'r' });
   });
 
-  it('is limited, and closing a request makes room for another', async () => {
+  it('the memory of open requests is limited, and closing a request makes room for another', async () => {
     const it = await target(settling(), { maxRequestUnits: 200 });
     const first = it.session.emit('attention.requested', { data: PERMISSION });
     expect(refusal(() => it.session.emit('attention.requested', { data: PERMISSION }))).toBe('too-many-requests');

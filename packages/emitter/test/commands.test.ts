@@ -6,14 +6,14 @@ import { createEmitter, memoryTransport, type CommandHandler } from '../src/inde
 import { ACCEPTS, acks, target } from './command-target.js';
 import { faults, redactorOf } from './support.js';
 
-describe('an emitter that takes commands', () => {
-  it('states what it accepts, and within which time it answers [C-061, E-114]', async () => {
+describe('emitter', () => {
+  it('emitter states what it accepts, and within which time it answers [C-061, E-114]', async () => {
     const { peer } = await target(() => ({ type: 'accepted' }), { ackWindowMs: 5_000 });
     expect(peer).toMatchObject({ agent: 'agent', control: { accepts: ACCEPTS, ack_window_ms: 5_000 } });
     expect((await target(() => ({ type: 'accepted' }))).peer.control?.ack_window_ms).toBe(10_000);
   });
 
-  it('declares no commands if it accepts none', () => {
+  it('emitter declares no commands if it accepts none', () => {
     const attach = vi.fn();
     createEmitter({ agent: 'a', transport: { ...memoryTransport(), attach } });
     expect(attach.mock.calls).toEqual([[{ agent: 'a' }]]);
@@ -24,11 +24,11 @@ describe('an emitter that takes commands', () => {
     [{ onCommand: () => ({ type: 'accepted' }) as const }],
     [{ accepts: ['tool.requested'], onCommand: () => ({ type: 'accepted' }) as const }],
     [{ accepts: ACCEPTS, onCommand: () => ({ type: 'accepted' }) as const, transport: memoryTransport() }],
-  ])('refuses options that do not go together: %o', (options) => {
+  ])('emitter rejects options that do not go together: %o', (options) => {
     expect(() => createEmitter({ agent: 'a', transport: { ...memoryTransport(), attach: () => undefined }, ...options })).toThrow(TypeError);
   });
 
-  it('acks with the next position of its session, and links the result to the command [C-007, C-013, C-016, C-017, C-054, C-058]', async () => {
+  it('emitter acks with the next position of its session, and links the result to the command [C-007, C-013, C-016, C-017, C-054, C-058]', async () => {
     const { session, command, deliver, events } = await target(() => ({
       type: 'accepted',
       execute: (linked, ack) => {
@@ -51,7 +51,7 @@ describe('an emitter that takes commands', () => {
     expect(faults([command().event, ...events()])).toEqual([]);
   });
 
-  it('cancels a run, and the session [C-053]', async () => {
+  it('emitter cancels a run, and the session [C-053]', async () => {
     const { session, command, deliver, events } = await target((asked) => ({
       type: 'accepted',
       execute: (linked) => {
@@ -76,7 +76,7 @@ describe('an emitter that takes commands', () => {
     ]);
   });
 
-  it('answers a request for attention: answered, then resolved, with subject and cause [C-051, C-060]', async () => {
+  it('emitter answers a request for attention: answered, then resolved, with subject and cause [C-051, C-060]', async () => {
     const { session, command, deliver, events } = await target((asked) => ({
       type: 'accepted',
       execute: (linked) => {
@@ -96,21 +96,21 @@ describe('an emitter that takes commands', () => {
     expect(faults([events()[0]!, respond.event, ...events().slice(1)])).toEqual([]);
   });
 
-  it.each(['refused', 'busy', 'unauthorized', 'invalid'] as const)('declines with reason %s, without more [C-011, C-014, C-015, C-042, E-115]', async (reason) => {
+  it.each(['refused', 'busy', 'unauthorized', 'invalid'] as const)('emitter declines a command with only the reason %s [C-011, C-014, C-015, C-042, E-115]', async (reason) => {
     const { command, deliver, events } = await target(() => ({ type: 'rejected', reason, detail: 'secret words' }));
     await deliver(command());
     expect(events()).toMatchObject([{ type: 'control.rejected', cause: 'c1', data: { reason } }]);
     expect(events()[0]!.data).toEqual({ reason });
   });
 
-  it('says more where content is let through, redacted', async () => {
+  it('emitter sends the redacted detail of a rejection if the ceiling allows content', async () => {
     const redactor = redactorOf((text) => text.replaceAll('secret', '[REDACTED:secret]'));
     const { command, deliver, events } = await target(() => ({ type: 'rejected', reason: 'refused', detail: 'no secret' }), { ceilings: { control: 'redacted' }, redactor });
     await deliver(command());
     expect(events()).toMatchObject([{ type: 'control.rejected', capture: 'redacted', data: { reason: 'refused', detail: 'no [REDACTED:secret]' } }]);
   });
 
-  it('does not ask about what it does not accept [C-029, C-056, E-115]', async () => {
+  it('emitter does not call onCommand for a type that it does not accept [C-029, C-056, E-115]', async () => {
     const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted' }));
     const { command, deliver, events } = await target(decide);
     await deliver(command({ type: 'control.resume' }), command({ id: 'c2', type: 'x.acme.control.shred' }));
@@ -123,7 +123,7 @@ describe('an emitter that takes commands', () => {
     expect(events().at(-1)?.type).toBe('control.accepted');
   });
 
-  it('sends the recorded ack again, byte for byte, and executes once [C-010, C-019, C-020, C-021, C-022]', async () => {
+  it('emitter sends the recorded ack again, byte for byte, and executes once [C-010, C-019, C-020, C-021, C-022]', async () => {
     const execute = vi.fn();
     const { promise, resolve } = Promise.withResolvers<{ type: 'accepted'; execute: () => void }>();
     const decide = vi.fn<CommandHandler>(() => promise);
@@ -143,7 +143,7 @@ describe('an emitter that takes commands', () => {
     expect(wires.at(-1)!.event.seq).toBe(2);
   });
 
-  it('takes one id of two sources for two commands [C-009]', async () => {
+  it('emitter treats the same id from two sources as two commands [C-009]', async () => {
     const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted' }));
     const { command, deliver, events } = await target(decide);
     await deliver(command(), command({ source: 'x:other' }));
@@ -154,7 +154,7 @@ describe('an emitter that takes commands', () => {
     ]);
   });
 
-  it('leaves alone what is for a session it does not own [C-067]', async () => {
+  it('emitter ignores commands for sessions of others [C-067]', async () => {
     const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted' }));
     const { emitter, command, deliver, events } = await target(decide);
     const released = await emitter.session();
@@ -163,7 +163,7 @@ describe('an emitter that takes commands', () => {
     expect([decide.mock.calls.length, events()]).toEqual([0, []]);
   });
 
-  it('answers busy where no decision comes in time, or none that can be used [C-018, E-116]', async () => {
+  it('emitter answers busy if the decision is late or invalid [C-018, E-116]', async () => {
     const clock = manualClock();
     const { promise, resolve } = Promise.withResolvers<{ type: 'accepted'; execute: () => void }>();
     const execute = vi.fn();
@@ -186,7 +186,7 @@ describe('an emitter that takes commands', () => {
     expect(troubles.map(({ type }) => type)).toEqual(['command', 'command', 'command']);
   });
 
-  it('tells of an execution that fails', async () => {
+  it('emitter reports an execution that fails', async () => {
     const { command, deliver, troubles, events } = await target(() => ({
       type: 'accepted',
       execute: (session) => {
@@ -199,14 +199,14 @@ describe('an emitter that takes commands', () => {
     expect(events().map(({ type }) => type)).toEqual(['control.accepted', 'run.started']);
   });
 
-  it('acks nothing any more when it is closed', async () => {
+  it('emitter acks nothing any more when it is closed', async () => {
     const { emitter, command, deliver, events } = await target(() => ({ type: 'accepted' }));
     await emitter.close();
     await deliver(command());
     expect(events()).toEqual([]);
   });
 
-  it('sends exactly one ack for each command, also if it arrives repeatedly [C-016, C-020]', async () => {
+  it('emitter sends exactly one ack for each command, also if it arrives repeatedly [C-016, C-020]', async () => {
     const delivery = fc.record({
       id: fc.constantFrom('a', 'b', 'c'),
       source: fc.constantFrom('x:1', 'x:2'),

@@ -17,8 +17,8 @@ async function emitted(type: string, data: JsonObject, options: Partial<EmitterO
   return (await events()).at(-1)!;
 }
 
-describe('the pipeline that is there without being asked for', () => {
-  it('runs over every field that redacted adds, and the label says so [B-193, B-204, E-102, T-029]', async () => {
+describe('the default pipeline', () => {
+  it('the default pipeline runs over every field that redacted adds, and the label says so [B-193, B-204, E-102, T-029]', async () => {
     const args = { command: `curl -H "Authorization: Bearer ${TOKEN}"`, env: { DB_PASSWORD: 'x', PORT: 80 }, cwd: '/home/alice/src', list: ['--token', 'y'] };
     const event = await emitted('tool.requested', { tool: { name: 'Bash' }, args }, { ceiling: 'redacted' });
     expect(event.capture).toBe('redacted');
@@ -29,43 +29,43 @@ describe('the pipeline that is there without being asked for', () => {
     });
   });
 
-  it('leaves the digest that of the original, at every ceiling [B-191, B-192]', async () => {
+  it('the digest is that of the original at every ceiling [B-191, B-192]', async () => {
     const args = { password: 'hunter2x', path: '/home/alice' };
     for (const ceiling of ['metadata', 'redacted', 'full'] as const) {
       expect((await emitted('tool.requested', { tool: { name: 'x' }, args }, { ceiling })).data).toMatchObject({ args_digest: digest(args) });
     }
   });
 
-  it('takes configured values, home folders, and leaves addresses when told so [B-199, B-200, B-202]', async () => {
+  it('the default pipeline removes configured values and home folders, and can keep addresses [B-199, B-200, B-202]', async () => {
     const prompt = 'ask bob@example.com about blue-horse in /srv/al/x';
     const shown = async (options: Partial<EmitterOptions>): Promise<unknown> => (await emitted('run.started', { prompt }, { ceiling: 'redacted', ...options })).data?.prompt;
     expect(await shown({})).toBe('ask [REDACTED:pii] about blue-horse in /srv/al/x');
     expect(await shown({ redactor: createRedactor({ names: ['blue-horse'], homes: ['/srv/al'], pii: false }) })).toBe(`ask bob@example.com about ${R} in ~/x`);
   });
 
-  it('takes what is written into a field that is named for a credential, whatever it looks like [T-230, T-029]', async () => {
+  it('the default pipeline removes any value of a field with the name of a credential [T-230, T-029]', async () => {
     const values = { password: 'hunter two', tokens: ['a b'], color: 'blue', remember: true };
     const { capture, data } = lowerData('attention.answered', { answer: { values }, via: 'oob' }, 'redacted', { agent: 'a', subject: 'r', redactor: createRedactor() });
     expect(capture).toBe('redacted');
     expect(data).toEqual({ answer: { values: { ...values, password: R } }, via: 'oob' });
   });
 
-  it('changes nothing at metadata and at full', async () => {
+  it('the default pipeline changes nothing at metadata and at full', async () => {
     expect((await emitted('run.started', { prompt: 'token=x' })).data).toEqual({});
     expect((await emitted('run.started', { prompt: 'token=x' }, { ceiling: 'full' })).data).toEqual({ prompt: 'token=x' });
   });
 
-  it('lets people read what they are asked [B-188]', async () => {
+  it('the default pipeline lets people read what they are asked [B-188]', async () => {
     const data = { kind: 'input', prompt: 'token=x' };
     expect((await emitted('attention.requested', data)).data).toEqual({ kind: 'input', prompt: `token=${R}` });
     expect((await emitted('attention.requested', data, { ceiling: 'metadata' })).data).toEqual({ kind: 'input', prompt: 'agent requests input' });
   });
 });
 
-describe('a call of a tool that has no end', () => {
+describe('an open tool call', () => {
   const tool = (id: string): JsonObject => ({ tool: { name: 'Bash', call_id: id } });
 
-  it('is marked when its run ends, and claims nothing about how it ended', async () => {
+  it('an open tool call is marked when its run ends, and claims nothing about how it ended', async () => {
     const { emitter, events } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const first = emitAny(session, 'tool.requested', { run: 'a', subject: 'Bash', data: tool('1') });
@@ -79,7 +79,7 @@ describe('a call of a tool that has no end', () => {
     expect(all[4]).toMatchObject({ cause: first, run: 'a', subject: 'Bash', data: { ...tool('1'), inferred: true } });
   });
 
-  it('is marked when its session ends, once, and keeps only its place at metadata', async () => {
+  it('an open tool call is marked when its session ends, once, and keeps only its place at metadata', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     const id = emitAny(session, 'tool.requested', { data: { tool: { name: 'Read' } } });
@@ -89,7 +89,7 @@ describe('a call of a tool that has no end', () => {
     expect(all[1]).toMatchObject({ cause: id });
   });
 
-  it('is marked when more are open than are remembered, the oldest first', async () => {
+  it('an open tool call is marked when more are open than are remembered, the oldest first', async () => {
     const { emitter, events } = collect({ maxUnits: 2 });
     const session = await emitter.session();
     for (const id of ['1', '2', '3', '4']) emitAny(session, 'tool.requested', { data: tool(id) });

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { emitFromModel } from '../src/index.js';
 import { collect, refusal } from './support.js';
 
-describe('what a model emits', () => {
-  it('is the same Event that the program would emit [E-108, E-109]', async () => {
+describe('an Event from a model', () => {
+  it('an Event from a model is the same Event that the program would emit [E-108, E-109]', async () => {
     const { emitter, events } = collect({ ceiling: 'metadata' });
     const session = await emitter.session();
     const inputs = [
@@ -27,7 +27,7 @@ describe('what a model emits', () => {
   it.each([
     'session.started', 'session.ended', 'run.started', 'run.finished', 'run.step.started', 'tool.requested', 'tool.completed', 'tool.denied', 'delegation.subagent.started', 'agent.presence',
     'attention.answered', 'attention.resolved', 'attention.timeout', 'control.accepted', 'control.cancel', 'x.acme.tool.foo', 'x.acme.run.foo', 'x.acme.control.stop',
-  ])('is never what the program knows itself: %s [E-110]', async (type) => {
+  ])('a model cannot emit a type that the program reports itself: %s [E-110]', async (type) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     expect(refusal(() => emitFromModel(session, { type, run: 'r', subject: 's', data: { tool: { name: 'A' }, scope: 'run' } }))).toBe('not-for-models');
@@ -50,7 +50,7 @@ describe('what a model emits', () => {
     [{ type: 'progress.status', data: { message: 'x'.repeat(70_000) } }, 'too-large'],
     [{ type: 'progress.status', severity: 'fatal' }, 'invalid-attribute'],
     [{ type: 'progress.status', subject: 'a text of far too many words to be the name of anything at all' }, 'invalid-identifier'],
-  ] as const)('is refused when it is %j', async (input, code) => {
+  ] as const)('an Event from a model is rejected when it is %j', async (input, code) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     expect(refusal(() => emitFromModel(session, input))).toBe(code);

@@ -32,7 +32,7 @@ describe('sessions', () => {
     expect(await events()).toHaveLength(1);
   });
 
-  it('are not given a name that was given before [E-045]', async () => {
+  it('sessions are not given a name that was given before [E-045]', async () => {
     const { emitter } = collect({ createId: () => 'same' });
     const session = await emitter.session();
     expect(await rejection(emitter.session())).toBe('invalid-identifier');
@@ -84,7 +84,7 @@ describe('sessions', () => {
 });
 
 describe('a full queue', () => {
-  it('drops debug and info first, tells each one, and keeps the rest in order [B-182, B-183, B-184]', async () => {
+  it('a full queue drops debug and info first, reports each loss, and keeps the rest in order [B-182, B-183, B-184]', async () => {
     const losses: Loss[] = [];
     const { emitter, transport } = collect({ maxQueuedEvents: 6, onLoss: (loss) => losses.push(loss) });
     transport.fail(true);
@@ -102,7 +102,7 @@ describe('a full queue', () => {
     expect(transport.events.map(({ event }) => severityOf(event))).toEqual(['notice', 'info', 'error', 'notice', 'notice', 'notice']);
   });
 
-  it('counts on the wire what was dropped from a session, also when the Event that said so is dropped [B-184]', async () => {
+  it('the next Event of a session counts its dropped Events, even if an earlier count was dropped [B-184]', async () => {
     const { emitter, transport } = collect({ maxQueuedEvents: 2 });
     transport.fail(true);
     const [session, other] = [await emitter.session(), await emitter.session()];
@@ -119,7 +119,7 @@ describe('a full queue', () => {
     expect(emitter.stats().lost['queue-full']).toBe(8);
   });
 
-  it('loses what is never dropped only when there is nothing else, and says so [B-183]', async () => {
+  it('a full queue loses an important Event only if it can drop no other, and reports that [B-183]', async () => {
     const losses: Loss[] = [];
     const { emitter, transport } = collect({ maxQueuedEvents: 2, onLoss: (loss) => losses.push(loss) });
     transport.fail(true);
@@ -138,7 +138,7 @@ describe('a full queue', () => {
     expect(transport.events.at(-1)!.event).toMatchObject({ seq: 4, [DROPS_ATTRIBUTE]: 2 });
   });
 
-  it('throws instead where that is wanted, as if nothing had been emitted', async () => {
+  it('with whenFull: throw, a full queue throws and changes nothing', async () => {
     const { emitter, transport } = collect({ maxQueuedEvents: 1, whenFull: 'throw' });
     transport.fail(true);
     const session = await emitter.session();
@@ -153,7 +153,7 @@ describe('a full queue', () => {
     expect(transport.events.map(({ event }) => event.seq)).toEqual([0, 2]);
   });
 
-  it('takes a flood with a dead transport in bounded memory, and counts every one [B-182, B-184]', async () => {
+  it('a full queue takes a flood with a dead transport in bounded memory, and counts every one [B-182, B-184]', async () => {
     const { emitter, transport } = collect({ maxQueuedEvents: 100 });
     transport.fail(true);
     const session = await emitter.session();
@@ -194,7 +194,7 @@ describe('options', () => {
     expect(() => createEmitter({ ...base, ...options } as unknown as EmitterOptions)).toThrow(error);
   });
 
-  it('have an off for every bound', async () => {
+  it('Infinity turns off each limit of the emitter', async () => {
     const off = { maxQueuedEvents: Infinity, maxQueuedBytes: Infinity, maxBatchEvents: Infinity, maxBatchBytes: Infinity, maxAttempts: Infinity, maxEventBytes: Infinity, maxPayloadUnits: Infinity, maxSessions: Infinity, maxRequests: Infinity, maxUnits: Infinity };
     const { emitter, events } = collect({ ...off, ceiling: 'full' });
     const session = await emitter.session();

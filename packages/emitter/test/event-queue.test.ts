@@ -23,7 +23,7 @@ describe('what is kept', () => {
 });
 
 describe('a queue', () => {
-  it('drops debug before info, info before nothing else, the oldest first [B-183]', () => {
+  it('a queue drops the oldest debug Events, then info, and no others [B-183]', () => {
     const queue = new EventQueue({ maxQueuedEvents: 4, maxQueuedBytes: Infinity });
     for (const severity of ['info', 'debug', 'notice', 'debug']) expect(queue.offer(wire(severity), 10)).toEqual([]);
     expect(queue.offer(wire('error'), 10)!.map(({ order }) => order)).toEqual([2]);
@@ -36,7 +36,7 @@ describe('a queue', () => {
     expect(names(queue)).toEqual(['notice', 'error', 'warning', 'notice']);
   });
 
-  it('is bounded by bytes as well, and drops nothing for what finds no room in the end [B-182]', () => {
+  it('a queue limits its bytes, and drops nothing for an Event that would still not fit [B-182]', () => {
     const one = 100 + ENTRY_OVERHEAD_BYTES;
     const queue = new EventQueue({ maxQueuedEvents: Infinity, maxQueuedBytes: 3 * one });
     for (const severity of ['info', 'notice', 'debug']) queue.offer(wire(severity), 100);
@@ -47,7 +47,7 @@ describe('a queue', () => {
     expect([queue.count, queue.bytes]).toEqual([2, 3 * one]);
   });
 
-  it('counts what is in flight, and does not drop it', () => {
+  it('a queue counts what is in flight, and does not drop it', () => {
     const queue = new EventQueue({ maxQueuedEvents: 2, maxQueuedBytes: Infinity });
     queue.offer(wire('info'), 1);
     expect(queue.take(1, 1)).toHaveLength(1);
@@ -59,7 +59,7 @@ describe('a queue', () => {
     expect([queue.count, queue.oldest]).toEqual([1, 3]);
   });
 
-  it('limits batches by number and size, and returns a large Event alone', () => {
+  it('a queue limits batches by number and size, and returns a large Event alone', () => {
     const queue = new EventQueue({ maxQueuedEvents: Infinity, maxQueuedBytes: Infinity });
     for (const size of [10, 10, 10, 100, 1]) queue.offer(wire(), size);
     const sizes: number[] = [];
@@ -71,7 +71,7 @@ describe('a queue', () => {
     expect(queue.bytes).toBe(0);
   });
 
-  it('keeps order and sums whatever is dropped and taken', () => {
+  it('a queue keeps order and sums whatever is dropped and taken', () => {
     const queue = new EventQueue({ maxQueuedEvents: 50, maxQueuedBytes: 40_000 });
     const severities = ['debug', 'info', 'notice'];
     let last = 0;

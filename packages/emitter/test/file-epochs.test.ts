@@ -11,8 +11,8 @@ import type { SessionMemory } from '../src/index.js';
 
 const SOURCE = 'aep://h/agent/a/session/s';
 
-describe('a store of epochs in a folder', () => {
-  it('returns a higher epoch each time, also for another store with the same folder [E-074, E-075]', async () => {
+describe('fileEpochs', () => {
+  it('fileEpochs returns a higher epoch each time, also for another store with the same folder [E-074, E-075]', async () => {
     await using dir = await tempDir();
     const path = dir.file('deep', 'store');
     const epochs: number[] = [];
@@ -24,7 +24,7 @@ describe('a store of epochs in a folder', () => {
     expect(epochs).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
   });
 
-  it('returns higher epochs even if the folder was deleted or the clock set back [E-075]', async () => {
+  it('fileEpochs returns higher epochs even if the folder was deleted or the clock set back [E-075]', async () => {
     await using dir = await tempDir();
     let now = 1_800_000_000_000;
     const at = (): Promise<SessionMemory> => fileEpochs({ path: dir.file('s'), now: () => now }).open('s', SOURCE);
@@ -38,7 +38,7 @@ describe('a store of epochs in a folder', () => {
     expect((await fileEpochs({ path: dir.file('s'), now: () => 0 }).open('s', SOURCE, 1_900_000_000_000)).epoch).toBe(1_900_000_000_001);
   });
 
-  it('never gives one epoch to two processes, on a folder that all of them make [E-075]', { timeout: 60_000 }, async () => {
+  it('fileEpochs never gives one epoch to two processes, on a folder that all of them make [E-075]', { timeout: 60_000 }, async () => {
     await using dir = await tempDir();
     const program = fileURLToPath(new URL('./epoch-program.mjs', import.meta.url));
     const processes = Array.from({ length: 4 }, () => launchNode(program, { args: [dir.file('store'), '100'] }));
@@ -51,7 +51,7 @@ describe('a store of epochs in a folder', () => {
     for (const own of drawn) expect(own).toEqual(own.toSorted((a, b) => a - b));
   });
 
-  it('remembers source, ends and open requests of a session [E-132, T-234]', async () => {
+  it('fileEpochs remembers source, ends and open requests of a session [E-132, T-234]', async () => {
     await using dir = await tempDir();
     const open = async (name: string, source = SOURCE) => {
       const store = fileEpochs({ path: dir.path, now: () => 0 });
@@ -71,7 +71,7 @@ describe('a store of epochs in a folder', () => {
     store.note!('unknown', { type: 'ended' });
   });
 
-  it('passes over what a crash left half, and makes whole what it found', async () => {
+  it('fileEpochs skips an incomplete note after a crash, and repairs the file', async () => {
     await using dir = await tempDir();
     const first = fileEpochs({ path: dir.path });
     await first.open('s', SOURCE);
@@ -88,7 +88,7 @@ describe('a store of epochs in a folder', () => {
     expect(await fileEpochs({ path: dir.path }).open('s', SOURCE)).toEqual({ epoch: expect.any(Number), source: SOURCE });
   });
 
-  it('reads a note after one that was cut by a full disk', async (context) => {
+  it('fileEpochs reads a note after one that was cut by a full disk', async (context) => {
     await using dir = await tempDir();
     const mount = dir.file('mount');
     await mkdir(mount);
@@ -115,7 +115,7 @@ describe('a store of epochs in a folder', () => {
     }
   });
 
-  it('passes over a file in the counter that is spelt in another way', { timeout: 5000 }, async () => {
+  it('fileEpochs ignores a counter file with another number format', { timeout: 5000 }, async () => {
     await using dir = await tempDir();
     const store = fileEpochs({ path: dir.path, now: () => 0 });
     const { epoch } = await store.open('s', SOURCE);
@@ -127,7 +127,7 @@ describe('a store of epochs in a folder', () => {
     await expect(fileEpochs({ path: '/proc/aepkit/deep' }).open('s', SOURCE)).rejects.toMatchObject({ code: 'unavailable' });
   });
 
-  it('takes any name, and keeps files and folders to their owner [E-122]', async () => {
+  it('fileEpochs takes any name, and keeps files and folders to their owner [E-122]', async () => {
     await using dir = await tempDir();
     const store = fileEpochs({ path: dir.file('store') });
     for (const name of ['../../escape', 'a/b', '..', 'CON', 'ä', 'a\u0308', 'A', 'a', 'x'.repeat(512)]) await store.open(name, SOURCE);
@@ -138,7 +138,7 @@ describe('a store of epochs in a folder', () => {
     for (const name of names) expect((await stat(dir.file('store', 'sessions', name))).mode & 0o077).toBe(0);
   });
 
-  it('remembers the sessions that were used last', async () => {
+  it('fileEpochs remembers the sessions that were used last', async () => {
     await using dir = await tempDir();
     const open = (name: string) => fileEpochs({ path: dir.path, maxSessions: 10, now: () => 0 }).open(name, SOURCE);
     for (let count = 0; count < 10; count += 1) {
@@ -152,7 +152,7 @@ describe('a store of epochs in a folder', () => {
     expect((await open('s0')).epoch).toBe(12);
   });
 
-  it('rejects an unusable folder and invalid options', async () => {
+  it('fileEpochs rejects an unusable folder and invalid options', async () => {
     await using dir = await tempDir();
     await writeFile(dir.file('file'), '');
     await expect(fileEpochs({ path: dir.file('file') }).open('s', SOURCE)).rejects.toMatchObject({ name: 'EpochStoreError', code: 'not-a-store' });
@@ -166,7 +166,7 @@ describe('a store of epochs in a folder', () => {
     for (const maxSessions of [0, -1, 1.5, Number.NaN]) expect(() => fileEpochs({ path: 'x', maxSessions })).toThrow(RangeError);
   });
 
-  it('refuses a counter at its end rather than to count on', async () => {
+  it('fileEpochs rejects a counter that has reached its maximum', async () => {
     await using dir = await tempDir();
     await mkdir(dir.file('counter'));
     await writeFile(dir.file('counter', `epoch.${2 ** 53 - 1}`), '');

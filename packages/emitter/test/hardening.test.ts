@@ -56,7 +56,7 @@ describe('a payload', () => {
     expect(await refused(data)).toBe('invalid-payload');
   });
 
-  it('keeps what JSON can hold, at the limit of depth too', async () => {
+  it('a payload keeps what JSON can hold, at the limit of depth too', async () => {
     expect((await emitted(deep(62))).data).toEqual(deep(62));
     expect((await emitted({ a: undefined, b: null, c: -0, d: 1e300, e: '', f: [], g: {} })).data).toEqual({ b: null, c: 0, d: 1e300, e: '', f: [], g: {} });
     expect((await emitted(Object.assign(Object.create(null) as object, { a: 1 }))).data).toEqual({ a: 1 });
@@ -76,7 +76,7 @@ describe('a payload', () => {
     expect(text).toBe('{"a":1}');
   });
 
-  it('is read once: no getter shows the ceiling one value and the wire another', async () => {
+  it('a payload is read once: no getter shows the ceiling one value and the wire another', async () => {
     let reads = 0;
     const flip = { get prompt() { return (reads += 1) === 1 ? 'first' : 'second'; } };
     expect((await emitted(flip, {}, 'run.started')).data).toEqual({ prompt: 'first' });
@@ -87,7 +87,7 @@ describe('a payload', () => {
     expect(keys).toBe(1);
   });
 
-  it('has __proto__ as a member like others, at every ceiling', async () => {
+  it('a payload has __proto__ as a member like others, at every ceiling', async () => {
     const data = JSON.parse('{"__proto__":{"polluted":true},"constructor":1,"phase":"a"}') as JsonObject;
     for (const ceiling of ['metadata', 'redacted', 'full'] as const) {
       const event = await emitted(data, { ceiling, redactor: redactorOf((text) => text) }, 'progress.status');
@@ -103,7 +103,7 @@ describe('a payload', () => {
     expect(half.data!.args_digest).toBe(whole.data!.args_digest);
   });
 
-  it('is not what is changed afterwards', async () => {
+  it('changing a payload after emit does not change the Event', async () => {
     const { emitter, events } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const data = { a: { b: 1 } };
@@ -112,7 +112,7 @@ describe('a payload', () => {
     expect((await events())[0]!.data).toEqual({ a: { b: 1 } });
   });
 
-  it('is bounded as given and as it goes out', async () => {
+  it('emitter limits the size of the given payload and of the Event', async () => {
     expect(await refused({ a: 'x'.repeat(2 ** 20) })).toBe('too-large');
     expect(await refused({ a: 'x'.repeat(1000) }, { maxPayloadUnits: 1000 })).toBe('too-large');
     expect(await refused({ a: Array<number>(1000).fill(1) }, { maxPayloadUnits: 10_000 })).toBe('too-large');
@@ -129,7 +129,7 @@ describe('a payload', () => {
     await expect(emitted({ a: 'x'.repeat(limit - size + 1) }, { maxEventBytes: limit, createId: numbered() })).rejects.toMatchObject({ code: 'too-large' });
   });
 
-  it('costs in proportion to its size', async () => {
+  it('a payload costs in proportion to its size', async () => {
     const { emitter } = collect({ ceiling: 'metadata' });
     const session = await emitter.session();
     const cost = (members: number): number => {
@@ -144,14 +144,14 @@ describe('a payload', () => {
   });
 });
 
-describe('what is emitted', () => {
+describe('an emission', () => {
   it.each([
     ['a number', 5],
     ['null', null],
     ['a text', 'x'],
     ['a getter that throws', { get data() { throw new Error('no'); } }],
     ['a proxy that throws', new Proxy({}, { ownKeys: () => { throw new Error('no'); } })],
-  ])('is refused when it is %s', async (_name, emission) => {
+  ])('an emission is rejected when it is %s', async (_name, emission) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     for (const of of ['progress.status', 'session.ended']) {
@@ -160,7 +160,7 @@ describe('what is emitted', () => {
     expect(await events()).toEqual([]);
   });
 
-  it('takes nothing from a prototype', async () => {
+  it('an emission takes nothing from a prototype', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     emitAny(session, 'progress.status', Object.create({ subject: 'inherited', extensions: { acme: 1 } }));

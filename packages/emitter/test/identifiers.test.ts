@@ -4,18 +4,18 @@ import { identifier, MAX_IDENTIFIER_LENGTH, MAX_SUBJECT_LENGTH, MAX_SUBJECT_WORD
 import { collect, emitAny, refusal, rejection } from './support.js';
 
 describe('an identifier', () => {
-  it.each(['a', 'a/b', '日本', 'a b', '👩‍👩‍👧', '..', 'x'.repeat(MAX_IDENTIFIER_LENGTH)])('may be %j', (value) => {
+  it.each(['a', 'a/b', '日本', 'a b', '👩‍👩‍👧', '..', 'x'.repeat(MAX_IDENTIFIER_LENGTH)])('an identifier may be %j', (value) => {
     expect(identifier('run', value)).toBe(value);
   });
 
   it.each([
     '', ' ', '\t', 'a\nb', 'a\rb', 'a\u0000b', 'a\u001b[2J', 'a\u007f', 'a\u0085b', 'a\u2028b', 'a\u202eb', 'a\u2066b', '\ufeffa', '\ud83d', 'x'.repeat(MAX_IDENTIFIER_LENGTH + 1), 5, null, {}, ['a'],
     { toString: () => 'a' },
-  ])('is not %j', (value) => {
+  ])('an identifier is not %j', (value) => {
     expect(refusal(() => identifier('run', value))).toBe('invalid-identifier');
   });
 
-  it('is asked of subject, run, step, cause and session, with nothing sent', async () => {
+  it('emitter checks subject, run, step, cause and session as identifiers, and sends nothing invalid', async () => {
     const { emitter, events } = collect({ epochs: 'clock' });
     const session = await emitter.session();
     for (const name of ['subject', 'run', 'step', 'cause']) {
@@ -29,7 +29,7 @@ describe('an identifier', () => {
 });
 
 describe('a subject', () => {
-  it('is an identifier, and not a sentence [E-014]', async () => {
+  it('a subject is an identifier, and not a sentence [E-014]', async () => {
     const { emitter, events } = collect({ ceiling: 'none' });
     const session = await emitter.session();
     const texts = [
@@ -42,11 +42,11 @@ describe('a subject', () => {
     expect(await events()).toEqual([]);
   });
 
-  it.each(['Bash', 'mcp__server__tool', 'src/My Documents/a file.txt', 'https://example.org/a?b=c', 'x'.repeat(MAX_SUBJECT_LENGTH), 'a b c d e f g h'])('may be %j [E-013]', (subject) => {
+  it.each(['Bash', 'mcp__server__tool', 'src/My Documents/a file.txt', 'https://example.org/a?b=c', 'x'.repeat(MAX_SUBJECT_LENGTH), 'a b c d e f g h'])('a subject may be %j [E-013]', (subject) => {
     expect(subjectIdentifier(subject)).toBe(subject);
   });
 
-  it('is never quoted in an error', () => {
+  it('a subject is never quoted in an error', () => {
     try {
       subjectIdentifier('hunter2\n');
       expect.unreachable();

@@ -14,15 +14,15 @@ describe('parsePayload', () => {
     ['a cut string', String.raw`{"a":{"b":["]","\\",{"c":"\"`, { a: { b: [']', '\\', {}] } }],
     ['a cut name', '{"a":1,"b', { a: 1 }],
     ['a missing end', '{"a":[1,2],"b":{"c":3}', { a: [1, 2], b: { c: 3 } }],
-  ])('reads %s', (_, payload, value) => {
+  ])('parsePayload reads %s', (_, payload, value) => {
     expect(parsePayload(payload)).toEqual(value);
   });
 
-  it.each(['', 'secret', '"secret', '{secret}', '\0\x01'])('rejects %j without quoting it', (payload) => {
+  it.each(['', 'secret', '"secret', '{secret}', '\0\x01'])('parsePayload rejects %j without quoting it', (payload) => {
     expect(() => parsePayload(payload)).toThrow(expect.objectContaining({ code: 'invalid-payload', message: '$: must be JSON' }));
   });
 
-  it('reads a cut text at every point, and never makes up a member', () => {
+  it('parsePayload reads a cut text at every point, and never makes up a member', () => {
     const text = '{"session":"s","tool":{"name":"a,b","ids":[1,{"x":null},"]"]},"ok":true}';
     const whole = Object.keys(JSON.parse(text) as object);
     for (let cut = 1; cut < text.length; cut += 1) {

@@ -19,7 +19,7 @@ const reference = read('../docs/reference.md');
 const published = (name: string): string => read(name).replaceAll(/'\.\.\/src\/index\.js'/g, "'@aepkit/emitter'").replaceAll(/'\.\.\/src\/([\w-]+)\.js'/g, "'@aepkit/emitter/$1'").trim();
 
 describe('README', () => {
-  it('starts with a program of at most ten lines that works', async () => {
+  it('README starts with a program of at most ten lines that works', async () => {
     const program = published('./example.ts');
     expect(readme.indexOf(`\`\`\`ts\n${program}\n\`\`\``)).toBeGreaterThan(0);
     expect(readme.indexOf(`\`\`\`ts\n${program}`)).toBe(readme.indexOf('```ts'));
@@ -52,7 +52,7 @@ describe('README', () => {
     expect(lines.join('\n')).not.toContain('"ls"');
   });
 
-  it('has a program that keeps its Events over a restart', async () => {
+  it('README has a program that keeps its Events over a restart', async () => {
     const text = published('./example-durable.ts');
     expect(readme).toContain(`\`\`\`ts\n${text}\n\`\`\``);
     await using dir = await tempDir();
@@ -66,7 +66,7 @@ describe('README', () => {
     await again.close();
   });
 
-  it('has a program that accepts answers', async () => {
+  it('README has a program that accepts answers', async () => {
     expect(readme).toContain(`\`\`\`ts\n${published('./example-commands.ts')}\n\`\`\``);
     const emitter = answerable('ws://127.0.0.1:1/socket', 'a-token-of-the-test-0123', () => undefined);
     (await emitter.session()).emit('progress.status');
@@ -80,7 +80,7 @@ describe('README', () => {
     for (const limit of Object.values(LIMITS)) if (limit !== Infinity) expect(reference.replaceAll(',', '')).toContain(String(limit));
   });
 
-  it('is at most 8 KB', () => {
+  it('README is at most 8 KB', () => {
     expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8 * 1024);
   });
 });

@@ -15,7 +15,7 @@ async function read(path: string): Promise<AepEvent[]> {
 }
 
 describe('an emitter that is killed', () => {
-  it('continues with a higher epoch after each kill, and uses no position twice [E-070, E-071, E-074, E-075, E-132, T-011, T-012, T-175, T-234]', { timeout: 300_000 }, async () => {
+  it('an emitter that is killed continues with a higher epoch after each kill, and uses no position twice [E-070, E-071, E-074, E-075, E-132, T-011, T-012, T-175, T-234]', { timeout: 300_000 }, async () => {
     await using dir = await tempDir();
     const script = await bundle('restart-program.mjs', dir.path);
     const log = dir.file('log.jsonl');

@@ -41,7 +41,7 @@ async function emitterOn(transport: Transport, options: Partial<EmitterOptions> 
 }
 
 describe('batches', () => {
-  it('go when an Event has waited for company, and hold what came meanwhile, in order', async () => {
+  it('emitter sends a batch after its delay, with all Events of that time in order', async () => {
     const transport = memoryTransport();
     const { clock, emit } = await emitterOn(transport, { batchDelayMs: 20 });
     emit('a', 'b');
@@ -54,7 +54,7 @@ describe('batches', () => {
     expect(clock.pending()).toBe(0);
   });
 
-  it('go at once when they are full, by count or by bytes', async () => {
+  it('emitter sends a full batch immediately, by count or by bytes', async () => {
     const transport = memoryTransport();
     const { emit } = await emitterOn(transport, { maxBatchEvents: 2 });
     emit('a', 'b', 'c', 'd', 'e');
@@ -68,7 +68,7 @@ describe('batches', () => {
     expect(phases(small.events)).toEqual(['a', 'b', 'c', 'd'].slice(0, small.events.length));
   });
 
-  it('are never sent in the tick of the emit', async () => {
+  it('batches are never sent in the tick of the emit', async () => {
     const transport = memoryTransport();
     const { emit } = await emitterOn(transport, { batchDelayMs: 0 });
     emit('a', 'b');
@@ -78,8 +78,8 @@ describe('batches', () => {
   });
 });
 
-describe('a failure that may pass', () => {
-  it('is tried again with the same Events in the same order, after pauses that double [B-030]', async () => {
+describe('a temporary failure', () => {
+  it('emitter retries the same Events in the same order, after delays that double [B-030]', async () => {
     const transport = scripted((_batch, call) => (call < 4 ? new Error('down') : undefined));
     const { clock, emit, failures, losses } = await emitterOn(transport, { batchDelayMs: 0, retryBaseMs: 100, retryMaxMs: 250 });
     emit('a', 'b');
@@ -91,7 +91,7 @@ describe('a failure that may pass', () => {
     expect(losses).toEqual([]);
   });
 
-  it('sends exactly the same JSON again [B-030]', async () => {
+  it('a retry sends exactly the same JSON [B-030]', async () => {
     const seen: string[][] = [];
     let down = true;
     const transport: Transport = {
@@ -109,7 +109,7 @@ describe('a failure that may pass', () => {
     expect(new Set(seen.map((texts) => texts.join('\n'))).size).toBe(1);
   });
 
-  it('uses a random delay, obeys the minimum of the endpoint, and resets the delay after a success', async () => {
+  it('emitter uses a random delay, obeys the minimum of the endpoint, and resets the delay after a success', async () => {
     let failing = true;
     const transport = scripted(() => (failing ? new TransportError('busy', { retryable: true, retryAfterMs: 5000 }) : undefined));
     const { clock, emit, failures } = await emitterOn(transport, { batchDelayMs: 0, retryBaseMs: 100, random: () => 0 });
@@ -129,7 +129,7 @@ describe('a failure that may pass', () => {
     expect(plain.failures[0]!.delayMs).toBe(50);
   });
 
-  it('sends only the rest after a part was taken', async () => {
+  it('a retry sends only the Events that were not accepted', async () => {
     const transport = scripted((_batch, call) => (call === 1 ? new TransportError('half', { retryable: true, accepted: 2 }) : undefined));
     const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 0 });
     emit('a', 'b', 'c');
@@ -138,7 +138,7 @@ describe('a failure that may pass', () => {
     expect(emitter.stats()).toMatchObject({ sent: 3, queued: 0 });
   });
 
-  it.each([Number.NaN, -3, 1.5, Infinity])('may say nonsense about what was taken (%d), and costs nothing but another attempt', async (accepted) => {
+  it.each([Number.NaN, -3, 1.5, Infinity])('an invalid number of accepted Events (%d) only causes another attempt', async (accepted) => {
     const transport = scripted((_batch, call) => (call === 1 ? new TransportError('x', { retryable: true, accepted }) : undefined));
     const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 0, maxAttempts: 2 });
     emit('a', 'b');
@@ -147,7 +147,7 @@ describe('a failure that may pass', () => {
     expect(emitter.stats()).toMatchObject({ sent: 2, queued: 0 });
   });
 
-  it('stops after maxAttempts, and reports the lost Events', async () => {
+  it('emitter stops after maxAttempts, and reports the lost Events', async () => {
     const transport = scripted((batch) => (phases(batch).includes('a') ? new Error('down') : undefined));
     const { clock, emit, losses, emitter } = await emitterOn(transport, { batchDelayMs: 0, maxAttempts: 3, maxBatchEvents: 2 });
     emit('a', 'b', 'c');
@@ -157,7 +157,7 @@ describe('a failure that may pass', () => {
     expect(emitter.stats().lost).toEqual({ 'queue-full': 0, refused: 0, 'gave-up': 2, closed: 0 });
   });
 
-  it('is never thrown into the program', async () => {
+  it('a temporary failure is never thrown into the program', async () => {
     for (const error of [new Error('x'), undefined, null, 'text', 5, Object.freeze({})]) {
       const transport: Transport = { send: () => { throw error as Error; } };
       const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 0, onError: () => { throw new Error('hook'); }, onLoss: () => { throw new Error('hook'); }, maxQueuedEvents: 1 });
@@ -170,8 +170,8 @@ describe('a failure that may pass', () => {
   });
 });
 
-describe('a refusal', () => {
-  it('is known by its name, also from another copy of this package', async () => {
+describe('a rejection', () => {
+  it('a rejection is known by its name, also from another copy of this package', async () => {
     class Foreign extends Error {
       override readonly name = 'TransportError';
       readonly retryable = false;
@@ -185,7 +185,7 @@ describe('a refusal', () => {
     expect(losses).toMatchObject([{ reason: 'refused', count: 1 }]);
   });
 
-  it('costs the Event that is named, and no other', async () => {
+  it('a rejection costs the Event that is named, and no other', async () => {
     const transport = scripted((batch) => {
       const index = phases(batch).indexOf('bad');
       return index < 0 ? undefined : new TransportError('bad', { retryable: false, index });
@@ -234,7 +234,7 @@ describe('flush', () => {
     expect(await emitter.flush()).toMatchObject({ done: true });
   });
 
-  it('looks again within a second while it waits, however long the pauses have become', async () => {
+  it('flush retries within a second, however long the delays have become', async () => {
     let down = true;
     const transport = scripted(() => (down ? new Error('down') : undefined));
     const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 0, retryBaseMs: 60_000, retryMaxMs: 60_000 });
@@ -266,7 +266,7 @@ describe('flush', () => {
 });
 
 describe('close', () => {
-  it('delivers what waits, closes the transport, and takes nothing more', async () => {
+  it('close delivers what waits, closes the transport, and takes nothing more', async () => {
     const { emitter, transport } = collect({ batchDelayMs: 1000 });
     const session = await emitter.session();
     session.emit('progress.status');
@@ -295,7 +295,7 @@ describe('close', () => {
     expect([transport.closed, transport.events.length]).toEqual([true, 1]);
   });
 
-  it('ends although a transport hangs, tells what is left, and leaves no timer', async () => {
+  it('close ends although a transport hangs, reports the remaining Events, and leaves no timer', async () => {
     const aborted: boolean[] = [];
     const transport: Transport = {
       send: (_batch, { signal }) => new Promise(() => { signal.addEventListener('abort', () => aborted.push(true)); }),

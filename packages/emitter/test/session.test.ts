@@ -8,7 +8,7 @@ import { collect, emitAny, faults, refusal } from './support.js';
 const tool = { name: 'Bash', call_id: 'c1' };
 
 describe('an Event of a session', () => {
-  it('has all that an Event needs, and nothing without a value [E-005, E-008, E-015, E-017, E-018, E-020, E-030, E-034, B-176]', async () => {
+  it('an Event of a session has all that an Event needs, and nothing without a value [E-005, E-008, E-015, E-017, E-018, E-020, E-030, E-034, B-176]', async () => {
     const { emitter, transport, events } = collect({ now: () => Date.UTC(2026, 0, 2), createId: ids() });
     const session = await emitter.session();
     session.emit('progress.status');
@@ -26,7 +26,7 @@ describe('an Event of a session', () => {
     expect(transport.events[0]!.json).toBe(JSON.stringify(event));
   });
 
-  it('has an id that was never there before and sorts by time [E-010, E-011]', async () => {
+  it('an Event of a session has an id that was never there before and sorts by time [E-010, E-011]', async () => {
     let now = Date.UTC(2026, 0, 2);
     const { emitter, events } = collect({ now: () => (now -= 5) });
     const session = await emitter.session();
@@ -38,7 +38,7 @@ describe('an Event of a session', () => {
     expect(seen.toSorted()).toEqual(seen);
   });
 
-  it('is counted by its session alone, from 0, without a break while others are emitted between [E-044, E-069, E-070, E-071]', async () => {
+  it('each session numbers its own Events from 0, without gaps [E-044, E-069, E-070, E-071]', async () => {
     const { emitter, events } = collect();
     const [a, b] = [await emitter.session(), await emitter.session()];
     for (let round = 0; round < 5; round += 1) {
@@ -52,7 +52,7 @@ describe('an Event of a session', () => {
     expect(all.filter(({ type }) => type === 'agent.heartbeat').every(({ seq, session, run, step }) => [seq, session, run, step].every((value) => value === undefined))).toBe(true);
   });
 
-  it('uses no position for a rejected Event [E-056, E-072]', async () => {
+  it('a rejected Event uses no position [E-056, E-072]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('progress.status');
@@ -63,7 +63,7 @@ describe('an Event of a session', () => {
     expect((await events()).map(({ seq }) => seq)).toEqual([0, 1]);
   });
 
-  it('carries subject, run, step, cause, traceparent and time as given [E-013, E-021, E-024, E-025]', async () => {
+  it('an Event of a session carries subject, run, step, cause, traceparent and time as given [E-013, E-021, E-024, E-025]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
@@ -80,7 +80,7 @@ describe('an Event of a session', () => {
     ['traceparent', { traceparent: `00-${'A'.repeat(32)}-${'b'.repeat(16)}-01` }],
     ['severity', { severity: 'fatal' }],
     ['capture', { capture: 'everything' }],
-  ])('is refused with a wrong %s [E-015, E-022, E-025, E-027, E-028]', async (name, emission) => {
+  ])('an Event of a session is rejected with a wrong %s [E-015, E-022, E-025, E-027, E-028]', async (name, emission) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     expect(refusal(() => emitAny(session, 'progress.status', emission))).toBe('invalid-attribute');
@@ -107,7 +107,7 @@ describe('an Event of a session', () => {
     },
   );
 
-  it('holds a vendor type as it is, and its data at metadata [E-063, E-112, T-127]', async () => {
+  it('an Event of a session holds a vendor type as it is, and its data at metadata [E-063, E-112, T-127]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('x.my-vendor.tool.cache_hit', { data: { hits: 3 } });
@@ -118,7 +118,7 @@ describe('an Event of a session', () => {
     expect(refusal(() => session.emit('progress.status', { data: { phase: 'a' }, members: { phase: 'b' } }))).toBe('invalid-payload');
   });
 
-  it('has passed envelope, payload and emission checks, whatever the type [E-111, E-112]', async () => {
+  it('an Event of a session has passed envelope, payload and emission checks, whatever the type [E-111, E-112]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     const examples: Partial<Record<PayloadType, object>> = {
@@ -180,7 +180,7 @@ describe('an Event of a session', () => {
     expect(await events()).toEqual([]);
   });
 
-  it('says where a payload is wrong and never what it holds', async () => {
+  it('an error names the path in a payload, but never its content', async () => {
     const { emitter } = collect();
     const session = await emitter.session();
     try {
@@ -194,7 +194,7 @@ describe('an Event of a session', () => {
 });
 
 describe('the ends of a session', () => {
-  it('come once: run, tool call, request, session, ack [T-011, T-012, T-178, T-235]', async () => {
+  it('a run, tool call, request and session end once, and a command has one ack [T-011, T-012, T-178, T-235]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('run.started', { run: 'r' });
@@ -272,7 +272,7 @@ describe('the ends of a session', () => {
     expect(session.ended).toBe(false);
   });
 
-  it('are followed by nothing but what is marked as late', async () => {
+  it('only late Events can follow the end of a session', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('tool.requested', { data: { tool } });
@@ -288,7 +288,7 @@ describe('the ends of a session', () => {
     ]);
   });
 
-  it('are for the one that raised the request: others are not known [T-182]', async () => {
+  it('a session cannot close the request of another session [T-182]', async () => {
     const { emitter } = collect();
     const session = await emitter.session();
     for (const type of ['attention.answered', 'attention.resolved', 'attention.timeout']) {
@@ -296,7 +296,7 @@ describe('the ends of a session', () => {
     }
   });
 
-  it('leave requests with a severity that nothing drops [T-018]', async () => {
+  it('Events of requests have a severity that is never dropped [T-018]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
@@ -324,7 +324,7 @@ describe('a change of state', () => {
   const snapshot = { state: { a: 1 }, key: 'k', rev: 3 };
   const patch = [{ op: 'replace', path: '/a', value: 2 }];
 
-  it('follows a snapshot of its key and reaches a later revision each time [T-150]', async () => {
+  it('a change of state follows a snapshot of its key and reaches a later revision each time [T-150]', async () => {
     const { emitter, events } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const delta = (data: object): string => session.emit('state.delta', { data });
@@ -351,7 +351,7 @@ describe('a change of state', () => {
     [{ op: 'set', path: '/a', value: 1 }],
     [{ path: '/a', value: 1 }],
     [{}],
-  ])('is made of operations of RFC 6902, not %j [T-150]', async (operation) => {
+  ])('a change of state is made of operations of RFC 6902, not %j [T-150]', async (operation) => {
     const { emitter } = collect();
     const session = await emitter.session();
     session.emit('state.snapshot', { data: snapshot });
@@ -372,7 +372,7 @@ describe('a form', () => {
     ],
   } as const;
 
-  it('keeps choices at metadata, and removes free text and unknown fields [T-094, T-096, T-097, T-098, T-099, T-104, T-233]', async () => {
+  it('a form keeps choices at metadata, and removes free text and unknown fields [T-094, T-096, T-097, T-098, T-099, T-104, T-233]', async () => {
     const { emitter, events } = collect({ ceiling: 'metadata' });
     const session = await emitter.session();
     const subject = session.emit('attention.requested', { data: form });
@@ -385,7 +385,7 @@ describe('a form', () => {
     expect(faults(await events())).toEqual([]);
   });
 
-  it.each([{ where: 'mars' }, { count: true }, { where: ['eu', 'us'] }])('is not answered with %j [T-095]', async (values) => {
+  it.each([{ where: 'mars' }, { count: true }, { where: ['eu', 'us'] }])('a form is not answered with %j [T-095]', async (values) => {
     const { emitter, events } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const subject = session.emit('attention.requested', { data: form });
@@ -408,7 +408,7 @@ describe('a session by name', () => {
     return { notes, open: (_name, source) => Promise.resolve({ source, ...memory, epoch: (epoch += 1) }), note: (name, note) => void notes.push([name, note]) };
   };
 
-  it('continues with the epoch, source, ends and requests of its store [E-074, E-132, T-012, T-234]', async () => {
+  it('a session by name continues with the epoch, source, ends and requests of its store [E-074, E-132, T-012, T-234]', async () => {
     const { emitter, events } = collect({ epochs: store({ source: 'aep://old/agent/agent/session/s', closedRuns: ['r0'], requests: [{ id: 'q', kind: 'input' }] }) });
     const session = await emitter.session('s');
     expect(refusal(() => session.emit('run.finished', { run: 'r0' }))).toBe('second-terminal');
@@ -422,7 +422,7 @@ describe('a session by name', () => {
     expect([over.ended, refusal(() => over.end()), refusal(() => over.emit('progress.status'))]).toEqual([true, 'second-terminal', 'session-ended']);
   });
 
-  it('tells a store every end and request before the Event leaves, without content [T-234]', async () => {
+  it('a session by name tells a store every end and request before the Event leaves, without content [T-234]', async () => {
     const epochs = store();
     const { emitter, transport } = collect({ epochs });
     const session = await emitter.session('s');
@@ -439,7 +439,7 @@ describe('a session by name', () => {
     ]);
   });
 
-  it('continues with its history if no store remembers it [E-132, T-234]', async () => {
+  it('a session by name continues with its history if no store remembers it [E-132, T-234]', async () => {
     const first = collect({ epochs: 'clock', host: 'old' });
     const before = await first.emitter.session('s');
     before.emit('run.finished', { run: 'r' });
@@ -455,7 +455,7 @@ describe('a session by name', () => {
     expect(new Set([...history, ...after].map(({ source }) => source)).size).toBe(1);
   });
 
-  it('is refused an epoch that its history used [E-075]', async () => {
+  it('a session by name rejects an epoch that its history has used [E-075]', async () => {
     const epochs: EpochStore = { open: () => Promise.resolve({ epoch: 3 }) };
     const base = { aep: '0.1', id: 'i', type: 'progress.status', time: '2026-01-01T00:00:00Z', source: 'aep://h', agent: 'a', session: 's', seq: 0 } as const;
     for (const [used, fine] of [[2, true], [3, false], [4, false]] as const) {
@@ -468,7 +468,7 @@ describe('a session by name', () => {
     }
   });
 
-  it('continues if the store cannot save a note', async () => {
+  it('a session by name continues if the store cannot save a note', async () => {
     const troubles: unknown[] = [];
     const epochs: EpochStore = { open: () => Promise.resolve({ epoch: 1 }), note: () => { throw new Error('disk full'); } };
     const { emitter, events } = collect({ epochs, onTrouble: (trouble) => { troubles.push(trouble); throw new Error('hook'); } });
@@ -477,7 +477,7 @@ describe('a session by name', () => {
     expect(troubles).toMatchObject([{ type: 'memory' }]);
   });
 
-  it('adds its attributes to Events without their own [E-048]', async () => {
+  it('a session by name adds its attributes to Events without their own [E-048]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session(undefined, { extensions: { acmeteam: 'x', acmeprio: 1 }, traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-00` });
     session.emit('progress.status', { extensions: { acmeprio: 2 } });
@@ -517,7 +517,7 @@ describe('an extension attribute', () => {
     expect(await events()).toEqual([]);
   });
 
-  it('may be an integer beyond what a number holds', async () => {
+  it('an extension attribute may be an integer beyond what a number holds', async () => {
     const { emitter, transport } = collect();
     const session = await emitter.session();
     session.emit('progress.status', { extensions: { acmebig: 2n ** 70n } });
@@ -526,14 +526,14 @@ describe('an extension attribute', () => {
     expect(transport.events[0]!.event.acmebig).toBe(2n ** 70n);
   });
 
-  it('is sent as it is where it is legal [E-048, E-049, E-052]', async () => {
+  it('an extension attribute is sent as it is where it is legal [E-048, E-049, E-052]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('progress.status', { extensions: { acmeid: '', ['a'.repeat(20)]: 2 ** 53 - 1, acmeok: true, acme0: -3 } });
     expect((await events())[0]).toMatchObject({ acmeid: '', ['a'.repeat(20)]: 2 ** 53 - 1, acmeok: true, acme0: -3 });
   });
 
-  it('has the prefix aepkit if the emitter adds it [E-051]', async () => {
+  it('an extension attribute has the prefix aepkit if the emitter adds it [E-051]', async () => {
     const { emitter, transport } = collect({ maxQueuedEvents: 2 });
     const session = await emitter.session();
     for (let count = 0; count < 4; count += 1) session.emit('progress.status');
@@ -545,7 +545,7 @@ describe('an extension attribute', () => {
 });
 
 describe('an agent', () => {
-  it('emits without session, run, step and position [E-036, E-018]', async () => {
+  it('an agent emits without session, run, step and position [E-036, E-018]', async () => {
     const { emitter, events } = collect();
     emitter.emitAgent('agent.presence', { subject: 'node-1', data: { state: 'online' } });
     emitter.emitAgent('agent.idle');
@@ -560,7 +560,7 @@ describe('an agent', () => {
 });
 
 describe('a label', () => {
-  it('says the level that is honoured', async () => {
+  it('capture names the level that the Event really has', async () => {
     const { emitter, events } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     session.emit('run.started', { run: 'r', data: { trigger: 'user' } });

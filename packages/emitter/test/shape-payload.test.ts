@@ -55,13 +55,13 @@ describe('a ceiling', () => {
     expect(await at('redacted', false)).toEqual(['metadata', metadata]);
   });
 
-  it('is metadata, and redacted for attention, unless the program sets one [E-101, B-151]', async () => {
+  it('a ceiling is metadata, and redacted for attention, unless the program sets one [E-101, B-151]', async () => {
     expect(shown(await emitted('run.started', { prompt: 'x' }))).toEqual(['metadata', {}]);
     expect(shown(await emitted('attention.requested', { kind: 'input', prompt: 'x' }))).toEqual(['redacted', { kind: 'input', prompt: 'x' }]);
     expect(shown(await emitted('run.started', { prompt: 'x' }, { redactor: mask }))).toEqual(['metadata', {}]);
   });
 
-  it('lets people read redacted requests, unless the program sets a ceiling [B-188, E-101]', async () => {
+  it('a ceiling lets people read redacted requests, unless the program sets a ceiling [B-188, E-101]', async () => {
     const data = { kind: 'input', prompt: 'hunter2?' };
     expect(shown(await emitted('attention.requested', data, { redactor: mask }))).toEqual(['redacted', { kind: 'input', prompt: '[REDACTED:secret]?' }]);
     for (const options of [{ ceiling: 'metadata' }, { ceilings: { attention: 'metadata' } }] as const) {
@@ -70,7 +70,7 @@ describe('a ceiling', () => {
     expect(captureOf(await emitted('attention.requested', data, { redactor: mask, ceiling: 'none' }))).toBe('none');
   });
 
-  it('can be any level, for all or for a category [E-126]', async () => {
+  it('a ceiling can be any level, for all or for a category [E-126]', async () => {
     for (const [ceiling, ceilings, expected] of [
       ['none', { attention: 'full' }, 'none'],
       ['full', { run: 'none' }, 'none'],
@@ -83,11 +83,11 @@ describe('a ceiling', () => {
     expect(captureOf(await emitted('x.acme.run.foo', { a: 1 }, { ceilings: { run: 'none' } }))).toBe('none');
   });
 
-  it('is not raised by the one who emits', async () => {
+  it('the capture of an Event cannot raise the ceiling', async () => {
     expect(captureOf(await emitted('run.started', { prompt: 'x' }, {}, { capture: 'full' }))).toBe('metadata');
   });
 
-  it('removes the whole payload at none [E-094]', async () => {
+  it('a ceiling removes the whole payload at none [E-094]', async () => {
     const event = await emitted('tool.requested', { tool, args: { a: 1 } }, { ceiling: 'none' }, { members: { x: 1 } });
     expect(Object.hasOwn(event, 'data')).toBe(false);
     expect(event.capture).toBe('none');
@@ -95,12 +95,12 @@ describe('a ceiling', () => {
 });
 
 describe('synthesis', () => {
-  it('writes prompts and labels from structure at metadata [T-081, T-083, T-093]', async () => {
+  it('synthesis writes prompts and labels from structure at metadata [T-081, T-083, T-093]', async () => {
     const event = await emitted('attention.requested', { kind: 'permission', prompt: 'rm -rf?', options: [{ id: 'allow', label: 'Do it' }, { id: 'deny', label: 'Never' }], context: { a: 'b' } }, { ceiling: 'metadata' }, { subject: 'Bash' });
     expect(event.data).toEqual({ kind: 'permission', prompt: 'agent requests permission: Bash', options: [{ id: 'allow', label: 'allow' }, { id: 'deny', label: 'deny' }] });
   });
 
-  it('runs prompts and labels through the pipeline at redacted, and keeps what is structure [T-082, T-084, T-079]', async () => {
+  it('synthesis runs prompts and labels through the pipeline at redacted, and keeps what is structure [T-082, T-084, T-079]', async () => {
     const event = await emitted(
       'attention.requested',
       { kind: 'form', prompt: 'hunter2?', fields: [{ id: 'hunter2', type: 'select', label: 'hunter2!', choices: [{ id: 'a', label: 'hunter2 a' }] }], context: { a: 'hunter2' } },
@@ -114,7 +114,7 @@ describe('synthesis', () => {
     });
   });
 
-  it('creates the digest before redaction [T-189, B-191]', async () => {
+  it('synthesis creates the digest before redaction [T-189, B-191]', async () => {
     const args = { b: 'hunter2', a: 'é' };
     for (const options of [{}, { ceiling: 'redacted', redactor: mask }, { ceiling: 'full' }] as const) {
       const event = await emitted('tool.requested', { tool, args, args_digest: 'made up' }, options);
@@ -125,7 +125,7 @@ describe('synthesis', () => {
     expect((await emitted('resource.retrieval.reranked', { query: 'q' })).data).toEqual({ query_digest: digest('q') });
   });
 
-  it('makes the redacted twin of documents and citations, and drops the original [T-046, T-048]', async () => {
+  it('synthesis makes the redacted twin of documents and citations, and drops the original [T-046, T-048]', async () => {
     const documents = [{ id: 'd', score: 1, metadata: { rank: 1 }, content: 'hunter2' }];
     expect((await emitted('resource.retrieval.returned', { documents })).data).toEqual({ documents: [{ id: 'd', score: 1, metadata: { rank: 1 } }] });
     expect((await emitted('resource.retrieval.returned', { documents }, { ceiling: 'redacted', redactor: mask })).data).toEqual({
@@ -139,7 +139,7 @@ describe('synthesis', () => {
 });
 
 describe('the pipeline', () => {
-  it('goes over answers to a form, free text only', async () => {
+  it('the pipeline goes over answers to a form, free text only', async () => {
     const { emitter, events } = collect({ ceiling: 'redacted', redactor: mask });
     const session = await emitter.session();
     const fields = [{ id: 'a', type: 'string', label: 'A' }, { id: 'b', type: 'select', label: 'B', choices: [{ id: 'hunter2', label: 'x' }] }] as const;
@@ -148,7 +148,7 @@ describe('the pipeline', () => {
     expect((await events())[1]!.data).toEqual({ answer: { values: { a: '[REDACTED:secret]', b: 'hunter2' } } });
   });
 
-  it.each([() => { throw new Error('no'); }, () => 5 as never, () => undefined as never])('removes the text and reports the error, if it fails', async (text) => {
+  it.each([() => { throw new Error('no'); }, () => 5 as never, () => undefined as never])('the pipeline removes the text and reports the error, if it fails', async (text) => {
     const troubles: unknown[] = [];
     const redactor = redactorOf(text);
     const event = await emitted('run.started', { trigger: 'user', prompt: 'x' }, { ceiling: 'redacted', redactor, onTrouble: (trouble) => troubles.push(trouble) });
@@ -162,7 +162,7 @@ describe('the pipeline', () => {
     expect([shown(event), troubles]).toEqual([['metadata', {}], []]);
   });
 
-  it('is not needed for Events without content', async () => {
+  it('the pipeline is not needed for Events without content', async () => {
     expect(shown(await emitted('run.started', { trigger: 'user' }, { ceiling: 'redacted', redactor: mask }))).toEqual(['metadata', { trigger: 'user' }]);
   });
 });

@@ -19,7 +19,7 @@ async function program(path: string, inner: Transport, more: Partial<SpoolTransp
 }
 
 describe('a flush over a spool', () => {
-  it('delivers what lies on the disk as soon as the other side answers, and tells it apart from what was sent', async () => {
+  it('flush delivers the spool as soon as the endpoint answers, and counts spooled and sent Events separately', async () => {
     await using dir = await tempDir();
     const inner = memoryTransport();
     const { emitter, emit } = await program(dir.file('spool'), inner);
@@ -57,7 +57,7 @@ describe('a flush over a spool', () => {
     expect(inner.events).toHaveLength(6);
   });
 
-  it('ends with the first refused connection, long before its deadline', async () => {
+  it('a flush over a spool ends with the first rejected connection, long before its deadline', async () => {
     await using dir = await tempDir();
     let calls = 0;
     const inner: Transport = { send: () => { calls += 1; return Promise.reject(new Error('refused')); } };
@@ -67,7 +67,7 @@ describe('a flush over a spool', () => {
     expect(calls).toBe(2);
   });
 
-  it('does not wait twice for a transport that hangs', async () => {
+  it('a flush over a spool does not wait twice for a transport that hangs', async () => {
     await using dir = await tempDir();
     const inner: Transport = { send: (_batch, { signal }) => new Promise((_resolve, reject) => { signal.addEventListener('abort', () => { setTimeout(() => { reject(new Error('given up')); }, 50); }); }) };
     const { emitter, emit } = await program(dir.file('spool'), inner, { directTimeoutMs: 5 });
@@ -75,7 +75,7 @@ describe('a flush over a spool', () => {
     expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 1, trouble: { code: 'timeout', detail: 'the transport took too long' } });
   });
 
-  it('gives up a delivery out of the spool that hangs, and keeps what it holds', async () => {
+  it('a flush over a spool gives up a delivery out of the spool that hangs, and keeps what it holds', async () => {
     await using dir = await tempDir();
     const down = memoryTransport();
     down.fail(true);
@@ -109,7 +109,7 @@ describe('a flush over a spool', () => {
     await emitter.close();
   });
 
-  it('tells of a wrong path or token, which no program would see otherwise', async () => {
+  it('a flush over a spool reports a wrong path or token, which no program would see otherwise', async () => {
     await using dir = await tempDir();
     for (const [status, code] of [[404, 'refused'], [401, 'unauthorized'], [403, 'forbidden']] as const) {
       const inner = httpTransport({ url: 'http://127.0.0.1:1/wrong', fetch: () => Promise.resolve(new Response('', { status })) });
@@ -119,7 +119,7 @@ describe('a flush over a spool', () => {
     }
   });
 
-  it('tells of an Event out of the spool that is refused for good', async () => {
+  it('a flush over a spool reports an Event out of the spool that is rejected for good', async () => {
     await using dir = await tempDir();
     let down = true;
     const inner: Transport = { send: () => Promise.reject(down ? new Error('down') : new TransportError('not this one', { retryable: false, code: 'invalid-event' })) };
@@ -150,7 +150,7 @@ describe('a flush over a spool', () => {
 });
 
 describe('a transport of one\'s own', () => {
-  it('may say nonsense about what it keeps, hang in its flush, and ignore the signal', async () => {
+  it('flush ends even if a transport returns invalid counts, hangs, and ignores the signal', async () => {
     for (const pending of [() => -1, () => Number.NaN, () => { throw new Error('x'); }]) {
       const { emitter } = collect({ transport: { send: () => Promise.resolve(), pending, flush: () => new Promise(() => undefined) } });
       (await emitter.session()).emit('progress.status');

@@ -5,7 +5,7 @@ import { type Transport, TransportError } from '../src/index.js';
 import { describeFailure } from '../src/transport.js';
 import { collect } from './support.js';
 
-describe('the trouble that a flush tells', () => {
+describe('the error of a flush', () => {
   it.each([
     [new Error('down'), 'failed', 'down'],
     [new TransportError('full', { retryable: true, code: 'spool-full' }), 'spool-full', 'full'],
@@ -15,11 +15,11 @@ describe('the trouble that a flush tells', () => {
     [new Error('a\u001b[31m\nb\u202e'), 'failed', 'a [31m b '],
     [new Error('x'.repeat(1000)), 'failed', 'x'.repeat(300)],
     [new Proxy(new Error('x'), { get: () => { throw new Error('trap'); } }), 'failed', 'the transport failed'],
-  ])('can be printed, whatever the error is (%#)', (error, code, detail) => {
+  ])('the error of a flush can be printed, whatever the error is (%#)', (error, code, detail) => {
     expect(describeFailure(error)).toEqual({ code, detail });
   });
 
-  it('ends its search where causes go in a circle', () => {
+  it('describeFailure ends if causes form a loop', () => {
     const error = new Error('round');
     error.cause = error;
     expect(describeFailure(error)).toEqual({ code: 'failed', detail: 'round' });
@@ -30,7 +30,7 @@ describe('the trouble that a flush tells', () => {
     [403, 'forbidden'],
     [404, 'refused'],
     [503, 'unavailable'],
-  ])('names what is wrong with the address or the token: %d', async (status, code) => {
+  ])('the error of a flush names what is wrong with the address or the token: %d', async (status, code) => {
     let fine = false;
     const transport = httpTransport({ url: 'http://127.0.0.1:1/wrong', token: 'secret-token-of-some-length', fetch: () => Promise.resolve(new Response('', { status: fine ? 202 : status })) });
     const { emitter } = collect({ transport, retryBaseMs: 1, retryMaxMs: 1 });
@@ -43,14 +43,14 @@ describe('the trouble that a flush tells', () => {
     expect(await emitter.flush()).not.toHaveProperty('trouble');
   });
 
-  it('stays for an Event that was lost over it', async () => {
+  it('flush reports the error that has lost an Event', async () => {
     const transport: Transport = { send: () => Promise.reject(new TransportError('not this one', { retryable: false })) };
     const { emitter } = collect({ transport });
     (await emitter.session()).emit('progress.status');
     expect(await emitter.close()).toMatchObject({ done: true, lost: 1, trouble: { code: 'failed', detail: 'not this one' } });
   });
 
-  it('is the time where nothing failed', async () => {
+  it('flush reports a timeout if there was no other error', async () => {
     const transport: Transport = { send: (_batch, { signal }) => new Promise((_resolve, reject) => { signal.addEventListener('abort', () => { reject(new Error('given up')); }); }) };
     const { emitter } = collect({ transport });
     (await emitter.session()).emit('progress.status');

@@ -67,7 +67,7 @@ describe('types', () => {
     expect(never).toBeTypeOf('function');
   });
 
-  it('are what they say', () => {
+  it('the types of the emitter describe its values', () => {
     expectTypeOf<AgentType>().toEqualTypeOf<'agent.presence' | 'agent.idle' | 'agent.health' | 'agent.heartbeat'>();
     expectTypeOf<'control.accepted'>().toExtend<SessionType>();
     expectTypeOf<'x.a.b.c.d'>().toExtend<VendorType>();

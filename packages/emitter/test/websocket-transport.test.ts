@@ -90,7 +90,7 @@ function following(url: string): { readonly client: SocketClient; readonly event
 
 const phases = (events: readonly AepEvent[]): unknown[] => events.map(({ data }) => data?.phase);
 
-describe('over WebSocket', () => {
+describe('webSocketTransport', () => {
   it('Events arrive, confirmed, under the name of the agent and its process [B-070, B-209]', async () => {
     const { url } = await start();
     const { emitter } = emitting(url, { instance: 'host/1', emits: ['progress'] }, { accepts: ['control.pause'], onCommand: () => ({ type: 'accepted' }) });
@@ -159,7 +159,7 @@ describe('over WebSocket', () => {
     expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, left: 1, lost: 0, trouble: { code: 'forbidden' } });
   });
 
-  it('gives up an endpoint that confirms nothing in time', async () => {
+  it('webSocketTransport gives up an endpoint that confirms nothing in time', async () => {
     expect(DEFAULT_CONFIRM_TIMEOUT_MS).toBe(30_000);
     const { url, hub } = await start();
     const ingest = hub.ingest.bind(hub);
@@ -172,7 +172,7 @@ describe('over WebSocket', () => {
     hub.ingest = ingest;
   });
 
-  it('serves one emitter', () => {
+  it('webSocketTransport serves one emitter', () => {
     const transport = webSocketTransport({ url: 'ws://127.0.0.1:1/socket', ...fast });
     const { emitter } = collect({ transport });
     expect(() => collect({ transport })).toThrow(TypeError);
@@ -199,7 +199,7 @@ describe('commands over WebSocket', () => {
     return { emitter, session, decided };
   }
 
-  it('reach the emitter, whose hello says what it takes, are acked in its session, and a retry draws the same bytes [C-061, E-114]', async () => {
+  it('commands over WebSocket reach the emitter, whose hello says what it takes, are acked in its session, and a retry draws the same bytes [C-061, E-114]', async () => {
     const { url } = await start();
     const { session, decided } = await controlled(url);
     const { client, events, wires, until } = following(url);
@@ -220,7 +220,7 @@ describe('commands over WebSocket', () => {
     ]);
   });
 
-  it('are refused where the type is not accepted, or nobody has the session', async () => {
+  it('commands over WebSocket are rejected where the type is not accepted, or nobody has the session', async () => {
     const { url } = await start();
     const { emitter, session } = await controlled(url);
     const { client, until } = following(url);
@@ -243,7 +243,7 @@ describe('commands over WebSocket', () => {
     await expect.poll(() => decided).toEqual(['c1']);
   });
 
-  it('come past a spool', async () => {
+  it('commands reach an emitter that has a spool', async () => {
     await using folder = await tempDir();
     const { url } = await start();
     const transport = await spoolTransport({ path: folder.path, transport: webSocketTransport({ url, ...fast }) });

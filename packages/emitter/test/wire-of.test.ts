@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { collect } from './support.js';
 
 describe('the text of an Event', () => {
-  it('is what wireEvent makes of it, and says what the Event says', async () => {
+  it('the text of an Event equals that of wireEvent, and parses to the same Event', async () => {
     const { emitter, transport } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     await fc.assert(
@@ -21,7 +21,7 @@ describe('the text of an Event', () => {
     );
   });
 
-  it('is counted in bytes of UTF-8', async () => {
+  it('the text of an Event is counted in bytes of UTF-8', async () => {
     for (const text of ['a', 'é', '日', '👍', '\u2028']) {
       const { emitter, transport } = collect({ ceiling: 'full', createId: (() => { let count = 0; return () => `id${String((count += 1))}`; })() });
       const session = await emitter.session();

@@ -52,7 +52,7 @@ export class EndpointHub extends Hub {
       role,
       commands: createRouter({
         probe: ({ id }) => this.socket.probe(id),
-        onRefusal: ({ code, detail, command: { event }, from }) => {
+        onRejection: ({ code, detail, command: { event }, from }) => {
           log.debug({ code, detail, type: event.type, connection: from.id, principal: from.principal.name }, 'a command was rejected');
         },
       }),
@@ -73,7 +73,7 @@ export class EndpointHub extends Hub {
       hub: this,
       access,
       maxEventBytes: values['max-event-bytes'],
-      onRefusal: (refusal) => {
+      onRejection: (refusal) => {
         onRejected(refusal.status);
         log.debug({ refusal }, 'a WebSocket was rejected');
       },

@@ -198,7 +198,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
 
 /** Adds `/events` and `/stream`. Returns the options of the first. */
 function addBindings({ app, hub, access, log }: Pick<EndpointContext, 'app' | 'hub' | 'access' | 'log'>, values: EndpointValues): HttpBindingOptions {
-  const onRefusal = (refusal: object): void => log.debug({ refusal }, 'a request was rejected');
+  const onRejection = (refusal: object): void => log.debug({ refusal }, 'a request was rejected');
   const http: HttpBindingOptions = {
     hub,
     access,
@@ -206,10 +206,10 @@ function addBindings({ app, hub, access, log }: Pick<EndpointContext, 'app' | 'h
     maxEventBytes: values['max-event-bytes'],
     maxBodyBytes: values['max-body-bytes'],
     maxLines: values['max-batch'],
-    onRefusal,
+    onRejection,
   };
   app.route('/', httpBinding(http));
-  app.route('/', sseBinding({ hub, access, heartbeatMs: values['heartbeat-ms'], onRefusal }));
+  app.route('/', sseBinding({ hub, access, heartbeatMs: values['heartbeat-ms'], onRejection }));
   return http;
 }
 

@@ -41,7 +41,7 @@ export class RouteError<Code extends string = string> extends Error {
     return isStatusError(value, 'RouteError');
   }
 
-  /** Returns the information for `onRefusal`. `cause` is what was thrown. */
+  /** Returns the information for `onRejection`. `cause` is what was thrown. */
   describe(cause: unknown): RejectedRequest<Code> {
     const { status, code: error, members } = this;
     return { status, error, ...(typeof members.code === 'string' ? { code: members.code } : {}), ...(status >= 500 ? { cause } : {}) };

@@ -20,6 +20,8 @@ export const ULID_ALPHABET = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 
 /** Returns the length of a well-formed string in UTF-8, in bytes. */
 export function utf8Length(text: string): number {
+  // Most strings are ASCII, and a pattern finds that out faster than the loop.
+  if (!/[\u0080-\uffff]/.test(text)) return text.length;
   let bytes = text.length;
   for (let index = 0; index < text.length; index += 1) {
     const unit = text.charCodeAt(index);
