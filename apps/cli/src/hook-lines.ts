@@ -19,6 +19,7 @@ export async function passLines(pass: (body: Buffer, onHeld: () => void) => Prom
   process.stdout.on('error', () => undefined);
   lines.on('error', () => lines.close());
   lines.on('line', (line) => {
+    if (line.trim() === '') return;
     waiting += line.length;
     if (waiting > MAX_WAITING_CHARS) process.stdin.pause();
     passed = passed.then(async () => {

@@ -196,6 +196,12 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await page.getByText('Same input, same error, 3 times').waitFor();
     });
 
+    it('says on the page of a session what its agent cannot report', async () => {
+      const { page } = await test.open(`/s/${await test.keyOf('c3')}`);
+      await page.getByRole('button', { name: 'What is missing?' }).click();
+      await page.getByRole('dialog', { name: 'Limits with Gemini CLI' }).getByText('Answer permission prompts in the terminal').waitFor();
+    });
+
     it('keeps the name that a person gives to a session', async () => {
       const { page } = await test.open(`/s/${await test.keyOf('b2')}`);
       await page.getByRole('button', { name: 'Rename' }).click();

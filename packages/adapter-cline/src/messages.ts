@@ -38,7 +38,7 @@ export function readResults(calls: SessionCalls, message: unknown): void {
     const output = part.output ?? part.content;
     const error = (part.isError ?? part.is_error) === true ? (textOf(output, 'error') ?? messageText(output) ?? '') : failureIn(output);
     if (id === undefined) continue;
-    if (error === undefined) calls.endCall(id, 'completed', output);
+    if (error === undefined) calls.endCall(id, 'completed', messageText(objects(output).map(({ result }) => ({ text: result }))) ?? output);
     else if (error === 'Command failed: Command was aborted') calls.endCall(id, 'unfinished');
     else calls.endCall(id, error.includes('tool call was rejected by the user') ? 'denied' : 'failed', error);
   }

@@ -70,7 +70,7 @@ function endRun(calls: SessionCalls, context: unknown, isHelper: boolean): void 
   }
   const result = own(context, 'result');
   const status = textOf(result, 'status');
-  if (status === 'completed') calls.answered(textOf(result, 'outputText'));
+  if (status === 'completed') calls.answered(textOf(result, 'outputText')?.replace(/^Submission recorded \(\w+\): /, ''));
   else if (status === 'failed') calls.failed(textOf(own(context, 'snapshot'), 'lastError'));
   else calls.unfinished();
   calls.endTurn();

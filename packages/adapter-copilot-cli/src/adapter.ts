@@ -39,7 +39,7 @@ function toolEnd(call: HookCall): HookEvent {
 function notification(call: HookCall): HookEvent {
   const subject = call.token('notification_type');
   const message = call.text('message');
-  if (subject === 'permission_prompt') return { type: 'attention.requested', data: { kind: 'permission', prompt: message } };
+  if (subject === 'permission_prompt') return { type: 'attention.requested', data: { kind: 'permission', prompt: message?.replace(/^Run command: /, '') } };
   if (subject === 'elicitation_dialog') return { type: 'attention.requested', data: { kind: 'input', prompt: message } };
   return { type: 'progress.status', subject, data: { message } };
 }

@@ -7,7 +7,7 @@ import { endAnswer, endTool, noteError, textIn } from './messages.js';
 /** Maximum number of sessions, prompts, requests and answers that the plugin remembers, each. */
 const MAX_ITEMS = 1000;
 /** Events that repeat what others say. */
-const IGNORED = /^(?:message\.|todo\.|session\.(?:updated|status|diff)$)/;
+const IGNORED = /^(?:message\.|todo\.|session\.(?:created|updated|status|diff)$)/;
 
 /** Object that OpenCode passes to a plugin. */
 export interface PluginInput {
@@ -88,10 +88,9 @@ class Project {
     const type = textOf(event, 'type') ?? '';
     const data = own(event, 'properties');
     const item = own(data, 'part') ?? own(data, 'info');
-    if (type === 'session.created') {
-      this.#addHelper(textOf(item, 'id'), textOf(item, 'parentID'));
-      return;
-    }
+    if (type === 'session.created') this.#addHelper(textOf(item, 'id'), textOf(item, 'parentID'));
+    // Older versions do not call `dispose`.
+    if (type === 'server.instance.disposed') this.end();
     const name = textOf(data, 'sessionID') ?? textOf(item, 'sessionID');
     const session = this.#session(name);
     if (session === undefined) return;
@@ -142,6 +141,7 @@ class Project {
       calls.at(this.#host.now()).endTurn();
       calls.report('SessionEnd');
     }
+    this.#sessions.clear();
   }
 
   /** Returns a session that has had a prompt, ready to report what happens now. */

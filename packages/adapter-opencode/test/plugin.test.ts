@@ -59,3 +59,8 @@ it('the plugin reports an unknown event once, without its content', async () => 
   expect(names.slice(2)).toEqual(['session.dreamed']);
   expect(text).not.toContain('secret');
 });
+
+it('a session of an older version ends with its instance, once', async () => {
+  const { names } = await play([prompt('a'), event('server.instance.disposed'), event('server.instance.disposed')]);
+  expect(names.slice(2)).toEqual(['Interrupt', 'SessionEnd']);
+});

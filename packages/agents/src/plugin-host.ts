@@ -12,6 +12,8 @@ const IDLE_MS = 60_000;
 /** Maximum size of the calls that wait in the agent's memory, in characters. Further calls are dropped. */
 const MAX_WAITING_CHARS = 33_554_432;
 const MAX_FLUSH_MS = 1000;
+/** Bun collects smaller writes until the next tick, and loses them if the agent exits before. */
+const BUN_BUFFER_BYTES = 16_384;
 
 /**
  * Creates the host of a plugin. It writes calls to a hook command that runs beside the agent, and that ends after it has passed them all on.
@@ -34,6 +36,8 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     clearTimeout(idle);
     idle = setTimeout(() => input?.end(), IDLE_MS).unref();
   });
+
+  if ('bun' in process.versions) process.once('exit', () => input?.writable === true && input.write(' '.repeat(BUN_BUFFER_BYTES)));
 
   return {
     now: Date.now,
