@@ -6,19 +6,19 @@ import { describe, expect, it } from 'vitest';
 import { encodeEvent, halve, renderBatch, splitBatches } from '../src/http-emitter.js';
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-const linesOf = (...sizes: readonly number[]): string[] => sizes.map((size) => 'a'.repeat(size));
-const shape = (lines: readonly string[], maxEvents: number, maxBytes: number): [number, number[]][] =>
+const linesOf = (...sizes: readonly number[]): Uint8Array[] => sizes.map((size) => new Uint8Array(size).fill(0x61));
+const shape = (lines: readonly Uint8Array[], maxEvents: number, maxBytes: number): [number, number[]][] =>
   splitBatches(lines, maxEvents, maxBytes).map(({ offset, lines: own }) => [offset, own.map(({ length }) => length)]);
 
 describe('encodeEvent', () => {
   it('encodeEvent keeps the text of a WireEvent', () => {
     const wire = { ...buildWire(), json: '{"as":"received", "n": 1.0}' };
-    expect(encodeEvent(wire)).toBe('{"as":"received", "n": 1.0}');
+    expect(text(encodeEvent(wire))).toBe('{"as":"received", "n": 1.0}');
   });
 
   it('encodeEvent serialises an Event, and rejects an invalid one', () => {
     const event = buildEvent({ json: 'x', event: 'y' });
-    expect(JSON.parse(encodeEvent(event))).toEqual(event);
+    expect(JSON.parse(text(encodeEvent(event)))).toEqual(event);
     expect(() => encodeEvent(buildEvent({ id: undefined }))).toThrow(EnvelopeError);
   });
 });
