@@ -7,9 +7,9 @@ const MAX_WAITING_CHARS = 67_108_864;
  * Passes on the hook calls of a plugin, one from each line of standard input, in order. It reads ahead, so that the agent can exit while the
  * collector is slow.
  *
- * @param pass never rejects. It calls `onHeld` if the collector has the call, and the answer to its question comes later
+ * @param pass never rejects. It calls `onPending` if the collector has the call, and the answer to its question comes later
  */
-export async function passLines(pass: (body: Buffer, onHeld: () => void) => Promise<void>): Promise<void> {
+export async function passLines(pass: (body: Buffer, onPending: () => void) => Promise<void>): Promise<void> {
   // Other hook calls start faster without it.
   const { createInterface } = await import('node:readline');
   const lines = createInterface({ input: process.stdin });

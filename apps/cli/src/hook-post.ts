@@ -13,7 +13,7 @@ export interface HookRequest {
   /** How long a permission prompt may wait for its answer, in milliseconds. Default 0: not at all. */
   readonly holdMs?: number;
   /** Called when the prompt starts to wait. Default: from then on, this process ends with its parent. */
-  readonly onHeld?: (() => void) | undefined;
+  readonly onPending?: (() => void) | undefined;
 }
 
 /** The answer of an endpoint. */
@@ -78,8 +78,8 @@ export async function postHook(target: HookTarget, request: HookRequest, timeout
       clearTimeout(timer);
       timer = stopAfter(holdMs + HOLD_SLACK_MS);
       // When the user has answered in the terminal, the agent may end only the shell around this process. The collector has the call.
-      if (request.onHeld === undefined) parentCheck = exitWithParent();
-      else request.onHeld();
+      if (request.onPending === undefined) parentCheck = exitWithParent();
+      else request.onPending();
     }
     const { status } = answer;
     return { status, said: await answers.body(held ? MAX_HELD_ANSWER_BYTES : isTaken(answer) ? 0 : MAX_ERROR_BYTES) };

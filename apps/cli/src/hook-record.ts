@@ -62,7 +62,7 @@ async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapt
   try {
     for (const holdMs of waits ? [call.holdMs, 0] : [0]) {
       const sent = holdMs === 0 ? record : adapter.read(payload, { key, held: true, expiresAt: Date.now() + holdMs });
-      const answer = await postHook(target, { type: 'application/x-ndjson', key, body: Buffer.from(`${JSON.stringify(sent)}\n`), holdMs, onHeld: call.onHeld }, target.timeoutMs);
+      const answer = await postHook(target, { type: 'application/x-ndjson', key, body: Buffer.from(`${JSON.stringify(sent)}\n`), holdMs, onPending: call.onPending }, target.timeoutMs);
       if (isTaken(answer)) {
         if (answer.said !== '') await printReply(call, answer.said);
         return true;

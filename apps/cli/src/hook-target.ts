@@ -57,7 +57,7 @@ export interface HookCall {
   /** How long a question of the agent waits for an answer in aepkit, in milliseconds. 0: not at all. */
   readonly holdMs: number;
   /** Called when the question starts to wait. */
-  readonly onHeld: (() => void) | undefined;
+  readonly onPending: (() => void) | undefined;
   /** Reports a problem on standard error, if `AEP_HOOK_DEBUG=1`. */
   readonly report: (problem: unknown) => Promise<void>;
 }

@@ -27,12 +27,12 @@ const TOO_LARGE = 413;
  * Plugins run `aep hook AGENT --lines`, which takes a call from each line until the input ends.
  */
 export async function runHook([agent = '', ...options]: readonly string[]): Promise<void> {
-  if (options[0] === '--lines') await passLines((line, onHeld) => takeCall(agent, PLUGIN_OPTIONS, line, onHeld));
+  if (options[0] === '--lines') await passLines((line, onPending) => takeCall(agent, PLUGIN_OPTIONS, line, onPending));
   else await takeCall(agent, options);
 }
 
 /** @param line the call. Default: all of standard input */
-async function takeCall(agent: string, options: readonly string[], line?: Buffer, onHeld?: () => void): Promise<void> {
+async function takeCall(agent: string, options: readonly string[], line?: Buffer, onPending?: () => void): Promise<void> {
   const report = async (problem: unknown): Promise<void> => {
     if (process.env.AEP_HOOK_DEBUG !== '1') return;
     const { escapeText } = await import('./terminal.js');
@@ -51,7 +51,7 @@ async function takeCall(agent: string, options: readonly string[], line?: Buffer
     try {
       // The launcher has sent this call already, and the collector may have taken it. By the key it stores the call once.
       const sent = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
-      const call = { agent, target, body, payload, key: sent ?? createCallKey(), holdMs, onHeld, report };
+      const call = { agent, target, body, payload, key: sent ?? createCallKey(), holdMs, onPending, report };
       await (sent === undefined ? pass(call) : (await import('./hook-record.js')).passRecord(call, false));
     } finally {
       clearTimeout(giveUp);
@@ -84,7 +84,7 @@ async function pass(call: HookCall): Promise<void> {
   // Only the user's own collector gets a payload as it came. It reduces the payload to its capture level.
   if (target.own && !target.readHere) {
     try {
-      const answer = await postHook(target, { type: 'application/json', key, body, holdMs, onHeld: call.onHeld }, target.timeoutMs);
+      const answer = await postHook(target, { type: 'application/json', key, body, holdMs, onPending: call.onPending }, target.timeoutMs);
       if (isTaken(answer)) {
         if (answer.said !== '') await (await import('./hook-record.js')).printReply(call, answer.said);
         return;

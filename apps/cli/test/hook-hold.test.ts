@@ -227,15 +227,15 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
 
 describe('a collector that stops', { timeout: 60_000 }, () => {
   it.each(['SIGTERM', 'SIGKILL'] as const)('with %s ends a waiting hook without output, and has stored the call once', async (signal) => {
-    await using it = await bench();
-    const held = it.hook('claude-code', asks('s'));
-    const request = await requestOf(it.desk, 's');
-    await it.desk[Symbol.asyncDispose]();
-    await it.collector.process.stop(signal);
+    await using fixture = await bench();
+    const held = fixture.hook('claude-code', asks('s'));
+    const request = await requestOf(fixture.desk, 's');
+    await fixture.desk[Symbol.asyncDispose]();
+    await fixture.collector.process.stop(signal);
     expect(await held.exit).toMatchObject({ code: 0, stdout: '', stderr: '' });
     if (signal === 'SIGTERM') return;
-    const again = await startCollector(it.aep, ['--data', it.home.file('data')]);
-    const tail = await it.aep.run(['tail', '--json', '--no-follow', '--url', again.url]);
+    const again = await startCollector(fixture.aep, ['--data', fixture.home.file('data')]);
+    const tail = await fixture.aep.run(['tail', '--json', '--no-follow', '--url', again.url]);
     expect(tail.stdout.split('\n').filter((line) => line.includes('attention.requested'))).toEqual([expect.stringContaining(request.id)]);
     await again.process.stop();
   });

@@ -16,7 +16,7 @@ import type { ApiPlugin } from './api/api.js';
 import { transcriptRoutes } from './api/transcript-routes.js';
 import { type ApprovalResult, createApprovals, type PendingApproval } from './hooks/approvals.js';
 import { type CommandSettings, writeCommandSettings } from './hooks/command-settings.js';
-import { createIntake } from './hooks/intake.js';
+import { createHookIngest } from './hooks/ingest.js';
 import { createHookKeys } from './hooks/keys.js';
 import { createLargeCalls, type LargeCall, type ReadCall } from './hooks/large-calls.js';
 import { PROOF_HEADER } from './hooks/proof.js';
@@ -69,17 +69,17 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         for (const definition of definitions) adapters.set(definition.agent, definition.create(options));
         await informCommands(changed);
       });
-      const intake = createIntake({ adapters, history, hub });
+      const hookIngest = createHookIngest({ adapters, history, hub });
       const onLost = (count: number, reason: string): void => {
         countLostCalls(hookFolder(values.data), count, reason);
       };
-      const spools = createSpools({ intake, log, onLost });
+      const spools = createSpools({ hookIngest, log, onLost });
       const createAdapter = (agent: string): HookAdapter | undefined => definitions.find((definition) => definition.agent === agent)?.create({ ...options, namedRuns: true });
-      const transcripts = { createAdapter, intake, history, ahead: () => spools.ahead() };
+      const transcripts = { createAdapter, hookIngest, history, ahead: () => spools.ahead() };
       const imports = createImports(values.data, transcripts, log);
       const liveTokens = followTurns(createLiveTokens(transcripts, log), transcripts, log);
       transcriptRoutes(imports, settings)(endpoint);
-      const approvals = createApprovals({ hub, intake, times, instance: id, log });
+      const approvals = createApprovals({ hub, hookIngest, times, instance: id, log });
       const largeCalls = createLargeCalls();
       const keys = createHookKeys({ tokens: () => endpoint.access.tokenHashes(), publicUrls: values['public-url'] });
 
@@ -101,7 +101,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         const takeBody = async (body: HookBody): Promise<Taken | Response> => {
           const isRead = 'records' in body;
           if (isRead && !(waitMs > 0 && body.records.length === 1)) {
-            const { events, known, rejected } = await intake.takeAll(body.records, { principal, via: 'adapter' });
+            const { events, known, rejected } = await hookIngest.takeAll(body.records, { principal, via: 'adapter' });
             return json({ accepted: events.length, known, refused: rejected.map(({ index, error }) => ({ line: index + 1, error: error.code, detail: error.message })) }, 202);
           }
           await spools.ahead();
@@ -110,8 +110,8 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
           // Such a record says already that its request can be answered here.
           if (isRead && deadline === undefined) throw new RouteError(412, 'not-held', `this call cannot wait here; send it without ${HOLD_HEADER}`);
           const options = { key: c.req.header('idempotency-key'), ceiling: ceilingOf(c), held: deadline !== undefined, expiresAt: deadline };
-          const { record, transcript } = isRead ? { record: intake.parse(body.records[0]), transcript: undefined } : await readCall(body, options);
-          const result = deadline === undefined ? { events: await intake.take(record, { principal, via: 'adapter' }) } : await approvals.take(record, deadline, principal);
+          const { record, transcript } = isRead ? { record: hookIngest.parse(body.records[0]), transcript: undefined } : await readCall(body, options);
+          const result = deadline === undefined ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) } : await approvals.take(record, deadline, principal);
           if (!isRead) liveTokens.hookCalled(record, transcript, result.events);
           return result;
         };

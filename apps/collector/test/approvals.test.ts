@@ -11,7 +11,7 @@ import { buildWire, type ManualClock, manualClock, tempDir, turn } from '@aepkit
 import { describe, expect, it } from 'vitest';
 
 import { type Approvals, type ApprovalsParts, createApprovals, type PendingApproval } from '../src/hooks/approvals.js';
-import { createIntake } from '../src/hooks/intake.js';
+import { createHookIngest } from '../src/hooks/ingest.js';
 
 const ANYBODY: Principal = { name: 'anybody', scopes: new Set(['emit']), authenticated: false };
 const OWNER: Principal = { name: 'owner', scopes: new Set(['emit', 'observe', 'control']), authenticated: true };
@@ -44,15 +44,15 @@ interface Bench {
 
 let lastCommit: Promise<unknown> = Promise.resolve();
 
-async function bench(use: (it: Bench) => Promise<void>, parts: Partial<ApprovalsParts> & { ceiling?: Capture } = {}): Promise<void> {
+async function bench(use: (fixture: Bench) => Promise<void>, parts: Partial<ApprovalsParts> & { ceiling?: Capture } = {}): Promise<void> {
   await using dir = await tempDir();
   const history = await openHistory({ path: dir.file('history.sqlite'), buffer: 1_000 });
   const { ceiling, ...more } = parts;
   const clock = manualClock();
   const log: EventLog = {
     append: async (batch) => {
-      await it.gate;
-      if (it.failing) throw new Error('disk full');
+      await fixture.gate;
+      if (fixture.failing) throw new Error('disk full');
       return await (lastCommit = history.append(batch));
     },
     onCommit: (listener) => history.onCommit(listener),
@@ -63,10 +63,10 @@ async function bench(use: (it: Bench) => Promise<void>, parts: Partial<Approvals
   const hub = new Hub({ log, id: 'c', commands: createRouter() });
   const definitions = [claudeCode, codex];
   const adapters = new Map(definitions.map((definition) => [definition.agent, definition.create({ host: 'box', now: clock.now, ...(ceiling === undefined ? {} : { ceiling }) })]));
-  const intake = createIntake({ adapters, history, hub });
+  const hookIngest = createHookIngest({ adapters, history, hub });
   const approvals = createApprovals({
     hub,
-    intake,
+    hookIngest,
     times: new Map([['claude-code', 60_000], ['codex', 60_000]]),
     instance: 'c1',
     log: SILENT_LOG,
@@ -82,7 +82,7 @@ async function bench(use: (it: Bench) => Promise<void>, parts: Partial<Approvals
         events.push(event.event);
         texts.push(event.json);
         sender.observe(event.event);
-        it.onEvent(event.event);
+        fixture.onEvent(event.event);
       }
       return true;
     },
@@ -93,7 +93,7 @@ async function bench(use: (it: Bench) => Promise<void>, parts: Partial<Approvals
   const sender = createSender({ source: 'aep://desk/agent/desk', agent: 'desk', ackWindowMs: Infinity });
   const desk: PeerConnection = { id: 'desk', principal: OWNER, role: 'both', agent: 'desk', send: () => true };
   hub.connect({ sink, principal: OWNER, peer: desk }).subscribe({ id: 'all' });
-  const it: Bench = {
+  const fixture: Bench = {
     clock,
     hub,
     approvals,
@@ -107,7 +107,7 @@ async function bench(use: (it: Bench) => Promise<void>, parts: Partial<Approvals
       const deadline = approvals.deadline(agent, waitMs);
       const record = adapters.get(agent)?.read(payload, { key, held: deadline !== undefined, expiresAt: deadline });
       if (record === undefined) throw new Error(`no adapter of ${agent}`);
-      const { events: made, pending } = deadline === undefined ? { events: await intake.take(record, { principal: ANYBODY, via: 'adapter' }), pending: undefined } : await approvals.take(record, deadline, ANYBODY);
+      const { events: made, pending } = deadline === undefined ? { events: await hookIngest.take(record, { principal: ANYBODY, via: 'adapter' }), pending: undefined } : await approvals.take(record, deadline, ANYBODY);
       let found: unknown;
       void pending?.result.then((value) => (found = value));
       return {
@@ -120,7 +120,7 @@ async function bench(use: (it: Bench) => Promise<void>, parts: Partial<Approvals
         },
       };
     },
-    take: (payload) => intake.take(claudeCode.create({ host: 'box', now: clock.now }).read(payload, { key: callKey() }), { principal: ANYBODY, via: 'adapter' }),
+    take: (payload) => hookIngest.take(claudeCode.create({ host: 'box', now: clock.now }).read(payload, { key: callKey() }), { principal: ANYBODY, via: 'adapter' }),
     async send(wire) {
       try {
         await hub.ingest([wire], { principal: OWNER, via: 'connection', connection: desk });
@@ -131,13 +131,13 @@ async function bench(use: (it: Bench) => Promise<void>, parts: Partial<Approvals
     },
     async answer(request, answer) {
       const { wire, outcome, id } = sender.respond(request, answer);
-      const sent = await it.send(wire);
+      const sent = await fixture.send(wire);
       if (sent !== 'sent') sender.refused({ cause: id, code: sent });
       return await outcome;
     },
   };
   try {
-    await use(it);
+    await use(fixture);
   } finally {
     approvals.close();
     await hub.close();
@@ -177,14 +177,14 @@ describe('a permission prompt that waits', () => {
     ['claude-code', { text: ' Allow ' }, 'allow', undefined],
     ['claude-code', { text: 'go on then' }, 'deny', 'go on then'],
   ])('a prompt of %s that is answered with %j gets the decision %s [C-016, C-017, C-051, C-058, C-060]', async (agent, given, behavior, message) => {
-    await bench(async (it) => {
-      const { request, answer } = await it.hold(asks({ turn_id: 'p' }), { agent });
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold(asks({ turn_id: 'p' }), { agent });
       expect(request?.data?.respond_via).toEqual(['control']);
-      const outcome = await it.answer(request!, given);
+      const outcome = await fixture.answer(request!, given);
       expect(outcome).toMatchObject({ type: 'accepted' });
       expect(await answer()).toEqual({ held: 'answered', decision: { behavior, ...(message === undefined ? {} : { message }) } });
-      const [, command, ack, answered, resolved] = it.events;
-      expect(types(it.events)).toEqual(['attention.requested', 'control.attention.respond', 'control.accepted', 'attention.answered', 'attention.resolved']);
+      const [, command, ack, answered, resolved] = fixture.events;
+      expect(types(fixture.events)).toEqual(['attention.requested', 'control.attention.respond', 'control.accepted', 'attention.answered', 'attention.resolved']);
       expect([ack?.cause, answered?.cause, resolved?.cause]).toEqual([command?.id, command?.id, answered?.id]);
       expect([ack?.seq, answered?.seq, resolved?.seq]).toEqual([1, 2, 3]);
       expect([answered?.subject, resolved?.subject]).toEqual([request!.id, request!.id]);
@@ -193,23 +193,23 @@ describe('a permission prompt that waits', () => {
   });
 
   it('can be answered as soon as a subscriber has seen its request', async () => {
-    await bench(async (it) => {
-      it.onEvent = (event) => {
-        if (event.type === 'attention.requested') setImmediate(() => void it.send(it.sender.respond(event, { option: 'allow' }).wire));
+    await bench(async (fixture) => {
+      fixture.onEvent = (event) => {
+        if (event.type === 'attention.requested') setImmediate(() => void fixture.send(fixture.sender.respond(event, { option: 'allow' }).wire));
       };
-      const { answer } = await it.hold();
+      const { answer } = await fixture.hold();
       expect(await answer()).toMatchObject({ held: 'answered' });
     });
   });
 
   it.each(['none', 'metadata', 'redacted', 'full'] as const)('is answered at ceiling %s, with nothing above it [C-015]', async (ceiling) => {
     await bench(
-      async (it) => {
-        const { request, answer } = await it.hold(asks({ tool_input: { command: 'echo AKIAIOSFODNN7EXAMPLE hunter-two' } }));
-        expect(await it.answer(request!, { option: 'perhaps' })).toMatchObject({ type: 'rejected' });
-        expect(await it.answer(request!, { option: 'deny', text: 'AKIAIOSFODNN7EXAMPLE is no hunter-two' })).toMatchObject({ type: 'accepted' });
+      async (fixture) => {
+        const { request, answer } = await fixture.hold(asks({ tool_input: { command: 'echo AKIAIOSFODNN7EXAMPLE hunter-two' } }));
+        expect(await fixture.answer(request!, { option: 'perhaps' })).toMatchObject({ type: 'rejected' });
+        expect(await fixture.answer(request!, { option: 'deny', text: 'AKIAIOSFODNN7EXAMPLE is no hunter-two' })).toMatchObject({ type: 'accepted' });
         expect(await answer()).toMatchObject({ held: 'answered', decision: { behavior: 'deny', message: 'AKIAIOSFODNN7EXAMPLE is no hunter-two' } });
-        const made = it.events.filter(({ agent }) => agent === 'claude-code');
+        const made = fixture.events.filter(({ agent }) => agent === 'claude-code');
         expect(made).toHaveLength(5);
         expect(made.flatMap((event) => [...validatePayload(event), ...checkEmission(event)]).filter(({ severity }) => severity === 'error')).toEqual([]);
         const text = JSON.stringify(made);
@@ -217,36 +217,36 @@ describe('a permission prompt that waits', () => {
         expect(text.includes('hunter-two')).toBe(ceiling === 'full' || ceiling === 'redacted');
         expect(text.includes('"reason":"invalid"')).toBe(ceiling !== 'none');
         const validator = new StreamValidator();
-        expect([...it.events.flatMap((event) => validator.push(event))].filter(({ severity }) => severity === 'error')).toEqual([]);
+        expect([...fixture.events.flatMap((event) => validator.push(event))].filter(({ severity }) => severity === 'error')).toEqual([]);
       },
       { ceiling },
     );
   });
 
   it('accepts choices for a list of questions', async () => {
-    await bench(async (it) => {
+    await bench(async (fixture) => {
       const question = (multiSelect: boolean) => ({ question: 'Which?', header: 'H', multiSelect, options: [{ label: 'a' }, { label: 'b' }] });
-      const { request, answer } = await it.hold(asks({ tool_name: 'AskUserQuestion', tool_input: { questions: [question(false), question(true)] } }));
-      expect(await it.answer(request!, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
+      const { request, answer } = await fixture.hold(asks({ tool_name: 'AskUserQuestion', tool_input: { questions: [question(false), question(true)] } }));
+      expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
       const values = { 1: '2', 2: ['1', '2'] };
-      expect(await it.answer(request!, { values } as never)).toMatchObject({ type: 'accepted' });
+      expect(await fixture.answer(request!, { values } as never)).toMatchObject({ type: 'accepted' });
       expect(await answer()).toEqual({ held: 'answered', decision: { behavior: 'allow', values } });
-      expect(it.events.find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { values }, via: 'control' });
+      expect(fixture.events.find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { values }, via: 'control' });
     });
   });
 
   it('a repeated answer gets the same ack, also after the end of the session [C-019, C-020, C-065]', async () => {
-    await bench(async (it) => {
-      const { request } = await it.hold();
-      const { wire, outcome } = it.sender.respond(request!, { option: 'allow' });
-      await it.send(wire);
+    await bench(async (fixture) => {
+      const { request } = await fixture.hold();
+      const { wire, outcome } = fixture.sender.respond(request!, { option: 'allow' });
+      await fixture.send(wire);
       await outcome;
-      await it.take({ session_id: 's', hook_event_name: 'SessionEnd' });
-      expect(await it.send(wire)).toBe('sent');
+      await fixture.take({ session_id: 's', hook_event_name: 'SessionEnd' });
+      expect(await fixture.send(wire)).toBe('sent');
       await settle();
-      const acks = it.texts.filter((text) => text.includes('"control.accepted"'));
+      const acks = fixture.texts.filter((text) => text.includes('"control.accepted"'));
       expect([acks.length, new Set(acks).size]).toEqual([2, 1]);
-      expect(types(it.events).filter((type) => type === 'attention.answered')).toHaveLength(1);
+      expect(types(fixture.events).filter((type) => type === 'attention.answered')).toHaveLength(1);
     });
   });
 
@@ -255,35 +255,35 @@ describe('a permission prompt that waits', () => {
     ['a form', { values: {} }],
     ['nothing', { note: 'x' }],
   ])('is not answered by %s, and waits on [C-018]', async (_, given) => {
-    await bench(async (it) => {
-      const { request, answer } = await it.hold();
-      expect(await it.answer(request!, given as never)).toMatchObject({ type: 'rejected', reason: 'invalid' });
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold();
+      expect(await fixture.answer(request!, given as never)).toMatchObject({ type: 'rejected', reason: 'invalid' });
       expect(await answer()).toBeUndefined();
-      expect(await it.answer(request!, { option: 'allow' })).toMatchObject({ type: 'accepted' });
+      expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'accepted' });
     });
   });
 
   it('an answer to an unknown request, a closed one, or one of another session is rejected', async () => {
-    await bench(async (it) => {
-      const { request } = await it.hold();
-      const other = await it.hold(asks({ session_id: 't' }));
-      expect(await it.answer({ ...request!, id: 'else' }, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
-      expect(await it.answer({ ...other.request!, id: request!.id }, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
-      await it.answer(request!, { option: 'allow' });
-      expect(await it.answer(request!, { option: 'deny' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
+    await bench(async (fixture) => {
+      const { request } = await fixture.hold();
+      const other = await fixture.hold(asks({ session_id: 't' }));
+      expect(await fixture.answer({ ...request!, id: 'else' }, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
+      expect(await fixture.answer({ ...other.request!, id: request!.id }, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
+      await fixture.answer(request!, { option: 'allow' });
+      expect(await fixture.answer(request!, { option: 'deny' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
     });
   });
 
   it('an answer is rejected while another connection claims the session', async () => {
-    await bench(async (it) => {
-      const { request, answer } = await it.hold();
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold();
       const impostor: PeerConnection = { id: 'x', principal: OWNER, role: 'emitter', capabilities: { control: { accepts: ['control.attention.respond'] } }, send: () => true };
-      const connection = it.hub.connect({ sink: { write: () => true, drained: () => Promise.resolve(), exhausted: () => undefined, close: () => undefined }, principal: OWNER, peer: impostor });
-      await it.hub.ingest([buildWire({ session: 's' })], { principal: OWNER, via: 'connection', connection: impostor });
-      expect(await it.answer(request!, { option: 'allow' })).toEqual({ type: 'refused', code: 'ambiguous' });
+      const connection = fixture.hub.connect({ sink: { write: () => true, drained: () => Promise.resolve(), exhausted: () => undefined, close: () => undefined }, principal: OWNER, peer: impostor });
+      await fixture.hub.ingest([buildWire({ session: 's' })], { principal: OWNER, via: 'connection', connection: impostor });
+      expect(await fixture.answer(request!, { option: 'allow' })).toEqual({ type: 'refused', code: 'ambiguous' });
       expect(await answer()).toBeUndefined();
       connection.close();
-      expect(await it.answer(request!, { option: 'allow' })).toMatchObject({ type: 'accepted' });
+      expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'accepted' });
     });
   });
 });
@@ -296,19 +296,19 @@ describe('a session that is resumed', () => {
     ['and has asked before', true],
     ['and never did', false],
   ])('a call with the id of an ended one asks again, and gets an answer: %s', async (_, before) => {
-    await bench(async (it) => {
-      await it.take(begins('startup'));
+    await bench(async (fixture) => {
+      await fixture.take(begins('startup'));
       if (before) {
-        const { request, answer } = await it.hold();
-        expect(await it.answer(request!, { option: 'deny' })).toMatchObject({ type: 'accepted' });
+        const { request, answer } = await fixture.hold();
+        expect(await fixture.answer(request!, { option: 'deny' })).toMatchObject({ type: 'accepted' });
         expect(await answer()).toMatchObject({ held: 'answered' });
       }
-      await it.take(ends);
-      await it.take(begins('resume'));
-      const { request, answer } = await it.hold();
-      expect(await it.answer(request!, { option: 'allow' })).toMatchObject({ type: 'accepted' });
+      await fixture.take(ends);
+      await fixture.take(begins('resume'));
+      const { request, answer } = await fixture.hold();
+      expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'accepted' });
       expect(await answer()).toMatchObject({ held: 'answered', decision: { behavior: 'allow' } });
-      expect(types(it.events).filter((type) => type === 'session.started' || type === 'session.ended')).toEqual(['session.started', 'session.ended', 'session.started']);
+      expect(types(fixture.events).filter((type) => type === 'session.started' || type === 'session.ended')).toEqual(['session.started', 'session.ended', 'session.started']);
     });
   });
 });
@@ -318,73 +318,73 @@ describe('the wait of a permission prompt', () => {
     [60_000, 90_000],
     [5_000, 5_000],
   ])('is the shorter one of both sides: the request times out after %i ms', async (ms, waitMs) => {
-    await bench(async (it) => {
-      const { request, answer } = await it.hold(asks({ turn_id: 'x' }), { agent: 'codex', waitMs });
-      expect(Date.parse(request?.data?.expires_at as string) - it.clock.now()).toBe(ms);
-      await it.clock.advance(ms - 1);
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold(asks({ turn_id: 'x' }), { agent: 'codex', waitMs });
+      expect(Date.parse(request?.data?.expires_at as string) - fixture.clock.now()).toBe(ms);
+      await fixture.clock.advance(ms - 1);
       expect(await answer()).toBeUndefined();
-      await it.clock.advance(1);
+      await fixture.clock.advance(1);
       expect(await answer()).toEqual({ held: 'expired' });
-      const [timeout, again] = it.events.slice(-2);
+      const [timeout, again] = fixture.events.slice(-2);
       expect(timeout).toMatchObject({ type: 'attention.timeout', subject: request!.id, cause: request!.id });
       // The agent asks in its terminal now.
       expect(again).toMatchObject({ type: 'attention.requested', subject: 'Bash', severity: 'notice', data: { prompt: request?.data?.prompt, respond_via: ['oob'] } });
       expect(again?.data).not.toHaveProperty('expires_at');
-      expect(await it.answer(request!, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
-      expect(it.clock.pending()).toBe(0);
+      expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
+      expect(fixture.clock.pending()).toBe(0);
     });
   });
 
   it('a prompt ends when the agent continues, and its request is closed once', async () => {
-    await bench(async (it) => {
-      await it.take({ session_id: 's', prompt_id: 'p', hook_event_name: 'UserPromptSubmit', prompt: 'x' });
-      await it.take({ ...CALL, hook_event_name: 'PreToolUse', tool_use_id: 'u' });
-      const { request, answer } = await it.hold();
-      await it.take({ ...CALL, hook_event_name: 'PostToolUse', tool_use_id: 'u', tool_response: 'done' });
+    await bench(async (fixture) => {
+      await fixture.take({ session_id: 's', prompt_id: 'p', hook_event_name: 'UserPromptSubmit', prompt: 'x' });
+      await fixture.take({ ...CALL, hook_event_name: 'PreToolUse', tool_use_id: 'u' });
+      const { request, answer } = await fixture.hold();
+      await fixture.take({ ...CALL, hook_event_name: 'PostToolUse', tool_use_id: 'u', tool_response: 'done' });
       expect(await answer()).toEqual({ held: 'released' });
-      await it.clock.advance(100_000);
+      await fixture.clock.advance(100_000);
       await settle();
-      expect(it.events.filter(({ subject, type }) => subject === request!.id && /resolved|timeout/.test(type))).toHaveLength(1);
-      expect(await it.answer(request!, { option: 'deny' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
+      expect(fixture.events.filter(({ subject, type }) => subject === request!.id && /resolved|timeout/.test(type))).toHaveLength(1);
+      expect(await fixture.answer(request!, { option: 'deny' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
     });
   });
 
   it('a prompt waits for an answer that is being stored', async () => {
-    await bench(async (it) => {
-      const { request, answer } = await it.hold();
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold();
       const gate = Promise.withResolvers<undefined>();
-      const sent = it.send(it.sender.respond(request!, { option: 'allow' }).wire);
-      it.gate = gate.promise;
-      await it.clock.advance(60_000);
+      const sent = fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire);
+      fixture.gate = gate.promise;
+      await fixture.clock.advance(60_000);
       expect(await answer()).toBeUndefined();
       gate.resolve(undefined);
       await sent;
       expect(await answer()).toMatchObject({ held: 'answered' });
-      expect(types(it.events)).not.toContain('attention.timeout');
+      expect(types(fixture.events)).not.toContain('attention.timeout');
     });
   });
 
   it('a prompt ends without an answer if its request is being closed', async () => {
-    await bench(async (it) => {
-      const { answer } = await it.hold();
+    await bench(async (fixture) => {
+      const { answer } = await fixture.hold();
       const gate = Promise.withResolvers<undefined>();
-      it.gate = gate.promise;
-      const ended = it.take({ session_id: 's', hook_event_name: 'SessionEnd' });
-      await it.clock.advance(60_000);
+      fixture.gate = gate.promise;
+      const ended = fixture.take({ session_id: 's', hook_event_name: 'SessionEnd' });
+      await fixture.clock.advance(60_000);
       expect(await answer()).toEqual({ held: 'expired' });
       gate.resolve(undefined);
       await ended;
       await settle();
-      expect(types(it.events)).toEqual(['attention.requested', 'attention.resolved', 'session.ended']);
+      expect(types(fixture.events)).toEqual(['attention.requested', 'attention.resolved', 'session.ended']);
     });
   });
 
   it('ends with the session', async () => {
-    await bench(async (it) => {
-      const { answer } = await it.hold();
-      await it.take({ session_id: 's', hook_event_name: 'SessionEnd' });
+    await bench(async (fixture) => {
+      const { answer } = await fixture.hold();
+      await fixture.take({ session_id: 's', hook_event_name: 'SessionEnd' });
       expect(await answer()).toEqual({ held: 'released' });
-      expect(types(it.events)).toContain('attention.resolved');
+      expect(types(fixture.events)).toContain('attention.resolved');
     });
   });
 
@@ -392,64 +392,64 @@ describe('the wait of a permission prompt', () => {
     ['claude-code', 'the person has answered in the terminal', ['attention.answered', 'attention.resolved']],
     ['codex', 'the terminal may ask now', ['attention.timeout', 'attention.requested']],
   ])('ends when the hook command of %s has gone: %s', async (agent, _, ends) => {
-    await bench(async (it) => {
-      const { pending, request, answer } = await it.hold(asks({ turn_id: 'x' }), { agent });
+    await bench(async (fixture) => {
+      const { pending, request, answer } = await fixture.hold(asks({ turn_id: 'x' }), { agent });
       pending?.abandon();
       expect(await answer()).toEqual({ held: 'released' });
-      expect(types(it.events)).toEqual(['attention.requested', ...ends]);
-      expect(await it.answer(request!, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
-      expect(it.clock.pending()).toBe(0);
+      expect(types(fixture.events)).toEqual(['attention.requested', ...ends]);
+      expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
+      expect(fixture.clock.pending()).toBe(0);
     });
   });
 
   it('ends at once with the collector, and no command is taken any more', async () => {
-    await bench(async (it) => {
-      const { request, answer } = await it.hold();
-      it.approvals.close();
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold();
+      fixture.approvals.close();
       expect(await answer()).toEqual({ held: 'released' });
-      expect(await it.send(it.sender.respond(request!, { option: 'allow' }).wire)).toBe('no-route');
-      expect(it.approvals.deadline('claude-code', 1000)).toBeUndefined();
-      expect(it.clock.pending()).toBe(0);
+      expect(await fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire)).toBe('no-route');
+      expect(fixture.approvals.deadline('claude-code', 1000)).toBeUndefined();
+      expect(fixture.clock.pending()).toBe(0);
     });
   });
 });
 
 describe('a log that fails', () => {
   it('a failed write leaves the prompt open, and a repeated answer counts as new [C-022, C-023]', async () => {
-    await bench(async (it) => {
-      const { request, answer } = await it.hold();
-      const { wire, outcome } = it.sender.respond(request!, { option: 'allow' });
-      const sent = it.send(wire);
-      it.failing = true;
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold();
+      const { wire, outcome } = fixture.sender.respond(request!, { option: 'allow' });
+      const sent = fixture.send(wire);
+      fixture.failing = true;
       await sent;
       await settle();
       expect(await answer()).toBeUndefined();
-      it.failing = false;
-      await it.send(wire);
+      fixture.failing = false;
+      await fixture.send(wire);
       expect(await outcome).toMatchObject({ type: 'accepted' });
       expect(await answer()).toMatchObject({ held: 'answered' });
-      const seqs = it.events.flatMap(({ seq }) => (seq === undefined ? [] : [seq]));
+      const seqs = fixture.events.flatMap(({ seq }) => (seq === undefined ? [] : [seq]));
       expect(seqs).toEqual([0, 1, 2, 3]);
     });
   });
 
   it('lets an agent go in time that would have been answered', async () => {
-    await bench(async (it) => {
-      const { request, answer } = await it.hold();
-      it.failing = true;
-      await it.send(it.sender.respond(request!, { option: 'allow' }).wire);
-      await it.clock.advance(60_000);
+    await bench(async (fixture) => {
+      const { request, answer } = await fixture.hold();
+      fixture.failing = true;
+      await fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire);
+      await fixture.clock.advance(60_000);
       expect(await answer()).toEqual({ held: 'expired' });
     });
   });
 
   it('leaves nothing behind of a call that could not be stored', async () => {
     await bench(
-      async (it) => {
-        it.failing = true;
-        await expect(it.hold()).rejects.toThrow();
-        it.failing = false;
-        expect((await it.hold()).pending).toBeDefined();
+      async (fixture) => {
+        fixture.failing = true;
+        await expect(fixture.hold()).rejects.toThrow();
+        fixture.failing = false;
+        expect((await fixture.hold()).pending).toBeDefined();
       },
       { maxPending: 1 },
     );
@@ -463,38 +463,38 @@ describe('a call does not wait', () => {
     ['its hook command does not', 'claude-code', 0],
     ['its hook command says no time', 'claude-code', NaN],
   ])('if %s', async (_, agent, waitMs) => {
-    await bench((it) => {
-      expect(it.approvals.deadline(agent, waitMs)).toBeUndefined();
+    await bench((fixture) => {
+      expect(fixture.approvals.deadline(agent, waitMs)).toBeUndefined();
       return Promise.resolve();
     });
   });
 
   it('if too many others do; each answer makes room', async () => {
     await bench(
-      async (it) => {
-        const { request } = await it.hold();
-        expect((await it.hold(asks({ session_id: 't' }))).request?.data?.respond_via).toEqual(['oob']);
-        await it.answer(request!, { option: 'allow' });
+      async (fixture) => {
+        const { request } = await fixture.hold();
+        expect((await fixture.hold(asks({ session_id: 't' }))).request?.data?.respond_via).toEqual(['oob']);
+        await fixture.answer(request!, { option: 'allow' });
         await settle();
-        expect((await it.hold(asks({ session_id: 'u' }))).pending).toBeDefined();
+        expect((await fixture.hold(asks({ session_id: 'u' }))).pending).toBeDefined();
       },
       { maxPending: 1 },
     );
   });
 
   it('if it was stored before', async () => {
-    await bench(async (it) => {
-      const { key } = await it.hold();
-      expect((await it.hold(asks(), { key })).pending).toBeUndefined();
+    await bench(async (fixture) => {
+      const { key } = await fixture.hold();
+      expect((await fixture.hold(asks(), { key })).pending).toBeUndefined();
     });
   });
 
   it('if no agent may, and then it claims nothing', async () => {
     await bench(
-      async (it) => {
-        const { pending, request } = await it.hold();
+      async (fixture) => {
+        const { pending, request } = await fixture.hold();
         expect([pending, request?.data?.respond_via]).toEqual([undefined, ['oob']]);
-        expect(await it.answer(request!, { option: 'allow' })).toEqual({ type: 'refused', code: 'no-route' });
+        expect(await fixture.answer(request!, { option: 'allow' })).toEqual({ type: 'refused', code: 'no-route' });
       },
       { times: new Map() },
     );
@@ -502,10 +502,10 @@ describe('a call does not wait', () => {
 });
 
 it('several permission prompts that wait at a time are answered each by its own request', async () => {
-  await bench(async (it) => {
-    const all = await Promise.all(['a', 'b', 'c'].map((session_id) => it.hold(asks({ session_id }))));
-    await it.answer(all[2]!.request!, { option: 'allow' });
-    await it.answer(all[1]!.request!, { option: 'deny' });
+  await bench(async (fixture) => {
+    const all = await Promise.all(['a', 'b', 'c'].map((session_id) => fixture.hold(asks({ session_id }))));
+    await fixture.answer(all[2]!.request!, { option: 'allow' });
+    await fixture.answer(all[1]!.request!, { option: 'deny' });
     const answers = await Promise.all(all.map(({ answer }) => answer()));
     expect(answers.map((each) => (each as { decision?: { behavior: string } } | undefined)?.decision?.behavior)).toEqual([undefined, 'deny', 'allow']);
   });

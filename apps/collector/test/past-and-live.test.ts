@@ -5,7 +5,7 @@ import { openHistory } from '@aepkit/history';
 import { copyTranscripts, readRecording, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { createIntake } from '../src/hooks/intake.js';
+import { createHookIngest } from '../src/hooks/ingest.js';
 import { followTurns } from '../src/transcripts/followed-turns.js';
 import { FROM_TRANSCRIPTS } from '../src/transcripts/import-file.js';
 import { createImports } from '../src/transcripts/import-job.js';
@@ -20,11 +20,11 @@ async function machine(agent: string, variable: string, folder: string) {
   vi.stubEnv(variable, dir.path);
   copyTranscripts(new URL('transcripts', recordings), dir.file(folder));
   const { adapter } = await AGENTS.get(agent)!();
-  const history = await openHistory({ path: dir.file('history.sqlite'), writer: 'inline' });
+  const history = await openHistory({ path: dir.file('history.sqlite') });
   const live = adapter.create({ host: 'box' });
   const ingest = async (events: readonly WireEvent[]) => ({ admissions: await history.append(events) });
-  const intake = createIntake({ adapters: new Map([[agent, live]]), history, hub: { ingest } });
-  const parts = { createAdapter: () => adapter.create({ host: 'box', namedRuns: true }), intake, history, ahead: () => Promise.resolve() };
+  const hookIngest = createHookIngest({ adapters: new Map([[agent, live]]), history, hub: { ingest } });
+  const parts = { createAdapter: () => adapter.create({ host: 'box', namedRuns: true }), hookIngest, history, ahead: () => Promise.resolve() };
   const followed = followTurns({ hookCalled: () => undefined, close: () => Promise.resolve() }, parts, SILENT_LOG);
   onTestFinished(async () => {
     await followed.close();
@@ -40,7 +40,7 @@ async function machine(agent: string, variable: string, folder: string) {
     async play(only?: string) {
       const lines = readRecording(new URL('sessions.jsonl', recordings)).filter(({ scenario }) => scenario === (only ?? scenario));
       const taken = [];
-      for (const record of lines.map(({ payload }) => live.read(payload))) taken.push({ record, events: await intake.take(record, FROM_TRANSCRIPTS) });
+      for (const record of lines.map(({ payload }) => live.read(payload))) taken.push({ record, events: await hookIngest.take(record, FROM_TRANSCRIPTS) });
       return taken;
     },
   };

@@ -9,7 +9,7 @@ import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import type { EndpointLog } from '@aepkit/endpoint';
-import type { RecordsTaken } from '../src/hooks/intake.js';
+import type { RecordsTaken } from '../src/hooks/ingest.js';
 import { createSpools, spoolFolders } from '../src/hooks/spools.js';
 import { hookSpool, keptBy, linesOf, recordsOf, storiesIn, storyOf } from './spool-support.js';
 import { launchCollector } from './support.js';
@@ -42,7 +42,7 @@ describe('hook calls that wait', () => {
     const got: unknown[] = [];
     const { log } = logOf();
     const takeAll = (records: readonly unknown[]): Promise<RecordsTaken> => (got.push(...records), Promise.resolve(TAKEN));
-    const early = createSpools({ intake: { takeAll }, log, pollMs: 5 });
+    const early = createSpools({ hookIngest: { takeAll }, log, pollMs: 5 });
     early.start([path]);
     await early.ahead();
     expect(hasLines(path)).toBe(false);
@@ -51,7 +51,7 @@ describe('hook calls that wait', () => {
     await until(() => got.length === 2);
     await early.close();
     await spool.append([{ text: '3' }]);
-    const late = createSpools({ intake: { takeAll }, log, pollMs: 1e6 });
+    const late = createSpools({ hookIngest: { takeAll }, log, pollMs: 1e6 });
     late.start([path]);
     await late.ahead();
     expect(got).toEqual([1, 2, 3]);
@@ -66,7 +66,7 @@ describe('hook calls that wait', () => {
     const { log, said } = logOf();
     let tries = 0;
     const takeAll = (): Promise<RecordsTaken> => ((tries += 1) < 4 ? Promise.reject(new Error('the disk is full')) : Promise.resolve(TAKEN));
-    const spools = createSpools({ intake: { takeAll }, log, pollMs: 2 });
+    const spools = createSpools({ hookIngest: { takeAll }, log, pollMs: 2 });
     spools.start([path]);
     await until(() => tries === 4);
     await spools.close();
@@ -83,7 +83,7 @@ describe('hook calls that wait', () => {
     const { log, said } = logOf();
     const got: unknown[] = [];
     const rejected = { ...TAKEN, rejected: [{ index: 0, error: Object.assign(new Error('$: must be an object'), { code: 'invalid-record' }) as never }] };
-    const spools = createSpools({ intake: { takeAll: (records) => (got.push(...records), Promise.resolve(rejected)) }, log });
+    const spools = createSpools({ hookIngest: { takeAll: (records) => (got.push(...records), Promise.resolve(rejected)) }, log });
     spools.start([path]);
     await spools.ahead();
     await spools.close();
@@ -102,7 +102,7 @@ describe('hook calls that wait', () => {
     const begun = Promise.withResolvers<undefined>();
     const other = spool.drain(() => (begun.resolve(undefined), held.promise));
     await begun.promise;
-    const spools = createSpools({ intake: { takeAll: () => Promise.reject(new Error('never')) }, log: logOf().log });
+    const spools = createSpools({ hookIngest: { takeAll: () => Promise.reject(new Error('never')) }, log: logOf().log });
     spools.start([path]);
     const order: number[] = [];
     const direct = [1, 2].map((call) => spools.ahead().then(() => order.push(call)));

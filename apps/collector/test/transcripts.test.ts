@@ -15,7 +15,7 @@ import type { Ingress } from '@aepkit/hub';
 import { tempDir } from '@aepkit/testkit';
 import { afterEach, expect, it, vi } from 'vitest';
 
-import { createIntake } from '../src/hooks/intake.js';
+import { createHookIngest } from '../src/hooks/ingest.js';
 import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-tokens.js';
 import { createImports, type ImportProgress } from '../src/transcripts/import-job.js';
 
@@ -55,14 +55,14 @@ async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, 
   const history = await openHistory({ path: dir.file('history.sqlite') });
   const options = { host: 'box', ceiling: 'redacted' } as const;
   const ingest = async (events: readonly WireEvent[]) => ({ admissions: await history.append(events) });
-  const intake = createIntake({ adapters: new Map([[adapter.agent, adapter.create(options)]]), history, hub: { ingest } });
-  const parts = { createAdapter: () => adapter.create({ ...options, namedRuns: true }), intake, history, ahead: () => Promise.resolve() };
+  const hookIngest = createHookIngest({ adapters: new Map([[adapter.agent, adapter.create(options)]]), history, hub: { ingest } });
+  const parts = { createAdapter: () => adapter.create({ ...options, namedRuns: true }), hookIngest, history, ahead: () => Promise.resolve() };
   const imports = createImports(dir.path, parts, SILENT_LOG);
   const liveTokens = createLiveTokens(parts, SILENT_LOG, watchMs);
   const reader = adapter.create(options);
   const hook = async (payload: object, time: number): Promise<readonly WireEvent[]> => {
     const record = reader.read(payload, { time });
-    const events = await intake.take(record, ANYBODY);
+    const events = await hookIngest.take(record, ANYBODY);
     liveTokens.hookCalled(record, 'transcript_path' in payload ? payload.transcript_path : undefined, events);
     return events;
   };

@@ -22,7 +22,7 @@ export interface PolicyRequest {
 }
 
 /** A command that was not passed on, for logs (AEP-0004 §8). */
-export interface Refusal extends Refused {
+export interface RejectedCommand extends Refused {
   readonly command: WireEvent;
   readonly from: PeerConnection;
 }
@@ -37,7 +37,7 @@ export interface RouterOptions {
    */
   readonly probe?: (connection: PeerConnection) => void;
   /** Called for each command that was not passed on. Must not throw. */
-  readonly onRejection?: (rejection: Refusal) => void;
+  readonly onRejection?: (rejection: RejectedCommand) => void;
 }
 
 /** Current size of a router. */

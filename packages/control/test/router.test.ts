@@ -2,7 +2,7 @@ import { parseEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { createRouter, type PolicyRequest, type Refusal, type Router, type RouterOptions } from '../src/index.js';
+import { createRouter, type PolicyRequest, type RejectedCommand, type Router, type RouterOptions } from '../src/index.js';
 import { commandOf, CORE, EVERYBODY, NOBODY, peer, principal, type TestPeer } from './support.js';
 
 const sender = peer({ role: 'consumer' });
@@ -371,7 +371,7 @@ describe('a probe', () => {
 
 describe('refusals', () => {
   it('router reports rejected commands with their sender [C-063]', () => {
-    const told: Refusal[] = [];
+    const told: RejectedCommand[] = [];
     const a = peer();
     const router = routerWith({ onRejection: (refusal) => told.push(refusal) }, a);
     const command = commandOf();

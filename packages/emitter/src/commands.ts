@@ -20,7 +20,7 @@ export interface CommandHost {
  * same ack is sent again (AEP-0004 §3). Returns undefined if the emitter accepts no commands.
  */
 export function commandInbox(settings: EmitterSettings, host: CommandHost): Inbox | undefined {
-  const { accepts, onCommand, ackWindowMs, onTrouble } = settings;
+  const { accepts, onCommand, ackWindowMs, onIssue } = settings;
   if (accepts === undefined || onCommand === undefined) return undefined;
   const session = (name: string | undefined): OwnedSession => {
     const owned = name === undefined ? undefined : host.owned(name);
@@ -46,7 +46,7 @@ export function commandInbox(settings: EmitterSettings, host: CommandHost): Inbo
     },
     createAck: (draft) => session(draft.session).makeAck(draft.type, emissionOf(draft)).wire,
     emit: (ack) => session(ack.event.session).offerAck({ wire: ack, bytes: utf8Length(ack.json) }),
-    onIncident: ({ error }) => ignoreErrors(() => onTrouble?.({ type: 'command', error })),
+    onIncident: ({ error }) => ignoreErrors(() => onIssue?.({ type: 'command', error })),
     timers: settings.timers,
   });
 }

@@ -56,7 +56,7 @@ export interface Emitter extends AsyncDisposable {
   emitAgent<Type extends AgentType>(type: Type, ...emission: AgentEmissionArguments<Type>): string;
   /**
    * Sends all queued Events immediately, then those in a spool. Resolves after the timeout at the latest, or earlier if the endpoint does not answer
-   * and all Events are in the spool. Errors of the transport do not reject it, but are in `trouble`.
+   * and all Events are in the spool. Errors of the transport do not reject it, but are in `issue`.
    */
   flush(options?: FlushOptions): Promise<FlushOutcome>;
   /** Stops accepting Events, flushes, and closes transport and epoch store. Events that are still in memory are lost. */
@@ -198,11 +198,11 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
   }
 
   note(session: string, note: Parameters<SessionHost['note']>[1]): void {
-    const { epochs, onTrouble } = this.settings;
+    const { epochs, onIssue } = this.settings;
     try {
       epochs?.note?.(session, note);
     } catch (error) {
-      ignoreErrors(() => onTrouble?.({ type: 'memory', error }));
+      ignoreErrors(() => onIssue?.({ type: 'memory', error }));
     }
   }
 
@@ -265,7 +265,7 @@ class QueuedEmitter implements Emitter, SessionHost, CommandHost {
 
   #outcome(done: boolean, left: number, leftBytes: number): FlushOutcome {
     const spooled = pendingOf(this.settings.transport);
-    return defined({ done, left, leftBytes, spooled, lost: this.#losses.total, trouble: this.#sender.lastError(!done || spooled > 0) });
+    return defined({ done, left, leftBytes, spooled, lost: this.#losses.total, issue: this.#sender.lastError(!done || spooled > 0) });
   }
 
   async #close(timeoutMs: number): Promise<FlushOutcome> {

@@ -44,7 +44,7 @@ export interface EpochStore {
   open(session: string, source: string, above?: number): Promise<SessionMemory>;
   /**
    * Called in the tick in which an Event is created, before it is sent, so that an end is never emitted twice after a crash. Its errors are passed to
-   * `onTrouble`.
+   * `onIssue`.
    */
   note?(session: string, note: SessionNote): void;
   close?(): Promise<void>;

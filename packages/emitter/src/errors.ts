@@ -98,7 +98,7 @@ export class TransportError extends Error {
   readonly index: number | undefined;
   /** Minimum wait before the next attempt, in milliseconds. */
   readonly retryAfterMs: number | undefined;
-  /** Code for `trouble` in the outcome of `flush`. Default: the code of `cause`. */
+  /** Code for `issue` in the outcome of `flush`. Default: the code of `cause`. */
   readonly code: string | undefined;
 
   constructor(message: string, info: TransportErrorInfo) {

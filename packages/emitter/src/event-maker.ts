@@ -112,7 +112,7 @@ export function draft(type: unknown, emission: AnyEmission | undefined, settings
 /** Creates the Event: removes content above the ceiling, sets the capture level, and checks the result (AEP-0001 §10). */
 export function make(draft: Draft, identity: EventIdentity, settings: EmitterSettings): SizedWire {
   const { type, subject, original, members } = draft;
-  const { agent, redactor, onTrouble } = settings;
+  const { agent, redactor, onIssue } = settings;
   const configured = settings.ceilingOf(type);
   const ceiling = draft.capture !== undefined && compareCapture(draft.capture, configured) < 0 ? draft.capture : configured;
   const event: Mutable = { aep: AEP_VERSION, id: identity.id, type };
@@ -134,7 +134,7 @@ export function make(draft: Draft, identity: EventIdentity, settings: EmitterSet
     // Check the complete payload first. Removing content must not hide a mistake.
     throwIssues(validatePayload({ type, data: whole } as unknown as AepEvent));
     const { capture, data, failure } = lowerData(type, whole, ceiling, { agent, subject, fields: identity.fields, redactor });
-    if (failure !== undefined) ignoreErrors(() => onTrouble?.({ type: 'redaction', error: failure }));
+    if (failure !== undefined) ignoreErrors(() => onIssue?.({ type: 'redaction', error: failure }));
     if (capture !== 'metadata') event.capture = capture;
     if (data !== undefined) event.data = data;
   } else if (ceiling === 'none') event.capture = 'none';

@@ -32,6 +32,6 @@ export type { ClockEpochsOptions, EpochStore, RequestMemory, SessionMemory, Sess
 export type { Emitter, EmitterStats, SessionOptions } from './emitter.js';
 export type { FlushOptions, FlushOutcome } from './sender.js';
 export type { EmitterErrorCode, EmitterErrorInfo, TransportErrorInfo } from './errors.js';
-export type { EmitterLimits, EmitterOptions, Trouble } from './options.js';
+export type { EmitterLimits, EmitterOptions, EmitterIssue } from './options.js';
 export type { Loss, LossReason, LostEvent } from './losses.js';
-export type { MemoryTransport, Transport, TransportFailure, TransportOptions, TransportPeer, TransportTrouble } from './transport.js';
+export type { MemoryTransport, Transport, TransportFailure, TransportOptions, TransportPeer, TransportIssue } from './transport.js';

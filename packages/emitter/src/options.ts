@@ -103,7 +103,7 @@ export interface EmitterOptions extends CeilingOptions, Partial<EmitterLimits> {
    * Receives errors of the pipeline, the epoch store and commands. After an error of the pipeline, the Event is sent at `metadata`. If a command gets no
    * decision, it is answered `busy`. Its own errors are ignored.
    */
-  readonly onTrouble?: (trouble: Trouble) => void;
+  readonly onIssue?: (issue: EmitterIssue) => void;
   /** Returns milliseconds since 1970. Default `Date.now`. */
   readonly now?: () => number;
   /** Returns an id that was never used before. Default: ULIDs. */
@@ -115,13 +115,13 @@ export interface EmitterOptions extends CeilingOptions, Partial<EmitterLimits> {
 }
 
 /** An error of the redaction pipeline, the epoch store or a command. */
-export interface Trouble {
+export interface EmitterIssue {
   readonly type: 'redaction' | 'memory' | 'command';
   readonly error: unknown;
 }
 
 /** {@link EmitterOptions} with their defaults. */
-export interface EmitterSettings extends EmitterLimits, Pick<EmitterOptions, 'accepts' | 'onCommand' | 'onLoss' | 'onError' | 'onTrouble'>, Required<Pick<EmitterOptions, Defaulted>> {
+export interface EmitterSettings extends EmitterLimits, Pick<EmitterOptions, 'accepts' | 'onCommand' | 'onLoss' | 'onError' | 'onIssue'>, Required<Pick<EmitterOptions, Defaulted>> {
   readonly ceilingOf: (type: string) => Capture;
   readonly redactor: Redactor | undefined;
   readonly epochs: EpochStore | undefined;

@@ -5,7 +5,7 @@ import { transportErrorInfo } from './errors.js';
 import type { EventQueue } from './event-queue.js';
 import type { LossReason } from './losses.js';
 import { DEFAULT_FLUSH_TIMEOUT_MS, type EmitterSettings, milliseconds } from './options.js';
-import { describeFailure, OUT_OF_TIME, pendingOf, type TransportTrouble } from './transport.js';
+import { describeFailure, OUT_OF_TIME, pendingOf, type TransportIssue } from './transport.js';
 
 /** Options of `flush` and `close`. */
 export interface FlushOptions {
@@ -27,7 +27,7 @@ export interface FlushOutcome {
   /** Number of Events lost since the emitter was created. A spool reports its own losses to `onDropped` and `onRefused`. */
   readonly lost: number;
   /** Last error of the transport, if Events are undelivered or were lost because of it. */
-  readonly trouble?: TransportTrouble;
+  readonly issue?: TransportIssue;
 }
 
 /** Returns the timeout. Throws RangeError for an invalid one. */
@@ -67,7 +67,7 @@ export class Sender {
   /** Number of accepted Events that may still be in a spool. */
   #maybeSpooled = 0;
   /** Last errors: of `send` since the last success, of the last flush, and the last one that lost an Event. */
-  readonly #errors: Partial<Record<'send' | 'flush' | 'loss', TransportTrouble | undefined>> = {};
+  readonly #errors: Partial<Record<'send' | 'flush' | 'loss', TransportIssue | undefined>> = {};
 
   constructor(queue: EventQueue, settings: EmitterSettings, onLost: (reason: LossReason, wire: WireEvent, error: unknown) => void) {
     this.#queue = queue;
@@ -81,7 +81,7 @@ export class Sender {
   }
 
   /** Returns the error for the outcome of a flush. */
-  lastError(hasUndelivered: boolean): TransportTrouble | undefined {
+  lastError(hasUndelivered: boolean): TransportIssue | undefined {
     return this.#errors.flush ?? (hasUndelivered ? (this.#errors.send ?? OUT_OF_TIME) : this.#errors.loss);
   }
 

@@ -57,7 +57,7 @@ export interface TransportFailure {
 }
 
 /** Reason why Events were not delivered. It is safe to print. */
-export interface TransportTrouble {
+export interface TransportIssue {
   /**
    * Code of the transport. For HTTP: `unauthorized`, `forbidden`, `refused` (a wrong path) or `network`. `timeout` if there was no answer in time.
    * `failed` for other errors.
@@ -68,14 +68,14 @@ export interface TransportTrouble {
 }
 
 /** Reason if there was no error, but the time was too short. */
-export const OUT_OF_TIME: TransportTrouble = { code: 'timeout', detail: 'not everything was delivered in time' };
+export const OUT_OF_TIME: TransportIssue = { code: 'timeout', detail: 'not everything was delivered in time' };
 
 const MAX_DETAIL_LENGTH = 300;
 /** Maximum number of nested causes. They can form a loop. */
 const MAX_CAUSES = 5;
 
 /** Converts any error of a transport. Never throws. */
-export function describeFailure(error: unknown): TransportTrouble {
+export function describeFailure(error: unknown): TransportIssue {
   try {
     const codes = codesOf(error);
     const [code = 'failed'] = codes;

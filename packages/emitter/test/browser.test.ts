@@ -30,11 +30,11 @@ describe('the root entry', () => {
       `${code}
       (async () => {
         const transport = emitter.memoryTransport();
-        const it = emitter.createEmitter({ agent: 'page', host: 'tab', transport, epochs: 'clock' });
-        const session = await it.session('s');
+        const fixture = emitter.createEmitter({ agent: 'page', host: 'tab', transport, epochs: 'clock' });
+        const session = await fixture.session('s');
         session.emit('tool.completed', { data: { tool: { name: 'fetch' }, result: 'text' } });
         session.end();
-        out.outcome = JSON.stringify(await it.close());
+        out.outcome = JSON.stringify(await fixture.close());
         out.types = transport.events.map(({ event }) => event.type).join();
         try { session.emit('nonsense') } catch (error) { out.code = error.code }
       })()`,

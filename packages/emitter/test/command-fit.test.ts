@@ -39,7 +39,7 @@ function respond({ command }: Target, subject: string, answer: JsonObject, id = 
   return command({ type: 'control.attention.respond', id, subject, cause: subject, capture: 'full', data: { answer } });
 }
 
-const results = (it: Target): unknown[] => acks(it.events()).map(({ type, data }) => data?.reason ?? type);
+const results = (fixture: Target): unknown[] => acks(fixture.events()).map(({ type, data }) => data?.reason ?? type);
 
 describe('an invalid answer', () => {
   it.each([
@@ -55,35 +55,35 @@ describe('an invalid answer', () => {
     ['it is text', { text: 'eu' }],
   ])('emitter rejects an invalid answer without calling onCommand, and accepts a valid one afterwards: %s [T-106, C-014]', async (_, answer) => {
     const decide = settling();
-    const it = await target(decide);
-    const subject = it.session.emit('attention.requested', { data: FORM });
-    await it.deliver(respond(it, subject, answer));
-    expect(it.events().at(-1)).toMatchObject({ type: 'control.rejected', cause: 'c1', data: { reason: 'invalid' } });
-    expect([decide.mock.calls.length, it.session.openRequests]).toEqual([0, [subject]]);
-    await it.deliver(respond(it, subject, { values: { where: 'us' } }, 'c2'));
-    expect(results(it)).toEqual(['invalid', 'control.accepted']);
-    expect(it.session.openRequests).toEqual([]);
+    const fixture = await target(decide);
+    const subject = fixture.session.emit('attention.requested', { data: FORM });
+    await fixture.deliver(respond(fixture, subject, answer));
+    expect(fixture.events().at(-1)).toMatchObject({ type: 'control.rejected', cause: 'c1', data: { reason: 'invalid' } });
+    expect([decide.mock.calls.length, fixture.session.openRequests]).toEqual([0, [subject]]);
+    await fixture.deliver(respond(fixture, subject, { values: { where: 'us' } }, 'c2'));
+    expect(results(fixture)).toEqual(['invalid', 'control.accepted']);
+    expect(fixture.session.openRequests).toEqual([]);
   });
 
   it.each(['yes', '', ' ', 'allow it', 'do not allow', 'later'])('an invalid answer permits nothing: text %j on a permission request [T-112, T-115, T-116]', async (text) => {
     const decide = settling();
-    const it = await target(decide, { ceiling: 'full' });
-    const subject = it.session.emit('attention.requested', { data: PERMISSION });
-    await it.deliver(respond(it, subject, { text }));
-    expect([results(it), decide.mock.calls.length, it.session.openRequests]).toEqual([['invalid'], 0, [subject]]);
+    const fixture = await target(decide, { ceiling: 'full' });
+    const subject = fixture.session.emit('attention.requested', { data: PERMISSION });
+    await fixture.deliver(respond(fixture, subject, { text }));
+    expect([results(fixture), decide.mock.calls.length, fixture.session.openRequests]).toEqual([['invalid'], 0, [subject]]);
   });
 
   it('an invalid answer permits nothing, whatever the text [T-115]', async () => {
-    const it = await target((_command, _session, given) => ({ type: 'accepted', execute: () => void applied.push(given?.answer) }), { ceiling: 'full' });
+    const fixture = await target((_command, _session, given) => ({ type: 'accepted', execute: () => void applied.push(given?.answer) }), { ceiling: 'full' });
     const applied: unknown[] = [];
-    const subject = it.session.emit('attention.requested', { data: PERMISSION });
+    const subject = fixture.session.emit('attention.requested', { data: PERMISSION });
     const words = ['allow', 'yes, go on', 'deny', 'no', 'once', 'never'];
     const text = fc.oneof(fc.string(), fc.constantFrom(...words).chain((word) => fc.constantFrom(`${word}.`, `not ${word}`, ` ${word.toUpperCase()}`)));
     let count = 0;
     await fc.assert(
       fc.asyncProperty(text, async (given) => {
         const before = applied.length;
-        await it.deliver(respond(it, subject, { text: given }, `c${String((count += 1))}`));
+        await fixture.deliver(respond(fixture, subject, { text: given }, `c${String((count += 1))}`));
         expect(applied.length).toBe(words.includes(given.trim().toLowerCase()) ? before + 1 : before);
       }),
       { numRuns: 60 },
@@ -95,21 +95,21 @@ describe('an invalid answer', () => {
     ['fields of no form', { values: { where: 'eu' } }],
   ])('emitter rejects an invalid answer: %s', async (_, answer) => {
     const decide = settling();
-    const it = await target(decide);
-    await it.deliver(respond(it, it.session.emit('attention.requested', { data: PERMISSION }), answer));
-    expect([results(it), decide.mock.calls.length]).toEqual([['invalid'], 0]);
+    const fixture = await target(decide);
+    await fixture.deliver(respond(fixture, fixture.session.emit('attention.requested', { data: PERMISSION }), answer));
+    expect([results(fixture), decide.mock.calls.length]).toEqual([['invalid'], 0]);
   });
 
   it('emitter rejects an answer to a request that is unknown, closed, or of another session', async () => {
     const decide = settling();
-    const it = await target(decide);
-    const closed = it.session.emit('attention.requested', { data: PERMISSION });
-    it.session.emit('attention.timeout', { subject: closed });
-    const other = await it.emitter.session();
+    const fixture = await target(decide);
+    const closed = fixture.session.emit('attention.requested', { data: PERMISSION });
+    fixture.session.emit('attention.timeout', { subject: closed });
+    const other = await fixture.emitter.session();
     const elsewhere = other.emit('attention.requested', { data: PERMISSION });
     const subjects = ['unknown', closed, elsewhere, '__proto__'];
-    await it.deliver(...subjects.map((subject, index) => respond(it, subject, { option: 'allow' }, `c${String(index)}`)));
-    expect(results(it)).toEqual(subjects.map(() => 'invalid'));
+    await fixture.deliver(...subjects.map((subject, index) => respond(fixture, subject, { option: 'allow' }, `c${String(index)}`)));
+    expect(results(fixture)).toEqual(subjects.map(() => 'invalid'));
     expect([decide.mock.calls.length, other.openRequests]).toEqual([0, [elsewhere]]);
   });
 });
@@ -121,33 +121,33 @@ describe('a valid answer', () => {
     ['No', { option: 'deny' }],
   ])('onCommand gets the effective answer, which is also recorded: text %j [T-110, T-111, T-114]', async (text, answer) => {
     const seen: (CheckedAnswer | undefined)[] = [];
-    const it = await target(
+    const fixture = await target(
       (_command, _session, given) => {
         seen.push(given);
         return { type: 'accepted', execute: (session) => session.settle() };
       },
       { ceiling: 'full' },
     );
-    it.session.emit('run.started', { run: 'r' });
-    const subject = it.session.emit('attention.requested', { subject: 'Bash', run: 'r', data: PERMISSION });
-    await it.deliver(respond(it, subject, { text }));
+    fixture.session.emit('run.started', { run: 'r' });
+    const subject = fixture.session.emit('attention.requested', { subject: 'Bash', run: 'r', data: PERMISSION });
+    await fixture.deliver(respond(fixture, subject, { text }));
     expect(seen).toEqual([{ request: { id: subject, kind: 'permission', subject: 'Bash', run: 'r', options: PERMISSION.options }, answer }]);
-    expect(it.events().find(({ type }) => type === 'attention.answered')?.data).toEqual({ answer, via: 'control', by: 'human' });
+    expect(fixture.events().find(({ type }) => type === 'attention.answered')?.data).toEqual({ answer, via: 'control', by: 'human' });
   });
 
   it('beside an option keeps its text, and is not mapped by it [T-113]', async () => {
-    const it = await target(settling(), { ceiling: 'full' });
-    await it.deliver(respond(it, it.session.emit('attention.requested', { data: PERMISSION }), { option: 'deny', text: 'allow' }));
-    expect(it.events().find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { option: 'deny', text: 'allow' } });
+    const fixture = await target(settling(), { ceiling: 'full' });
+    await fixture.deliver(respond(fixture, fixture.session.emit('attention.requested', { data: PERMISSION }), { option: 'deny', text: 'allow' }));
+    expect(fixture.events().find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { option: 'deny', text: 'allow' } });
   });
 
   it('a valid answer is settled by one call: answered, then resolved, linked by subject and cause, with the run of the request [C-051, C-058, C-060]', async () => {
-    const it = await target(settling());
-    it.session.emit('run.started', { run: 'r' });
-    const subject = it.session.emit('attention.requested', { run: 'r', data: PERMISSION });
-    const asked = respond(it, subject, { option: 'allow' });
-    await it.deliver(asked);
-    const events = it.events();
+    const fixture = await target(settling());
+    fixture.session.emit('run.started', { run: 'r' });
+    const subject = fixture.session.emit('attention.requested', { run: 'r', data: PERMISSION });
+    const asked = respond(fixture, subject, { option: 'allow' });
+    await fixture.deliver(asked);
+    const events = fixture.events();
     const [answered, resolved] = events.slice(-2);
     expect([answered, resolved].map((event) => [event?.type, event?.subject, event?.run, event?.cause, event?.data])).toEqual([
       ['attention.answered', subject, 'r', 'c1', { answer: { option: 'allow' }, via: 'control', by: 'human' }],
@@ -161,18 +161,18 @@ describe('a valid answer', () => {
     ['full', { answer: { values: { where: 'eu', note: 'secret' } }, via: 'control', by: 'human' }],
     ['none', undefined],
   ] as const)('a valid answer is recorded under a ceiling of %s', async (ceiling, data) => {
-    const it = await target(settling(), { ceiling });
-    await it.deliver(respond(it, it.session.emit('attention.requested', { data: FORM }), { values: { where: 'eu', note: 'secret', stray: 1 } }));
-    expect(results(it)[0]).toBe('control.accepted');
-    expect(it.events().find(({ type }) => type === 'attention.answered')?.data).toEqual(data);
-    expect(it.session.openRequests).toEqual([]);
+    const fixture = await target(settling(), { ceiling });
+    await fixture.deliver(respond(fixture, fixture.session.emit('attention.requested', { data: FORM }), { values: { where: 'eu', note: 'secret', stray: 1 } }));
+    expect(results(fixture)[0]).toBe('control.accepted');
+    expect(fixture.events().find(({ type }) => type === 'attention.answered')?.data).toEqual(data);
+    expect(fixture.session.openRequests).toEqual([]);
   });
 
   it('emitter compares an answer only with the labels that consumers have seen', async () => {
     for (const [ceiling, result] of [['full', 'control.accepted'], ['metadata', 'invalid']] as const) {
-      const it = await target(settling(), { ceiling });
-      await it.deliver(respond(it, it.session.emit('attention.requested', { data: PERMISSION }), { text: 'yes, go on' }));
-      expect(results(it)).toEqual([result]);
+      const fixture = await target(settling(), { ceiling });
+      await fixture.deliver(respond(fixture, fixture.session.emit('attention.requested', { data: PERMISSION }), { text: 'yes, go on' }));
+      expect(results(fixture)).toEqual([result]);
     }
   });
 
@@ -181,14 +181,14 @@ describe('a valid answer', () => {
     const values = fc.dictionary(fc.constantFrom('where', 'tags', 'note', 'count', 'other', 'stray'), value).map((given) => ({ where: 'eu', ...given }));
     await fc.assert(
       fc.asyncProperty(values, fc.constantFrom('full', 'metadata'), async (given, ceiling) => {
-        const it = await target(settling(), { ceiling });
-        const subject = it.session.emit('attention.requested', { data: FORM });
-        const asked = respond(it, subject, { values: given });
-        await it.deliver(asked);
-        expect(it.troubles).toEqual([]);
-        const taken = results(it)[0] === 'control.accepted';
-        expect(it.session.openRequests).toEqual(taken ? [] : [subject]);
-        expect(faults([it.events()[0]!, asked.event, ...it.events().slice(1)]).filter(({ code }) => code !== 'open-attention')).toEqual([]);
+        const fixture = await target(settling(), { ceiling });
+        const subject = fixture.session.emit('attention.requested', { data: FORM });
+        const asked = respond(fixture, subject, { values: given });
+        await fixture.deliver(asked);
+        expect(fixture.issues).toEqual([]);
+        const taken = results(fixture)[0] === 'control.accepted';
+        expect(fixture.session.openRequests).toEqual(taken ? [] : [subject]);
+        expect(faults([fixture.events()[0]!, asked.event, ...fixture.events().slice(1)]).filter(({ code }) => code !== 'open-attention')).toEqual([]);
       }),
       { numRuns: 60 },
     );
@@ -197,8 +197,8 @@ describe('a valid answer', () => {
   it('other commands have no answer, and cannot settle a request', async () => {
     const codes: EmitterErrorCode[] = [];
     const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted', execute: (session) => void codes.push(refusal(() => session.settle())) }));
-    const it = await target(decide);
-    await it.deliver(it.command());
+    const fixture = await target(decide);
+    await fixture.deliver(fixture.command());
     expect([decide.mock.calls[0]?.[2], codes]).toEqual([undefined, ['unknown-request']]);
   });
 });
@@ -207,9 +207,9 @@ describe('two answers to one request', () => {
   it('two answers to one request have one effect: the later one is invalid, also where its decision was begun before', async () => {
     const waiting: ((decision: Awaited<ReturnType<CommandHandler>>) => void)[] = [];
     const executed: string[] = [];
-    const it = await target(() => new Promise((resolve) => waiting.push(resolve)));
-    const subject = it.session.emit('attention.requested', { data: PERMISSION });
-    await it.deliver(respond(it, subject, { option: 'allow' }, 'c1'), respond(it, subject, { option: 'deny' }, 'c2'));
+    const fixture = await target(() => new Promise((resolve) => waiting.push(resolve)));
+    const subject = fixture.session.emit('attention.requested', { data: PERMISSION });
+    await fixture.deliver(respond(fixture, subject, { option: 'allow' }, 'c1'), respond(fixture, subject, { option: 'deny' }, 'c2'));
     expect(waiting).toHaveLength(2);
     for (const name of ['second', 'first']) {
       waiting.pop()!({
@@ -220,58 +220,58 @@ describe('two answers to one request', () => {
         },
       });
     }
-    await it.deliver();
+    await fixture.deliver();
     expect(executed).toEqual(['second']);
-    expect(new Map(acks(it.events()).map(({ cause, data }) => [cause, data?.reason]))).toEqual(new Map([['c2', undefined], ['c1', 'invalid']]));
-    expect(it.troubles).toEqual([]);
+    expect(new Map(acks(fixture.events()).map(({ cause, data }) => [cause, data?.reason]))).toEqual(new Map([['c2', undefined], ['c1', 'invalid']]));
+    expect(fixture.issues).toEqual([]);
   });
 
   it('two answers to one request have one effect: the later one is busy while the first is being applied, and taken when that fails', async () => {
     const { promise, reject } = Promise.withResolvers<undefined>();
     const work = [() => promise, () => undefined];
-    const it = await target(() => ({
+    const fixture = await target(() => ({
       type: 'accepted',
       execute: async (session) => {
         await work.shift()?.();
         session.settle();
       },
     }));
-    const subject = it.session.emit('attention.requested', { data: PERMISSION });
-    await it.deliver(respond(it, subject, { option: 'allow' }, 'c1'));
-    await it.deliver(respond(it, subject, { option: 'deny' }, 'c2'));
+    const subject = fixture.session.emit('attention.requested', { data: PERMISSION });
+    await fixture.deliver(respond(fixture, subject, { option: 'allow' }, 'c1'));
+    await fixture.deliver(respond(fixture, subject, { option: 'deny' }, 'c2'));
     reject(new Error('half way'));
     await turn();
-    await it.deliver(respond(it, subject, { option: 'deny' }, 'c3'));
-    expect(results(it)).toEqual(['control.accepted', 'busy', 'control.accepted']);
-    expect(it.troubles).toEqual([{ type: 'command', error: new Error('half way') }]);
-    expect(it.events().find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { option: 'deny' } });
+    await fixture.deliver(respond(fixture, subject, { option: 'deny' }, 'c3'));
+    expect(results(fixture)).toEqual(['control.accepted', 'busy', 'control.accepted']);
+    expect(fixture.issues).toEqual([{ type: 'command', error: new Error('half way') }]);
+    expect(fixture.events().find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { option: 'deny' } });
   });
 });
 
 describe('a cancel', () => {
-  const cancel = (it: Target, run: string | undefined, id: string, scope = 'run'): WireEvent => it.command({ type: 'control.cancel', id, data: { scope }, ...(run === undefined ? {} : { run }) });
+  const cancel = (fixture: Target, run: string | undefined, id: string, scope = 'run'): WireEvent => fixture.command({ type: 'control.cancel', id, data: { scope }, ...(run === undefined ? {} : { run }) });
 
   it('a cancel of a run that has ended or is unknown is invalid', async () => {
     const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted' }));
-    const it = await target(decide);
-    it.session.emit('run.started', { run: 'open' });
-    it.session.emit('progress.status', { run: 'named' });
-    it.session.emit('run.started', { run: 'over' });
-    it.session.emit('run.finished', { run: 'over' });
-    await it.deliver(cancel(it, 'unknown', 'c1'), cancel(it, 'over', 'c2'), cancel(it, 'open', 'c3'), cancel(it, 'named', 'c4'), cancel(it, 'unknown', 'c5', 'session'));
-    expect(results(it)).toEqual(['invalid', 'invalid', 'control.accepted', 'control.accepted', 'control.accepted']);
+    const fixture = await target(decide);
+    fixture.session.emit('run.started', { run: 'open' });
+    fixture.session.emit('progress.status', { run: 'named' });
+    fixture.session.emit('run.started', { run: 'over' });
+    fixture.session.emit('run.finished', { run: 'over' });
+    await fixture.deliver(cancel(fixture, 'unknown', 'c1'), cancel(fixture, 'over', 'c2'), cancel(fixture, 'open', 'c3'), cancel(fixture, 'named', 'c4'), cancel(fixture, 'unknown', 'c5', 'session'));
+    expect(results(fixture)).toEqual(['invalid', 'invalid', 'control.accepted', 'control.accepted', 'control.accepted']);
     expect(decide.mock.calls.map(([{ id }]) => id)).toEqual(['c3', 'c4', 'c5']);
   });
 
   it('a cancel is invalid if its run ends before the decision', async () => {
     const { promise, resolve } = Promise.withResolvers<{ type: 'accepted' }>();
-    const it = await target(() => promise);
-    it.session.emit('run.started', { run: 'r' });
-    await it.deliver(cancel(it, 'r', 'c1'));
-    it.session.emit('run.finished', { run: 'r' });
+    const fixture = await target(() => promise);
+    fixture.session.emit('run.started', { run: 'r' });
+    await fixture.deliver(cancel(fixture, 'r', 'c1'));
+    fixture.session.emit('run.finished', { run: 'r' });
     resolve({ type: 'accepted' });
-    await it.deliver();
-    expect(results(it)).toEqual(['invalid']);
+    await fixture.deliver();
+    expect(results(fixture)).toEqual(['invalid']);
   });
 
   it('a cancel of a run that may have been forgotten is passed to the program', async () => {
@@ -297,28 +297,28 @@ describe('the memory of open requests', () => {
     const files = await readdir(dir.file('epochs/sessions'));
     const kept = await Promise.all(files.map((name) => readFile(dir.file(`epochs/sessions/${name}`), 'utf8')));
     expect([kept.join('').includes('"once"'), /Later|Europe|Go on/i.test(kept.join(''))]).toEqual([true, false]);
-    const it = await target(settling(), { epochs: epochs(), ceiling: 'full' }, 's');
-    expect(it.session.openRequests).toEqual([asked, form]);
-    await it.deliver(
-      respond(it, asked, { text: 'Yes, go on' }, 'c1'),
-      respond(it, asked, { option: 'maybe' }, 'c2'),
-      respond(it, form, { values: { where: 'mars' } }, 'c3'),
-      respond(it, form, { values: {} }, 'c4'),
-      respond(it, asked, { text: 'Allow' }, 'c5'),
-      respond(it, form, { values: { where: 'eu' } }, 'c6'),
+    const fixture = await target(settling(), { epochs: epochs(), ceiling: 'full' }, 's');
+    expect(fixture.session.openRequests).toEqual([asked, form]);
+    await fixture.deliver(
+      respond(fixture, asked, { text: 'Yes, go on' }, 'c1'),
+      respond(fixture, asked, { option: 'maybe' }, 'c2'),
+      respond(fixture, form, { values: { where: 'mars' } }, 'c3'),
+      respond(fixture, form, { values: {} }, 'c4'),
+      respond(fixture, asked, { text: 'Allow' }, 'c5'),
+      respond(fixture, form, { values: { where: 'eu' } }, 'c6'),
     );
-    expect(results(it)).toEqual(['invalid', 'invalid', 'invalid', 'invalid', 'control.accepted', 'control.accepted']);
-    expect(it.events().find(({ type }) => type === 'attention.resolved')).toMatchObject({ subject: asked, run: 'r' });
+    expect(results(fixture)).toEqual(['invalid', 'invalid', 'invalid', 'invalid', 'control.accepted', 'control.accepted']);
+    expect(fixture.events().find(({ type }) => type === 'attention.resolved')).toMatchObject({ subject: asked, run: 'r' });
   });
 
   it('the memory of open requests is limited, and closing a request makes room for another', async () => {
-    const it = await target(settling(), { maxRequestUnits: 200 });
-    const first = it.session.emit('attention.requested', { data: PERMISSION });
-    expect(refusal(() => it.session.emit('attention.requested', { data: PERMISSION }))).toBe('too-many-requests');
-    it.session.emit('attention.requested', { data: { kind: 'input', prompt: 'p'.repeat(1_000) } });
-    it.session.emit('attention.timeout', { subject: first });
-    expect(it.session.openRequests).toHaveLength(1);
-    it.session.emit('attention.requested', { data: PERMISSION });
-    expect(it.session.openRequests).toHaveLength(2);
+    const fixture = await target(settling(), { maxRequestUnits: 200 });
+    const first = fixture.session.emit('attention.requested', { data: PERMISSION });
+    expect(refusal(() => fixture.session.emit('attention.requested', { data: PERMISSION }))).toBe('too-many-requests');
+    fixture.session.emit('attention.requested', { data: { kind: 'input', prompt: 'p'.repeat(1_000) } });
+    fixture.session.emit('attention.timeout', { subject: first });
+    expect(fixture.session.openRequests).toHaveLength(1);
+    fixture.session.emit('attention.requested', { data: PERMISSION });
+    expect(fixture.session.openRequests).toHaveLength(2);
   });
 });

@@ -1,7 +1,7 @@
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { buildWire, turn } from '@aepkit/testkit';
 
-import { createEmitter, memoryTransport, type CommandHandler, type Emitter, type EmitterOptions, type Session, type Trouble, type TransportPeer } from '../src/index.js';
+import { createEmitter, memoryTransport, type CommandHandler, type Emitter, type EmitterOptions, type Session, type EmitterIssue, type TransportPeer } from '../src/index.js';
 
 export const ACCEPTS = ['control.cancel', 'control.pause', 'control.attention.respond', 'x.acme.control.reboot'];
 
@@ -10,7 +10,7 @@ export interface Target {
   readonly emitter: Emitter;
   readonly session: Session;
   readonly peer: TransportPeer;
-  readonly troubles: readonly Trouble[];
+  readonly issues: readonly EmitterIssue[];
   readonly wires: readonly WireEvent[];
   command(overrides?: Record<string, unknown>): WireEvent;
   deliver(...commands: readonly WireEvent[]): Promise<void>;
@@ -22,8 +22,8 @@ export async function target(onCommand: CommandHandler, options: Partial<Emitter
   const memory = memoryTransport();
   let peer: TransportPeer | undefined;
   const transport = { ...memory, send: memory.send.bind(memory), attach: (given: TransportPeer) => void (peer = given) };
-  const troubles: Trouble[] = [];
-  const emitter = createEmitter({ agent: 'agent', host: 'host', transport, batchDelayMs: 0, accepts: ACCEPTS, onCommand, onTrouble: (trouble) => troubles.push(trouble), ...options });
+  const issues: EmitterIssue[] = [];
+  const emitter = createEmitter({ agent: 'agent', host: 'host', transport, batchDelayMs: 0, accepts: ACCEPTS, onCommand, onIssue: (issue) => issues.push(issue), ...options });
   const session = await emitter.session(name);
   const command = (overrides: Record<string, unknown> = {}): WireEvent =>
     buildWire({ type: 'control.pause', seq: undefined, data: undefined, agent: 'human', source: 'x:human', session: session.name, id: 'c1', ...overrides });
@@ -32,7 +32,7 @@ export async function target(onCommand: CommandHandler, options: Partial<Emitter
     await turn();
     await emitter.flush();
   };
-  return { emitter, session, peer: peer!, troubles, command, deliver, wires: memory.events, events: () => memory.events.map(({ event }) => event) };
+  return { emitter, session, peer: peer!, issues, command, deliver, wires: memory.events, events: () => memory.events.map(({ event }) => event) };
 }
 
 /** The acks among Events. */

@@ -175,7 +175,7 @@ describe('emitter', () => {
       () => Promise.reject(new Error('later')),
       () => undefined,
     ];
-    const { command, deliver, events, troubles, emitter } = await target(() => answers.shift()!() as ReturnType<CommandHandler>, { timers: clock });
+    const { command, deliver, events, issues, emitter } = await target(() => answers.shift()!() as ReturnType<CommandHandler>, { timers: clock });
     await deliver(command({ id: 'slow' }), command({ id: 'throws' }), command({ id: 'rejects' }), command({ id: 'nothing' }));
     await clock.advance(8_000);
     resolve({ type: 'accepted', execute });
@@ -183,11 +183,11 @@ describe('emitter', () => {
     await emitter.flush();
     expect(new Map(acks(events()).map(({ cause, data }) => [cause, data?.reason]))).toEqual(new Map([['throws', 'busy'], ['nothing', 'busy'], ['rejects', 'busy'], ['slow', 'busy']]));
     expect(execute).not.toHaveBeenCalled();
-    expect(troubles.map(({ type }) => type)).toEqual(['command', 'command', 'command']);
+    expect(issues.map(({ type }) => type)).toEqual(['command', 'command', 'command']);
   });
 
   it('emitter reports an execution that fails', async () => {
-    const { command, deliver, troubles, events } = await target(() => ({
+    const { command, deliver, issues, events } = await target(() => ({
       type: 'accepted',
       execute: (session) => {
         session.emit('run.started', { run: 'r' });
@@ -195,7 +195,7 @@ describe('emitter', () => {
       },
     }));
     await deliver(command());
-    expect(troubles).toEqual([{ type: 'command', error: new Error('half way') }]);
+    expect(issues).toEqual([{ type: 'command', error: new Error('half way') }]);
     expect(events().map(({ type }) => type)).toEqual(['control.accepted', 'run.started']);
   });
 

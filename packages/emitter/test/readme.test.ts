@@ -60,7 +60,7 @@ describe('README', () => {
     const session = await emitter.session('work');
     expect(session.source).toContain(encodeURIComponent(hostname()));
     session.emit('progress.status');
-    expect(await emitter.close()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 1, lost: 0, trouble: { code: 'network', detail: expect.stringContaining('did not answer') } });
+    expect(await emitter.close()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 1, lost: 0, issue: { code: 'network', detail: expect.stringContaining('did not answer') } });
     const again = await durable('http://127.0.0.1:1/events', dir.path);
     expect((await again.session('work')).epoch).toBeGreaterThan(session.epoch);
     await again.close();
@@ -75,7 +75,7 @@ describe('README', () => {
 
   it('docs/reference.md explains every code, option and default', () => {
     for (const code of EMITTER_ERROR_CODES) expect(reference).toContain(`\`${code}\``);
-    const options = read('../src/options.ts').split('interface Trouble')[0]!;
+    const options = read('../src/options.ts').split('interface EmitterIssue')[0]!;
     for (const [, name] of options.matchAll(/^ {2}readonly (\w+)\??:/gm)) expect(reference).toContain(`\`${name!}\``);
     for (const limit of Object.values(LIMITS)) if (limit !== Infinity) expect(reference.replaceAll(',', '')).toContain(String(limit));
   });

@@ -227,7 +227,7 @@ describe('flush', () => {
     emit('a');
     const first = emitter.flush({ timeoutMs: 50 });
     await clock.advance(50);
-    expect(await first).toEqual({ done: false, left: 1, leftBytes: expect.any(Number), spooled: 0, lost: 0, trouble: { code: 'failed', detail: 'down' } });
+    expect(await first).toEqual({ done: false, left: 1, leftBytes: expect.any(Number), spooled: 0, lost: 0, issue: { code: 'failed', detail: 'down' } });
     down = false;
     expect(await emitter.flush()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 });
     expect(transport.taken).toEqual(['a']);

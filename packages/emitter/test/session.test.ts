@@ -469,12 +469,12 @@ describe('a session by name', () => {
   });
 
   it('a session by name continues if the store cannot save a note', async () => {
-    const troubles: unknown[] = [];
+    const issues: unknown[] = [];
     const epochs: EpochStore = { open: () => Promise.resolve({ epoch: 1 }), note: () => { throw new Error('disk full'); } };
-    const { emitter, events } = collect({ epochs, onTrouble: (trouble) => { troubles.push(trouble); throw new Error('hook'); } });
+    const { emitter, events } = collect({ epochs, onIssue: (issue) => { issues.push(issue); throw new Error('hook'); } });
     (await emitter.session('s')).end();
     expect(await events()).toHaveLength(1);
-    expect(troubles).toMatchObject([{ type: 'memory' }]);
+    expect(issues).toMatchObject([{ type: 'memory' }]);
   });
 
   it('a session by name adds its attributes to Events without their own [E-048]', async () => {

@@ -149,17 +149,17 @@ describe('the pipeline', () => {
   });
 
   it.each([() => { throw new Error('no'); }, () => 5 as never, () => undefined as never])('the pipeline removes the text and reports the error, if it fails', async (text) => {
-    const troubles: unknown[] = [];
+    const issues: unknown[] = [];
     const redactor = redactorOf(text);
-    const event = await emitted('run.started', { trigger: 'user', prompt: 'x' }, { ceiling: 'redacted', redactor, onTrouble: (trouble) => troubles.push(trouble) });
+    const event = await emitted('run.started', { trigger: 'user', prompt: 'x' }, { ceiling: 'redacted', redactor, onIssue: (issue) => issues.push(issue) });
     expect(shown(event)).toEqual(['metadata', { trigger: 'user' }]);
-    expect(troubles).toMatchObject([{ type: 'redaction' }]);
+    expect(issues).toMatchObject([{ type: 'redaction' }]);
   });
 
   it('emitter sends Events at metadata if there is no redactor [E-102]', async () => {
-    const troubles: unknown[] = [];
-    const event = await emitted('run.started', { prompt: 'x' }, { ceiling: 'redacted', redactor: false, onTrouble: (trouble) => troubles.push(trouble) });
-    expect([shown(event), troubles]).toEqual([['metadata', {}], []]);
+    const issues: unknown[] = [];
+    const event = await emitted('run.started', { prompt: 'x' }, { ceiling: 'redacted', redactor: false, onIssue: (issue) => issues.push(issue) });
+    expect([shown(event), issues]).toEqual([['metadata', {}], []]);
   });
 
   it('the pipeline is not needed for Events without content', async () => {

@@ -27,7 +27,7 @@ describe('a flush over a spool', () => {
     expect(await emitter.flush()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 });
     inner.fail(true);
     emit(2);
-    expect(await emitter.flush()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 2, lost: 0, trouble: { code: 'failed', detail: 'told to fail' } });
+    expect(await emitter.flush()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 2, lost: 0, issue: { code: 'failed', detail: 'told to fail' } });
     expect(emitter.stats()).toMatchObject({ emitted: 3, sent: 1, spooled: 2, queued: 0 });
     inner.fail(undefined);
     emit();
@@ -49,7 +49,7 @@ describe('a flush over a spool', () => {
     expect(await second.emitter.flush()).toMatchObject({ done: true, spooled: 5 });
     // Its own Events are not delivered yet.
     expect(second.emitter.stats()).toMatchObject({ sent: 0, spooled: 5 });
-    expect(await second.emitter.close()).toMatchObject({ done: true, spooled: 5, trouble: { code: 'failed' } });
+    expect(await second.emitter.close()).toMatchObject({ done: true, spooled: 5, issue: { code: 'failed' } });
     inner.fail(undefined);
     const third = await program(dir.file('spool'), inner);
     third.emit(1);
@@ -72,7 +72,7 @@ describe('a flush over a spool', () => {
     const inner: Transport = { send: (_batch, { signal }) => new Promise((_resolve, reject) => { signal.addEventListener('abort', () => { setTimeout(() => { reject(new Error('given up')); }, 50); }); }) };
     const { emitter, emit } = await program(dir.file('spool'), inner, { directTimeoutMs: 5 });
     emit();
-    expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 1, trouble: { code: 'timeout', detail: 'the transport took too long' } });
+    expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 1, issue: { code: 'timeout', detail: 'the transport took too long' } });
   });
 
   it('a flush over a spool gives up a delivery out of the spool that hangs, and keeps what it holds', async () => {
@@ -85,7 +85,7 @@ describe('a flush over a spool', () => {
     const inner: Transport = { send: (_batch, { signal }) => new Promise((_resolve, reject) => { signal.addEventListener('abort', () => { reject(new Error('given up')); }); }) };
     const { emitter, emit } = await program(dir.file('spool'), inner, { directTimeoutMs: 5 });
     emit();
-    expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 3, trouble: { code: 'timeout' } });
+    expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 3, issue: { code: 'timeout' } });
     const spool = await openSpool({ path: dir.file('spool') });
     expect(await spool.stats()).toMatchObject({ lines: 3 });
   });
@@ -102,7 +102,7 @@ describe('a flush over a spool', () => {
     const inner: Transport = { send: () => { calls += 1; return calls === 1 ? Promise.resolve() : gate.promise; } };
     const { emitter } = await program(dir.file('spool'), inner, { maxBatchEvents: 1, directTimeoutMs: 1_000_000 });
     const outcome = await emitter.flush({ timeoutMs: 200 });
-    expect(outcome).toMatchObject({ done: true, trouble: { code: 'timeout' } });
+    expect(outcome).toMatchObject({ done: true, issue: { code: 'timeout' } });
     expect(outcome.spooled).toBeGreaterThan(0);
     gate.resolve(undefined);
     expect(await emitter.flush({ timeoutMs: 1_000_000 })).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 });
@@ -115,7 +115,7 @@ describe('a flush over a spool', () => {
       const inner = httpTransport({ url: 'http://127.0.0.1:1/wrong', fetch: () => Promise.resolve(new Response('', { status })) });
       const { emitter, emit } = await program(dir.file(`spool${String(status)}`), inner);
       emit();
-      expect(await emitter.close()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 1, lost: 0, trouble: { code, detail: `the endpoint answered ${String(status)}` } });
+      expect(await emitter.close()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 1, lost: 0, issue: { code, detail: `the endpoint answered ${String(status)}` } });
     }
   });
 
@@ -127,7 +127,7 @@ describe('a flush over a spool', () => {
     emit();
     await emitter.flush();
     down = false;
-    expect(await emitter.flush()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0, trouble: { code: 'invalid-event', detail: 'not this one' } });
+    expect(await emitter.flush()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0, issue: { code: 'invalid-event', detail: 'not this one' } });
     await emitter.close();
   });
 

@@ -116,7 +116,7 @@ describe('webSocketTransport', () => {
     await first.stop();
     emit('c', 'd');
     const outcome = await emitter.flush({ timeoutMs: 60 });
-    expect(outcome).toMatchObject({ done: false, left: 2, trouble: { code: 'network' } });
+    expect(outcome).toMatchObject({ done: false, left: 2, issue: { code: 'network' } });
     await start(first.port, held);
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 0 });
     const { events, until } = following(first.url);
@@ -145,7 +145,7 @@ describe('webSocketTransport', () => {
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
     const outcome = await emitter.flush({ timeoutMs: 100 });
-    expect(outcome).toMatchObject({ done: false, left: 1, lost: 0, trouble: { code: 'unauthorized', detail: expect.stringContaining('answered 401') as string } });
+    expect(outcome).toMatchObject({ done: false, left: 1, lost: 0, issue: { code: 'unauthorized', detail: expect.stringContaining('answered 401') as string } });
     expect(losses).toEqual([]);
     expect(JSON.stringify([outcome, failures])).not.toContain(wrong);
     expect(failures.map(({ error }) => String((error as Error).stack)).join('\n')).not.toContain(wrong);
@@ -156,7 +156,7 @@ describe('webSocketTransport', () => {
     const { emitter } = emitting(url);
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
-    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, left: 1, lost: 0, trouble: { code: 'forbidden' } });
+    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, left: 1, lost: 0, issue: { code: 'forbidden' } });
   });
 
   it('webSocketTransport gives up an endpoint that confirms nothing in time', async () => {
@@ -167,7 +167,7 @@ describe('webSocketTransport', () => {
     const { emitter, failures } = emitting(url, { confirmTimeoutMs: 20 });
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
-    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, trouble: { code: 'timeout' } });
+    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, issue: { code: 'timeout' } });
     expect(failures.length).toBeGreaterThan(0);
     hub.ingest = ingest;
   });

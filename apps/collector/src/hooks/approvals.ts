@@ -6,7 +6,7 @@ import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepk
 import { backgroundTimers, BoundedMap, type Timers } from '@aepkit/envelope/internal';
 import type { Connection, Hub, PeerConnection, Sink } from '@aepkit/hub';
 
-import type { HookIntake } from './intake.js';
+import type { HookIngest } from './ingest.js';
 
 /** Maximum number of permission prompts that wait at a time. Agents ask further ones in their own terminal. */
 const MAX_PENDING_APPROVALS = 64;
@@ -20,7 +20,7 @@ const OPTIONS = ['allow', 'deny'].map((id) => ({ id, label: id }));
 /** Parts of {@link Approvals}. */
 export interface ApprovalsParts {
   readonly hub: Pick<Hub, 'connect'>;
-  readonly intake: Pick<HookIntake, 'take' | 'add'>;
+  readonly hookIngest: Pick<HookIngest, 'take' | 'add'>;
   /** Longest wait of each agent in milliseconds. Prompts of an agent that is missing here never wait. */
   readonly times: ReadonlyMap<string, number>;
   /** Identity of this collector, for the roster. */
@@ -55,7 +55,7 @@ export interface PendingApproval {
 export interface Approvals {
   /** Returns until when a prompt of an agent may wait, in milliseconds since 1970; undefined if it may not, or there is no room. */
   deadline(agent: string, waitMs: number): number | undefined;
-  /** Stores a call that may wait until `deadline`. Without `pending` there is nothing to wait for. Rejects as {@link HookIntake.take} does. */
+  /** Stores a call that may wait until `deadline`. Without `pending` there is nothing to wait for. Rejects as {@link HookIngest.take} does. */
   take(record: HookRecord, deadline: number, principal: Principal): Promise<{ readonly events: readonly WireEvent[]; readonly pending?: PendingApproval }>;
   /** Ends all waits without an answer. Commands reach nobody afterwards. */
   close(): void;
@@ -72,7 +72,7 @@ interface Pending {
 }
 
 /** Creates {@link Approvals}. */
-export function createApprovals({ hub, intake, times, instance, log, maxPending = MAX_PENDING_APPROVALS, now = Date.now, timers = backgroundTimers }: ApprovalsParts): Approvals {
+export function createApprovals({ hub, hookIngest, times, instance, log, maxPending = MAX_PENDING_APPROVALS, now = Date.now, timers = backgroundTimers }: ApprovalsParts): Approvals {
   /** By id of the request. */
   const open = new Map<string, Pending>();
   const acks = new BoundedMap<WireEvent>(MAX_ANSWERED_COMMANDS);
@@ -94,7 +94,7 @@ export function createApprovals({ hub, intake, times, instance, log, maxPending 
     // The agent continues first: it must not wait for the disk.
     end(pending, { held });
     const isOpen = (adapter: HookAdapter): boolean => adapter.requests(session).some((request) => request.id === id);
-    intake.add({ agent, session }, (adapter) => (isOpen(adapter) ? eventsOf(adapter, request) : []), ADAPTER).catch((error: unknown) => {
+    hookIngest.add({ agent, session }, (adapter) => (isOpen(adapter) ? eventsOf(adapter, request) : []), ADAPTER).catch((error: unknown) => {
       log.error({ agent, err: error }, 'cannot store that a question no longer waits for an answer');
     });
   };
@@ -121,7 +121,7 @@ export function createApprovals({ hub, intake, times, instance, log, maxPending 
     const key = dedupeKey(command);
     const made: { isNew?: true; answer?: Answer } = {};
     try {
-      await intake.add(
+      await hookIngest.add(
         { agent, session },
         (adapter) => {
           const known = acks.get(key);
@@ -196,7 +196,7 @@ export function createApprovals({ hub, intake, times, instance, log, maxPending 
       const connection = peers.get(agent);
       taking++;
       try {
-        const events = await intake.take(record, { principal, ...(connection === undefined ? { via: 'adapter' } : { via: 'connection', connection }) });
+        const events = await hookIngest.take(record, { principal, ...(connection === undefined ? { via: 'adapter' } : { via: 'connection', connection }) });
         const request = events.find((wire) => isAnswerable(wire))?.event;
         if (request === undefined || connection === undefined || closed) return { events };
         const { promise: result, resolve: settle } = Promise.withResolvers<ApprovalResult>();

@@ -9,7 +9,7 @@ import { openSpool, type Spool } from '@aepkit/spool';
 import { hasLines } from '@aepkit/spool/peek';
 import { targetName } from '@aepkit/spool/place';
 
-import type { HookIntake } from './intake.js';
+import type { HookIngest } from './ingest.js';
 
 /** How often the collector looks into a spool, in milliseconds. */
 const POLL_MS = 1000;
@@ -24,7 +24,7 @@ type OnLost = (count: number, reason: string) => void;
 
 /** Parts of {@link HookSpools}. */
 export interface HookSpoolsParts {
-  readonly intake: Pick<HookIntake, 'takeAll'>;
+  readonly hookIngest: Pick<HookIngest, 'takeAll'>;
   readonly log: EndpointLog;
   /** Counts calls that cannot be stored. */
   readonly onLost?: OnLost;
@@ -43,13 +43,13 @@ export interface HookSpools {
 }
 
 /** Creates {@link HookSpools}. */
-export function createSpools({ intake, log, onLost, pollMs = POLL_MS }: HookSpoolsParts): HookSpools {
+export function createSpools({ hookIngest, log, onLost, pollMs = POLL_MS }: HookSpoolsParts): HookSpools {
   let drains: readonly Drain[] = [];
   let timer: NodeJS.Timeout | undefined;
   let last: Promise<void> = Promise.resolve();
   return {
     start(folders) {
-      drains = folders.map((path) => new Drain(path, intake, log, onLost));
+      drains = folders.map((path) => new Drain(path, hookIngest, log, onLost));
       const drainAll = (): void => {
         for (const drain of drains) void drain.run();
       };
@@ -75,7 +75,7 @@ export function createSpools({ intake, log, onLost, pollMs = POLL_MS }: HookSpoo
  */
 class Drain {
   readonly #path: string;
-  readonly #intake: Pick<HookIntake, 'takeAll'>;
+  readonly #hookIngest: Pick<HookIngest, 'takeAll'>;
   readonly #log: EndpointLog;
   readonly #onLost: OnLost | undefined;
   #spool: Promise<Spool> | undefined;
@@ -83,9 +83,9 @@ class Drain {
   #closed = false;
   #failing = false;
 
-  constructor(path: string, intake: Pick<HookIntake, 'takeAll'>, log: EndpointLog, onLost: OnLost | undefined) {
+  constructor(path: string, hookIngest: Pick<HookIngest, 'takeAll'>, log: EndpointLog, onLost: OnLost | undefined) {
     this.#path = path;
-    this.#intake = intake;
+    this.#hookIngest = hookIngest;
     this.#log = log;
     this.#onLost = onLost;
   }
@@ -136,7 +136,7 @@ class Drain {
 
   async #deliver(lines: readonly string[]): Promise<void> {
     const records = lines.map(parseLine);
-    const { events, known, rejected } = await this.#intake.takeAll(records, SPOOL);
+    const { events, known, rejected } = await this.#hookIngest.takeAll(records, SPOOL);
     if (rejected.length > 0) this.#onLost?.(rejected.length, 'a call that waited for the collector was unreadable');
     for (const { index, error } of rejected) {
       // A hook command that cannot read a call leaves the reason.

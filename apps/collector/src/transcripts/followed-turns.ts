@@ -19,7 +19,7 @@ const UNREPORTED: readonly unknown[] = ['Interrupt', 'StopFailure', 'PermissionR
  * Adds to {@link LiveTokens} what some agents write only into their transcript: that a turn was interrupted or has failed, and that a person has
  * answered a permission prompt. Without it, such a session would seem to work or ask until its next prompt.
  */
-export function followTurns(tokens: LiveTokens, { intake }: TranscriptParts, log: EndpointLog): LiveTokens {
+export function followTurns(tokens: LiveTokens, { hookIngest }: TranscriptParts, log: EndpointLog): LiveTokens {
   const turns = new Map<string, AbortController>();
   const reads = new Set<Promise<unknown>>();
 
@@ -32,7 +32,7 @@ export function followTurns(tokens: LiveTokens, { intake }: TranscriptParts, log
     // Hooks know the turn under another name.
     const call = { ...payload, session_id: start.session, turn_id: null };
     const options = { time, events, ceiling: start.ceiling };
-    const stored = await intake.add(start, (adapter) => (signal.aborted ? [] : adapter.handle(call, options)), FROM_TRANSCRIPTS);
+    const stored = await hookIngest.add(start, (adapter) => (signal.aborted ? [] : adapter.handle(call, options)), FROM_TRANSCRIPTS);
     hookCalled({ ...start, hook: payload.hook_event_name as string }, path, stored);
   };
 

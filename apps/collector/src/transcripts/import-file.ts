@@ -4,7 +4,7 @@ import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';
 
-import type { HookIntake } from '../hooks/intake.js';
+import type { HookIngest } from '../hooks/ingest.js';
 import { Slices } from '../slices.js';
 import type { ImportCount } from './import-count.js';
 import { StoredSession } from './stored-session.js';
@@ -22,7 +22,7 @@ export const FROM_TRANSCRIPTS: Ingress = { principal: { name: 'transcripts', sco
 export interface TranscriptParts {
   /** Creates an adapter with the capture levels and the redaction of hooks. Its runs are those that a transcript names. */
   readonly createAdapter: (agent: string) => HookAdapter | undefined;
-  readonly intake: Pick<HookIntake, 'add'>;
+  readonly hookIngest: Pick<HookIngest, 'add'>;
   readonly history: Pick<History, 'events' | 'has' | 'sessions' | 'deletedPosition'>;
   /** Waits until hook calls in the spools are stored, so that the import sees them. */
   readonly ahead: () => Promise<void>;
@@ -125,7 +125,7 @@ class PastWriter {
         else if (stored.hasOpenTurn) this.result = 'open';
         return found === undefined || found.length === 0 ? [] : adapter.append(session, found);
       };
-      this.#count.add(await this.#parts.intake.add({ agent: this.#agent, session }, create, FROM_TRANSCRIPTS));
+      this.#count.add(await this.#parts.hookIngest.add({ agent: this.#agent, session }, create, FROM_TRANSCRIPTS));
     }
   }
 }

@@ -76,7 +76,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
       // An agent that does not name its runs has just ended this one.
       fresh.push(run === undefined && endedRun !== undefined ? { ...event, run: endedRun } : event);
     }
-    if (fresh.length > 0) await parts.intake.add({ agent, session }, (live) => live.append(session, fresh), FROM_TRANSCRIPTS);
+    if (fresh.length > 0) await parts.hookIngest.add({ agent, session }, (live) => live.append(session, fresh), FROM_TRANSCRIPTS);
   };
 
   const read = async (record: HookRecord, path: string, endedRun: string | undefined): Promise<void> => {

@@ -21,9 +21,9 @@ export const systemTimers: Timers = {
 /** The timers of the platform, without keeping a Node process alive. */
 export const backgroundTimers: Timers = {
   setTimeout(callback, ms) {
-    const timer: unknown = setTimeout(callback, ms);
+    const timer = setTimeout(callback, ms) as number | { readonly unref?: () => void };
     // Browsers return a number.
-    if (typeof timer === 'object') (timer as { readonly unref?: () => void } | null)?.unref?.();
+    if (typeof timer === 'object') timer.unref?.();
     return timer;
   },
   clearTimeout,

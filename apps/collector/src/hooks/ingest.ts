@@ -33,7 +33,7 @@ export interface RecordsTaken {
  *
  * Events come from `from`. A connection that is named there owns the session from then on: later Events of the session come from it, too.
  */
-export interface HookIntake {
+export interface HookIngest {
   /** Checks the record of a call that was read elsewhere. Throws AdapterError `invalid-record`. */
   parse(record: unknown): HookRecord;
   /** Stores the Events of one call and returns them; none for a call that was stored before. Rejects with errors of adapter and hub. */
@@ -47,8 +47,8 @@ export interface HookIntake {
   add(session: { readonly agent: string; readonly session: string }, create: (adapter: HookAdapter) => readonly WireEvent[] | Promise<readonly WireEvent[]>, from: Ingress): Promise<readonly WireEvent[]>;
 }
 
-/** Parts of a {@link HookIntake}. */
-export interface HookIntakeParts {
+/** Parts of a {@link HookIngest}. */
+export interface HookIngestParts {
   /** By name of the agent. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
   readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition'>;
@@ -60,8 +60,8 @@ interface Indexed {
   readonly record: HookRecord;
 }
 
-/** Creates a {@link HookIntake}. */
-export function createIntake({ adapters, history, hub }: HookIntakeParts): HookIntake {
+/** Creates a {@link HookIngest}. */
+export function createHookIngest({ adapters, history, hub }: HookIngestParts): HookIngest {
   const turns = new Map<string, Promise<unknown>>();
   const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
   const owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);

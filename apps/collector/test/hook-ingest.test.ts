@@ -6,7 +6,7 @@ import { HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { createIntake, type HookIntake, type RecordsTaken } from '../src/hooks/intake.js';
+import { createHookIngest, type HookIngest, type RecordsTaken } from '../src/hooks/ingest.js';
 
 const ANYBODY: Ingress = { principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false }, via: 'adapter' };
 const adapters = (): Map<string, HookAdapter> => new Map([[AGENT, claudeCode.create({ host: 'box' })]]);
@@ -17,16 +17,16 @@ function call(hook_event_name: string, members: object = {}, session_id = 's'): 
 }
 
 /** Keeps Events, and remembers what was made of hooks. */
-function intakeOf(history: Pick<History, 'events' | 'sessions' | 'append'> & Partial<Pick<History, 'has'>>): { intake: HookIntake; take: (payload: object, key?: string) => Promise<readonly WireEvent[]>; made: AepEvent[] } {
+function hookIngestOf(history: Pick<History, 'events' | 'sessions' | 'append'> & Partial<Pick<History, 'has'>>): { hookIngest: HookIngest; take: (payload: object, key?: string) => Promise<readonly WireEvent[]>; made: AepEvent[] } {
   const made: AepEvent[] = [];
   const has = history.has === undefined ? {} : { has: history.has.bind(history) };
   const ingest = async (events: readonly WireEvent[]): Promise<IngestReceipt> => {
     made.push(...events.map(({ event }) => event));
     return { admissions: await history.append(events) };
   };
-  const intake = createIntake({ adapters: adapters(), history: { has: () => Promise.resolve(false), deletedPosition: () => Promise.resolve(undefined), sessions: (query) => history.sessions(query), events: (query) => history.events(query), ...has }, hub: { ingest } });
+  const hookIngest = createHookIngest({ adapters: adapters(), history: { has: () => Promise.resolve(false), deletedPosition: () => Promise.resolve(undefined), sessions: (query) => history.sessions(query), events: (query) => history.events(query), ...has }, hub: { ingest } });
   const reader = claudeCode.create({ host: 'box' });
-  return { intake, take: async (payload, key) => await intake.take(reader.read(payload, { key }), ANYBODY), made };
+  return { hookIngest, take: async (payload, key) => await hookIngest.take(reader.read(payload, { key }), ANYBODY), made };
 }
 
 async function withHistory(use: (history: History) => Promise<void>): Promise<void> {
@@ -42,11 +42,11 @@ async function withHistory(use: (history: History) => Promise<void>): Promise<vo
 describe('the first hook of a session after a restart', () => {
   it('a restored session continues after its last Event, with its open run and calls', async () => {
     await withHistory(async (history) => {
-      const before = intakeOf(history);
+      const before = hookIngestOf(history);
       await before.take(call('UserPromptSubmit', { prompt_id: 'p' }));
       await before.take(call('PreToolUse', { tool_name: 'T', tool_use_id: 'c', tool_input: {} }));
       await before.take(call('TaskCreated', { task_id: 't' }));
-      const after = intakeOf(history);
+      const after = hookIngestOf(history);
       await after.take(call('PostToolUse', { tool_name: 'T', tool_use_id: 'c', tool_input: {} }));
       expect(after.made).toEqual([
         expect.objectContaining({ type: 'tool.completed', seq: before.made.length, run: 'p', cause: before.made.find(({ type }) => type === 'tool.requested')?.id }),
@@ -66,7 +66,7 @@ describe('the first hook of a session after a restart', () => {
       ]);
       const queries: EventQuery[] = [];
       let read = 0;
-      const { take, made } = intakeOf({
+      const { take, made } = hookIngestOf({
         sessions: (query) => history.sessions(query),
         append: (batch) => history.append(batch),
         async *events(query = {}) {
@@ -91,7 +91,7 @@ describe('the first hook of a session after a restart', () => {
         buildWire({ ...own, seq: 7 }),
         ...Array.from({ length: 250 }, (_, n) => buildWire({ session: 's', agent: 'other', source: `aep://test/agent/${n}` })),
       ]);
-      const { take, made } = intakeOf(history);
+      const { take, made } = hookIngestOf(history);
       await take(call('Stop', { prompt_id: 'p' }));
       expect(made).toEqual([expect.objectContaining({ seq: 8, source: own.source })]);
     });
@@ -101,7 +101,7 @@ describe('the first hook of a session after a restart', () => {
     // The same object for all Events. If the code collected them, it would only have the last one.
     const event = { ...buildEvent({ type: 'run.started', agent: AGENT, session: 's', source: SOURCE, run: 'p', seq: 0, data: {} }) } as Record<string, unknown>;
     const other = Promise.withResolvers<number>();
-    const { take, made } = intakeOf({
+    const { take, made } = hookIngestOf({
       append: (batch) => Promise.resolve(batch.map(() => 'admitted')),
       sessions: ({ session } = {}) => Promise.resolve(session === 's' ? [{ agent: AGENT, source: SOURCE } as never] : []),
       async *events({ types } = {}) {
@@ -144,8 +144,8 @@ const countsOf = ({ events, known, rejected }: RecordsTaken): number[] => [event
 describe('records', () => {
   it('become Events in their order, in the place of the call', async () => {
     await withHistory(async (history) => {
-      const { intake, made } = intakeOf(history);
-      expect(countsOf(await intake.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
+      const { hookIngest, made } = hookIngestOf(history);
+      expect(countsOf(await hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
       expect(made.map(({ type }) => type)).toEqual(TURN_TYPES);
       expect(made.map(({ seq }) => seq)).toEqual([0, 1, 2, 3, 4, 5, 6]);
       expect([made[0]?.id, made[0]?.source]).toEqual([KEYS[0], SOURCE]);
@@ -155,10 +155,10 @@ describe('records', () => {
   it.each([false, true])('repeated records create no new Events (collector restarted: %s)', async (restarted) => {
     for (let cut = 0; cut <= TURN.length; cut += 1) {
       await withHistory(async (history) => {
-        const first = intakeOf(history);
-        await first.intake.takeAll(records(...TURN).slice(0, cut), ANYBODY);
-        const second = restarted ? intakeOf(history) : first;
-        const { rejected } = await second.intake.takeAll(records(...TURN), ANYBODY);
+        const first = hookIngestOf(history);
+        await first.hookIngest.takeAll(records(...TURN).slice(0, cut), ANYBODY);
+        const second = restarted ? hookIngestOf(history) : first;
+        const { rejected } = await second.hookIngest.takeAll(records(...TURN), ANYBODY);
         expect(rejected).toEqual([]);
         const kept = await Array.fromAsync(history.events({ session: 's' }), ({ event }) => event);
         expect([cut, kept.map(({ type }) => type)]).toEqual([cut, TURN_TYPES]);
@@ -169,9 +169,9 @@ describe('records', () => {
 
   it('invalid records are rejected with their line, and the others are stored', async () => {
     await withHistory(async (history) => {
-      const { intake, made } = intakeOf(history);
+      const { hookIngest, made } = hookIngestOf(history);
       const [first, second] = records(...TURN);
-      const { events, rejected } = await intake.takeAll([undefined, first, { v: 9 }, second, { ...(second as object), prompt: 'content' }], ANYBODY);
+      const { events, rejected } = await hookIngest.takeAll([undefined, first, { v: 9 }, second, { ...(second as object), prompt: 'content' }], ANYBODY);
       expect([events.length, rejected.map(({ index, error }) => [index, error.code])]).toEqual([2, [[0, 'invalid-record'], [2, 'invalid-record'], [4, 'invalid-record']]]);
       expect(made.map(({ type }) => type)).toEqual(TURN_TYPES.slice(0, 2));
     });
@@ -185,8 +185,8 @@ describe('records', () => {
         made.push(...events.map(({ event }) => event));
         return { admissions: await history.append(events) };
       };
-      const intake = createIntake({ adapters: adapters(), history, hub: { ingest } });
-      const { events, rejected } = await intake.takeAll(records(...TURN), ANYBODY);
+      const hookIngest = createHookIngest({ adapters: adapters(), history, hub: { ingest } });
+      const { events, rejected } = await hookIngest.takeAll(records(...TURN), ANYBODY);
       expect([events.length, rejected.map(({ index }) => index)]).toEqual([6, [1]]);
       expect(made.map(({ seq }) => seq)).toEqual([0, 1, 2, 3, 4, 5]);
     });
@@ -199,9 +199,9 @@ describe('records', () => {
         if ((failures -= 1) >= 0) throw new HubError('unavailable', 'the disk is full');
         return { admissions: await history.append(events) };
       };
-      const intake = createIntake({ adapters: adapters(), history, hub: { ingest } });
-      await expect(intake.takeAll(records(...TURN), ANYBODY)).rejects.toMatchObject({ code: 'unavailable' });
-      expect(countsOf(await intake.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
+      const hookIngest = createHookIngest({ adapters: adapters(), history, hub: { ingest } });
+      await expect(hookIngest.takeAll(records(...TURN), ANYBODY)).rejects.toMatchObject({ code: 'unavailable' });
+      expect(countsOf(await hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
       expect(await Array.fromAsync(history.events({ session: 's' }), ({ event }) => event.seq)).toEqual([0, 1, 2, 3, 4, 5, 6]);
     });
   });
@@ -209,8 +209,8 @@ describe('records', () => {
   it('repeated records without a session create no new Events', async () => {
     await withHistory(async (history) => {
       const idle = records(call('TeammateIdle'));
-      expect(countsOf(await intakeOf(history).intake.takeAll(idle, ANYBODY))).toEqual([1, 0, 0]);
-      expect(countsOf(await intakeOf(history).intake.takeAll(idle, ANYBODY))).toEqual([0, 1, 0]);
+      expect(countsOf(await hookIngestOf(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([1, 0, 0]);
+      expect(countsOf(await hookIngestOf(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([0, 1, 0]);
     });
   });
 });
@@ -218,11 +218,11 @@ describe('records', () => {
 describe('a direct call', () => {
   it.each([false, true])('a call that is repeated with its key is stored once (collector restarted: %s)', async (restarted) => {
     await withHistory(async (history) => {
-      const first = intakeOf(history);
+      const first = hookIngestOf(history);
       expect(await first.take(TURN[0] ?? {}, KEYS[0])).toHaveLength(1);
-      const second = restarted ? intakeOf(history) : first;
+      const second = restarted ? hookIngestOf(history) : first;
       expect(await second.take(TURN[0] ?? {}, KEYS[0])).toEqual([]);
-      expect(countsOf(await second.intake.takeAll(records(...TURN), ANYBODY))).toEqual([6, 1, 0]);
+      expect(countsOf(await second.hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([6, 1, 0]);
     });
   });
 });

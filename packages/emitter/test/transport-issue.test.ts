@@ -37,23 +37,23 @@ describe('the error of a flush', () => {
     const session = await emitter.session();
     session.emit('progress.status');
     const outcome = await emitter.flush({ timeoutMs: 50 });
-    expect(outcome).toMatchObject({ done: false, left: 1, trouble: { code, detail: `the endpoint answered ${String(status)}` } });
+    expect(outcome).toMatchObject({ done: false, left: 1, issue: { code, detail: `the endpoint answered ${String(status)}` } });
     expect(JSON.stringify(outcome)).not.toContain('secret');
     fine = true;
-    expect(await emitter.flush()).not.toHaveProperty('trouble');
+    expect(await emitter.flush()).not.toHaveProperty('issue');
   });
 
   it('flush reports the error that has lost an Event', async () => {
     const transport: Transport = { send: () => Promise.reject(new TransportError('not this one', { retryable: false })) };
     const { emitter } = collect({ transport });
     (await emitter.session()).emit('progress.status');
-    expect(await emitter.close()).toMatchObject({ done: true, lost: 1, trouble: { code: 'failed', detail: 'not this one' } });
+    expect(await emitter.close()).toMatchObject({ done: true, lost: 1, issue: { code: 'failed', detail: 'not this one' } });
   });
 
   it('flush reports a timeout if there was no other error', async () => {
     const transport: Transport = { send: (_batch, { signal }) => new Promise((_resolve, reject) => { signal.addEventListener('abort', () => { reject(new Error('given up')); }); }) };
     const { emitter } = collect({ transport });
     (await emitter.session()).emit('progress.status');
-    expect(await emitter.close({ timeoutMs: 5 })).toMatchObject({ done: false, lost: 1, trouble: { code: 'timeout', detail: 'not everything was delivered in time' } });
+    expect(await emitter.close({ timeoutMs: 5 })).toMatchObject({ done: false, lost: 1, issue: { code: 'timeout', detail: 'not everything was delivered in time' } });
   });
 });
