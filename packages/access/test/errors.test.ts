@@ -26,7 +26,7 @@ it('instanceof recognises an AccessError of another copy of the package', () => 
 it('AccessConfigError has these codes', () => {
   expectTypeOf<AccessConfigErrorCode>().toEqualTypeOf<
     | 'invalid-host' | 'token-required' | 'tls-required' | 'invalid-url' | 'invalid-origin' | 'invalid-name' | 'invalid-token'
-    | 'invalid-scope' | 'duplicate-name' | 'duplicate-token' | 'too-many-tokens' | 'invalid-line'
+    | 'invalid-scope' | 'invalid-limit' | 'duplicate-name' | 'duplicate-token' | 'too-many-tokens' | 'invalid-line'
   >();
   const error = new AccessConfigError('invalid-line', 'line 3: what', 3);
   expect([error.name, error.code, error.line, new AccessConfigError('invalid-host', 'x').line]).toEqual(['AccessConfigError', 'invalid-line', 3, undefined]);
