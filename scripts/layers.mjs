@@ -15,6 +15,7 @@ export const LAYERS = [
   { packages: ['hub'] },
   { packages: ['control'] },
   { packages: ['history'] },
+  { packages: ['history-postgres'] },
   { packages: ['binding-jsonl', 'binding-http', 'binding-sse', 'binding-ws'] },
   { packages: ['emitter'], pureEntries: ['emitter/hooks'] },
   { pure: true, packages: ADAPTERS },

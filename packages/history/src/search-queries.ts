@@ -132,18 +132,13 @@ export class SearchQueries {
     return { hits, next: before };
   }
 
-  #hitOf(candidate: Candidate, { agent, tool, outcomes, matches }: SearchQuery, words: SearchWords | undefined): SearchHit | undefined {
-    const { event } = candidate.event;
-    if (agent !== undefined && event.agent !== agent) return undefined;
-    if (tool !== undefined && toolOf(event) !== tool) return undefined;
-    const text = words && textOfEvent(event);
-    const excerpt = text && words.find(text.text);
-    if (words !== undefined && excerpt === undefined) return undefined;
-    if (matches?.(event) === false) return undefined;
+  #hitOf(candidate: Candidate, query: SearchQuery, words: SearchWords | undefined): SearchHit | undefined {
+    const match = matchOf(candidate.event.event, query, words);
+    if (match === undefined) return undefined;
     const { call, turn } = this.#contextOf(candidate);
     const outcome = call?.outcome ?? turn?.outcome ?? '';
-    if (outcomes !== undefined && !outcomes.includes(outcome)) return undefined;
-    return { event: candidate.event, session: candidate.session ?? undefined, turn, call, found: text && excerpt && { ...excerpt, place: text.place } };
+    if (query.outcomes?.includes(outcome) === false) return undefined;
+    return { event: candidate.event, session: candidate.session ?? undefined, turn, call, ...match };
   }
 
   #contextOf({ event: { event }, session, time }: Candidate): Pick<SearchHit, 'call' | 'turn'> {
@@ -154,12 +149,22 @@ export class SearchQueries {
   }
 }
 
+/** Checks the conditions that an Event alone decides. Returns where the words are, or undefined if it does not match. */
+export function matchOf(event: AepEvent, { agent, tool, matches }: SearchQuery, words: SearchWords | undefined): Pick<SearchHit, 'found'> | undefined {
+  if (agent !== undefined && event.agent !== agent) return undefined;
+  if (tool !== undefined && toolOf(event) !== tool) return undefined;
+  const text = words && textOfEvent(event);
+  const excerpt = text && words.find(text.text);
+  if (words !== undefined && excerpt === undefined) return undefined;
+  return matches?.(event) === false ? undefined : { found: text && excerpt && { ...excerpt, place: text.place } };
+}
+
 function toolOf({ data, subject }: AepEvent): unknown {
   const tool = data?.tool;
   return typeof tool === 'object' && tool !== null && 'name' in tool ? tool.name : subject;
 }
 
 /** Returns the lowest `events.recency` of the hour of a time. */
-function recencyOf(time: number): number {
+export function recencyOf(time: number): number {
   return Math.min(Math.max(Math.trunc(time / HOUR_MS), 0), 2 ** 20 - 1) * HOUR;
 }

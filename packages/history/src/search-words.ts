@@ -16,7 +16,7 @@ const CHARS_BEFORE = 60;
 
 /** Words that a string must have, in any order and case, also as parts of other words. Words in quotes must follow each other. */
 export class SearchWords {
-  readonly #words: readonly string[];
+  readonly words: readonly string[];
   readonly #patterns: readonly RegExp[];
   readonly #any: RegExp;
 
@@ -25,7 +25,7 @@ export class SearchWords {
     if (text.length > MAX_CHARS) throw new RangeError(`the text to search for has at most ${MAX_CHARS} characters`);
     const words = Array.from(text.replace(/[\s\0]+/g, ' ').normalize().matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, phrase]) => phrase ?? word).filter((word) => word !== ' ');
     if (words.length === 0) throw new RangeError('there is no word to search for');
-    this.#words = words;
+    this.words = words;
     const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
     this.#patterns = sources.map((source) => new RegExp(source, 'iu'));
     this.#any = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'giu');
@@ -37,8 +37,8 @@ export class SearchWords {
    * @param firstFrom returns the first group in the index that is not before a string
    */
   match(firstFrom: (from: string) => string | undefined): string | undefined {
-    const trigrams = new Set(this.#words.flatMap(trigramsOf));
-    const short = this.#words.filter((word) => trigramsOf(word).length === 0).slice(0, MAX_SHORT_WORDS);
+    const trigrams = new Set(this.words.flatMap(trigramsOf));
+    const short = this.words.filter((word) => trigramsOf(word).length === 0).slice(0, MAX_SHORT_WORDS);
     const conditions = [...[...trigrams].slice(0, MAX_TRIGRAMS).map(quoted), ...short.flatMap((word) => startsWith(word, firstFrom) ?? [])];
     return conditions.length === 0 ? undefined : conditions.join(' AND ');
   }

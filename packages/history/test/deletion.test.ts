@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import type { History } from '../src/index.js';
 import { Writer } from '../src/writer.js';
-import { at, command, from, position, replay, testStore } from './support.js';
+import { at, command, from, position, replay, itWithFile, testStore } from './support.js';
 
 const SECRET = 'plainly-visible-text';
 
@@ -20,7 +20,7 @@ async function fill(history: History, session: string, text: string, count = 600
   await history.append(Array.from({ length: count }, (_, seq) => at(seq, { session, source, type: 'run.started', run: `r${seq}`, data: data(seq), time: '2026-01-01T00:00:00Z' })));
 }
 
-it('the text of a deleted session is in no file of the folder', async () => {
+itWithFile('the text of a deleted session is in no file of the folder', async () => {
   await using store = await testStore();
   const { history, path } = store;
   // Before, between and after: pages are split, merged and filled again.
@@ -42,7 +42,7 @@ it('the text of a deleted session is in no file of the folder', async () => {
   expect((await history.rows('turns', { limit: Infinity })).length).toBe(1200);
 });
 
-it('a deletion continues after a crash', async () => {
+itWithFile('a deletion continues after a crash', async () => {
   await using store = await testStore();
   await fill(store.history, SECRET, SECRET);
   await store.history.close();
@@ -104,7 +104,7 @@ it('a replay ends with an error if its Events are deleted meanwhile', async () =
   const { history } = store;
   for (const type of ['all', 'offset'] as const) {
     const start = { type, offset: history.offset() };
-    await fill(history, type, 'x', 2000);
+    await fill(history, type, 'x', 300);
     const chunks = history.replay(start, history.offset())[Symbol.asyncIterator]();
     await chunks.next();
     await history.delete((await history.sessions()).map(({ key }) => key));

@@ -4,7 +4,7 @@ import type { EventLog, ReplayFrom } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { ALL, at, command, from, replay, testStore } from './support.js';
+import { ALL, at, command, from, replay, tested, testStore } from './support.js';
 
 const SESSIONS = ['s1', 's2'] as const;
 
@@ -89,6 +89,6 @@ it('serves what the log in memory serves, also after it was opened again [B-109,
       // A replay up to an offset always returns the same Events.
       for (const { start, upTo, expected } of looks) expect(await shown(durable, start, upTo)).toEqual(expected);
     }),
-    { numRuns: Number(process.env.MODEL_RUNS ?? 40) },
+    { numRuns: Number(process.env.MODEL_RUNS ?? (tested.isFile ? 40 : 8)) },
   );
 }, 3_600_000);

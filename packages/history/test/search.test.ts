@@ -2,7 +2,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import type { History, SearchQuery } from '../src/index.js';
-import { at, testStore } from './support.js';
+import { at, itWithFile, testStore } from './support.js';
 
 const HOUR = 3_600_000;
 const START = Date.parse('2026-03-01T10:00:00Z');
@@ -108,7 +108,7 @@ describe('search', () => {
     expect(await found(store.history, { outcomes: ['completed'] })).toEqual(['d', 'c']);
   });
 
-  it('ends a page after bounded work', async () => {
+  itWithFile('ends a page after bounded work', async () => {
     await using store = await testStore();
     for (let from = 0; from < 21_000; from += 3000) await store.history.append(Array.from({ length: 3000 }, (_, index) => prompt(from + index, from + index === 0 ? 'да' : 'no')));
     const { hits, next } = await store.history.search({ text: 'да' });

@@ -1,6 +1,7 @@
 import { wireEvent, type Position, type WireEvent } from '@aepkit/envelope';
 import type { EventLog, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { buildEvent, buildWire, tempDir, type EventOverrides } from '@aepkit/testkit';
+import { it } from 'vitest';
 import { openHistory, type EventQuery, type History, type HistoryOptions, type StoredEvent } from '../src/index.js';
 
 /** An open store in a folder of its own. */
@@ -11,10 +12,18 @@ export interface TestStore extends AsyncDisposable {
   reopen(options?: Partial<HistoryOptions>): Promise<History>;
 }
 
+/** The store under test. `@aepkit/history-postgres` replaces it, and runs the same files. */
+export const tested = { open: openHistory, isFile: true };
+
+/** Declares a test for SQLite only: it is about the file, or about load. */
+export function itWithFile(title: string, test: () => Promise<void>, timeout?: number): void {
+  if (tested.isFile) it(title, test, timeout);
+}
+
 export async function testStore(options: Partial<HistoryOptions> = {}): Promise<TestStore> {
   const folder = await tempDir();
   const path = folder.file('history.db');
-  let history = await openHistory({ path, ...options });
+  let history = await tested.open({ path, ...options });
   return {
     path,
     get history() {
@@ -22,7 +31,7 @@ export async function testStore(options: Partial<HistoryOptions> = {}): Promise<
     },
     async reopen(changed = {}) {
       await history.close();
-      history = await openHistory({ path, ...options, ...changed });
+      history = await tested.open({ path, ...options, ...changed });
       return history;
     },
     async [Symbol.asyncDispose]() {

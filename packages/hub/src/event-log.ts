@@ -83,6 +83,13 @@ export interface EventLog {
    * that loses nothing.
    */
   missed?(earliest: Exhausted): void;
+  /**
+   * For a log that several processes write: resolves when the listeners have all that any of them has acknowledged. Wait for it before a replay
+   * without a live part. Such a log may report a batch in several parts.
+   */
+  sync?(): Promise<void>;
+  /** Registers a listener for the loss of the log's end, as in a failover. Offsets are then given again. Returns a function that removes it. */
+  onReset?(listener: () => void): () => void;
   /** The offset after the last committed batch. */
   offset(): LogOffset;
   /** Events that each session can replay. The endpoint announces it as `replay.buffer`. */

@@ -25,6 +25,7 @@ export class Hub {
   readonly #ingest: Ingest;
   readonly #connections = new Map<string, HubConnection>();
   readonly #unlisten: () => void;
+  readonly #unlistenReset: (() => void) | undefined;
   #made = 0;
 
   /** Throws a `TypeError` or `RangeError` for invalid options. */
@@ -32,6 +33,7 @@ export class Hub {
     this.#state = { options: resolveOptions(options), counters: newCounters(), fanout: new Fanout(), offset: options.log.offset(), closing: undefined };
     this.#ingest = new Ingest(this.#state);
     this.#unlisten = options.log.onCommit((batch) => this.#committed(batch));
+    this.#unlistenReset = options.log.onReset?.(() => this.#reset());
   }
 
   /**
@@ -110,11 +112,18 @@ export class Hub {
     return (this.#state.closing ??= this.#shutDown(reason));
   }
 
+  /** Queues may have Events that the log has lost. Consumers resume, and get only what it has. */
+  #reset(): void {
+    this.#state.offset = this.#state.options.log.offset();
+    for (const connection of [...this.#connections.values()]) connection.end('unavailable');
+  }
+
   async #shutDown(reason: CloseReason): Promise<void> {
     const { closeTimeoutMs, timers } = this.#state.options;
     const flushed = this.#ingest.idle().then(() => Promise.all([...this.#connections.values()].map((each) => each.flushed())));
     await within(timers, closeTimeoutMs, flushed);
     this.#unlisten();
+    this.#unlistenReset?.();
     for (const connection of [...this.#connections.values()]) connection.end(reason);
   }
 

@@ -1,0 +1,99 @@
+import { hash } from 'node:crypto';
+
+import { HistoryError } from '@aepkit/history';
+import pg from 'pg';
+
+const CONNECT_MS = 5000;
+const STATEMENT_MS = 30_000;
+const READERS = 5;
+/** Size after which a page of Events ends, in bytes. */
+const PAGE_BYTES = 262_144;
+
+/** Runs one statement as its own transaction. So a process that stops between statements holds no lock. Rejects with HistoryError. */
+export type Query = <Row>(sql: string, ...values: readonly unknown[]) => Promise<Row[]>;
+
+/** Connections to a database. */
+export interface Database {
+  /** For questions. They can take long. */
+  readonly read: Query;
+  /** For the log. Questions cannot use up these connections. */
+  readonly log: Query;
+  /** Listens for `NOTIFY aepkit`, unless it does already. Call it from time to time, since connections break. */
+  listen(onNotice: () => void): void;
+  close(): Promise<void>;
+}
+
+/** Creates connections when they are needed. */
+export function connect(url: URL, password: string | undefined): Database {
+  const address = new URL(url);
+  if (password !== undefined) address.searchParams.set('password', password);
+  const types = new pg.TypeOverrides();
+  types.setTypeParser(pg.types.builtins.INT8, Number);
+  const config = {
+    connectionString: address.href,
+    types,
+    application_name: 'aepkit',
+    keepAlive: true,
+    connectionTimeoutMillis: CONNECT_MS,
+    statement_timeout: STATEMENT_MS,
+    // A server that has lost its power ends no statement.
+    query_timeout: STATEMENT_MS + CONNECT_MS,
+  };
+  // The next query replaces an idle connection that broke.
+  const createPool = (): pg.Pool => new pg.Pool({ ...config, max: READERS }).on('error', () => undefined);
+  const [readers, writers] = [createPool(), createPool()];
+  const queryOn = (pool: pg.Pool): Query => async <Row>(sql: string, ...values: readonly unknown[]) => {
+    try {
+      return (await pool.query(sql, [...values])).rows as Row[];
+    } catch (error) {
+      // Without the cause: its details can quote Events.
+      const { message, code } = error as NodeJS.ErrnoException;
+      throw new HistoryError(pool.ending ? 'closed' : 'unavailable', `PostgreSQL: ${message || code}`);
+    }
+  };
+  let listener: pg.Client | undefined;
+  return {
+    read: queryOn(readers),
+    log: queryOn(writers),
+    listen(onNotice) {
+      if (listener !== undefined) return;
+      const client = (listener = new pg.Client(config));
+      const forget = (): void => {
+        if (listener === client) listener = undefined;
+        void client.end();
+      };
+      client.on('notification', onNotice).on('error', forget);
+      client.connect().then(() => client.query('LISTEN aepkit')).catch(forget);
+    },
+    async close() {
+      await Promise.all([listener?.end(), readers.end(), writers.end()]);
+    },
+  };
+}
+
+/** Returns a name as the tables have it. PostgreSQL cannot store U+0000 or half a character, so names are escaped as in JSON. */
+export function escaped(name: string | undefined): string | null {
+  return name === undefined ? null : JSON.stringify(name).slice(1, -1);
+}
+
+/** Returns the name that {@link escaped} has stored. */
+export function unescaped(stored: string): string {
+  return JSON.parse(`"${stored}"`) as string;
+}
+
+/** Returns the key of a name in indexes, which cannot have long strings. */
+export function digestOf(name: string | undefined): string | null {
+  return name === undefined ? null : hash('sha256', JSON.stringify(name)).slice(0, 32);
+}
+
+/** Returns JSON text that `jsonb` accepts. It replaces the characters that PostgreSQL cannot store. */
+export function jsonb(value: unknown): string {
+  return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'string' ? member.replace(/[\0\p{Surrogate}]/gu, '\ufffd') : member));
+}
+
+/** Limits the size of the answer to an ordered query with a column `json`. */
+export function page(sql: string): string {
+  return `SELECT * FROM (
+    SELECT *, coalesce(sum(octet_length(json)) OVER (ROWS UNBOUNDED PRECEDING), 0) - coalesce(octet_length(json), 0) AS earlier FROM (${sql}) AS found
+  ) AS sized WHERE earlier < ${PAGE_BYTES}`;
+}

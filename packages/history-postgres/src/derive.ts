@@ -1,0 +1,157 @@
+import { addEvent, type Change, emptyActivity, isNext, type SessionActivity, textOfEvent, type Turn, type Usage } from '@aepkit/activity';
+import type { AepEvent } from '@aepkit/envelope';
+import { recencyOf } from '@aepkit/history/internal';
+
+import { jsonb, page, type Query } from './database.js';
+import { folded } from './search.js';
+import type { Head } from './shared-log.js';
+
+const STEP_EVENTS = 500;
+const TOKENS = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens'] as const;
+
+interface Fact {
+  readonly session: number;
+  readonly kind: string;
+  readonly number: number;
+  readonly time: number;
+  readonly data: object;
+}
+
+interface Stored {
+  readonly activity: SessionActivity;
+  /** An Event came too late, so the session is read again from its start. */
+  behind: boolean;
+}
+
+/** It writes nothing if the revision has changed since the step began, or if a failover has lost the Events that it has read. */
+const SAVE = `
+  WITH won AS (
+    UPDATE state SET derived = $3, revision = aep_after(revision) + jsonb_array_length($4)
+    WHERE revision = $1 AND EXISTS (SELECT FROM commits WHERE tag = $2) RETURNING revision
+  ), saved AS (
+    INSERT INTO activities SELECT given.*, revision + 1 - row_number() OVER ()
+    FROM won, jsonb_to_recordset($4) AS given (session bigint, json text, folder text, behind boolean)
+    ON CONFLICT (session) DO UPDATE SET json = excluded.json, folder = excluded.folder, behind = excluded.behind, revision = excluded.revision
+  ), cleared AS (
+    DELETE FROM facts WHERE session = ANY ($5) AND EXISTS (SELECT FROM won)
+  ), added AS (
+    INSERT INTO facts SELECT given.* FROM won, jsonb_populate_recordset(NULL::facts, $6) AS given
+    ON CONFLICT (session, kind, number) DO UPDATE SET time = excluded.time, data = excluded.data
+  )
+  INSERT INTO search SELECT given.* FROM won, jsonb_populate_recordset(NULL::search, $7) AS given`;
+
+/**
+ * Reads some Events into activities and the search. Returns false if another process does this work. Its lease only saves work: a step of a process
+ * that was frozen meanwhile changes nothing.
+ */
+export async function derive(query: Query, worker: string, head: Head): Promise<boolean> {
+  const lease = "UPDATE state SET worker = $1, lease = now() + interval '3 s' WHERE worker = $1 OR lease < now() RETURNING derived, revision";
+  const [state] = await query<{ derived: number; revision: number }>(lease, worker);
+  if (state === undefined) return false;
+  const step = new Step(query);
+  await step.readAgain(state.derived);
+  const derived = await step.read(state.derived, Math.max(state.derived, head.pos));
+  await query(SAVE, state.revision, head.tag, derived, ...step.changes());
+  return true;
+}
+
+class Step {
+  readonly #query: Query;
+  readonly #sessions = new Map<number, Stored>();
+  readonly #cleared = new Set<number>();
+  readonly #facts = new Map<string, Fact>();
+  readonly #search: object[] = [];
+
+  constructor(query: Query) {
+    this.#query = query;
+  }
+
+  /** Reads the next Events of the log, and returns the offset that it has reached. */
+  async read(after: number, upTo: number): Promise<number> {
+    const sql = `SELECT pos, session, kind, time, json FROM events WHERE pos > $1 AND pos <= $2
+      AND NOT EXISTS (SELECT FROM deleted WHERE session = events.session) ORDER BY pos LIMIT ${STEP_EVENTS}`;
+    const rows = await this.#query<{ pos: number; session: number; kind: number; time: number; json: string }>(page(sql), after, upTo);
+    await this.#load('session = ANY ($1)', rows.filter(({ kind, session }) => kind === 0 && !this.#sessions.has(session)).map(({ session }) => session));
+    for (const { pos, session, kind, time, json } of rows) {
+      const event = JSON.parse(json) as AepEvent;
+      const text = textOfEvent(event)?.text;
+      this.#search.push({ pos, recency: recencyOf(time) + (pos % 2 ** 32), text: text && folded(text) });
+      if (kind !== 0) continue;
+      const empty = (): SessionActivity => emptyActivity(event.source, event.session ?? '');
+      const stored = this.#sessions.get(session) ?? { activity: empty(), behind: false };
+      const isLate = !isNext(stored.activity, event);
+      this.#sessions.set(session, isLate ? { activity: empty(), behind: true } : stored);
+      if (isLate) this.#cleared.add(session);
+      else if (!stored.behind) await this.#add(session, stored.activity, event);
+    }
+    return rows.at(-1)?.pos ?? upTo;
+  }
+
+  /** Reads some Events of a session that is behind. */
+  async readAgain(upTo: number): Promise<void> {
+    await this.#load('behind LIMIT 1');
+    for (const [session, stored] of this.#sessions) {
+      const [epoch, seq] = stored.activity.last ?? [-1, -1];
+      const sql = `SELECT epoch, seq, json FROM events WHERE session = $1 AND kind = 0 AND (epoch, seq) > ($2, $3) AND pos <= $4
+        ORDER BY epoch, seq LIMIT ${STEP_EVENTS}`;
+      const rows = await this.#query<{ epoch: number; seq: number; json: string }>(page(sql), session, epoch, seq, upTo);
+      const events = rows.map(({ json, ...position }) => ({ ...position, event: JSON.parse(json) as AepEvent }));
+      // Two Events at one position break the rules. Their ids order them.
+      events.sort((a, b) => a.epoch - b.epoch || a.seq - b.seq || (a.event.id < b.event.id ? -1 : 1));
+      for (const { event } of events) await this.#add(session, stored.activity, event);
+      stored.behind = rows.length > 0;
+    }
+  }
+
+  /** Returns the last parameters of {@link SAVE}. */
+  changes(): unknown[] {
+    const activities = Array.from(this.#sessions, ([session, { activity, behind }]) => ({ session, json: JSON.stringify(activity), folder: activity.folder, behind }));
+    const facts = [...this.#facts.values()].filter(({ session }) => !this.#cleared.has(session));
+    // The first one gets the highest revision.
+    return [jsonb(activities.reverse()), [...this.#cleared], jsonb(facts), jsonb(this.#search)];
+  }
+
+  async #load(condition: string, ...values: readonly unknown[]): Promise<void> {
+    const rows = await this.#query<{ session: number; json: string; behind: boolean }>(`SELECT session, json, behind FROM activities WHERE ${condition}`, ...values);
+    for (const { session, json, behind } of rows) this.#sessions.set(session, { activity: JSON.parse(json) as SessionActivity, behind });
+  }
+
+  async #add(session: number, activity: SessionActivity, event: AepEvent): Promise<void> {
+    for (const change of addEvent(activity, event)) {
+      if (change.kind === 'failure') {
+        const call = await this.#find(session, 'calls', 'number', change.row.number);
+        if (call !== undefined) Object.assign(call.data, { outcome: 'failed' });
+        continue;
+      }
+      const data = change.kind === 'usage' ? await this.#addToOldTurn(session, change.row) : change.row;
+      this.#put({ session, kind: `${change.kind}s`, number: data.number, time: timeOf(change), data });
+    }
+  }
+
+  /** An activity remembers the latest turns only, but transcripts bring the tokens of any turn. */
+  async #addToOldTurn(session: number, usage: Readonly<Usage>): Promise<Readonly<Usage>> {
+    const turn = usage.turn === null && usage.run !== null ? await this.#find(session, 'turns', 'run', usage.run) : undefined;
+    if (turn === undefined) return usage;
+    for (const name of TOKENS) (turn.data as Turn)[name] += usage[name];
+    return { ...usage, turn: turn.number };
+  }
+
+  /** Returns the latest row with a value. Changes to it are saved. */
+  async #find(session: number, kind: string, member: string, value: unknown): Promise<Fact | undefined> {
+    const changed = [...this.#facts.values()].findLast((fact) => fact.session === session && fact.kind === kind && Reflect.get(fact.data, member) === value);
+    if (changed !== undefined) return changed;
+    const sql = 'SELECT * FROM facts WHERE session = $1 AND kind = $2 AND data @> $3 ORDER BY number DESC LIMIT 1';
+    const [stored] = await this.#query<Fact>(sql, session, kind, jsonb({ [member]: value }));
+    if (stored !== undefined) this.#put(stored);
+    return stored;
+  }
+
+  #put(fact: Fact): void {
+    this.#facts.set(`${fact.session} ${fact.kind} ${fact.number}`, fact);
+  }
+}
+
+function timeOf({ kind, row }: Exclude<Change, { kind: 'failure' }>): number {
+  if (kind === 'usage') return row.time;
+  return kind === 'request' ? row.askedAt : row.startedAt;
+}

@@ -1,0 +1,53 @@
+import { checkLimit } from '@aepkit/envelope/internal';
+import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@aepkit/history';
+
+import { escaped, type Query } from './database.js';
+import { whole } from './queries.js';
+
+/** Sessions that one statement deletes. Commits wait for it. */
+const STEP_SESSIONS = 20;
+/** For their size, sessions are deleted only after this time without an Event. */
+const QUIET_MS = 3_600_000;
+
+/** Deletes sessions. With `keepAfter` it is for a retention: pinned sessions stay, and those with Events after that offset. */
+export async function deleteSessions(query: Query, keys: readonly number[], keepAfter?: number): Promise<Deleted> {
+  const deleted = { sessions: 0, events: 0 };
+  // A retention must not reject later Events of a session that are still in flight.
+  const time = keepAfter === undefined ? Date.now() : null;
+  for (let from = 0; from < keys.length; from += STEP_SESSIONS) {
+    const sql = 'SELECT total AS sessions, total_events AS events FROM aep_delete($1, $2, $3)';
+    const [step] = await query<Deleted>(sql, keys.slice(from, from + STEP_SESSIONS), time, keepAfter ?? null);
+    deleted.sessions += step?.sessions ?? 0;
+    deleted.events += step?.events ?? 0;
+  }
+  await tidy(query);
+  return deleted;
+}
+
+/** Deletes old sessions. The size is that of the Events' text. `offset` is the end of the log. */
+export async function prune(query: Query, { before = -Infinity, maxBytes = Infinity, keepAfter = Infinity }: Retention, offset: number): Promise<Deleted> {
+  const sql = `SELECT session FROM (SELECT session, last_time, pinned, sum(bytes) OVER (ORDER BY pinned DESC, last_time DESC) AS size FROM sessions) AS sized
+    WHERE NOT pinned AND (last_time < $1 OR size > $2 AND last_time < $3) ORDER BY last_time`;
+  const old = await query<{ session: number }>(sql, whole(before), whole(checkLimit('maxBytes', maxBytes)), Date.now() - QUIET_MS);
+  return await deleteSessions(query, old.map(({ session }) => session), Math.min(keepAfter, offset));
+}
+
+/** Removes the Events of deleted sessions, also if another process began it, and drops partitions that are empty. */
+export async function tidy(query: Query): Promise<void> {
+  while ((await query<{ more: boolean }>('SELECT aep_erase() AS more'))[0]?.more === true);
+  await query('SELECT aep_tidy()');
+}
+
+/** Changes marks of a session. Like all that write, it locks `state` first. */
+export async function mark(query: Query, session: number, { name, pinned, seenAt }: Partial<SessionMarks>): Promise<void> {
+  const sql = `WITH changed AS (UPDATE state SET revision = aep_after(revision) RETURNING revision),
+      reported AS (UPDATE activities SET revision = changed.revision FROM changed WHERE session = $1)
+    UPDATE sessions SET label = CASE WHEN $2 THEN $3 ELSE label END, pinned = coalesce($4, pinned), seen_at = coalesce($5, seen_at) FROM changed WHERE session = $1`;
+  await query(sql, session, name !== undefined, escaped(name ?? undefined), pinned ?? null, seenAt ?? null);
+}
+
+/** A note can say that Events are stored. So it is rejected if a failover has lost the commit with this tag. */
+export async function setNote(query: Query, name: string, value: number, tag: string): Promise<void> {
+  const sql = 'INSERT INTO notes SELECT $1, $2 FROM commits WHERE tag = $3 ON CONFLICT (name) DO UPDATE SET value = excluded.value RETURNING name';
+  if ((await query(sql, escaped(name), value, tag)).length === 0) throw new HistoryError('unavailable', 'the database has lost its last commits. Try again');
+}

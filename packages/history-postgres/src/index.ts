@@ -1,0 +1,3 @@
+export { openPostgresHistory } from './open-history.js';
+
+export type { PostgresHistory, PostgresOptions } from './open-history.js';

@@ -1,0 +1,165 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+
+import { checkLimit, delay, systemTimers, withDeadline } from '@aepkit/envelope/internal';
+import { DEFAULT_BUFFER_EVENTS, DEFAULT_SESSIONS, type History } from '@aepkit/history';
+
+import { connect, type Database, escaped } from './database.js';
+import { derive } from './derive.js';
+import { deleteSessions, mark, prune, setNote, tidy } from './edits.js';
+import { changes, event, events, gaps, rows, sessions, whole } from './queries.js';
+import { deletedPosition, replay } from './replay.js';
+import { migrate } from './schema.js';
+import { search } from './search.js';
+import { SharedLog } from './shared-log.js';
+import { tools, usage, waits } from './trends.js';
+
+/** Options of {@link openPostgresHistory}. */
+export interface PostgresOptions {
+  /** Address of a database that aepkit has for itself, without the password: `postgres://aepkit@db.example/aepkit?sslmode=verify-full`. */
+  readonly url: string;
+  /** Default: the variable `PGPASSWORD`. */
+  readonly password?: string | undefined;
+  /** Events that each session can replay. Default 10,000. */
+  readonly buffer?: number;
+  /** Sessions that a replay of everything covers. Default 1,000. */
+  readonly sessions?: number;
+  /** Called once when work in the background begins to fail. It is tried again each second. */
+  readonly onError?: (error: unknown) => void;
+}
+
+/** A history that several processes share. `path` is its URL. */
+export interface PostgresHistory extends History {
+  /** Identity of the history, the same in all processes. */
+  readonly id: string;
+  /** Resolves when this process has all that any process has acknowledged. */
+  sync(): Promise<void>;
+}
+
+const POLL_MS = 1000;
+const TIDY_MS = 600_000;
+const CAUGHT_UP_MS = 10;
+/** While commits keep coming, deriving gets one part of the time, and commits get this many. */
+const COMMIT_SHARE = 3;
+
+const STATS = `SELECT events - erased AS events, (SELECT count(last_time) FROM sessions) AS sessions, pg_database_size(current_database()) AS "databaseBytes"
+  FROM (SELECT events FROM head LIMIT 1) AS head, (SELECT erased FROM state LIMIT 1) AS state`;
+
+/**
+ * Opens a history in PostgreSQL 15 or later, and creates or upgrades its tables. Any number of processes can open the same one.
+ *
+ * Rejects with HistoryError `unavailable` or `newer-schema`, and with TypeError or RangeError for invalid options.
+ *
+ * @example
+ * const history = await openPostgresHistory({ url: 'postgres://aepkit@127.0.0.1/aepkit' });
+ * const hub = new Hub({ log: history, id: history.id });
+ */
+export async function openPostgresHistory(options: PostgresOptions): Promise<PostgresHistory> {
+  const url = URL.parse(options.url);
+  if (url === null || !/^postgres(?:ql)?:$/.test(url.protocol)) throw new TypeError('the URL must have the form postgres://user@host/database');
+  if (url.password !== '' || url.searchParams.has('password')) throw new TypeError('the URL must not contain the password. Put it into a file, or into PGPASSWORD');
+  const db = connect(url, options.password);
+  try {
+    return await historyOn(db, options);
+  } catch (error) {
+    await db.close();
+    throw error;
+  }
+}
+
+/** Opens the history in a database. */
+export async function historyOn(db: Database, options: PostgresOptions): Promise<PostgresHistory> {
+  const { buffer = DEFAULT_BUFFER_EVENTS, sessions: replayed = DEFAULT_SESSIONS, onError } = options;
+  const limits = { buffer: whole(checkLimit('buffer', buffer)), sessions: whole(checkLimit('sessions', replayed)) };
+  const { read } = db;
+  await migrate(db.log);
+  const [head] = await read<{ id: string }>('SELECT id FROM head');
+  const log = new SharedLog(db.log, limits.buffer);
+  await log.sync();
+  const closing = new AbortController();
+  const following = follow(db, log, closing.signal, onError);
+  let closed: Promise<void> | undefined;
+
+  const announced = async <T>(edit: Promise<T>): Promise<T> => {
+    const result = await edit;
+    log.notify();
+    await log.sync();
+    return result;
+  };
+  const listen = (name: 'commit' | 'change' | 'reset') => (listener: (...values: never) => void) => {
+    log.on(name, listener as () => void);
+    return () => void log.off(name, listener as () => void);
+  };
+
+  return {
+    id: head?.id ?? '',
+    path: options.url,
+    backup: undefined,
+    buffer,
+    offset: () => log.offset,
+    revision: () => log.head.revision,
+    append: (batch) => log.append(batch),
+    sync: () => log.sync(),
+    onCommit: listen('commit'),
+    onChange: listen('change'),
+    onReset: listen('reset'),
+    replay: (from, upTo, hint) => replay(read, from, { ...limits, upTo: Math.min(upTo, log.offset), wanted: hint?.sessions }),
+    sessions: (query) => sessions(read, query),
+    changes: (after, limit) => changes(read, after, log.head.revision, limit),
+    rows: (table, query) => rows(read, table, query),
+    events: (query) => events(read, query),
+    event: (source, id) => event(read, source, id),
+    has: async (source, id) => (await event(read, source, id)) !== undefined,
+    gaps: (session) => gaps(read, session),
+    search: (query) => search(read, query),
+    usage: (period) => usage(read, period),
+    waits: (period) => waits(read, period),
+    tools: (period) => tools(read, period),
+    deletedPosition: (session) => deletedPosition(read, session),
+    note: async (name) => (await db.log<{ value: number }>('SELECT value FROM notes WHERE name = $1', escaped(name)))[0]?.value,
+    setNote: (name, value) => setNote(db.log, name, value, log.head.tag),
+    mark: (session, marks) => announced(mark(read, session, marks)),
+    delete: (keys) => announced(deleteSessions(read, keys)),
+    prune: (retention) => announced(prune(read, retention, log.offset)),
+    stats: async () => ({ events: 0, sessions: 0, databaseBytes: 0, walBytes: 0, ...(await read<object>(STATS))[0], ...log.counts }),
+    async caughtUp() {
+      await log.sync();
+      const { pos } = log.head;
+      while (log.head.derived < Math.min(pos, log.head.pos) && (await delay(systemTimers, CAUGHT_UP_MS, closing.signal))) await log.sync();
+    },
+    close() {
+      closing.abort();
+      return (closed ??= following.then(() => log.drained()).then(() => db.close()));
+    },
+  };
+}
+
+/** Follows the commits of other processes, and derives tables, until the signal comes. */
+async function follow(db: Database, log: SharedLog, signal: AbortSignal, onError: PostgresOptions['onError']): Promise<void> {
+  const worker = randomUUID();
+  let tidyAt = performance.now() + TIDY_MS;
+  let hasFailed = false;
+  while (!signal.aborted) {
+    const start = performance.now();
+    try {
+      db.listen(() => void log.sync().catch(() => undefined));
+      await log.sync();
+      const { head } = log;
+      if (head.derived >= head.pos) await withDeadline(systemTimers, POLL_MS, signal, (deadline) => once(log, 'commit', { signal: deadline }).catch(() => undefined));
+      else if (await derive(db.log, worker, head)) {
+        log.notify();
+        if (log.head.pos > head.pos) await delay(systemTimers, Math.min(POLL_MS, COMMIT_SHARE * (performance.now() - start)), signal);
+      } else await delay(systemTimers, POLL_MS, signal);
+      if (start > tidyAt) {
+        tidyAt = start + TIDY_MS;
+        tidy(db.read).catch((error: unknown) => onError?.(error));
+      }
+      hasFailed = false;
+    } catch (error) {
+      if (!hasFailed) onError?.(error);
+      hasFailed = true;
+      await delay(systemTimers, POLL_MS, signal);
+    }
+  }
+  await db.log("UPDATE state SET lease = '-infinity' WHERE worker = $1", worker).catch(() => undefined);
+}

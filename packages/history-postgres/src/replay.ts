@@ -1,0 +1,128 @@
+import { comparePositions } from '@aepkit/envelope';
+import { HistoryError } from '@aepkit/history';
+import { compareRows, endOfUnknown, LogEvent, lowestPositions, type RowPosition } from '@aepkit/history/internal';
+import type { Replayed, ReplayFrom } from '@aepkit/hub';
+
+import { digestOf, page, type Query, unescaped } from './database.js';
+
+type EpochSeq = Omit<RowPosition, 'offset'>;
+
+/** Limits of a replay. */
+export interface ReplayBounds {
+  /** Events per session, and sessions in a replay of everything. */
+  readonly buffer: number;
+  readonly sessions: number;
+  readonly upTo: number;
+  readonly wanted: ReadonlySet<string> | undefined;
+}
+
+/** Landmarks of one `(source, session)`. Null: it has no such Event. */
+interface Window {
+  readonly session: number;
+  readonly start_known: boolean;
+  readonly lowest: RowPosition | null;
+  /** The first Event within the replay depth, and the last one below it. */
+  readonly first: RowPosition | null;
+  readonly evicted: RowPosition | null;
+  /** The last foreign-emitter Event below their own depth. */
+  readonly evicted_anchor: RowPosition | null;
+}
+
+/** The Events of one kind in a session, after a row. */
+interface Run extends RowPosition {
+  readonly session: number;
+  readonly kind: number;
+}
+
+const START: RowPosition = { epoch: -1, seq: -1, offset: -1 };
+const PAGE_EVENTS = 256;
+
+const landmark = (kind: number, order: string, skipped: string): string => `(
+  SELECT json_build_object('epoch', epoch, 'seq', seq, 'offset', pos) FROM (
+    SELECT epoch, seq, pos FROM events WHERE session = s.session AND kind = ${kind} AND pos <= $2
+    ORDER BY epoch ${order}, seq ${order}, pos ${order} OFFSET ${skipped} LIMIT 1
+  ) AS one)`;
+
+const WINDOWS = `SELECT session, start_known, ${landmark(0, 'ASC', '0')} AS lowest, ${landmark(1, 'DESC', '$3')} AS evicted_anchor,
+    CASE WHEN events >= $3 THEN ${landmark(0, 'DESC', '$3 - 1')} END AS first, CASE WHEN events > $3 THEN ${landmark(0, 'DESC', '$3')} END AS evicted
+  FROM sessions AS s WHERE name_key = $1 AND source IS NOT NULL AND first_pos <= $2`;
+
+const MERGE = page(`
+  SELECT e.* FROM json_to_recordset($1) AS run (session bigint, kind smallint, epoch bigint, seq bigint, "offset" bigint), LATERAL (
+    SELECT epoch, seq, pos AS offset, json FROM events
+    WHERE session = run.session AND kind = run.kind AND (epoch, seq, pos) > (run.epoch, run.seq, run.offset) AND pos <= $2 ORDER BY 1, 2, 3 LIMIT $3
+  ) AS e ORDER BY 1, 2, 3 LIMIT $3`);
+
+/** Reads stored Events for a consumer (AEP-0003 §5). See `EventLog.replay` in `@aepkit/hub`. */
+export async function* replay(query: Query, from: ReplayFrom, bounds: ReplayBounds): AsyncGenerator<readonly Replayed[]> {
+  if (from.type === 'offset') yield* replayLog(query, from.offset, bounds);
+  else if (from.type === 'positions') for (const [name, after] of lowestPositions(from.positions)) yield* replaySession(query, name, after, bounds);
+  else {
+    const sql = 'SELECT name FROM sessions WHERE last_pos IS NOT NULL AND first_pos <= $1 GROUP BY name ORDER BY max(last_pos) DESC LIMIT $2';
+    const names = (await query<{ name: string }>(sql, bounds.upTo, bounds.sessions)).map(({ name }) => unescaped(name));
+    for (const name of names.reverse()) if (bounds.wanted?.has(name) !== false) yield* replaySession(query, name, undefined, bounds);
+  }
+}
+
+/** Returns the highest position that was deleted of a session. */
+export async function deletedPosition(query: Query, name: string): Promise<EpochSeq | undefined> {
+  const [position] = await query<EpochSeq>('SELECT epoch, seq FROM deleted WHERE name_key = $1 ORDER BY epoch DESC, seq DESC LIMIT 1', digestOf(name));
+  return position;
+}
+
+async function* replayLog(query: Query, from: number, { upTo, wanted }: ReplayBounds): AsyncGenerator<readonly Replayed[]> {
+  const sql = page(`SELECT pos, CASE WHEN admission = 'admitted' AND ($3::uuid[] IS NULL OR session IN (SELECT session FROM sessions WHERE name_key = ANY ($3)))
+    THEN json END AS json FROM events WHERE pos > $1 AND pos <= $2 ORDER BY pos LIMIT ${PAGE_EVENTS}`);
+  const names = wanted === undefined ? null : Array.from(wanted, digestOf);
+  for (let after = from; after < upTo; ) {
+    const rows = await query<{ pos: number; json: string | null }>(sql, after, upTo, names);
+    await checkDeleted(query, 'last_pos > $1', after);
+    after = rows.at(-1)?.pos ?? upTo;
+    yield rows.flatMap(({ pos, json }) => (json === null ? [] : [{ type: 'event', event: new LogEvent(json, pos) }]));
+  }
+}
+
+async function* replaySession(query: Query, session: string, after: EpochSeq | undefined, { buffer, upTo, wanted }: ReplayBounds): AsyncGenerator<readonly Replayed[]> {
+  const isWanted = wanted?.has(session) !== false;
+  const windows = isWanted ? await query<Window>(WINDOWS, digestOf(session), upTo, buffer) : [];
+  let runs = windows.flatMap((window) => runsOf(window, after));
+  if (after !== undefined && windows.some((window) => isExhausted(window, after))) {
+    const earliest = await query<RowPosition>(MERGE, JSON.stringify(runs.filter(({ kind }) => kind === 0)), upTo, 1);
+    yield earliest.map(({ epoch, seq }) => ({ type: 'exhausted', session, epoch, seq }));
+  }
+  while (runs.length > 0) {
+    const rows = await query<RowPosition & { json: string }>(MERGE, JSON.stringify(runs), upTo, PAGE_EVENTS);
+    await checkDeleted(query, 'session = ANY ($1)', windows.map((window) => window.session));
+    const last = rows.at(-1);
+    if (last === undefined) break;
+    runs = runs.map((run) => ({ ...run, ...highest(run, last) }));
+    yield rows.map(({ json, offset }) => ({ type: 'event', event: new LogEvent(json, offset) }));
+  }
+  const isUnknown = isWanted && windows.length === 0 && after !== undefined;
+  yield [isUnknown ? endOfUnknown(session, after, await deletedPosition(query, session)) : { type: 'session-end', session }];
+}
+
+/** Foreign-emitter Events leave with their anchor. If the anchor is the position that was asked for, they come after it. */
+function runsOf({ session, first, evicted, evicted_anchor }: Window, after: EpochSeq = START): readonly Run[] {
+  return [
+    { session, kind: 0, ...highest({ ...after, offset: Number.MAX_SAFE_INTEGER }, evicted) },
+    { session, kind: 1, ...highest({ ...after, offset: -1 }, evicted_anchor, first && { ...first, offset: -1 }) },
+  ];
+}
+
+/** If the start of a session is not known, the position has to directly precede its earliest Event. */
+function isExhausted({ evicted, lowest, start_known }: Window, after: EpochSeq): boolean {
+  if (evicted !== null && comparePositions(evicted, after) > 0) return true;
+  return !start_known && lowest !== null && comparePositions({ epoch: after.epoch, seq: after.seq + 1 }, lowest) < 0;
+}
+
+function highest(...rows: readonly (RowPosition | null)[]): RowPosition {
+  const { epoch, seq, offset } = rows.filter((row) => row !== null).sort(compareRows).at(-1) ?? START;
+  return { epoch, seq, offset };
+}
+
+/** Call it after a read: a replay must not skip Events silently. */
+async function checkDeleted(query: Query, condition: string, value: unknown): Promise<void> {
+  const deleted = await query(`SELECT FROM deleted WHERE ${condition} LIMIT 1`, value);
+  if (deleted.length > 0) throw new HistoryError('replay-evicted', 'Events of this replay were deleted. Resume from the last position that you received');
+}

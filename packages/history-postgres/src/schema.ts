@@ -1,0 +1,199 @@
+import { HistoryError } from '@aepkit/history';
+
+import type { Query } from './database.js';
+
+/**
+ * `head` has one row. A commit locks it, so offsets (`pos`) have the order of commits. `commits` has a random tag for each recent commit: a process
+ * that no longer finds the last one it saw knows that a failover has lost it. `repeats` has duplicates for an hour, since all collectors forward
+ * them live (AEP-0003 §5). Columns that end in `_key` are digests of names.
+ *
+ * `events.kind` is 0 with a position, 1 with the position of an anchor, and 2 without an anchor. Those have a session without `source`.
+ *
+ * `activities`, `facts` and `search` are derived up to `state.derived`. `facts` has the turns, calls, requests and usages of `@aepkit/activity`.
+ */
+const TABLES = `
+  CREATE EXTENSION IF NOT EXISTS pg_trgm;
+  CREATE TABLE head (id uuid NOT NULL, pos bigint NOT NULL, events bigint NOT NULL, room bigint NOT NULL, partition_size bigint NOT NULL);
+  INSERT INTO head VALUES (gen_random_uuid(), 0, 0, 0, 10000000);
+  CREATE TABLE commits (pos bigint PRIMARY KEY, tag uuid NOT NULL UNIQUE DEFAULT gen_random_uuid(), at timestamptz NOT NULL DEFAULT now());
+  INSERT INTO commits VALUES (0);
+  CREATE TABLE events (
+    pos bigint PRIMARY KEY, id_key uuid NOT NULL, source_key uuid NOT NULL, session bigint, epoch bigint NOT NULL, seq bigint NOT NULL,
+    time bigint NOT NULL, kind smallint, admission text NOT NULL, type text NOT NULL, json text NOT NULL
+  ) PARTITION BY RANGE (pos);
+  CREATE INDEX ON events (id_key, source_key);
+  CREATE INDEX ON events (session, kind, epoch, seq, pos);
+  CREATE TABLE partitions (name text PRIMARY KEY, first bigint NOT NULL, last bigint NOT NULL);
+  CREATE TABLE repeats (pos bigint PRIMARY KEY, name_key uuid, json text NOT NULL);
+  CREATE TABLE sessions (
+    session bigserial PRIMARY KEY, name_key uuid NOT NULL, name text NOT NULL, source text, agent text NOT NULL,
+    first_pos bigint NOT NULL, start_known boolean NOT NULL, events bigint NOT NULL DEFAULT 0, bytes bigint NOT NULL DEFAULT 0,
+    first_time bigint, last_time bigint, last_pos bigint, last_type text, ended boolean NOT NULL DEFAULT false,
+    label text, pinned boolean NOT NULL DEFAULT false, seen_at bigint NOT NULL DEFAULT 0
+  );
+  CREATE INDEX ON sessions (name_key);
+  CREATE INDEX ON sessions (last_time, session);
+  CREATE TABLE deleted (
+    session bigint PRIMARY KEY, name_key uuid NOT NULL, time bigint, epoch bigint NOT NULL, seq bigint NOT NULL, last_pos bigint,
+    revision bigint NOT NULL, erased boolean NOT NULL DEFAULT false
+  );
+  CREATE INDEX ON deleted (name_key);
+  CREATE INDEX ON deleted (revision);
+  CREATE INDEX ON deleted (last_pos);
+  CREATE INDEX ON deleted (session) WHERE NOT erased;
+  CREATE TABLE notes (name text PRIMARY KEY, value bigint NOT NULL);
+  INSERT INTO notes VALUES ('seenAt', extract(epoch FROM now()) * 1000);
+  CREATE TABLE state (derived bigint NOT NULL, revision bigint NOT NULL, erased bigint NOT NULL, worker uuid, lease timestamptz NOT NULL);
+  INSERT INTO state VALUES (0, 0, 0, NULL, '-infinity');
+  CREATE TABLE activities (session bigint PRIMARY KEY, json text NOT NULL, folder text, behind boolean NOT NULL, revision bigint NOT NULL);
+  CREATE INDEX ON activities (revision);
+  CREATE INDEX ON activities (session) WHERE behind;
+  CREATE TABLE facts (session bigint, kind text, number bigint, time float8 NOT NULL, data jsonb NOT NULL, PRIMARY KEY (session, kind, number));
+  CREATE INDEX ON facts (kind, time);
+  CREATE INDEX ON facts (md5(data ->> 'startEvent')) WHERE kind = 'calls';
+  CREATE INDEX ON facts (md5(data ->> 'endEvent')) WHERE kind = 'calls';
+  CREATE TABLE search (pos bigint PRIMARY KEY, recency bigint NOT NULL, text text);
+  CREATE INDEX ON search (recency);
+  CREATE INDEX ON search USING gin (text gin_trgm_ops) WHERE text IS NOT NULL;
+`;
+
+/** A function keeps its plans. They must use indexes, even if they were made while the tables were empty. */
+const FUNCTION = 'LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan';
+
+/** Commits a group, by the rules of `Writer` in `@aepkit/history`. */
+const APPEND = `
+  CREATE FUNCTION aep_append(
+    buffer bigint, id_keys uuid[], source_keys uuid[], name_keys uuid[], sources text[], names text[], agents text[],
+    epochs bigint[], seqs bigint[], times bigint[], types text[], jsons text[], OUT admissions text[], OUT commit_tag uuid
+  ) ${FUNCTION} AS $$
+  DECLARE h head; e record; s sessions; anchor record; sums record; checked uuid; deleted_at bigint; part text; stored int := 0; total int := cardinality(jsons);
+  BEGIN
+    SELECT * INTO h FROM head FOR UPDATE;
+    WHILE h.pos + total > h.room LOOP
+      part := 'events_' || h.room + 1;
+      -- Unlike PARTITION OF, this does not wait for readers, such as a backup.
+      EXECUTE format('CREATE TABLE %I (LIKE events)', part);
+      EXECUTE format('ALTER TABLE events ATTACH PARTITION %I FOR VALUES FROM (%s) TO (%s)', part, h.room + 1, h.room + h.partition_size + 1);
+      INSERT INTO partitions VALUES (part, h.room + 1, h.room + h.partition_size);
+      h.room := h.room + h.partition_size;
+    END LOOP;
+    FOR e IN SELECT *, h.pos + n AS pos, NULL::bigint AS session, NULL::int AS kind
+      FROM unnest(id_keys, source_keys, name_keys, sources, names, agents, epochs, seqs, times, types, jsons)
+      WITH ORDINALITY AS given (id_key, source_key, name_key, source, name, agent, epoch, seq, time, type, json, n)
+    LOOP
+      admissions[e.n] := 'duplicate';
+      IF e.name_key IS DISTINCT FROM checked THEN
+        SELECT max(time), e.name_key INTO deleted_at, checked FROM deleted WHERE name_key = e.name_key;
+      END IF;
+      CONTINUE WHEN e.time <= deleted_at;
+      IF EXISTS (SELECT FROM events WHERE id_key = e.id_key AND source_key = e.source_key) THEN
+        INSERT INTO repeats VALUES (e.pos, e.name_key, e.json);
+        CONTINUE;
+      END IF;
+      IF e.name IS NOT NULL AND e.seq IS NULL THEN
+        SELECT top.* INTO anchor FROM sessions AS owner, LATERAL (
+          SELECT session, epoch, seq FROM events WHERE session = owner.session AND kind = 0 ORDER BY epoch DESC, seq DESC LIMIT 1
+        ) AS top WHERE name_key = e.name_key ORDER BY epoch DESC, seq DESC, top.session LIMIT 1;
+        e.kind := CASE WHEN FOUND THEN 1 ELSE 2 END;
+        SELECT anchor.session, anchor.epoch, anchor.seq, NULL INTO e.session, e.epoch, e.seq, e.source;
+      ELSIF e.name IS NOT NULL THEN
+        e.kind := 0;
+      END IF;
+      IF e.kind <> 1 THEN
+        IF (s.name_key, s.source) IS DISTINCT FROM (e.name_key, e.source) THEN
+          SELECT * INTO s FROM sessions WHERE name_key = e.name_key AND source IS NOT DISTINCT FROM e.source;
+        END IF;
+        IF s.session IS NULL THEN
+          INSERT INTO sessions (name_key, name, source, agent, first_pos, start_known)
+          VALUES (e.name_key, e.name, e.source, e.agent, e.pos, (deleted_at IS NULL AND (e.type = 'session.started' OR (e.epoch, e.seq) = (0, 0))) IS TRUE)
+          RETURNING * INTO s;
+        END IF;
+        e.session := s.session;
+      END IF;
+      admissions[e.n] := CASE WHEN e.kind < 2 THEN 'admitted' ELSE 'unbuffered' END;
+      IF e.kind = 0 AND s.events + stored >= buffer THEN
+        PERFORM FROM events WHERE session = e.session AND kind = 0 AND (epoch, seq) > (e.epoch, e.seq) OFFSET buffer - 1 LIMIT 1;
+        IF FOUND THEN admissions[e.n] := 'late'; END IF;
+      END IF;
+      INSERT INTO events
+      VALUES (e.pos, e.id_key, e.source_key, e.session, coalesce(e.epoch, 0), coalesce(e.seq, 0), e.time, e.kind, admissions[e.n], e.type, e.json);
+      stored := stored + 1;
+    END LOOP;
+    FOR sums IN
+      WITH added AS MATERIALIZED (SELECT pos, session, kind, time, type, octet_length(json) AS size FROM events WHERE pos > h.pos)
+      SELECT session, count(*), sum(size) AS size, min(time), max(time), max(pos) AS pos, (array_agg(type ORDER BY pos DESC))[1] AS type,
+        bool_or(type = 'session.ended') AS ends FROM added WHERE kind = 0 GROUP BY session
+    LOOP
+      UPDATE sessions SET events = events + sums.count, bytes = bytes + sums.size, first_time = least(first_time, sums.min),
+        last_time = greatest(last_time, sums.max), last_pos = sums.pos, last_type = sums.type, ended = ended OR sums.ends
+      WHERE session = sums.session;
+    END LOOP;
+    UPDATE head SET pos = pos + total, events = events + stored, room = h.room;
+    INSERT INTO commits VALUES (h.pos + total) RETURNING tag INTO commit_tag;
+  END $$;
+`;
+
+/** `aep_delete` removes sessions from all lists, `aep_erase` some of their Events, and `aep_tidy` what is no longer needed. */
+const DELETE = `
+  -- Revisions follow the clock, so that they also grow after a failover that lost some.
+  CREATE FUNCTION aep_after(revision bigint) RETURNS bigint LANGUAGE sql AS 'SELECT greatest(revision, extract(epoch FROM now()) * 1e6)::bigint + 1';
+  CREATE FUNCTION aep_delete(keys bigint[], deleted_at bigint, keep_after bigint, OUT total bigint, OUT total_events bigint) ${FUNCTION} AS $$
+  DECLARE changed bigint;
+  BEGIN
+    PERFORM FROM head FOR UPDATE;
+    UPDATE state SET revision = aep_after(revision) RETURNING revision INTO changed;
+    -- A session may have got an Event or a pin since a retention chose it.
+    SELECT array_agg(session), count(*), coalesce(sum(events), 0) INTO keys, total, total_events FROM sessions AS s
+    WHERE session = ANY (keys) AND (keep_after IS NULL OR NOT pinned AND NOT EXISTS (SELECT FROM events WHERE session = s.session AND pos + 0 > keep_after));
+    keys := keys || ARRAY(SELECT session FROM sessions WHERE source IS NULL AND name_key IN (SELECT name_key FROM sessions WHERE session = ANY (keys)));
+    INSERT INTO deleted SELECT s.session, name_key, greatest(last_time, deleted_at), coalesce(epoch, 0), coalesce(seq, 0),
+      (SELECT max(pos + 0) FROM events WHERE session = s.session), changed
+    FROM sessions AS s LEFT JOIN LATERAL (SELECT epoch, seq FROM events WHERE session = s.session AND kind = 0 ORDER BY epoch DESC, seq DESC LIMIT 1) AS top ON true
+    WHERE s.session = ANY (keys);
+    DELETE FROM repeats WHERE name_key IN (SELECT name_key FROM sessions WHERE session = ANY (keys));
+    DELETE FROM sessions WHERE session = ANY (keys);
+    DELETE FROM activities WHERE session = ANY (keys);
+    DELETE FROM facts WHERE session = ANY (keys);
+  END $$;
+  CREATE FUNCTION aep_erase() RETURNS boolean ${FUNCTION} AS $$
+  DECLARE key bigint; some_events bigint[];
+  BEGIN
+    SELECT session INTO key FROM deleted WHERE NOT erased LIMIT 1 FOR UPDATE;
+    IF NOT FOUND THEN RETURN false; END IF;
+    some_events := ARRAY(SELECT pos FROM events WHERE session = key LIMIT 2000);
+    DELETE FROM search WHERE pos = ANY (some_events);
+    DELETE FROM events WHERE pos = ANY (some_events);
+    UPDATE deleted SET erased = cardinality(some_events) < 2000 WHERE session = key;
+    UPDATE state SET erased = erased + cardinality(some_events);
+    RETURN true;
+  END $$;
+  CREATE FUNCTION aep_tidy() RETURNS void ${FUNCTION} SET lock_timeout = 200 AS $$
+  DECLARE part text; oldest bigint := (SELECT max(pos) FROM commits WHERE at < now() - interval '1 hour');
+  BEGIN
+    DELETE FROM commits WHERE pos < oldest;
+    DELETE FROM repeats WHERE pos <= oldest;
+    BEGIN
+      FOR part IN DELETE FROM partitions WHERE last <= (SELECT pos FROM head) AND NOT EXISTS (SELECT FROM events WHERE pos BETWEEN first AND last) RETURNING name LOOP
+        EXECUTE format('DROP TABLE %I', part);
+      END LOOP;
+    -- Commits must not wait behind a reader. The next call tries again.
+    EXCEPTION WHEN lock_not_available THEN NULL;
+    END;
+  END $$;
+`;
+
+/** To change the schema, add an entry. Collectors of the version before keep running. If they could not, the entry also raises `aep_version.oldest`. */
+export const MIGRATIONS: readonly string[] = [TABLES + APPEND + DELETE];
+
+/** Creates or upgrades the tables. Several processes may do it at the same time. Rejects with HistoryError `newer-schema` or `unavailable`. */
+export async function migrate(query: Query, migrations: readonly string[] = MIGRATIONS): Promise<void> {
+  const steps = migrations.map((sql, from) => `IF (SELECT version FROM aep_version) = ${from} THEN ${sql} UPDATE aep_version SET version = ${from + 1}; END IF;`);
+  await query(`DO $migrate$ BEGIN
+    IF getdatabaseencoding() <> 'UTF8' THEN RAISE 'create the database with the encoding UTF8'; END IF;
+    PERFORM pg_advisory_xact_lock(hashtext('aepkit'));
+    CREATE TABLE IF NOT EXISTS aep_version AS SELECT 0 AS version, 0 AS oldest;
+    ${steps.join('\n')}
+  END $migrate$`);
+  const newer = await query('SELECT FROM aep_version WHERE oldest > $1', migrations.length);
+  if (newer.length > 0) throw new HistoryError('newer-schema', 'a newer version of aepkit has changed the database. Update this one');
+}

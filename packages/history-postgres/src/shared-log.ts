@@ -1,0 +1,159 @@
+import { EventEmitter } from 'node:events';
+
+import { epochOf, type WireEvent } from '@aepkit/envelope';
+import { Fifo, serial, timeMs } from '@aepkit/envelope/internal';
+import { HistoryError } from '@aepkit/history';
+import { LogEvent } from '@aepkit/history/internal';
+import type { Admission, CommittedBatch } from '@aepkit/hub';
+
+import { digestOf, escaped, page, type Query } from './database.js';
+
+/** A group takes no further batch when it has this many Events, or characters. */
+const GROUP_EVENTS = 1000;
+const GROUP_CHARS = 4 * 1024 ** 2;
+
+/** The end of the log, as the database reports it. */
+export interface Head {
+  readonly pos: number;
+  readonly tag: string;
+  readonly revision: number;
+  /** Offset up to which activities and the search are complete. -1 while a session is read again. */
+  readonly derived: number;
+}
+
+interface Waiting extends PromiseWithResolvers<readonly Admission[]> {
+  readonly events: readonly WireEvent[];
+}
+
+type FeedRow = Head & { readonly intact: boolean; readonly at: number; readonly admission: Admission; readonly json: string | null };
+
+/** One statement, so that Events and head belong to the same state of the same server. */
+const FEED = `
+  SELECT last.pos, tag, revision, CASE WHEN EXISTS (SELECT FROM activities WHERE behind) THEN -1 ELSE derived END AS derived,
+    ARRAY(SELECT tag FROM commits WHERE tag = ANY ($2::uuid[])) @> $2 AS intact, at, admission, json
+  FROM (SELECT pos, tag FROM commits ORDER BY pos DESC LIMIT 1) AS last CROSS JOIN (SELECT * FROM state LIMIT 1) AS state LEFT JOIN (${page(`
+    (SELECT pos AS at, admission, json FROM events WHERE pos > $1 ORDER BY pos LIMIT ${GROUP_EVENTS})
+    UNION ALL (SELECT pos, 'duplicate', json FROM repeats WHERE pos > $1 ORDER BY pos LIMIT ${GROUP_EVENTS})
+    ORDER BY at LIMIT ${GROUP_EVENTS}`)}) AS feed ON true ORDER BY at`;
+
+/**
+ * A log that several processes write. Each one reads all commits from the database, its own as well, so all have one order.
+ *
+ * It emits `commit` with Events, `change` for a new revision, and `reset` if the database has lost commits that this process has seen.
+ */
+export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: []; reset: [] }> {
+  /** No commit has this tag, so the first {@link sync} starts at the end. */
+  head: Head = { pos: 0, tag: '00000000-0000-0000-0000-000000000000', revision: 0, derived: 0 };
+  /** Offset up to which Events were emitted. */
+  offset = 0;
+  readonly counts: { commits: number; appended: number } = { commits: 0, appended: 0 };
+  readonly #query: Query;
+  readonly #buffer: number;
+  readonly #waiting = new Fifo<Waiting>();
+  readonly #writes = serial();
+  readonly #reads = serial();
+  #nextRead: Promise<void> | undefined;
+
+  constructor(query: Query, buffer: number) {
+    super();
+    this.setMaxListeners(0);
+    this.#query = query;
+    this.#buffer = buffer;
+  }
+
+  /** Resolves when the batch is committed and emitted. After a rejection it may be stored anyway, and sending it again is harmless. */
+  append(events: readonly WireEvent[]): Promise<readonly Admission[]> {
+    if (events.length === 0) return Promise.resolve([]);
+    const batch = { events, ...Promise.withResolvers<readonly Admission[]>() };
+    this.#waiting.push(batch);
+    void this.#writes(() => this.#commit());
+    return batch.promise;
+  }
+
+  /** Resolves when all that is committed now was emitted. Callers share a read that has not started yet. */
+  sync(): Promise<void> {
+    return (this.#nextRead ??= this.#reads(async () => {
+      this.#nextRead = undefined;
+      await this.#read();
+    }));
+  }
+
+  /** Wakes the other processes. Inside a commit, it would take a lock of the whole server. They also poll, so it may fail. */
+  notify(): void {
+    this.#query('NOTIFY aepkit').catch(() => undefined);
+  }
+
+  /** Resolves when all appends are answered. */
+  drained(): Promise<void> {
+    return this.#writes(() => this.#reads(() => undefined));
+  }
+
+  async #commit(): Promise<void> {
+    const group = this.#takeGroup();
+    if (group.length === 0) return;
+    const events = group.flatMap((batch) => batch.events);
+    const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
+    const sql = 'SELECT * FROM aep_append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)';
+    const [result] = (await this.#query<{ admissions: Admission[]; commit_tag: string }>(sql, this.#buffer, ...columnsOf(events)).catch(fail)) ?? [];
+    if (result === undefined) return;
+    this.notify();
+    this.counts.commits += 1;
+    this.counts.appended += events.length;
+    // The next group does not wait for this read.
+    this.#reads(async () => {
+      if (!(await this.#read(result.commit_tag))) throw new HistoryError('unavailable', 'the database has lost its last commits. Send the Events again');
+      for (const batch of group) batch.resolve(result.admissions.splice(0, batch.events.length));
+    }).catch(fail);
+  }
+
+  #takeGroup(): readonly Waiting[] {
+    const group: Waiting[] = [];
+    let [events, chars] = [0, 0];
+    while (events < GROUP_EVENTS && chars < GROUP_CHARS) {
+      const batch = this.#waiting.shift();
+      if (batch === undefined) break;
+      group.push(batch);
+      events += batch.events.length;
+      for (const { json } of batch.events) chars += json.length;
+    }
+    return group;
+  }
+
+  /** Emits all that is committed now. Returns false if the last known commit is lost, or one of these. */
+  async #read(...tags: readonly string[]): Promise<boolean> {
+    let target: number | undefined;
+    do {
+      const rows = await this.#query<FeedRow>(FEED, this.offset, [this.head.tag, ...tags]);
+      const last = rows.at(-1);
+      if (last === undefined) throw new HistoryError('not-a-history', 'the table commits or state is empty. Restore a backup of the database');
+      const { pos, tag, revision, derived, intact, json } = last;
+      const hasChanged = revision !== this.head.revision;
+      this.head = { pos, tag, revision, derived };
+      this.offset = intact && json !== null ? last.at : pos;
+      if (!intact) {
+        this.emit('reset');
+        return false;
+      }
+      if (json !== null) {
+        const events = rows.map((row) => new LogEvent(row.json ?? '', row.at));
+        this.emit('commit', { events, admissions: rows.map(({ admission }) => admission), offset: this.offset });
+      }
+      if (hasChanged) this.emit('change');
+      target ??= pos;
+    } while (this.offset < target);
+    return true;
+  }
+}
+
+function columnsOf(wires: readonly WireEvent[]): unknown[][] {
+  const events = wires.map(({ event }) => event);
+  return [
+    ...(['id', 'source', 'session'] as const).map((name) => events.map((event) => digestOf(event[name]))),
+    ...(['source', 'session', 'agent'] as const).map((name) => events.map((event) => escaped(event[name]))),
+    events.map(epochOf),
+    events.map(({ seq }) => seq ?? null),
+    events.map(({ time }) => timeMs(time)),
+    events.map(({ type }) => type),
+    wires.map(({ json }) => json),
+  ];
+}

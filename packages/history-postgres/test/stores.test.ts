@@ -1,0 +1,80 @@
+import { setImmediate } from 'node:timers/promises';
+
+import { PGlite } from '@electric-sql/pglite';
+import { pg_trgm } from '@electric-sql/pglite/contrib/pg_trgm';
+import { afterAll, describe, expect, it, vi } from 'vitest';
+
+import { at, tested, testStore } from '../../history/test/support.js';
+import type { Query } from '../src/database.js';
+import { historyOn } from '../src/open-history.js';
+import { migrate, MIGRATIONS } from '../src/schema.js';
+
+// PostgreSQL in this process, so that these tests need no server.
+const db = await PGlite.create({ extensions: { pg_trgm } });
+afterAll(() => db.close());
+
+const query: Query = async <Row>(sql: string, ...values: readonly unknown[]) => {
+  // As with a server, other work has its turn.
+  await setImmediate();
+  return (await db.query<Row>(sql, [...values])).rows;
+};
+await migrate(query);
+
+const EMPTY = `
+  ${['events', 'repeats', 'sessions', 'deleted', 'activities', 'facts', 'search', 'commits WHERE pos > 0'].map((table) => `DELETE FROM ${table};`).join('')}
+  UPDATE head SET pos = 0, events = 0; UPDATE state SET derived = 0, revision = 0, erased = 0; SELECT setval('sessions_session_seq', 1, false)`;
+let current = '';
+
+tested.isFile = false;
+tested.open = async ({ path, ...options }) => {
+  if (path !== current) await db.exec(EMPTY);
+  current = path;
+  return await historyOn({ read: query, log: query, listen: () => undefined, close: () => Promise.resolve() }, { url: path, ...options });
+};
+
+// The cases of SQLite. `model` compares both with the log in memory.
+describe.each(['model', 'replay-sessions', 'replay-log', 'event-queries', 'session-queries', 'activity', 'trends', 'search', 'deletion'])('%s', async (name) => {
+  await import(`../../history/test/${name}.test.ts`);
+});
+
+it('names and content that PostgreSQL cannot store or index stay apart, and are found', async () => {
+  await using store = await testStore();
+  const names = ['a', 'a\0b', 'a\\u0000b', "'\"{,}", 'NULL', Array.from({ length: 2000 }, (_, index) => index).join()];
+  const events = names.map((session) => at(0, { session, id: session, type: 'run.started', run: session, data: { prompt: `100%_\\ ${session}` } }));
+  await store.history.append(events);
+  await store.history.caughtUp();
+  expect((await store.history.sessions()).map(({ session }) => session).sort()).toEqual(names.toSorted());
+  expect((await store.history.search({ text: '%_\\' })).hits.map(({ event }) => event.json).reverse()).toEqual(events.map(({ json }) => json));
+});
+
+it('a process notices that the database has lost a commit, even if its offset was given again', async () => {
+  await using store = await testStore();
+  const onReset = vi.fn();
+  store.history.onReset?.(onReset);
+  await store.history.append([at(0)]);
+  await store.history.sync?.();
+  expect(onReset).not.toHaveBeenCalled();
+  await query('UPDATE commits SET tag = gen_random_uuid()');
+  await store.history.sync?.();
+  expect(onReset).toHaveBeenCalledOnce();
+});
+
+it('retention drops the partitions that it has emptied', async () => {
+  await using store = await testStore();
+  await db.exec('DROP TABLE IF EXISTS events_1; DELETE FROM partitions; UPDATE head SET room = 0, partition_size = 2');
+  await store.history.append([...[0, 1, 2].map((seq) => at(seq, { time: '2020-01-01T00:00:00Z' })), at(0, { session: 'new' })]);
+  await store.history.prune({ before: Date.parse('2021-01-01') });
+  expect(await query("SELECT tablename FROM pg_tables WHERE tablename LIKE 'events_%'")).toEqual([{ tablename: 'events_3' }]);
+  await db.exec('DROP TABLE events_3; DELETE FROM partitions; UPDATE head SET room = 0');
+});
+
+it('an older version works beside a newer one, unless an upgrade says that it cannot', async () => {
+  await using store = await testStore();
+  const next = [...MIGRATIONS, 'ALTER TABLE sessions ADD COLUMN later text;'];
+  await store.history.append([at(0)]);
+  await migrate(query, next);
+  expect(await store.history.append([at(1)])).toEqual(['admitted']);
+  await store.reopen();
+  await migrate(query, [...next, `UPDATE aep_version SET oldest = ${next.length};`]);
+  await expect(store.reopen()).rejects.toMatchObject({ code: 'newer-schema' });
+});
