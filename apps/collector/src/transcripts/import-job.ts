@@ -1,5 +1,6 @@
 import { homedir } from 'node:os';
 import { join, resolve, sep } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 
 import { findTranscripts, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { EndpointLog } from '@aepkit/endpoint';
@@ -156,10 +157,13 @@ class Job {
         onRead(file.bytes);
       }
     };
+    // Otherwise V8 answers gigabytes of short-lived strings with a hundred megabytes more for its young generation. 2 is its default.
+    setFlagsFromString('--semi-space-growth-factor=1');
     try {
       await readAll(found);
       await readAll(orphans);
     } finally {
+      setFlagsFromString('--semi-space-growth-factor=2');
       await read.save();
     }
   }
