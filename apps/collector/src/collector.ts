@@ -5,7 +5,7 @@ import { collectorSettings, type CollectorValues, configPath, loadSettings, reso
 import { type Endpoint, EndpointError, type EndpointLog, runEndpoint, SILENT_LOG, startEndpoint } from '@aepkit/endpoint';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { type History, HistoryError, openHistory } from '@aepkit/history';
-import { makeFolder } from '@aepkit/spool/files';
+import { makeFolder, readPrivateFile } from '@aepkit/spool/files';
 
 import { createApi } from './api/api.js';
 import { keyRoutes } from './api/key-routes.js';
@@ -76,7 +76,9 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
     tokenFile: tokenFile(data),
     readError,
     open: async () => {
-      const { id, history, keys } = await openData(data, values);
+      const { id, history, keys } = await openData(data, values, log);
+      // One process has to number all hook calls of a session, so collectors that share a database take none.
+      const local = values.store === undefined ? [setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)] : [];
       if (history.backup !== undefined) log.info({ copy: history.backup }, 'the history was upgraded; delete this copy of the old one when you no longer need it');
       return {
         id,
@@ -85,10 +87,10 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
         positions: () => storedPositions(history),
         plugins: [
           consolePage,
-          ...createApi([importRoutes(history), uplink(history, centre, values['shutdown-ms']), ...apiRoutes(history), retention(history, values, centre), exportRoute(history), keyRoutes(keys, values['public-url']), setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history), notifications(history, settings)]),
+          ...createApi([importRoutes(history), uplink(history, centre, values['shutdown-ms']), ...apiRoutes(history), retention(history, values, centre), exportRoute(history), keyRoutes(keys, values['public-url']), ...local, notifications(history, settings)]),
           () => settings,
         ],
-        check: () => history.stats(),
+        check: () => history.sync?.() ?? history.stats(),
         bytes: () => history.stats().then(({ databaseBytes, walBytes }) => databaseBytes + walBytes),
         close: () => history.close(),
       };
@@ -121,7 +123,7 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
     }
     return collector;
   };
-  const describe = ({ data }: Collector): string => `history in ${data}`;
+  const describe = ({ data }: Collector): string => `history in ${wanted.store ?? data}`;
   const greet = async ({ url, data }: Collector): Promise<string> => `${await greeting('aepkit runs', (await readOwnerToken(ownerTokenFile(data), { url })) ?? { url })}Press Ctrl-C to stop it.\n`;
   return await runEndpoint({ name: 'collector', settings: collectorSettings, liveKeys: LIVE_KEYS, start, describe, greet }, program.sources);
 }
@@ -132,11 +134,12 @@ async function greeting(state: string, { url, token }: { readonly url: string; r
   return `\n${state}. Open this address to see your agents:\n\n  ${address}\n\n`;
 }
 
-async function openData(folder: string, values: CollectorValues): Promise<{ readonly id: string; readonly history: History; readonly keys: BrowserKeys }> {
+async function openData(folder: string, values: CollectorValues, log: EndpointLog): Promise<{ readonly id: string; readonly history: History; readonly keys: BrowserKeys }> {
   try {
     makeFolder(folder);
     const id = await endpointId(folder);
     const keys = await BrowserKeys.load(browserKeyFile(folder));
+    if (values.store !== undefined) return { keys, ...(await openDatabase(values.store, values, log)) };
     const history = await openHistory({
       path: historyFile(folder),
       buffer: values.buffer,
@@ -145,7 +148,21 @@ async function openData(folder: string, values: CollectorValues): Promise<{ read
     });
     return { id, history, keys };
   } catch (error) {
+    if (error instanceof EndpointError) throw error;
     const detail = error instanceof HistoryError && error.code === 'locked' ? 'another collector uses it; stop that one, or name another folder with --data' : error instanceof Error ? error.message : String(error);
     throw new EndpointError('data-unusable', `cannot use the data folder ${folder}: ${detail}`, { cause: error });
+  }
+}
+
+async function openDatabase(url: string, values: CollectorValues, log: EndpointLog): Promise<{ readonly id: string; readonly history: History }> {
+  const { openPostgresHistory } = await import('@aepkit/history-postgres');
+  const { buffer, 'store-password-file': file } = values;
+  const onError = (error: unknown): void => log.error({ err: error }, 'the database does not work. The collector tries again each second');
+  try {
+    const password = file === undefined ? undefined : (await readPrivateFile(file)).replace(/\r?\n$/, '');
+    const history = await openPostgresHistory({ url, password, buffer, sessions: REPLAYED_SESSIONS, onError });
+    return { id: history.id, history };
+  } catch (error) {
+    throw new EndpointError('data-unusable', `cannot use the database: ${(error as Error).message}. Check store and store-password-file`, { cause: error });
   }
 }

@@ -18,6 +18,7 @@ export function exportRoute(history: History): ApiPlugin {
       answer: string, contentType: 'application/x-ndjson',
     } as const;
     api('GET /api/export', declaration, async ({ through = Infinity, ...query }, reader) => {
+      await history.sync?.();
       const page = { ...query, through: Math.min(through, history.offset()) };
       const { texts, next } = await exportPage(history, page, (event) => eventFor(reader, event).json);
       // A client compares the number of lines with `aep-count`, since a proxy may have changed the length.

@@ -106,6 +106,8 @@ const collector = {
   'redact-prefix': { type: 'list', env: 'AEP_REDACT_PREFIX', default: [], help: 'Prefixes of your own tokens, such as `acme_`. `redacted` removes tokens that start with one.' },
   'redact-home': { type: 'list', env: 'AEP_REDACT_HOME', default: [], help: 'Home folders in unusual places. `redacted` shortens them to `~`, as it does with `/home/…`, `/Users/…` and your own.' },
   'redact-pii': { type: 'boolean', env: 'AEP_REDACT_PII', default: true, help: 'Whether `redacted` removes e-mail addresses and phone numbers.' },
+  store: { type: 'string', env: 'AEP_STORE', default: undefined, help: 'PostgreSQL database for the history, such as `postgres://aepkit@db.example/aepkit`. Several collectors of a team can share it.' },
+  'store-password-file': { type: 'string', env: 'AEP_STORE_PASSWORD_FILE', default: undefined, help: 'File with the password of that database. Without it, the variable `PGPASSWORD` counts.' },
   uplink: { type: 'string', env: 'AEP_UPLINK', default: undefined, help: 'URL of the collector of your team, such as `https://aep.example`. This collector sends its whole history there.' },
   'uplink-token-file': { type: 'string', env: 'AEP_UPLINK_TOKEN_FILE', default: undefined, help: 'File with the token for the uplink. The token needs the scope `emit`.' },
   'uplink-token': { type: 'string', env: 'AEP_UPLINK_TOKEN', default: undefined, secret: true, flag: false, help: 'Token for the uplink, in place of a file. It has no flag, because other users can see command lines.' },

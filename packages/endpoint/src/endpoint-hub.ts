@@ -46,16 +46,18 @@ export class EndpointHub extends Hub {
   #failedAt = -Infinity;
 
   constructor({ chain, role, events, access, authenticates, watermarks, values, log, onRejected }: EndpointHubOptions) {
+    const commands = createRouter({
+      probe: ({ id }) => this.socket.probe(id),
+      onRejection: ({ code, detail, command: { event }, from }) => {
+        log.debug({ code, detail, type: event.type, connection: from.id, principal: from.principal.name }, 'a command was rejected');
+      },
+    });
     super({
       log: events,
       id: chain.id,
       role,
-      commands: createRouter({
-        probe: ({ id }) => this.socket.probe(id),
-        onRejection: ({ code, detail, command: { event }, from }) => {
-          log.debug({ code, detail, type: event.type, connection: from.id, principal: from.principal.name }, 'a command was rejected');
-        },
-      }),
+      // On a shared log, no process knows all claims, so none can decide where a command goes (AEP-0004 §4.5).
+      ...(events.sync === undefined ? { commands } : {}),
       // Stated only if commands can be routed (AEP-0004 §7).
       ...(authenticates ? { control: { accepts: [] } } : {}),
       experimental: (): JsonObject => stateChain(chain),

@@ -169,6 +169,8 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
     const authenticates = (values.token ?? tokenFile ?? ownerKey) !== undefined;
     const hub = (serving = new EndpointHub({ chain, role, events, access, authenticates, watermarks, values, log, onRejected }));
     const { app, route } = endpointRoutes({ access, socket: SOCKET_PATH, check, problem: () => hub.problem, readError: options.readError, onError });
+    // A replay has to contain what another collector on the same log has just acknowledged.
+    if (events.sync !== undefined) app.use('/stream', async (_c, next) => events.sync?.().then(next));
     const http = addBindings({ app, hub, access, log }, values);
     route('/metrics', ['GET'], 'metrics', lazyMetrics({ hub, watermarks, rejections, upstreams: linkStates, storeBytes: store.bytes }));
     route('/reload', ['POST'], 'owner', async () => {

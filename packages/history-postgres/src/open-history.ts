@@ -87,8 +87,8 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     return result;
   };
   const listen = (name: 'commit' | 'change' | 'reset') => (listener: (...values: never) => void) => {
-    log.on(name, listener as () => void);
-    return () => void log.off(name, listener as () => void);
+    log.on(name, listener);
+    return () => void log.off(name, listener);
   };
 
   return {

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 
+import { HistoryError } from '@aepkit/history';
 import { PGlite } from '@electric-sql/pglite';
 import { pg_trgm } from '@electric-sql/pglite/contrib/pg_trgm';
 import { afterAll, describe, expect, it, vi } from 'vitest';
@@ -29,7 +30,9 @@ tested.isFile = false;
 tested.open = async ({ path, ...options }) => {
   if (path !== current) await db.exec(EMPTY);
   current = path;
-  return await historyOn({ read: query, log: query, listen: () => undefined, close: () => Promise.resolve() }, { url: path, ...options });
+  const closed = new AbortController();
+  const ask: Query = (...args) => (closed.signal.aborted ? Promise.reject(new HistoryError('closed', 'closed')) : query(...args));
+  return await historyOn({ read: ask, log: ask, listen: () => undefined, close: () => setImmediate().then(() => closed.abort()) }, { url: path, ...options });
 };
 
 // The cases of SQLite. `model` compares both with the log in memory.

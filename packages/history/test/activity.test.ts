@@ -8,7 +8,7 @@ import { Writer } from '../src/writer.js';
 import { DatabaseSync } from 'node:sqlite';
 import { writeFileSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
-import { at, testStore } from './support.js';
+import { at, itWithFile, testStore } from './support.js';
 
 const TYPES = ['session.started', 'run.started', 'tool.requested', 'tool.completed', 'tool.failed', 'attention.requested', 'attention.resolved', 'run.finished', 'session.ended'];
 const SOURCE = at(0).event.source;
@@ -25,7 +25,7 @@ function expected(events: readonly WireEvent[]): unknown {
   return ['turn', 'call', 'request', 'usage'].map((kind) => [...rows.values()].filter((change) => change.kind === kind).map(({ row }) => ({ session: 1, ...row })));
 }
 
-it('turns, calls, requests and usage are right in whatever order Events arrive, after a restart as well', async () => {
+itWithFile('turns, calls, requests and usage are right in whatever order Events arrive, after a restart as well', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(fc.constantFrom(...TYPES), { minLength: 1, maxLength: 30 }).chain((types) => {
@@ -112,4 +112,15 @@ it('marks a call as failed if a transcript says so after its end', async () => {
   await store.history.append([at(0, { type: 'tool.completed', data: { ...call, status: 'unknown' } }), at(1, { type: 'x.codex.tool.status', data: { ...call, status: 'error' } })]);
   await store.history.caughtUp();
   expect(await store.history.rows('calls', { outcomes: ['failed'] })).toMatchObject([{ tool: 'Bash' }]);
+});
+
+it('a session is read again if its first Event arrives last', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  for (const event of [at(2, { run: 'r' }), at(1, { run: 'r' }), at(0, { type: 'run.started', run: 'r', data: { prompt: 'Go' } })]) {
+    await history.append([event]);
+    await history.caughtUp();
+  }
+  expect(await history.rows('turns')).toMatchObject([{ prompt: 'Go', calls: 2 }]);
+  expect(await history.rows('calls')).toHaveLength(2);
 });

@@ -66,7 +66,7 @@ it('Events of a deleted session from before the deletion are not stored again, l
   expect(await history.append([...events, at(7, { time: '2026-01-01T00:00:00Z' })])).toEqual(['duplicate', 'duplicate', 'duplicate']);
   expect(await history.append([at(2, { time: '2100-01-01T00:00:00Z' })])).toEqual(['admitted']);
   // Neither the offsets nor the key of the deleted session are used again.
-  expect(await history.sessions({ session: 's1' })).toMatchObject([{ key: 3, offset: 4 }]);
+  expect(await history.sessions({ session: 's1' })).toMatchObject([{ key: 3, offset: expect.toSatisfy((offset: number) => offset > 3) as number }]);
 });
 
 it('a consumer learns that Events of a deleted session are missing', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { at, command, testStore } from './support.js';
+import { at, command, tested, testStore } from './support.js';
 
 describe('sessions', () => {
   it('sums up what is kept of each, the latest Event first, whenever it arrived', async () => {
@@ -72,5 +72,5 @@ it('counts Events and sessions', async () => {
   await store.history.append([first, first, at(0, { session: 's2', source: 'aep://test/2' }), command('s3')]);
   expect(await store.history.stats()).toMatchObject({ events: 3, sessions: 2, commits: 1, appended: 4 });
   const { databaseBytes, walBytes } = await store.history.stats();
-  expect([databaseBytes, walBytes].every((bytes) => bytes > 0)).toBe(true);
+  expect([databaseBytes > 0, walBytes > 0]).toEqual([true, tested.isFile]);
 });

@@ -28,6 +28,7 @@ export async function loadUplink(values: CollectorValues): Promise<UplinkSetting
   if (uplink === undefined) return undefined;
   try {
     const { protocol, hostname, origin, pathname } = endpointUrl(uplink);
+    if (values.store !== undefined) throw new Error('collectors that share a database cannot have one. Remove uplink or store');
     // AEP-0003 §8.1 requires TLS between machines.
     if (protocol === 'http:' && !isLoopbackHost(hostname)) throw new Error(`${hostname} is another machine. Use https`);
     if (answers && (capture === 'none' || capture === 'metadata')) throw new Error('with uplink-answers, people must see what they allow. Set uplink-capture to redacted');

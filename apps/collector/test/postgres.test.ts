@@ -1,0 +1,164 @@
+// Several collectors on a real PostgreSQL server. FAULT_ROUNDS=20 repeats each fault.
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { get } from 'node:https';
+
+import { SseConsumer } from '@aepkit/binding-sse/client';
+import { buildWire, launch, selfSigned, type TempDir, tempDir } from '@aepkit/testkit';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import { startCollector } from '../src/index.js';
+import { hasPostgres, startPostgres, unusedPort } from './postgres-server.js';
+import { launchCollector, ndjson, post, readLive, readReplay, type RunningCollector } from './support.js';
+
+const ROUNDS = Number(process.env.FAULT_ROUNDS ?? 1);
+const PATIENT = { timeout: 120_000 };
+const NGINX = ['nginx', '/usr/sbin/nginx'].find((path) => spawnSync(path, ['-v']).status === 0);
+const TOKEN = 'token-of-the-team-0123456789abcdefghijklmn';
+const headers = { authorization: `Bearer ${TOKEN}` };
+
+let dir: TempDir;
+let server: Awaited<ReturnType<typeof startPostgres>>;
+const replicas: RunningCollector[] = [];
+
+const replica = (index: number): RunningCollector => replicas[index % replicas.length]!;
+const numbers = (length: number, from = 0): number[] => Array.from({ length }, (_, index) => from + index);
+const eventsOf = (session: string, seqs: readonly number[]): string => ndjson(seqs.map((seq) => buildWire({ id: `${session}-${seq}`, session, seq })));
+const ask = async (index: number, path: string): Promise<unknown> => (await fetch(replica(index).url + path, { headers })).json();
+
+async function start(index: number): Promise<void> {
+  const files = { data: dir.file(`replica-${index}`), 'store-password-file': dir.file('password'), 'token-file': dir.file('tokens') };
+  replicas[index] = await launchCollector({ store: server.url, port: String(replicas[index]?.port ?? 0), ...files });
+}
+
+async function storedAt(index: number, session: string): Promise<number[]> {
+  const { data } = await readReplay(replica(index).url, { from: 'all', filter: JSON.stringify({ session }) }, headers);
+  return data.map((json) => (JSON.parse(json) as { seq: number }).seq);
+}
+
+describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors on PostgreSQL (needs an installed server)', { timeout: 180_000 * ROUNDS }, () => {
+  beforeAll(async () => {
+    dir = await tempDir();
+    server = await startPostgres();
+    writeFileSync(dir.file('password'), `${server.password}\n`, { mode: 0o600 });
+    writeFileSync(dir.file('tokens'), `team emit,observe ${TOKEN}\n`, { mode: 0o600 });
+    await Promise.all(numbers(3).map(start));
+  }, 180_000);
+
+  afterAll(async () => {
+    await Promise.all(replicas.map(({ process }) => process.stop('SIGKILL')));
+    await server.remove();
+    await dir.remove();
+  }, 60_000);
+
+  it('a replay is complete right after another collector has answered 202', async () => {
+    for (const round of numbers(ROUNDS === 1 ? 15 : 1000)) {
+      expect((await post(replica(round).url, eventsOf(`quick-${round}`, [0, 1]), headers)).status).toBe(202);
+      expect(await storedAt(round + 1, `quick-${round}`)).toEqual([0, 1]);
+    }
+  });
+
+  it('each collector answers questions about all sessions, and none takes hooks or commands', async () => {
+    await post(replica(0).url, buildWire({ session: 'asked', type: 'run.started', run: 'r', capture: 'redacted', data: { prompt: 'Find the zebra' } }).json, headers);
+    await expect.poll(() => ask(1, '/api/find?text=ZEBRA'), PATIENT).toMatchObject({ hits: [{ turn: { number: 1 } }], sessions: [{ session: 'asked' }] });
+    expect(await ask(2, '/api/usage?by=agent&since=0')).toMatchObject({ total: { turns: 1 } });
+    expect(await ask(2, '/hooks/codex')).toMatchObject({ error: 'not-found' });
+    expect(JSON.stringify(await ask(2, '/events'))).not.toContain('"control"');
+  });
+
+  it('after a failover to a standby that lags, streams end, and an uplink sends the lost Events again', async () => {
+    const laptop = await startCollector({ port: 0, data: dir.file('laptop'), spool: 'off', uplink: replica(0).url, 'uplink-token': TOKEN, 'shutdown-ms': 0 });
+    onTestFinished(() => laptop.close());
+    const send = async (seq: number): Promise<void> => {
+      await post(laptop.url, eventsOf('laptop', [seq]));
+      await expect.poll(() => storedAt(1, 'laptop'), PATIENT).toEqual(numbers(seq + 1));
+    };
+    for (const round of numbers(ROUNDS)) {
+      await server.copy(`standby-${round}`);
+      await post(replica(2).url, eventsOf('lost', [round]), headers);
+      await send(2 * round);
+      const stream = await fetch(`${replica(1).url}/stream`, { headers });
+      await server.crash(`standby-${round}`);
+      expect(await stream.text()).toContain('unavailable');
+      await send(2 * round + 1);
+      for (const index of numbers(3)) await expect.poll(() => storedAt(index, 'lost'), PATIENT).toEqual([]);
+    }
+  });
+
+  it('no acknowledged Event is lost or stored twice if the server or a collector is killed or frozen, or an answer is lost', async () => {
+    const acknowledged = new Map(['a', 'b', 'c'].map((session) => [session, 0]));
+    const progress = (before = new Map(acknowledged)) => vi.waitUntil(() => [...acknowledged].every(([session, count]) => count > before.get(session)!), PATIENT);
+    const [sending, reading] = [new AbortController(), new AbortController()];
+    onTestFinished(() => [sending, reading].forEach((each) => each.abort()));
+    let [requests, connections, frozen] = [0, 0, -1];
+    const senders = [...acknowledged.keys()].map(async (session) => {
+      for (let seq = 0; !sending.signal.aborted; acknowledged.set(session, (seq += 10))) {
+        const body = eventsOf(session, numbers(10, seq));
+        await vi.waitUntil(async () => {
+          const request = (requests += 1);
+          const response = request % 3 === frozen ? undefined : await post(replica(request).url, body, headers).catch(() => undefined);
+          // Each seventh answer is lost.
+          return response?.status === 202 && request % 7 !== 0;
+        }, PATIENT);
+      }
+    });
+    // Each new connection of the consumer goes to another collector.
+    const roam = (url: string, init: RequestInit) => fetch(url.replace(replica(0).url, replica(connections++).url), init);
+    const consumer = new SseConsumer({ url: `${replica(0).url}/stream`, token: TOKEN, from: 'all', filter: '{"session":"a"}', fetch: roam, signal: reading.signal });
+    const seen: unknown[] = [];
+    const read = Array.fromAsync(consumer, (item) => item.type === 'event' && seen.push(item.event.event.seq));
+
+    for (const round of numbers(ROUNDS)) {
+      await progress();
+      await server.crash();
+      await progress();
+      frozen = round % 3;
+      replica(round).process.child.kill('SIGSTOP');
+      await expect.poll(async () => (await post(replica(round + 1).url, eventsOf('meanwhile', [round]), headers)).status, PATIENT).toBe(202);
+      replica(round).process.child.kill('SIGCONT');
+      frozen = -1;
+      await progress();
+      await replica(round).process.stop('SIGKILL');
+      await start(round % 3);
+    }
+    sending.abort();
+    await Promise.all(senders);
+
+    for (const [session, count] of acknowledged) {
+      expect(await storedAt(connections, session)).toEqual(numbers(count));
+      await expect.poll(() => ask(0, `/api/sessions?id=${session}`), PATIENT).toHaveProperty('sessions', expect.arrayContaining([expect.objectContaining({ session, calls: count })]));
+    }
+    await expect.poll(() => seen.length, PATIENT).toBe(acknowledged.get('a'));
+    reading.abort();
+    await read;
+    expect(seen).toEqual(numbers(seen.length));
+    if (ROUNDS > 1) console.log(acknowledged, `${connections} connections of the consumer`);
+  });
+
+  it('all collectors deliver Events in the same order', async () => {
+    const streams = await Promise.all(replicas.map(({ url }) => fetch(`${url}/stream`, { headers })));
+    await Promise.all(numbers(30).map((index) => post(replica(index).url, eventsOf(`order-${index}`, [0, 1]), headers)));
+    const [first, ...others] = await Promise.all(streams.map((stream) => readLive(stream, 60)));
+    expect(others).toEqual([first, first]);
+  });
+
+  it.skipIf(NGINX === undefined)('nginx with the example of docs/postgres.md answers while either of two collectors is down', async () => {
+    const file = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
+    const [port, { cert, key }] = [await unusedPort(), selfSigned()];
+    writeFileSync(dir.file('fullchain.pem'), cert);
+    writeFileSync(dir.file('privkey.pem'), key);
+    const upstream = /```nginx([^`]+)/.exec(file('docs/postgres.md'))?.[1]?.replace(/10\.0\.0\.(\d):8787/g, (_, index) => `127.0.0.1:${replica(Number(index)).port}`);
+    const site = file('deploy/nginx.conf').replace('listen 443', `listen 127.0.0.1:${port}`).replace('http://127.0.0.1:8787', 'http://aep').replace(/\/etc\/ssl\/aep|\/var\/log\/nginx/g, dir.path);
+    const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`).join('\n');
+    writeFileSync(dir.file('nginx.conf'), `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}\nhttp { access_log off; ${folders}${upstream}${site} }`);
+    const nginx = launch(NGINX ?? '', { args: ['-p', dir.path, '-c', dir.file('nginx.conf')] });
+    onTestFinished(() => void nginx.child.kill('SIGKILL'));
+    await nginx.output(/using the "\w+" event method/);
+    const status = () => new Promise((resolve, reject) => get(`https://localhost:${port}/api/sessions`, { ca: cert, headers }, (response) => resolve(response.resume().statusCode)).on('error', reject));
+    expect((await replica(1).process.stop()).code).toBe(0);
+    expect(await status()).toBe(200);
+    await start(1);
+    await replica(2).process.stop();
+    await expect.poll(status, PATIENT).toBe(200);
+  });
+});
