@@ -81,8 +81,8 @@ export class HistoryClient {
       this.isOffline = false;
       return answer;
     } catch (error) {
-      const { data } = usersCollector();
-      const isOwn = (this.#flags.url ?? process.env.AEP_URL ?? '') === '';
+      const { data, store } = usersCollector();
+      const isOwn = store === undefined && (this.#flags.url ?? process.env.AEP_URL ?? '') === '';
       if (!(error instanceof NotReachedError && isOwn && existsSync(historyFile(data)))) throw error;
       if (!this.isOffline) say(NO_COLLECTOR);
       this.isOffline = true;

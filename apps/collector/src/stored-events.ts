@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 
 import type { Principal } from '@aepkit/access';
 import { EndpointError, errorResponse } from '@aepkit/endpoint';
@@ -53,6 +53,7 @@ export async function askData(folder: string, path: string): Promise<Response> {
 /** Copies the history of a data folder to a new file, whether or not a collector uses it. Rejects with EndpointError `data-unusable`. */
 export async function backupData(folder: string, file: string): Promise<void> {
   try {
+    if (!existsSync(historyFile(folder))) throw new Error(`${folder} has no history. Name another folder with --data. For PostgreSQL, use pg_dump`);
     await backupHistory(historyFile(folder), file);
   } catch (error) {
     throw unusable('cannot make a backup', error);

@@ -8,7 +8,7 @@ import type { Admission, CommittedBatch } from '@aepkit/hub';
 
 import { digestOf, escaped, page, type Query } from './database.js';
 
-/** A group takes no further batch when it has this many Events, or characters. */
+/** A group is full when it has this many Events, or characters. */
 const GROUP_EVENTS = 1000;
 const GROUP_CHARS = 4 * 1024 ** 2;
 
@@ -93,7 +93,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     if (group.length === 0) return;
     const events = group.flatMap((batch) => batch.events);
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
-    const sql = 'SELECT * FROM aep_append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)';
+    const sql = 'SELECT * FROM aep_append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, string_to_array($12, chr(30)))';
     const [result] = (await this.#query<{ admissions: Admission[]; commit_tag: string }>(sql, this.#buffer, ...columnsOf(events)).catch(fail)) ?? [];
     if (result === undefined) return;
     this.notify();
@@ -145,15 +145,23 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   }
 }
 
-function columnsOf(wires: readonly WireEvent[]): unknown[][] {
+function columnsOf(wires: readonly WireEvent[]): unknown[] {
   const events = wires.map(({ event }) => event);
   return [
-    ...(['id', 'source', 'session'] as const).map((name) => events.map((event) => digestOf(event[name]))),
+    events.map(({ id }) => digestOf(id)),
+    ...(['source', 'session'] as const).map((name) => digestsOf(events.map((event) => event[name]))),
     ...(['source', 'session', 'agent'] as const).map((name) => events.map((event) => escaped(event[name]))),
     events.map(epochOf),
     events.map(({ seq }) => seq ?? null),
     events.map(({ time }) => timeMs(time)),
     events.map(({ type }) => type),
-    wires.map(({ json }) => json),
+    // JSON text never has this character. In an array, each quote would need an escape.
+    wires.map(({ json }) => json).join('\x1e'),
   ];
+}
+
+/** A group has few different names. */
+function digestsOf(names: readonly (string | undefined)[]): unknown[] {
+  const digests = new Map(Array.from(new Set(names), (name) => [name, digestOf(name)]));
+  return names.map((name) => digests.get(name));
 }

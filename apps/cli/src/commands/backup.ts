@@ -1,6 +1,7 @@
 import { formatCount } from '@aepkit/activity';
 import { Command } from '@commander-js/extra-typings';
 
+import { CliError, EXIT } from '../command.js';
 import { usersCollector } from '../endpoint.js';
 import { DATA_FLAG } from '../flags.js';
 import { print, say } from '../terminal.js';
@@ -12,7 +13,7 @@ export const backupCommand = new Command('backup')
   .option(...DATA_FLAG)
   .option('--json', 'Print the result as a JSON object')
   .addHelpText('after', '\nExample: aep backup ~/aepkit-backup.sqlite')
-  .action(async (file, { data = usersCollector().data, json }) => {
+  .action(async (file, { data = ownData(), json }) => {
     const { backupData } = await import('@aepkit/collector/stored-events');
     await backupData(data, file);
     if (json === true) await print(JSON.stringify({ file }));
@@ -25,7 +26,7 @@ export const restoreCommand = new Command('restore')
   .argument('<file>', 'File that aep backup wrote')
   .option(...DATA_FLAG)
   .option('--json', 'Print the result as a JSON object')
-  .action(async (file, { data = usersCollector().data, json }) => {
+  .action(async (file, { data = ownData(), json }) => {
     const { restoreData } = await import('@aepkit/collector/stored-events');
     const replaced = restoreData(data, file);
     if (json === true) await print(JSON.stringify({ file, replaced: replaced ?? null }));
@@ -38,10 +39,17 @@ export const rescueCommand = new Command('rescue')
   .description('Save the readable part of a damaged history. Stop the collector first.')
   .option(...DATA_FLAG)
   .option('--json', 'Print the result as a JSON object')
-  .action(async ({ data = usersCollector().data, json }) => {
+  .action(async ({ data = ownData(), json }) => {
     const { rescueData } = await import('@aepkit/collector/stored-events');
     const { events, lost, damaged } = rescueData(data);
     if (json === true) await print(JSON.stringify({ events, lost, damaged: damaged ?? null }));
     say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost. You can start the collector again.`);
     if (damaged !== undefined) say(`The damaged history is in ${damaged}. Delete it when you no longer need it.`);
   });
+
+/** With a database, the data folder has an old history at most. */
+function ownData(): string {
+  const { data, store } = usersCollector();
+  if (store !== undefined) throw new CliError('the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data', EXIT.usage);
+  return data;
+}
