@@ -1,4 +1,4 @@
-// Compares the time from POST to an SSE consumer, at 50 Events per second, with a plain server that parses each Event and writes it to its
+// Compares the time from POST to an SSE consumer, at 50 Events per second, with a plain server. That server parses each Event and writes it to its
 // one response. Each part is a separate process. The servers take turns after every Event.
 import { connect } from 'node:net';
 

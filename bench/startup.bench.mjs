@@ -58,11 +58,11 @@ function run({ args, input = '', more = {} }) {
 const sides = {
   empty: { args: [join(folder, 'empty.mjs')] },
   'aep --version': { args: [AEP, '--version'] },
-  'hook shim, collector answers': { args: [AEP, 'hook', 'claude-code'], input: callOf('claude-code') },
+  'hook command, collector answers': { args: [AEP, 'hook', 'claude-code'], input: callOf('claude-code') },
 };
 // Nothing listens on port 9, so each call goes to the spool, after those of earlier rounds.
 for (const agent of ['claude-code', 'codex', 'gemini-cli']) {
-  sides[`hook shim of ${agent}, call waits in the spool`] = { args: [AEP, 'hook', agent], input: callOf(agent), more: { AEP_URL: 'http://127.0.0.1:9', AEP_SPOOL: join(folder, agent) } };
+  sides[`hook command of ${agent}, call waits in the spool`] = { args: [AEP, 'hook', agent], input: callOf(agent), more: { AEP_URL: 'http://127.0.0.1:9', AEP_SPOOL: join(folder, agent) } };
 }
 const found = Object.fromEntries(Object.keys(sides).map((title) => [title, []]));
 for (let round = -1; round < ROUNDS; round += 1) {

@@ -23,7 +23,7 @@ export const LAYERS = [
   { packages: ['endpoint'] },
 ];
 
-/** What a binding may use of ours: what a third-party binding has (CONTRIBUTING, "A new binding"). */
+/** Packages that our bindings may use: the same as for a third-party binding (CONTRIBUTING, "A new binding"). */
 const BINDING_IMPORTS = ['envelope', 'access', 'spool', 'hub', 'resume'];
 
 /** Apps by what they may import of each other. */

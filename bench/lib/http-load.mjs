@@ -23,7 +23,7 @@ function prepare(perBatch, session) {
   return { bytes, places, perBatch };
 }
 
-/** Replaces ids and positions in an earlier request. Repeated ids would measure the detection of duplicates, and new texts the generator. */
+/** Replaces ids and positions in an earlier request. Repeated ids would measure the detection of duplicates, and new bodies the generator. */
 function renew({ bytes, places, perBatch }) {
   for (let at = 0; at < places.length; at += 2) {
     const text = String(counter + 1 + (at >> 1));

@@ -29,7 +29,7 @@ describe('npm run bench', () => {
 
   it('npm run bench has a row for every target of the design', async () => {
     const rows = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')).rows.filter(({ met }) => met !== undefined).map(({ row }) => row);
-    for (const part of ['relay', 'collector', 'one Event per POST', 'SSE fan-out', 'selective', 'replay of', 'held Event', 'latency', 'aep --version', 'hook shim']) {
+    for (const part of ['relay', 'collector', 'one Event per POST', 'SSE fan-out', 'selective', 'replay of', 'stored Event', 'latency', 'aep --version', 'hook command']) {
       expect(rows.filter((row) => row.includes(part)), part).not.toEqual([]);
     }
   });

@@ -12,7 +12,7 @@ export interface CaseBase {
   readonly reason: string;
 }
 
-/** An Event, as a JSON value or, if the spelling matters, as JSON text. */
+/** An Event, as a JSON value or, if the exact characters matter, as JSON text. */
 export type EventInput = { readonly event: JsonValue } | { readonly text: string };
 
 /** Is it a valid Event? `base64` contains bytes that are not text. */

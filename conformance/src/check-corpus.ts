@@ -55,7 +55,7 @@ export function checkCorpus(files: readonly CorpusFile[], clauses: ReadonlySet<s
         checkNames(item, area, clauses, say);
         checkShape(item, SHAPES[area], say);
       } else {
-        say('is no object');
+        say('must be an object');
       }
     }
   }

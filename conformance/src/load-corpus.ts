@@ -18,13 +18,13 @@ export function readCorpus(folder: URL = CORPUS_FOLDER): readonly CorpusFile[] {
   return readdirSync(folder)
     .sort()
     .flatMap((area) => {
-      if (!isArea(area)) throw new Error(`${area} is no area of the corpus`);
+      if (!isArea(area)) throw new Error(`${area} is not an area of the corpus`);
       const inside = new URL(`${area}/`, folder);
       return readdirSync(inside)
         .sort()
         .map((name) => {
           const cases: unknown = JSON.parse(readFileSync(new URL(name, inside), 'utf8'));
-          if (!Array.isArray(cases)) throw new Error(`${area}/${name} is no list of cases`);
+          if (!Array.isArray(cases)) throw new Error(`${area}/${name} must be a list of cases`);
           return { area, path: `${area}/${name}`, cases };
         });
     });

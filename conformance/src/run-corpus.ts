@@ -35,7 +35,7 @@ export async function runCorpus(options: RunOptions): Promise<readonly CaseResul
   const listed = new Set(Object.keys(expectedFailures));
   const results: CaseResult[] = [];
   for (const item of cases) results.push(await runCase(implementation, item, listed.delete(item.case.id)));
-  if (listed.size > 0) throw new Error(`expected failures that are no case: ${[...listed].join(', ')}`);
+  if (listed.size > 0) throw new Error(`expected failures that are not in the corpus: ${[...listed].join(', ')}`);
   return results;
 }
 

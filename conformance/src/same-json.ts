@@ -23,7 +23,7 @@ function written(value: unknown): string {
   return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${written(member)}`).join(',')}}`;
 }
 
-/** Returns a unique spelling for each decimal value: significant digits and a power of ten. */
+/** Returns a unique notation for each decimal value: significant digits and a power of ten. */
 function exactDecimal(token: string): string {
   const [, sign = '', whole = '', fraction = '', power = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? [];
   const all = (whole + fraction).replace(/^0+/, '');

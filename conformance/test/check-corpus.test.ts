@@ -57,6 +57,6 @@ describe('checkCorpus', () => {
   });
 
   it('checkCorpus reports values that are not cases', () => {
-    for (const item of [null, [], 'x', 5]) expect(problemsOf(item)).toEqual(['payload/x.json[0]: is no object']);
+    for (const item of [null, [], 'x', 5]) expect(problemsOf(item)).toEqual(['payload/x.json[0]: must be an object']);
   });
 });

@@ -32,7 +32,7 @@ describe('runCorpus', () => {
     expect(await outcomes(implementation, [accept, reject], { 'payload/b': 'known' })).toEqual(['passed', 'expected-failure']);
     const results = await runCorpus({ implementation, cases: [accept], expectedFailures: { 'payload/a': 'gone' } });
     expect(results.map((result) => [result.outcome, isBad(result)])).toEqual([['unexpected-pass', true]]);
-    await expect(outcomes(implementation, [accept], { 'payload/z': 'typo' })).rejects.toThrow('expected failures that are no case: payload/z');
+    await expect(outcomes(implementation, [accept], { 'payload/z': 'typo' })).rejects.toThrow('expected failures that are not in the corpus: payload/z');
   });
 
   it('runCorpus fails every constant answer in some case of each area', async () => {

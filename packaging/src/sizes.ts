@@ -47,7 +47,7 @@ export function overruns(name: string, measured: PackageSizes<number>, record: S
   const found: string[] = [];
   const hold = (what: string, size: number, measure: Measure | undefined, otherwise: number): void => {
     const budget = measure?.budget ?? otherwise;
-    if (size > budget) found.push(`${what}: ${size}, the budget is ${budget}${measure === undefined ? ' for what is not recorded' : `, recorded were ${measure.size}`}`);
+    if (size > budget) found.push(`${what}: ${size}, the budget is ${budget}${measure === undefined ? ' without a recorded size' : `, recorded were ${measure.size}`}`);
   };
   hold(`${name} unpacked`, measured.unpacked, kept?.unpacked, UNRECORDED.unpacked);
   hold(`${name} dependencies`, measured.dependencies, kept?.dependencies, UNRECORDED.dependencies);

@@ -11,7 +11,7 @@ const lab = inject('lab');
 const packages = inject('packages');
 const first = new Map<string, Promise<Tried>>();
 
-describe.each(NODES)('on Node $major', ({ major, path }) => {
+describe.each(NODES)('packages on Node $major', ({ major, path }) => {
   if (path === undefined) {
     it.skip(`no Node ${major} for ${process.platform}-${process.arch}`);
     return;

@@ -64,7 +64,7 @@ async function inChromium(path: string): Promise<ReadonlyMap<string, { value?: u
   }
 }
 
-describe('in headless Chromium', () => {
+describe('packages in headless Chromium', () => {
   if (chromium === undefined) {
     it.skip('no Chromium found (install one, or set AEPKIT_CHROMIUM)');
     return;

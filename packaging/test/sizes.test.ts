@@ -26,7 +26,7 @@ describe('sizes', () => {
       'p unpacked: 2000, the budget is 1536, recorded were 1000',
       'p dependencies: 2, the budget is 1, recorded were 1',
       'p minified: 700, the budget is 512, recorded were 400',
-      `p/b minified: ${UNRECORDED.raw + 1}, the budget is ${UNRECORDED.raw} for what is not recorded`,
+      `p/b minified: ${UNRECORDED.raw + 1}, the budget is ${UNRECORDED.raw} without a recorded size`,
     ]);
     expect(overruns('q', { ...measured, entries: {} }, {})).toEqual([]);
   });

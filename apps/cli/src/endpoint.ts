@@ -76,7 +76,7 @@ export function sayWaiting(url: string): () => void {
 /**
  * Fetches JSON from the endpoint. Throws CliError with the error response.
  *
- * @param missing what an endpoint without this path cannot do: `has no search`
+ * @param missing words for the error if the endpoint lacks this path, such as `has no search`
  */
 export async function fetchJson(endpoint: Endpoint, path: string, { missing, timeoutMs = 30_000, ...init }: RequestInit & { readonly missing?: string; readonly timeoutMs?: number } = {}): Promise<unknown> {
   let response: Response;

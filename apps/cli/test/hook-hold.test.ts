@@ -118,7 +118,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
   });
   afterAll(() => shared[Symbol.asyncDispose]());
 
-  it.each(['claude-code', 'codex'])('of %s gets the answer of a command [C-007, C-017, C-044, C-051, C-058, C-060, C-061]', async (agent) => {
+  it.each(['claude-code', 'codex'])('a permission prompt of %s gets the answer of a command [C-007, C-017, C-044, C-051, C-058, C-060, C-061]', async (agent) => {
     const { desk, hook } = shared;
     const held = hook(agent, asks(agent));
     const request = await requestOf(desk, agent);
@@ -158,7 +158,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect([code, JSON.parse(stdout)]).toEqual([0, reply('deny', 'not on a Friday')]);
   });
 
-  it('of a helper gets its answer within the time that the user has chosen for helpers', async () => {
+  it('a permission prompt of a helper gets its answer within the time that the user has chosen for helpers', async () => {
     const { desk, hook } = shared;
     const held = hook('claude-code', { ...asks('helper'), agent_id: 'a1' }, ['--hold', '3600', '--hold-helpers', '60']);
     const request = await requestOf(desk, 'helper');
@@ -198,7 +198,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect(await killed.stop('SIGKILL')).toMatchObject({ stdout: '' });
   });
 
-  it('gets no answer from a sender without a token, who is told [C-026, C-036]', async () => {
+  it('a sender without a token cannot answer a permission prompt, and gets an error [C-026, C-036]', async () => {
     const { desk, hook, collector } = shared;
     const held = hook('claude-code', asks('auth'));
     const request = await requestOf(desk, 'auth');
@@ -226,7 +226,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
 });
 
 describe('a collector that stops', { timeout: 60_000 }, () => {
-  it.each(['SIGTERM', 'SIGKILL'] as const)('with %s ends a waiting hook without output, and has stored the call once', async (signal) => {
+  it.each(['SIGTERM', 'SIGKILL'] as const)('a collector that gets %s ends a waiting hook without output, and has stored the call once', async (signal) => {
     await using fixture = await bench();
     const held = fixture.hook('claude-code', asks('s'));
     const request = await requestOf(fixture.desk, 's');

@@ -21,7 +21,7 @@ describe('aep relay', () => {
     await Promise.all([one.process.stop(), two.process.stop()]);
   });
 
-  it('relay reads texts from your own collector without a configured token, also after a restart', { timeout: 60_000 }, async () => {
+  it('relay reads content from your own collector without a configured token, also after a restart', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const send = (prompt: string, url: string) => aep.run(['emit', '-', '--url', url], { input: buildWire({ type: 'run.started', session: prompt, capture: 'full', data: { prompt } }).json });

@@ -32,7 +32,7 @@ export function openData(folder: string): ReadOnlyHistory {
 const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenticated: true };
 
 /**
- * Answers a GET for sessions, search or usage from a data folder, as its collector would. It takes no lock, so a collector can start meanwhile.
+ * Answers a GET for sessions, search or usage from a data folder, as its collector would. It does not lock the folder, so a collector can start meanwhile.
  * Rejects with EndpointError `data-unusable`.
  *
  * @example

@@ -46,7 +46,7 @@ describe('/api/sessions', () => {
     expect(body).toMatchObject({ sessions: [{ key: 1, name: 'shop', folder: '~/code/shop', state: 'working', turn: { prompt: 'Add a test' }, calls: 2, failedCalls: 1 }] });
   });
 
-  it('shows names and numbers only to whoever has no key', async () => {
+  it('shows only names and numbers to a client without a key', async () => {
     for (const path of ['sessions', 'sessions/1', 'sessions/1/calls', 'sessions/1/events/shop-2', 'requests?state=settled']) {
       const { status, body } = await get(path, {});
       expect(status).toBe(200);
@@ -54,7 +54,7 @@ describe('/api/sessions', () => {
     }
   });
 
-  it('gives turns, calls and the Event behind a call', async () => {
+  it('returns turns, calls and the Event of a call', async () => {
     expect((await get('sessions/1')).body).toMatchObject({ session: { key: 1 }, turns: [{ number: 1, outcome: 'working' }] });
     expect((await get('sessions/1/calls?turn=1&outcome=failed')).body).toMatchObject({ rows: [{ error: 'no rule' }] });
     expect((await get('sessions/1/events/shop-2')).body).toMatchObject({ data: { args_redacted: { command: 'make' } } });
@@ -85,7 +85,7 @@ describe('/api/sessions', () => {
 });
 
 describe('/api/sessions/{key}/turns/{turn}/rows', () => {
-  it('gives the rows of a turn in windows, and finds the row of a call', async () => {
+  it('returns the rows of a turn in windows, and finds the row of a call', async () => {
     const { body } = await get('sessions/1/turns/1/rows?from=1&count=1');
     expect(body).toMatchObject({ total: 2, from: 1, rows: [{ kind: 'call', call: { error: 'no rule' } }], counts: { failed: 1, repeated: 0, slow: 0 } });
     expect((await get('sessions/1/turns/1/rows?call=2&count=1')).body).toMatchObject({ from: 1, rows: [{ call: { number: 2 } }] });
@@ -183,7 +183,7 @@ describe('names, pins and what was seen', () => {
     return { status: response.status, body: await response.json() };
   };
 
-  it('gives a session the name of a person, until that is removed', async () => {
+  it('shows the name that a person chose for a session, until it is removed', async () => {
     expect(await put('sessions/1/marks', { name: ' Shop ', pinned: true })).toMatchObject({ status: 200, body: { name: 'Shop', pinned: true } });
     expect((await get('sessions/1')).body).toMatchObject({ session: { name: 'Shop', pinned: true } });
     expect(JSON.stringify(await get('sessions/1', {}))).not.toContain('Shop');

@@ -33,7 +33,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   afterAll(() => test.close());
 
-  it('connects an agent, stores nothing readable before a person chooses that, and shows the first session by itself', async () => {
+  it('connects an agent, stores nothing readable before a person chooses that, and shows the first session automatically', async () => {
     const prompt = (text: string): Promise<Response> => {
       const body = JSON.stringify({ session_id: 'first', hook_event_name: 'UserPromptSubmit', prompt: text });
       return fetch(`${test.collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json' } });
@@ -140,7 +140,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await page.getByText('While you were away').waitFor();
   });
 
-  describe('with sessions of several agents', () => {
+  describe('the page with sessions of several agents', () => {
     let key = 0;
     /** Views with an element that is there when all is loaded. */
     const views = (): Readonly<Record<string, readonly [path: string, loaded: string]>> => ({

@@ -10,7 +10,7 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
   const sent: unknown[] = [];
   const button = (name: string) => page.getByRole('button', { name, exact: true });
 
-  /** Clicks a button in the first frame in which a text is there, as a person does who aimed at something else. */
+  /** Clicks a button in the first frame that shows a given string, like a person who aimed at something else. */
   const clickOnSight = (text: string, name: string): Promise<unknown> => page.evaluate(`new MutationObserver((_, observer) => {
     const list = document.querySelector('.requests');
     if (!list.textContent.includes(${JSON.stringify(text)})) return;

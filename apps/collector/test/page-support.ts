@@ -146,7 +146,7 @@ const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr, .sr *, svg *)'
   return element.getBoundingClientRect().right > innerWidth + 1;
 }).map((element) => element.outerHTML.slice(0, 100))`;
 
-/** Returns violations of WCAG 2.2 AA in a part of the page: in both themes, on a wide screen and on a phone, at 200 % and at 320 px. */
+/** Returns violations of WCAG 2.2 AA in a part of the page. Checks it in both themes, on a wide screen and on a phone, at 200 % and at 320 px. */
 export async function accessibilityIssues(page: Page, selector = 'html'): Promise<string[]> {
   const issues: string[] = [];
   const resize = (width: number, height: number): Promise<unknown> => page.setViewportSize({ width, height }).then(() => page.evaluate('new Promise(requestAnimationFrame)'));

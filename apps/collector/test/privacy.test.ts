@@ -20,7 +20,7 @@ const CALLS = {
   Stop: { last_assistant_message: 'The shop is deployed.' },
 };
 const TEXTS = ['deploy.sh', 'Deploy the shop', PASSWORD];
-/** How many of these texts each level stores. */
+/** How many of these strings each level stores. */
 const LEVELS = [['none', 0], ['metadata', 0], ['default', 1], ['redacted', 2], ['full', 3]] as const;
 
 function textsIn(folder: string): string[] {

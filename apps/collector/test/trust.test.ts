@@ -48,7 +48,7 @@ it('an error names no port if the system has chosen it', async () => {
   await collector.close();
 });
 
-describe('with a token', () => {
+describe('a collector with a token', () => {
   it('needs it on every route but discovery and health, in a header except for the stream [B-173, B-174]', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, token: TOKEN });

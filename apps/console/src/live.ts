@@ -77,7 +77,7 @@ export function follow(): void {
     now.value = Date.now() + ahead;
     if (connection.value.live && Date.now() - loadedAt > REFRESH_MS) void load().catch(() => undefined);
   }, 1000);
-  // Tabs with and without a key see different texts.
+  // Tabs with and without a key see different content.
   const name = `aepkit ${hasKey() ? 'key' : 'open'}`;
   const channel = new BroadcastChannel(name);
   let awake: AbortController | undefined;

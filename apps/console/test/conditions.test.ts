@@ -7,7 +7,7 @@ it('commandOf returns an aep search command that finds the same', () => {
   expect(commandOf('?text=-x+%22no+such+file%22&until=0', undefined)).toBe("npx --no aep search --until 1970-01-01T00:00:00.000Z -- -x 'no such file'");
 });
 
-it('apiQuery turns a time range into a time, and counts each call once where there are no words', () => {
+it('apiQuery turns a time range into a time, and counts each call once if the query has no words', () => {
   expect(Object.fromEntries(apiQuery('?text=a&time=1d', 86_400_001))).toEqual({ text: 'a', since: '1' });
   expect(apiQuery('?tool=Bash', 0).get('filter')).toContain('tool.requested');
 });

@@ -83,7 +83,7 @@ describe('relay', () => {
     expect(await readdir(dir.path)).toEqual([]);
   });
 
-  it('relay delivers a command to nobody while two clients claim the session, and then to the remaining one [C-040, C-046, E-125]', async () => {
+  it('relay does not deliver a command while two clients claim the session, and later delivers to the remaining one [C-040, C-046, E-125]', async () => {
     await using dir = await tempDir();
     const relay = await startRelay({ port: 0, 'owner-token': dir.file('owner') });
     const { token = '' } = (await readOwnerToken(dir.file('owner'))) ?? {};

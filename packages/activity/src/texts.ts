@@ -2,10 +2,10 @@ import type { AepEvent, JsonValue } from '@aepkit/envelope';
 
 import { memberOf } from './payload.js';
 
-/** Where a text of an Event comes from. `path` is the input of a tool that works on one file, and `command` that of any other tool. */
+/** Origin of a string in an Event. `path` is the input of a tool that works on one file, and `command` that of any other tool. */
 export type TextPlace = 'prompt' | 'command' | 'path' | 'output' | 'answer' | 'error' | 'question';
 
-/** A text that people search for. */
+/** A string that people search for. */
 export interface EventText {
   readonly place: TextPlace;
   /** On one line. */

@@ -22,7 +22,7 @@ describe('a session', () => {
     expect(state(events, 2 * HOUR, HOUR)).toBe('quiet');
   });
 
-  it('asks you until the request is settled or its time is over', () => {
+  it('asks you until the request is settled or has expired', () => {
     const event = writer();
     const events = [event('run.started', { run: 'r' }), event('attention.requested', { run: 'r', data: { kind: 'permission', expires_at: '2026-01-01T00:10:00Z' } })];
     expect(state(events, 10)).toBe('asks-you');

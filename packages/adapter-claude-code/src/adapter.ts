@@ -121,7 +121,7 @@ function answered(call: HookCall): readonly HookEvent[] {
   return [{ type: 'attention.answered', tool, fields: questionFields(input), data: { answer: { values }, via: 'oob' } }];
 }
 
-/** Some notifications say that the agent needs a person. Each is silent while the hook that reports the same has an open request. */
+/** Some notifications say that the agent needs a person. `unless` drops them if another hook has already opened such a request. */
 function notification(call: HookCall): HookEvent {
   const subject = call.token('notification_type');
   const message = call.text('message');

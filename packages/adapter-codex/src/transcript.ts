@@ -51,9 +51,9 @@ class Reader implements TranscriptReader {
   /** Whether the agent named the turn. Older versions do not. */
   #isNamed = false;
   /** Whether the turn had a prompt, and has no end yet. */
-  #isOpen = false;
+  #isTurnOpen = false;
   #prompts = 0;
-  #last: { readonly time: number; readonly text: string } | undefined;
+  #lastMessage: { readonly time: number; readonly text: string } | undefined;
   readonly #calls = new BoundedMap<ToolUse>(MAX_OPEN);
   readonly #ended = new BoundedMap<Ended>(MAX_OPEN);
   #total: Tokens | undefined;
@@ -64,7 +64,7 @@ class Reader implements TranscriptReader {
       const [type, payload, timestamp] = [textOf(line, 'type'), own(line, 'payload'), textOf(line, 'timestamp')];
       const time = Date.parse(timestamp ?? '');
       if (type === undefined || !(time >= 0)) return undefined;
-      if (type === 'session_meta') return this.#open(payload, time);
+      if (type === 'session_meta') return this.#openSession(payload, time);
       if (this.#session === '') return undefined;
       if (time < this.#ownFrom.time) this.#findEndOfCopy(textOf(payload, 'turn_id') ?? '');
       const ordinal = own(line, 'ordinal');
@@ -77,7 +77,7 @@ class Reader implements TranscriptReader {
   }
 
   end(): readonly TranscriptStep[] {
-    return this.#endTurn();
+    return this.#inferTurnEnd();
   }
 
   /** Each day has a folder, and a helper can start on a later day than its session. */
@@ -93,7 +93,7 @@ class Reader implements TranscriptReader {
   }
 
   /** The first line counts. Copied histories have the line of the other session as well. */
-  #open(meta: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
+  #openSession(meta: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
     const id = textOf(meta, 'id');
     if (id === undefined) return undefined;
     this.version = textOf(meta, 'cli_version') ?? this.version;
@@ -114,11 +114,11 @@ class Reader implements TranscriptReader {
   /** Only the totals of copied lines matter: this session adds to them. */
   #skip(): readonly TranscriptStep[] {
     this.#isStarted = false;
-    this.#isOpen = false;
+    this.#isTurnOpen = false;
     this.#run = undefined;
     this.#isNamed = false;
     this.#prompts = 0;
-    this.#last = undefined;
+    this.#lastMessage = undefined;
     return [];
   }
 
@@ -149,9 +149,9 @@ class Reader implements TranscriptReader {
       case 'user_message':
         return this.#prompt(textOf(event, 'message'), time);
       case 'agent_message':
-        return this.#say(textOf(event, 'message'), time);
+        return this.#rememberMessage(textOf(event, 'message'), time);
       case 'item_completed':
-        return this.#complete(own(event, 'item'), time);
+        return this.#itemCompleted(own(event, 'item'), time);
       case 'token_count':
         return this.#count(own(event, 'info'), time);
       case 'turn_aborted':
@@ -164,11 +164,11 @@ class Reader implements TranscriptReader {
     }
   }
 
-  #complete(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+  #itemCompleted(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const type = textOf(item, 'type');
     const text = (Array.isArray(own(item, 'content')) ? (own(item, 'content') as readonly JsonValue[]) : []).map((part) => textOf(part, 'text') ?? '').join('\n');
     if (type === 'UserMessage') return this.#prompt(text, time);
-    if (type === 'AgentMessage') return this.#say(text, time);
+    if (type === 'AgentMessage') return this.#rememberMessage(text, time);
     for (const helper of [own(item, 'receiver_thread_ids')].flat()) if (typeof helper === 'string') this.#helpers.set(helper, true);
     const id = textOf(item, 'id');
     if (id !== undefined && this.#calls.has(id)) this.#ended.set(id, endedIn(item));
@@ -176,7 +176,7 @@ class Reader implements TranscriptReader {
   }
 
   #begin(event: JsonValue | undefined): readonly TranscriptStep[] {
-    const steps = this.#endTurn();
+    const steps = this.#inferTurnEnd();
     // The calls of a helper belong to the turn that waits for it.
     const run = (this.#helper === undefined ? undefined : textOf(event, 'root_turn_id')) ?? textOf(event, 'turn_id');
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
@@ -186,11 +186,11 @@ class Reader implements TranscriptReader {
 
   #prompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
     // People can add to a prompt while the agent works.
-    if (this.#helper !== undefined || (this.#isOpen && this.#isNamed)) return [];
-    const steps = [...this.#endTurn()];
+    if (this.#helper !== undefined || (this.#isTurnOpen && this.#isNamed)) return [];
+    const steps = [...this.#inferTurnEnd()];
     this.#prompts += 1;
     if (!this.#isNamed) this.#run = `${this.#session}.${this.#prompts}`;
-    this.#isOpen = true;
+    this.#isTurnOpen = true;
     if (!this.#isStarted) steps.push(this.#step(`session ${this.#session}`, this.#startedAt, 'SessionStart', { cwd: this.#cwd, model: this.#model }));
     steps.push(this.#step(`prompt ${String(this.#run)}`, time, 'UserPromptSubmit', { prompt }));
     if (!this.#isStarted && this.#branch !== undefined) steps.push(this.#step(`branch ${this.#session}`, time, 'Branch', {}, [branchEvent(AGENT, this.#branch)]));
@@ -198,14 +198,14 @@ class Reader implements TranscriptReader {
     return steps;
   }
 
-  #say(text: string | undefined, time: number): readonly TranscriptStep[] {
-    if (text !== undefined) this.#last = { time, text };
+  #rememberMessage(text: string | undefined, time: number): readonly TranscriptStep[] {
+    if (text !== undefined) this.#lastMessage = { time, text };
     return [];
   }
 
   #finish(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const message = textOf(own(event, 'error'), 'message');
-    const steps = this.#close(time, 'Stop', endOf(textOf(event, 'last_agent_message') ?? this.#last?.text, message));
+    const steps = this.#close(time, 'Stop', endOf(textOf(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
     if (message === undefined || steps.length === 0) return steps;
     // No hook tells that a turn has failed. By now, the turn may have another end.
     const failure: HookEvent = { type: `x.${AGENT}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
@@ -213,15 +213,15 @@ class Reader implements TranscriptReader {
   }
 
   #close(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {
-    this.#last = undefined;
-    if (!this.#isOpen) return [];
-    this.#isOpen = false;
+    this.#lastMessage = undefined;
+    if (!this.#isTurnOpen) return [];
+    this.#isTurnOpen = false;
     return [this.#step(`end ${String(this.#run)}`, time, hook, {}, event && [event])];
   }
 
   /** Older versions do not report the end of a turn. If the last thing in it is a call, it broke off, and the next prompt cancels it. */
-  #endTurn(): readonly TranscriptStep[] {
-    return this.#last === undefined ? [] : this.#close(this.#last.time, 'Stop', endOf(this.#last.text));
+  #inferTurnEnd(): readonly TranscriptStep[] {
+    return this.#lastMessage === undefined ? [] : this.#close(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
   }
 
   #item(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
@@ -230,7 +230,7 @@ class Reader implements TranscriptReader {
     const call = callIn(item);
     if (call !== undefined) {
       this.#calls.set(id, call);
-      this.#last = undefined;
+      this.#lastMessage = undefined;
       return [this.#step(`call ${String(this.#run)} ${id}`, time, 'PreToolUse', { tool_name: call.name, tool_use_id: id, tool_input: call.input, ...this.#byHelper() })];
     }
     const known = this.#calls.get(id);

@@ -14,8 +14,8 @@ export interface Recorded {
 }
 
 /**
- * What six real sessions called: a tool that succeeded, one that failed, a permission that was granted and one that was refused in the
- * agent's own prompt, and one that a hook granted and one that a hook refused. Calls of `notify` are among them.
+ * Hook calls of six real sessions. In two, a tool succeeds or fails. In four, a permission is granted or denied, in the
+ * agent's own prompt or by a hook. Calls of `notify` are among them.
  */
 export const recorded: readonly Recorded[] = readFileSync(fileURLToPath(new URL('../recordings/sessions.jsonl', import.meta.url)), 'utf8')
   .trim()

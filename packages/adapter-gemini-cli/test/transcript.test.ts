@@ -60,7 +60,7 @@ function hooksOf(path: string, lines: readonly string[]): unknown[] {
   return [...lines.flatMap((line) => reader.read(line) ?? expect.fail(line)), ...reader.end()].map(({ payload }) => payload.hook_event_name);
 }
 
-it('a turn that broke off after a text of the agent is not finished', () => {
+it('a turn that broke off after a message of the agent is not finished', () => {
   for (const last of [CALL, { ...CALL, type: 'info', content: 'Request cancelled.' }]) {
     expect(hooksOf('s.jsonl', [{ sessionId: 's' }, PROMPT, TEXT, last].map((line) => JSON.stringify(line)))).not.toContain('AfterAgent');
   }

@@ -3,7 +3,7 @@ import type { AdapterDefinition, TranscriptFormat } from '@aepkit/emitter/hooks'
 import type { Coverage } from './coverage.js';
 import type { HookSettings } from './hook-settings.js';
 
-/** What the package of an agent exports. */
+/** Exports of an adapter package. */
 export interface Agent {
   /** Turns hook calls of the agent into Events. */
   readonly adapter: AdapterDefinition;

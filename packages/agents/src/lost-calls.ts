@@ -9,7 +9,7 @@ export interface LostCalls {
   readonly count: number;
   /** Time of the last loss, in milliseconds since 1970. */
   readonly time: number;
-  /** Cause of the last loss, for people. It quotes nothing of the call. */
+  /** Cause of the last loss, for people. It does not quote the call. */
   readonly reason: string;
 }
 

@@ -249,7 +249,7 @@ describe('hookStatus', () => {
 
   const command = { type: 'command', command: 'x' };
 
-  // Each was tried with Claude Code 2.1.332: it loads nothing of such a file.
+  // Each was tried with Claude Code 2.1.332: it ignores such a file completely.
   it.each<[string, unknown]>([
     ['hooks.Setup[0].matcher', [{ matcher: { tools: ['Bash'] }, hooks: [command] }]],
     ['hooks.Setup[0].matcher', [{ matcher: null, hooks: [command] }]],

@@ -124,7 +124,7 @@ describe('POST /events', () => {
     expect(at.kept).toEqual([]);
   });
 
-  it('POST /events stores nothing of a batch with an invalid line, and names that line [B-026]', async () => {
+  it('POST /events does not store any part of a batch with an invalid line, and names that line [B-026]', async () => {
     await using at = await endpoint();
     const [a, b] = buildSession(2);
     const response = await post(at.url, `${a!.json}\n\n{"aep":"0.1"}\n${b!.json}\n`, { 'content-type': 'application/x-ndjson' });

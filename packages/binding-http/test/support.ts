@@ -19,7 +19,7 @@ export const TOKEN = 'secret-secret-secret-secret-0001';
 export interface Endpoint extends AsyncDisposable {
   readonly app: Hono;
   readonly hub: Hub;
-  /** Texts of the committed Events in order, including duplicates. */
+  /** JSON text of each committed Event in order, including duplicates. */
   readonly kept: string[];
   readonly refusals: HttpRejection[];
   readonly port: number;

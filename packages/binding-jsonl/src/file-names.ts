@@ -36,7 +36,7 @@ const HASH_MARK = '%+';
  * Returns a safe name for a file or folder from an untrusted id (AEP-0003 §9.6). Different ids have different names, even if the file
  * system ignores case or normalizes Unicode:
  *
- * - `A-Z a-z 0-9 _ - .` stay as they are. Everything else is percent-encoded as UTF-8 in lower-case hex, as are a leading `.` or `-`, a
+ * - `A-Z a-z 0-9 _ - .` stay as they are. Everything else is percent-encoded as UTF-8 in lower-case hex. So are a leading `.` or `-`, a
  *   trailing `.`, and the first letter of a device name on Windows.
  * - A name with capitals ends in `%=` and hex digits that mark them. Each digit covers four letters, lowest bit first. `Claude` becomes
  *   `Claude%=1`.
@@ -58,7 +58,7 @@ export function encodeName(id: string): string {
 export function decodeName(name: string): string | undefined {
   return ignoreErrors(() => {
     const id = decodeURIComponent(name.split(CASE_MARK)[0] ?? '');
-    // Each id has exactly one name, so reject other spellings.
+    // Each id has exactly one name, so reject other encodings.
     return encodeName(id) === name ? id : undefined;
   });
 }

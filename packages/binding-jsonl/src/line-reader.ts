@@ -5,7 +5,7 @@ const LF = 0x0a;
 /** Returns whether a line has only white space. */
 export const isBlank = (line: string): boolean => /^[ \t\r]*$/.test(line);
 
-/** Number of bytes decoded together. Texts of Events are slices of a decoded block, so a stored Event keeps up to this much in memory. */
+/** Number of bytes decoded together. The JSON text of an Event is a slice of a decoded block, so a stored Event keeps up to this much in memory. */
 const BLOCK_BYTES = 8_192;
 
 /** Receives the size of a line in bytes, without its line feed, and its text. The text is missing if the line is too long or not UTF-8. */
@@ -55,7 +55,7 @@ export type LineItem =
   | { readonly type: 'bad'; readonly code: 'line-too-long' | 'invalid-utf8' };
 
 /**
- * Splits bytes into lines of any format, with the rules of {@link JsonlReader}: only LF ends a line, CR LF and a byte-order mark at the
+ * Splits bytes into lines of any format, with the rules of {@link JsonlReader}. Only LF ends a line, CR LF and a byte-order mark at the
  * start are accepted, and blank lines are omitted. Buffers at most `maxLineBytes` of an incomplete line.
  *
  * @example

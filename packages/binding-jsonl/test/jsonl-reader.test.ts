@@ -8,7 +8,7 @@ import { ids } from './support.js';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const json = (overrides: Record<string, unknown> = {}): string => buildWire(overrides).json;
 
-/** Items for a text, with the incomplete last line. */
+/** Items for a string, with the incomplete last line. */
 function read(input: Uint8Array, options: JsonlReaderOptions = {}, pieces: readonly Uint8Array[] = [input]): JsonlItem[] {
   const reader = new JsonlReader(options);
   const items = pieces.flatMap((piece) => reader.push(piece));

@@ -13,7 +13,8 @@ export const CLOSING_COMMENTS = ['shutting-down', 'slow-consumer', 'replay-stall
 /**
  * Returns a position as the `id:` of an SSE message: `{session}:{epoch}:{seq}` (AEP-0003 §3.3).
  *
- * Returns `undefined` if a `Last-Event-ID` header could not contain the session: if it is empty, has a control character other than a tab inside,
+ * Returns `undefined` if a `Last-Event-ID` header could not contain the session.
+ * Such a session is empty, has a control character other than a tab inside,
  * starts with a space or tab, or makes the id longer than {@link MAX_EVENT_ID_BYTES}. Such an Event is sent without an id. Resume its session with `from`.
  *
  * @example

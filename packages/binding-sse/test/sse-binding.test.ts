@@ -215,7 +215,7 @@ describe('resume', () => {
   });
 });
 
-describe('refusals come before any byte of a stream', () => {
+describe('error responses come before any byte of a stream', () => {
   it.each([
     ['an empty filter', '/stream?filter='],
     ['a filter that is not JSON', '/stream?filter={'],

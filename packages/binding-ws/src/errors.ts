@@ -25,7 +25,7 @@ export interface SocketClientErrorInfo {
   readonly cause?: unknown;
 }
 
-/** Thrown by the client. Contains no token and no URL. Texts of the endpoint are untrusted. */
+/** Thrown by the client. Contains no token and no URL. Strings from the endpoint are untrusted. */
 export class SocketClientError extends Error {
   override readonly name = 'SocketClientError';
   readonly code: SocketClientErrorCode;

@@ -82,7 +82,7 @@ describe('commands over the socket', () => {
     }
   });
 
-  it('command without a token is rejected and delivered to nobody [C-026, C-036]', async () => {
+  it('command without a token is rejected and not delivered [C-026, C-036]', async () => {
     const { target, sender, watcher } = await scene({ token: false });
     sender.say(command('c1'));
     await flush(sender, target, watcher);

@@ -122,7 +122,7 @@ describe('InboundQueue', () => {
       },
     ],
     ['an async function that does not report accepted batches', (ingest) => async (events, { accepted: _, ...from }) => await ingest(events, from)],
-  ])('with ingest wrapped in %s', (_, wrap) => {
+  ])('a server with ingest wrapped in %s', (_, wrap) => {
     it('server keeps the order of batches, even after the hub was overloaded', async () => {
       const peer = await slow({ wrap });
       // The hub is ready again for the next call.

@@ -20,7 +20,7 @@ async function settled(promise: Promise<unknown>): Promise<boolean> {
 }
 
 describe('send', () => {
-  it('send waits for the connection, sends the original texts, and resolves after the pong', async () => {
+  it('send waits for the connection, sends the original JSON text, and resolves after the pong', async () => {
     const { client, socket } = scripted(emitter);
     const text = '{ "aep":"0.1","id":"z","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"x:1","agent":"a1","session":"s","seq":0,"big":9007199254740993 }';
     const wire = { ...event(0), json: text };

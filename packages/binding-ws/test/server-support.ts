@@ -40,7 +40,7 @@ export async function settle(turns = 4): Promise<void> {
   for (let i = 0; i < turns; i++) await turn();
 }
 
-/** Returns the texts of server frames. Throws unless each is a complete text frame without mask. */
+/** Returns the payloads of server frames. Throws unless each is a complete text frame without mask. */
 export function textsOf(bytes: Uint8Array): string[] {
   const texts: string[] = [];
   let at = 0;
@@ -223,7 +223,7 @@ export interface EndpointOptions {
 export interface Client {
   readonly ws: WebSocket;
   readonly said: Said[];
-  /** The texts of {@link said}. */
+  /** The payloads of {@link said}. */
   readonly texts: string[];
   say(...messages: readonly (string | object | Uint8Array)[]): void;
   /** Waits for a matching message, now or later. Rejects if the connection closes first. */

@@ -11,7 +11,7 @@ export type ConfigErrorCode = 'unreadable-file' | 'invalid-file' | 'unknown-key'
 /** Where a value came from. */
 export type ConfigOrigin = 'flag' | 'environment' | 'file' | 'default';
 
-/** Settings that cannot be used. The message names the key, its origin and the allowed values. */
+/** Thrown for invalid settings. The message names the key, its origin and the allowed values. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly code: ConfigErrorCode;

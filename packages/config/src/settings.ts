@@ -13,7 +13,7 @@ const endpoint = {
     env: 'AEP_LOCAL_READ',
     values: ['off', 'metadata', 'full'],
     default: 'metadata',
-    help: 'What other programs on this machine can read without a token: nothing (`off`), names and numbers (`metadata`), or also texts (`full`).',
+    help: 'How much other programs on this machine can read without a token: nothing (`off`), names and numbers (`metadata`), or also content (`full`).',
   },
   'tls-cert': { type: 'string', env: 'AEP_TLS_CERT', default: undefined, help: 'PEM file with the certificate chain, for HTTPS.' },
   'tls-key': { type: 'string', env: 'AEP_TLS_KEY', default: undefined, help: 'PEM file with the private key, for HTTPS.' },
@@ -29,7 +29,7 @@ const endpoint = {
   'max-body-bytes': { type: 'integer', env: 'AEP_MAX_BODY_BYTES', default: 16_777_216, min: 1024, max: 268_435_456, unit: 'bytes', help: 'Maximum size of one request, after decompression.' },
   'max-batch': { type: 'integer', env: 'AEP_MAX_BATCH', default: 10_000, min: 1, max: 1_000_000, unit: 'Events', help: 'Maximum length of one request.' },
   'max-connections': { type: 'integer', env: 'AEP_MAX_CONNECTIONS', default: 1000, min: 1, max: 1_000_000, help: 'Maximum number of clients that read at the same time.' },
-  'rate-limit': { type: 'integer', env: 'AEP_RATE_LIMIT', default: 0, min: 0, max: 1_000_000_000, help: 'Events or requests per second for each token that has no rate of its own. 0 is no limit.' },
+  'rate-limit': { type: 'integer', env: 'AEP_RATE_LIMIT', default: 0, min: 0, max: 1_000_000_000, help: 'Events or requests per second for each token that has no rate of its own. 0 means no limit.' },
   'max-memory-mb': {
     type: 'integer',
     env: 'AEP_MAX_MEMORY_MB',

@@ -122,7 +122,7 @@ function choiceIssue(field: FormField, value: JsonValue): string | undefined {
 }
 
 /**
- * Returns the option that a text selects: by its id, otherwise by a label that only one option has. Ignores case and surrounding space
+ * Returns the option that a string selects: by its id, otherwise by a label that only one option has. Ignores case and surrounding space
  * (AEP-0008). Ids that differ only by case cannot be selected.
  */
 function matchOption(options: readonly JsonValue[], text: string): string | undefined {

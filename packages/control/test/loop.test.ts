@@ -153,7 +153,7 @@ describe('a refused command', () => {
       },
       EVERYBODY,
     ],
-  ] as const)('a command that is rejected as %s is in no history and reaches no subscriber; neither does the refusal [C-035, C-037, C-046]', async (code, prepare, who) => {
+  ] as const)('a command that is rejected as %s is in no history and reaches no subscriber, and neither does its rejection [C-035, C-037, C-046]', async (code, prepare, who) => {
     const relay = startRelay();
     const watcher = relay.connect({ role: 'consumer' });
     watcher.connection.subscribe({ id: 'all' });

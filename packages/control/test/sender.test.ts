@@ -303,7 +303,7 @@ describe('an error frame', () => {
     expect(await now(outcome)).toEqual({ type: 'refused', code: 'unknown' });
   });
 
-  it('sender keeps an ack if a retry is refused, and replaces a refusal by an ack', async () => {
+  it('sender keeps an ack if a retry is rejected, and replaces a rejection with an ack', async () => {
     const { sender } = testSender();
     const [one, two] = [pause(sender), pause(sender)];
     sender.observe(ack(one.id));

@@ -58,5 +58,5 @@ const { user, system } = process.cpuUsage(from);
 globalThis.gc?.();
 const held = process.memoryUsage().heapUsed - before;
 const { queued, queuedBytes, lost } = emitter.stats();
-console.log(`dead transport, ${FLOOD} Events: ${((user + system) / FLOOD).toFixed(1)} us each, ${queued} held, counted as ${Math.round(queuedBytes / 1024)} KiB, ${Math.round(held / 1024)} KiB of heap, ${lost['queue-full']} dropped`);
+console.log(`dead transport, ${FLOOD} Events: ${((user + system) / FLOOD).toFixed(1)} us each, ${queued} queued, counted as ${Math.round(queuedBytes / 1024)} KiB, ${Math.round(held / 1024)} KiB of heap, ${lost['queue-full']} dropped`);
 process.exit(0);

@@ -138,7 +138,7 @@ describe('a full queue', () => {
     expect(transport.events.at(-1)!.event).toMatchObject({ seq: 4, [DROPS_ATTRIBUTE]: 2 });
   });
 
-  it('with whenFull: throw, a full queue throws and changes nothing', async () => {
+  it('a full queue throws and changes nothing if whenFull is throw', async () => {
     const { emitter, transport } = collect({ maxQueuedEvents: 1, whenFull: 'throw' });
     transport.fail(true);
     const session = await emitter.session();

@@ -210,7 +210,7 @@ describe('a rejection', () => {
     expect(emitter.stats()).toMatchObject({ sent: 4, queued: 0 });
   });
 
-  it.each([-1, 7, 1.5, Number.NaN])('with the invalid index %d makes the sender send the Events one by one', async (index) => {
+  it.each([-1, 7, 1.5, Number.NaN])('a rejection with the invalid index %d makes the sender send the Events one by one', async (index) => {
     const transport = scripted((batch) => (phases(batch).includes('bad') ? new TransportError('x', { retryable: false, index }) : undefined));
     const { clock, emit } = await emitterOn(transport, { batchDelayMs: 0 });
     emit('a', 'bad', 'b');

@@ -34,7 +34,7 @@ export class EndpointAccess extends Access {
   constructor({ values, tokens, watermarks, ownerKey }: EndpointAccessOptions) {
     super({
       host: values.host,
-      // Error messages name the port, and 0 is none.
+      // Error messages name the port, but 0 only asks for a free one.
       ...(values.port === 0 ? {} : { port: values.port }),
       tokens,
       ownerKey,

@@ -7,7 +7,7 @@ import { HubError, type Ingress } from '@aepkit/hub';
 
 import type { EndpointLog } from './endpoint-log.js';
 
-/** After a pause, a token can use the allowance of this many seconds in one go. */
+/** After a pause, a token can use the allowance of this many seconds in one burst. */
 const BURST_SECONDS = 10;
 const MB = 1024 ** 2;
 /** Share of the available memory that an endpoint uses by default. */

@@ -27,7 +27,7 @@ it('a token file that others can read, a folder, and a missing file are rejected
   for (const file of [dir.file('tokens'), dir.file('none'), dir.path]) await expect(readTokenFile(file)).rejects.toMatchObject({ code: 'token-file-unusable', message: expect.stringContaining(file) as string });
 });
 
-it('the first token takes effect without a signal, and removing the last one lets nobody in', async () => {
+it('the first token takes effect without a signal, and removing the last one does not open the endpoint', async () => {
   await using server = await serve();
   const anonymous = await server.get('/stream');
   await replaceFile(server.tokenFile, line('ci', 'emit'));

@@ -16,7 +16,7 @@ async function untilRejected(metrics: () => Promise<Response>): Promise<void> {
   await expect.poll(async () => (await metrics()).text(), { timeout: 30_000 }).toMatch(/"rejected"\} [1-9]/);
 }
 
-it('a token can use ten seconds of its rate in one go, and succeeds again after Retry-After', () => {
+it('a token can use ten seconds of its rate in one burst, and succeeds again after Retry-After', () => {
   let now = 0;
   const rates = new RateLimits(() => 2, () => now);
   const principal: Principal = { name: 'ci', tokenId: 'ci', scopes: new Set(), authenticated: true };

@@ -17,7 +17,7 @@ describe('parseJson', () => {
     );
   });
 
-  it('parseJson rejects the same texts as parseEvent', () => {
+  it('parseJson rejects the same input as parseEvent', () => {
     for (const [text, code] of [
       ['{"type":"a","type":"b"}', 'duplicate-member'],
       ['{"typ\\u0065":"a","type":"b"}', 'duplicate-member'],

@@ -38,7 +38,7 @@ export type Exhausted = Position;
 /**
  * One step of a replay. `exhausted` comes before the Events of its session, `session-end` after the last of them.
  *
- * `gap`: Events after the requested position were evicted, and nothing of the session is left. So there is no earliest position to name
+ * `gap`: Events after the requested position were evicted, and the session has no Events left. So there is no earliest position to name
  * yet, and the hub sends the marker before the session's next Event (AEP-0003 §5).
  *
  * `after`: the requested position, if the log started empty and has never had an Event of the session. Then the marker is sent unless the

@@ -88,7 +88,7 @@ function positionsOf(sink: TestSink, before: ReadonlyMap<string, Position>): Map
   return positions;
 }
 
-describe('from replay to live', () => {
+describe('the change from replay to live', () => {
   it('hub sends each admitted Event once and in order, for any timing of writer, sink and disconnects [B-215, B-225, B-164, B-165, B-181]', async () => {
     await fc.assert(
       fc.asyncProperty(

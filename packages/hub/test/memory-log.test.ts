@@ -168,7 +168,7 @@ describe('a hub on a log in memory', () => {
     expect(sink.markers).toEqual([{ session: 'old', epoch: 0, seq: 7 }]);
   });
 
-  describe('that began empty, for a consumer that names a session it has not heard of', () => {
+  describe('a hub that began empty, when a consumer names an unknown session', () => {
     const comingBack = async (seq: number) => {
       const hub = new Hub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
       const sink = new TestSink();
@@ -221,7 +221,7 @@ describe('a hub on a log in memory', () => {
     });
   });
 
-  describe('whose source lost Events', () => {
+  describe('a hub whose source lost Events', () => {
     it('hub sends current and reconnecting subscribers a gap marker before the next Event [B-100]', async () => {
       const hub = new Hub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
       const all = new TestSink();

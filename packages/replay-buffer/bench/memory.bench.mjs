@@ -47,7 +47,7 @@ function measure(name, wanted, text, options = OFF, per = (buffer) => buffer.sta
 const ms = Date.parse('2026-05-04T10:00:00Z');
 if (globalThis.gc === undefined) throw new Error('run it with --expose-gc');
 measure('warm up', 20_000, (i) => eventText('s', i));
-row('a held Event of 650 bytes, one session, all told', measure('650 bytes, one session', 100_000, (i) => eventText('s', i)), { unit: 'bytes', atMost: 950 });
+row('a stored Event of 650 bytes, one session, in total', measure('650 bytes, one session', 100_000, (i) => eventText('s', i)), { unit: 'bytes', atMost: 950 });
 measure('650 bytes, epoch in milliseconds', 100_000, (i) => eventText('s', i, { epoch: ms }));
 measure('650 bytes, an ellipsis in each', 50_000, (i) => eventText('s', i, { wide: '…' }));
 measure('650 bytes, an emoji in every tenth', 50_000, (i) => eventText('s', i, { wide: i % 10 ? '' : '🚀' }));
@@ -56,7 +56,7 @@ measure('650 bytes, 100 sessions', 100_000, (i) => eventText(`s${i % 100}`, Math
 measure('650 bytes, backfilled in reverse', 50_000, (i) => eventText('s', 50_000 - i));
 measure('650 bytes, one Event per session', 50_000, (i) => eventText(`s${i}`, 0));
 measure('650 bytes, steady state at 10,000', 100_000, (i) => eventText('s', i), { ...OFF, perSession: 10_000 });
-row('a held Event of 650 bytes, copy: false, all told', measure('650 bytes, one session, copy: false', 100_000, (i) => eventText('s', i), { ...OFF, copy: false }), { unit: 'bytes', atMost: 950 });
+row('a stored Event of 650 bytes, copy: false, in total', measure('650 bytes, one session, copy: false', 100_000, (i) => eventText('s', i), { ...OFF, copy: false }), { unit: 'bytes', atMost: 950 });
 measure('300 bytes, one session', 100_000, (i) => eventText('s', i, { bytes: 300 }));
 measure('10,000 bytes, one session', 10_000, (i) => eventText('s', i, { bytes: 10_000 }));
 

@@ -113,7 +113,7 @@ describe('replay of all', () => {
   });
 });
 
-describe('what is given out', () => {
+describe('returned Events', () => {
   it('replay returns Events as received, as text and parsed', () => {
     const buffer = new ReplayBuffer();
     const members = { seq: 1, note: 'x', data: { text: 'é … 🚀 事件 \u0001', nested: { n: [1, 1e3, null, true] } } };

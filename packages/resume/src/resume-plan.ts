@@ -27,7 +27,7 @@ export interface ResumeOptions {
   readonly prefer?: 'all' | 'positions';
   /** `false` if the endpoint rejects `all`, or if it would send unwanted sessions. Default `true`. */
   readonly all?: boolean;
-  /** `false` if only the replay is wanted. Then a request without one is no alternative. Default `true`. */
+  /** `false` if only the replay is wanted. Then the client cannot fall back to a request without a replay. Default `true`. */
   readonly live?: boolean;
   /** Returns how many of these positions fit into one request, from the first. Default: all. */
   readonly fit?: (positions: readonly Position[]) => number;

@@ -222,7 +222,7 @@ describe('Memory', () => {
     expect(memory.takeChanged()).toEqual([]);
   });
 
-  describe('against a model of an endpoint that is left and come back to', () => {
+  describe('against a model of an endpoint with a client that reconnects', () => {
     type Wire = ReturnType<typeof at>;
     interface Step {
       readonly do: 'emit' | 'backfill' | 'leave' | 'return';

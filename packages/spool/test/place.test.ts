@@ -11,7 +11,7 @@ describe('the folder of spools', () => {
     ['linux', { AEP_SPOOL: '/mine' }, '/mine'],
     ['linux', { AEP_SPOOL: '' }, '/home/me/.local/state/aepkit/spool'],
     ['linux', { AEP_SPOOL: 'off' }, undefined],
-  ] as const)('on %s with %j is %s', (platform, env, folder) => {
+  ] as const)('the folder of spools on %s with %j is %s', (platform, env, folder) => {
     expect(spoolRoot({ platform, env, home: '/home/me' })).toBe(folder);
   });
 });

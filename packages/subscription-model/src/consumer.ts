@@ -22,7 +22,7 @@ import {
 
 /**
  * The consumer side of the protocol: a session with its subscriptions, duplicates, acknowledgements and cursors (§3 to §5, C2 to C6).
- * It has no I/O: pass received messages to {@link SubscriptionConsumer.receive}, and send the texts that `send` gets.
+ * It has no I/O: pass received messages to {@link SubscriptionConsumer.receive}, and send the strings that `send` gets.
  *
  * @throws RangeError or TypeError for invalid options
  *

@@ -5,7 +5,7 @@ import type { SubscriptionProducer } from './producer.js';
 
 /** A transport that carries one message per text (C6), for example a socket, a pipe or a worker port. */
 export interface TextDuplex {
-  /** Sends a text. Returns `false` if the transport is full now; the text was still accepted. */
+  /** Sends a string. Returns `false` if the transport is full now. The string was still accepted. */
   send(text: string): boolean;
   /** Resolves when a full transport accepts more data, or has closed. */
   drained(): Promise<void>;

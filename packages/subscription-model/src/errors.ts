@@ -47,7 +47,7 @@ export class FilterError extends Error {
 }
 
 /**
- * Why a text or value is not a valid message (C1).
+ * Why a string or value is not a valid message (C1).
  *
  * - `too-large`: the message exceeds `maxMessageBytes`.
  * - `invalid-json`: the text is not valid JSON or UTF-8, is nested too deeply, or has duplicate members or half a surrogate pair.
@@ -74,7 +74,7 @@ export interface MessageParts {
   readonly correlation_id?: string;
 }
 
-/** Thrown if a text or value is not a message of this draft. */
+/** Thrown if a string or value is not a message of this draft. */
 export class MessageError extends Error {
   override readonly name = 'MessageError';
   readonly code: MessageErrorCode;

@@ -64,7 +64,7 @@ export function clauseMatches({ field, values, patterns }: FilterClause, event: 
 }
 
 /**
- * Why a field of a filter matches or not: it is `equal` to a value, matches a `pattern`, is `absent` in the event, or is `different` from
+ * Why a field of a filter matches or not. It is `equal` to a value, matches a `pattern`, is `absent` in the event, or is `different` from
  * all values.
  */
 export type ClauseReason = 'equal' | 'pattern' | 'absent' | 'different';

@@ -4,7 +4,7 @@ import { after, backgroundTimers, checkInteger, checkLimit, defined, MAX_TIMER_M
 import { wireError, type WireError } from './errors.js';
 import { DEFAULT_MAX_MESSAGE_BYTES, type Message, MESSAGE_VERSION } from './message.js';
 
-// What producers and consumers have in common: options, timers, heartbeats, states of a session, and the envelope of their messages.
+// Shared parts of producers and consumers: options, timers, heartbeats, states of a session, and the envelope of their messages.
 
 /** Number of consecutive heartbeats that may be missing (C2). */
 const MISSED_HEARTBEATS = 3;
@@ -80,7 +80,7 @@ export function startHeartbeat(timers: Timers, intervalMs: number, send: () => v
 export type SessionState = 'created' | 'opened' | 'ready' | 'closed' | 'error';
 
 /**
- * What changes the state of a session (C2): a message, the end of the transport, or an error such as a `session.error`, missing heartbeats
+ * Cause of a change in a session's state (C2): a message, the end of the transport, or an error such as a `session.error`, missing heartbeats
  * or a protocol violation.
  */
 export type SessionTrigger = 'opened' | 'ready' | 'closed' | 'disconnected' | 'error';

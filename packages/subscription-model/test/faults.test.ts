@@ -246,7 +246,7 @@ describe('a slow session', () => {
   });
 });
 
-describe('what the stream does not give out again', () => {
+describe('events that the stream does not replay', () => {
   it('events that cannot be replayed have no cursor, which would skip undelivered ones [S-080, S-148]', () => {
     const listeners: ((entries: readonly StreamEntry[]) => void)[] = [];
     const base = rig();
@@ -292,7 +292,7 @@ describe('what the stream does not give out again', () => {
   });
 });
 
-describe('a producer that takes no acknowledgement', () => {
+describe('a producer that does not accept acknowledgements', () => {
   it('consumer limits its memory if acknowledgements are ignored, and moves no cursor past untracked events', () => {
     let texts: string[] = [];
     const consumer = new SubscriptionConsumer({ source: 'a', send: (text) => texts.push(text), onItem: () => undefined, maxRemembered: 3, maxPending: 2 });

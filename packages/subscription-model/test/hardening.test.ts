@@ -168,7 +168,7 @@ describe('a hostile peer', () => {
     expect([events(deaf.all).length, events(slow.all).length]).toEqual([256, 1]);
   });
 
-  it('producer keeps unusual but valid texts', () => {
+  it('producer keeps unusual but valid JSON text', () => {
     const { peer, publish } = rig();
     const one = peer().open();
     const topic = 'ü\u2028\u0000"\\ 🙂';

@@ -9,7 +9,7 @@ import { message, rig } from './support.js';
 const HUGE = '{"n":12345678901234567890,"small":1e-400,"z":-0,"f":1.0,"t":"\\u00e9\\ud83d\\ude00/"}';
 
 describe('the text of a member', () => {
-  it('memberText and withMember work for any spelling of any object', () => {
+  it('memberText and withMember work for any JSON text of any object', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string({ unit: 'binary' }), fc.jsonValue(), { minKeys: 1 }), fc.integer({ min: 0, max: 3 }), fc.jsonValue(), (object, indent, other) => {
         const copy = JSON.parse(JSON.stringify(object)) as Record<string, unknown>;
@@ -27,7 +27,7 @@ describe('the text of a member', () => {
     );
   });
 
-  it('memberText finds only members of the first level, whatever their spelling', () => {
+  it('memberText finds only members of the first level, however they are written', () => {
     const text = '{ "a" : {"delivery":1, "}":"\\\\\\""} , "d\\u0065livery"\t: [ 1 , "]" ] , "b":2 }';
     expect(memberText(text, 'delivery')).toBe('[ 1 , "]" ]');
     expect(withMember(text, 'delivery', '{}')).toBe('{ "a" : {"delivery":1, "}":"\\\\\\""} , "d\\u0065livery"\t: {} , "b":2 }');

@@ -7,7 +7,8 @@ import { issueList, type IssueList, type IssueOptions, type PayloadIssue, report
 import { typeEntry } from './registry.js';
 
 /**
- * Checks the rules for emitters that go beyond the envelope and the payload schema (AEP-0002 §5, §15): a registered type, no member above the
+ * Checks the rules for emitters that go beyond the envelope and the payload schema (AEP-0002 §5, §15).
+ * They are: a registered type, no member above the
  * declared `capture`, no `data` at `none`, and rules that a schema cannot express.
  *
  * For emitters and their tests. Endpoints must not reject Events because of these rules.

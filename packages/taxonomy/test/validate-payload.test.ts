@@ -243,7 +243,7 @@ describe('validatePayload', () => {
     for (const bad of [0, -1, 1.5, Number.NaN]) expect(() => list(bad)).toThrow(RangeError);
   });
 
-  describe('with something on Object.prototype', () => {
+  describe('validation with a member on Object.prototype', () => {
     afterEach(() => {
       delete (Object.prototype as Record<string, unknown>).tool;
       delete (Object.prototype as Record<string, unknown>).reason;

@@ -175,7 +175,7 @@ function endText(type: string | undefined): string {
 interface Lines {
   /** Asks for a line. Undefined if the input has ended, or the signal is aborted. */
   ask(question: string, signal: AbortSignal): Promise<string | undefined>;
-  /** Waits for Enter after a question that has ended. What you are typing for it must not answer the next one. */
+  /** Waits for Enter after a question that has ended. Input for that question must not answer the next one. */
   confirm(): Promise<void>;
   /** Returns whether the input has ended. */
   over(): boolean;

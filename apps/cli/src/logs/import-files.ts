@@ -28,10 +28,10 @@ export async function findLogs(paths: readonly string[], onLeftOut: (path: strin
       groups.push([['-']]);
       continue;
     }
-    const facts = await stat(path).catch((error: unknown) => {
+    const stats = await stat(path).catch((error: unknown) => {
       throw new CliError(`cannot read ${path}: ${(error as Error).message}`, EXIT.usage);
     });
-    if (facts.isDirectory()) groups.push(...(await groupsIn(path, onLeftOut)));
+    if (stats.isDirectory()) groups.push(...(await groupsIn(path, onLeftOut)));
     else groups.push([[path]]);
   }
   return groups;

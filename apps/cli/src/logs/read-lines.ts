@@ -20,7 +20,7 @@ const NEWLINE = 0x0a;
 
 /**
  * Reads Events, one per line. Only LF ends a line (AEP-0003 §3.1). A CR before it is ignored, and a byte-order mark at the start is reported as
- * `mark`. Elsewhere a mark makes the line `bad`: somebody has joined two files.
+ * `mark`. Elsewhere a mark makes the line `bad`: two files were joined.
  */
 export async function* readLines(input: AsyncIterable<unknown>, name: string, options: ReadLinesOptions = {}): AsyncGenerator<Line> {
   const maxBytes = options.maxLineBytes ?? DEFAULT_MAX_BYTES;

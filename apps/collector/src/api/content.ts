@@ -5,7 +5,7 @@ import { gate } from '@aepkit/taxonomy';
 /** Members of rows and sessions that can hold what people and agents wrote. */
 const TEXTS = new Set(['prompt', 'answer', 'error', 'text', 'folder', 'branch', 'label']);
 
-/** Returns whether a caller may read texts. Other users of this machine can reach the collector as well, and get names, times and numbers only. */
+/** Returns whether a caller may read content. Other users of this machine can reach the collector as well, and get names, times and numbers only. */
 export function mayReadTexts({ ceiling = 'full' }: Principal): boolean {
   return ceiling === 'full';
 }

@@ -60,7 +60,7 @@ export function findRoute(history: HistoryReader): ReadRoutes {
 }
 
 function queryOf({ outcome, place, filter, ...query }: ObjectOf<typeof CONDITIONS>, reader: Principal): SearchQuery {
-  // Even the number of hits would tell what is in the texts.
+  // Even the number of hits would reveal content.
   if ((query.text ?? query.folder ?? place) !== undefined && !mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can search for words');
   const matches = (event: AepEvent): boolean => filter?.matches(event) !== false && (place === undefined || place === textOfEvent(event)?.place);
   return { ...query, ...(outcome === undefined ? {} : { outcomes: outcome }), ...(filter === undefined && place === undefined ? {} : { matches }) };

@@ -45,7 +45,7 @@ export function setupRoutes({ settings, hookCommand }: SetupParts): ApiPlugin {
       const body = await jsonBody(c);
       const unknown = Object.keys(body).find((key) => !CHOICES.some((choice) => choice === key));
       if (unknown !== undefined) throw new RouteError(400, 'invalid-setting', `set-up changes only ${CHOICES.join(' and ')}`);
-      await explained(() => settings.choose(body as SettingChanges));
+      await withConflictResponse(() => settings.choose(body as SettingChanges));
       return { settings: settings.choices() };
     });
 
@@ -53,12 +53,12 @@ export function setupRoutes({ settings, hookCommand }: SetupParts): ApiPlugin {
     for (const [name, does] of [['connect', 'adds hooks to the settings of an agent'], ['disconnect', 'removes the hooks from the settings of an agent']] as const) {
       const isConnecting = name === 'connect';
       api(`GET /api/setup/agents/{agent}/${name}`, { summary: `shows how \`POST\` changes the file`, scope: 'owner', parameters, answer: object({ file: string, diff: string }) }, async ({ agent }) => {
-        const preview = await explained(() => change(agent, isConnecting, true));
+        const preview = await withConflictResponse(() => change(agent, isConnecting, true));
         return { file: preview.file, diff: textDiff(preview) };
       });
 
       api(`POST /api/setup/agents/{agent}/${name}`, { summary: does, scope: 'owner', parameters, answer: object({ agent: AGENT, backup: optional(string) }) }, async ({ agent }) => {
-        const { backup } = await explained(() => change(agent, isConnecting, false));
+        const { backup } = await withConflictResponse(() => change(agent, isConnecting, false));
         return { agent: await stateOf(agent), backup };
       });
     }
@@ -71,8 +71,8 @@ async function stateOf(agent: string) {
   return { agent, title, file, found, connected: hooks.length > 0, outdated, problems, notes };
 }
 
-/** Turns errors that a person can mend into responses. */
-async function explained<T>(work: () => Promise<T>): Promise<T> {
+/** Turns errors that a person can fix into responses with status 409. */
+async function withConflictResponse<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

@@ -35,7 +35,7 @@ const SLOW_MS = 10_000;
 const PAUSE_MS = 300_000;
 const SETTLED = ['answered', 'dismissed', 'auto', 'expired'];
 const MIN_FOLD = 3;
-/** Commands differ too much to stand in one row. */
+/** Commands differ too much to share one row. */
 const COMMANDS = /bash|shell|exec|command|terminal/i;
 const PAGE_CALLS = 5000;
 const MAX_TURNS = 8;

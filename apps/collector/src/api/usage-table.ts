@@ -40,7 +40,7 @@ export class UsageTable<Key> {
   readonly #estimateCost: EstimateCost;
   readonly #hasModels: boolean;
 
-  /** @param hasModels whether rows have {@link UsageRow.models}. It takes long for tens of thousands of rows. */
+  /** @param hasModels whether rows have {@link UsageRow.models}. This is slow for tens of thousands of rows. */
   constructor(estimateCost: EstimateCost, hasModels: boolean) {
     this.#estimateCost = estimateCost;
     this.#hasModels = hasModels;

@@ -97,7 +97,7 @@ export class Centre {
       if (status === expected) return answer;
       const said = typeof answer.detail === 'string' ? answer.detail : response.statusText;
       const detail = (token === undefined ? said : said.replaceAll(token, '[token]')).slice(0, MAX_DETAIL_CHARS);
-      // Without an index, the body broke on its way.
+      // Without an index, the body was damaged in transit.
       const isAboutEvents = status === 413 || (status === 400 && answer.index !== undefined);
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'), Date.now()) ?? 0;
       throw new CentreError(`it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`, isAboutEvents, retryAfterMs);

@@ -6,7 +6,7 @@ import { Breakable } from '../breakable.js';
 import { CopyButton } from '../copy.js';
 import { visible } from '../format.js';
 
-/** Size of the first part of a text, and of each further one. A line can have a megabyte. */
+/** Size of the first part of a string, and of each further one. A line can have a megabyte. */
 const FIRST = { lines: 30, chars: 4000 };
 const MORE = { lines: 500, chars: 60_000 };
 /** Lines that say what went wrong. */

@@ -15,7 +15,7 @@ import { type Filter, type HrefOf, type Row, useRows } from './rows.js';
 import { ANY_SCROLL, scrollerOf, VirtualList } from './virtual-list.js';
 
 const FILTERS = [[undefined, 'Everything'], ['failed', 'Failed'], ['repeated', 'Repeated'], ['slow', 'Slow']] as const;
-/** Rows have the beginning of a text, up to this length. */
+/** Rows have the beginning of a string, up to this length. */
 const STORED_CHARS = 1000;
 /** A prompt of this length reads well in bold. */
 const SHORT_CHARS = 160;

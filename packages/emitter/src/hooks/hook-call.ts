@@ -19,7 +19,7 @@ const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 
 let secrets: Redactor | undefined;
 
-/** Returns whether a value is a structural word, which `metadata` may show. A word that looks like a secret is not. */
+/** Returns whether a value is a structural word: a short name, such as that of a model, which `metadata` may show. A word that looks like a secret is not. */
 export function isToken(value: unknown): value is string {
   if (typeof value !== 'string' || !TOKEN.test(value)) return false;
   secrets ??= createRedactor({ pii: false });
@@ -32,7 +32,7 @@ export function isRunId(value: unknown): value is string {
 }
 
 /**
- * Reads the members of an object from elsewhere. Inherited members do not count, and half characters are replaced.
+ * Reads the members of an untrusted object. Inherited members do not count, and lone surrogates are replaced.
  *
  * `identifier`, `token`, `count` and `flag` return what `metadata` may show. `text`, `value` and `object` return content.
  */
@@ -48,7 +48,7 @@ export interface Members {
   flag(name: string): boolean;
   /** Returns a string that is not empty, or undefined. */
   text(name: string): string | undefined;
-  /** Returns any JSON value, `null` if it is absent. Throws {@link AdapterError} if it is nested too deeply or no JSON. */
+  /** Returns any JSON value, `null` if it is absent. Throws {@link AdapterError} if it is nested too deeply or is not JSON. */
   value(name: string): JsonValue;
   /** Returns a value that is an object, or undefined. */
   object(name: string): JsonObject | undefined;
@@ -116,7 +116,7 @@ function isText(value: unknown): value is string {
   return typeof value === 'string' && value !== '';
 }
 
-/** Returns a copy without half characters. Numbers that a JSON number of JavaScript cannot hold become strings, as RFC 8785 advises. */
+/** Returns a copy without lone surrogates. Numbers that a JSON number of JavaScript cannot hold become strings, as RFC 8785 advises. */
 function jsonOf(value: unknown, depth: number, refuse: (message: string) => never): JsonValue {
   if (depth > MAX_PAYLOAD_DEPTH) return refuse(`is nested deeper than ${MAX_PAYLOAD_DEPTH}`);
   switch (typeof value) {
@@ -129,7 +129,7 @@ function jsonOf(value: unknown, depth: number, refuse: (message: string) => neve
     case 'bigint':
       return String(value);
     case 'number':
-      // JSON has one zero.
+      // Adding 0 turns -0 into 0.
       return Number.isFinite(value) ? value + 0 : String(value);
     case 'object':
       if (value === null) return null;

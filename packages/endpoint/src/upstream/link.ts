@@ -140,7 +140,7 @@ export class Link {
             this.#state = 'open';
             this.#reported = undefined;
             log.info({ upstream }, 'reading from upstream');
-            if (!hasToken) log.warn({ upstream }, 'there is no token for this upstream, so it may send names and numbers only. For texts, set upstream-token-file to a file with one of its tokens');
+            if (!hasToken) log.warn({ upstream }, 'there is no token for this upstream, so it may send names and numbers only. For content, set upstream-token-file to a file with one of its tokens');
             break;
           case 'gap':
             await this.#gap(item, ++gaps);

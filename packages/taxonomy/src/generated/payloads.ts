@@ -86,7 +86,7 @@ export type SourceDocument = {
 
 /** A common payload object (AEP-0002 §5.2). */
 export type Citation = {
-  /** What is cited. The prose asks for it, the schema does not. */
+  /** The cited source. The prose asks for it, the schema does not. */
   readonly source?: {
     readonly id?: string;
     /** From `redacted` on. */
@@ -176,7 +176,7 @@ export interface Payloads {
   /** a run began */
   readonly 'run.started': {
     readonly trigger?: 'user' | 'schedule' | 'agent' | 'control' | 'resume';
-    /** From `redacted` on. What the run was asked to do. */
+    /** From `redacted` on. The task of the run. */
     readonly prompt?: string;
     /** Integer, 0 or more. */
     readonly 'gen_ai.usage.input_tokens'?: number;
@@ -277,7 +277,7 @@ export interface Payloads {
   };
   /** an answer was given and applied */
   readonly 'attention.answered': {
-    /** What was applied. */
+    /** The answer that was applied. */
     readonly answer: Answer;
     /** Who answered; open. */
     readonly by?: string;
@@ -508,7 +508,7 @@ export interface Payloads {
     readonly label?: string;
     /** From `redacted` on. */
     readonly comment?: string;
-    /** From `redacted` on. What the person would have had. */
+    /** From `redacted` on. The result that the person wanted instead. */
     readonly correction?: string;
     /** Class of author, such as `human`. */
     readonly source?: string;

@@ -50,7 +50,7 @@ const span = { start: integer(), end: integer() };
 
 export const citation: PayloadSchema = object(
   {
-    source: object({ id: token(), uri: text(), title: text() }, [], 'What is cited. The prose asks for it, the schema does not.'),
+    source: object({ id: token(), uri: text(), title: text() }, [], 'The cited source. The prose asks for it, the schema does not.'),
     cited_text_redacted: text(),
     cited_text: verbatim(),
     offset: object(

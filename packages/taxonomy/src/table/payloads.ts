@@ -18,7 +18,7 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
   }),
   'run.started': payload({
     trigger: oneOf(['user', 'schedule', 'agent', 'control', 'resume']),
-    prompt: text('What the run was asked to do.'),
+    prompt: text('The task of the run.'),
     ...usageAndCost,
   }),
   'run.finished': payload({ duration_ms: count(), summary: text(), ...usageAndCost }),
@@ -70,7 +70,7 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
     ['kind', 'prompt'],
   ),
   'attention.answered': payload(
-    { answer: noted(answer, 'What was applied.'), by: token('Who answered; open.'), via: oneOf(['control', 'oob']) },
+    { answer: noted(answer, 'The answer that was applied.'), by: token('Who answered; open.'), via: oneOf(['control', 'oob']) },
     ['answer'],
   ),
   'attention.resolved': payload({ resolution: oneOf(['answered', 'auto', 'dismissed']), latency_ms: count() }, ['resolution']),
@@ -141,7 +141,7 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
     rating: number('Unbounded.'),
     label: token('Such as `thumbs_up`.'),
     comment: text(),
-    correction: text('What the person would have had.'),
+    correction: text('The result that the person wanted instead.'),
     source: token('Class of author, such as `human`.'),
   }),
   'assessment.guardrail.recorded': payload({ guardrail }),
