@@ -80,7 +80,7 @@ export function startHeartbeat(timers: Timers, intervalMs: number, send: () => v
 export type SessionState = 'created' | 'opened' | 'ready' | 'closed' | 'error';
 
 /**
- * Cause of a change in a session's state (C2): a message, the end of the transport, or an error such as a `session.error`, missing heartbeats
+ * Cause of a state change (C2): a message, the end of the transport, or an error such as a `session.error`, missing heartbeats
  * or a protocol violation.
  */
 export type SessionTrigger = 'opened' | 'ready' | 'closed' | 'disconnected' | 'error';
