@@ -23,7 +23,7 @@ describe('aep hooks', () => {
     const installed = await aep.run(['hooks', 'install', 'claude-code', '--hold', '30']);
     expect(installed).toMatchObject({ code: 0, stdout: '', stderr: expect.stringContaining(`Claude Code has 20 hooks in ${file}\n`) as string });
     expect(await readFile(/^copy of the file before the change: (.*)$/m.exec(installed.stderr)?.[1] ?? '', 'utf8')).toBe(MODEL);
-    expect(await readFile(file, 'utf8')).toContain(`"command": "sh ${home.file('.local/share/aepkit/hook/launch')} claude-code --hold 30 2>/dev/null || cat >/dev/null"`);
+    expect(await readFile(file, 'utf8')).toContain(` && sh ${home.file('.local/share/aepkit/hook/launch')} claude-code --hold 30 2>/dev/null || cat >/dev/null"`);
     expect((await aep.run(['hooks', 'install', 'claude-code', '--hold', '30'])).stderr).toContain('nothing to do');
     expect(await aep.run(['hooks', 'uninstall', 'claude-code'])).toMatchObject({ code: 0 });
     expect(await readFile(file, 'utf8')).toBe(MODEL);
@@ -51,7 +51,7 @@ describe('aep hooks', () => {
     await aep.run(['hooks', 'install', 'codex']);
     const exit = await aep.start(['hooks', 'install', 'codex', '--project'], {}, home.file('work')).exit;
     expect(exit).toMatchObject({ code: 0, stderr: expect.stringContaining('every call is stored twice. Remove one: aep hooks uninstall codex\n') as string });
-    expect(await readFile(home.file('work/.codex/hooks.json'), 'utf8')).toContain(String.raw`"sh \"$HOME/.local/share/aepkit/hook/launch\" codex 2>/dev/null || cat >/dev/null"`);
+    expect(await readFile(home.file('work/.codex/hooks.json'), 'utf8')).toContain(String.raw` && sh \"$HOME/.local/share/aepkit/hook/launch\" codex 2>/dev/null || cat >/dev/null"`);
     await aep.start(['hooks', 'uninstall', 'codex', '--project'], {}, home.file('work')).exit;
     expect(await readdir(home.file('work'))).toEqual([]);
   });
@@ -113,7 +113,7 @@ describe('aep hooks', () => {
     expect(code).toBe(1);
     expect(await aep.run(['hooks', 'status'])).toMatchObject({ code: 0 });
     expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 20 hooks$/m);
-    expect(stdout).toMatch(/^ {2}PermissionRequest: sh .* claude-code --hold 3600 .*$/m);
+    expect(stdout).toMatch(/^ {2}PermissionRequest: test -s .* claude-code --hold 3600 .*$/m);
     expect(stdout).toContain('is a relay, which does not accept hook calls');
     await writeFile(home.file('.claude/settings.json'), (await readFile(home.file('.claude/settings.json'), 'utf8')).replace('{', '{ "disableAllHooks": true,'));
     expect(await aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({ code: 1, stdout: expect.stringContaining('  problem: hooks are turned off') as string });

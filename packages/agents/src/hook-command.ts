@@ -7,7 +7,7 @@ import { PROGRAM_NAME } from './hook-folder.js';
 import { nodePath } from './node-path.js';
 
 /**
- * End of a command line. If the launcher is missing, dash ends with 2. For agents that means "block this call". `cat` reads the call, since an
+ * End of a command line. If the launcher is broken, dash ends with 2. For agents that means "block this call". `cat` reads the call, since an
  * agent that cannot write it reports a broken hook.
  */
 const FALLBACK = ' 2>/dev/null || cat >/dev/null';
@@ -37,7 +37,8 @@ export function hookCommand({ agent, folder, shared, holdS, helperHoldS }: HookC
   }
   // Not `~`: without HOME, dash would look for a folder of that name in the project.
   const launcher = shared ? `"${join(hookFolder(undefined, { platform: 'linux', env: {}, home: '$HOME' }), 'launch')}"` : shellWord(join(folder, 'launch'));
-  return `sh ${launcher} ${call}${FALLBACK}`;
+  // An empty launcher would succeed without reading the call. `test` is part of the shell, so it starts no process.
+  return `test -s ${launcher} && sh ${launcher} ${call}${FALLBACK}`;
 }
 
 /** Parts of a command line that runs our hook. */
@@ -52,7 +53,8 @@ export interface ParsedHookCommand {
 /** Returns the parts of a command line that this or an earlier version made for this agent, or that a person wrote like it. Undefined for all others. */
 export function parseHookCommand(command: string, agent: string): ParsedHookCommand | undefined {
   const end = [FALLBACK, ' || exit 0'].find((text) => command.endsWith(text)) ?? '';
-  const words = wordsOf(command.slice(0, command.length - end.length).replace('"$HOME/', `"${homedir()}/`));
+  const call = command.slice(0, command.length - end.length).replace(/^test -s (.+) && (?=sh \1 )/s, '');
+  const words = wordsOf(call.replace('"$HOME/', `"${homedir()}/`));
   const [program, options] = [words.slice(0, words.indexOf(agent)), words.slice(words.indexOf(agent) + 1).join(' ')];
   const hold = /^(?:--hold[ =](\d{1,6})(?: --hold-helpers \d+)?)?$/.exec(options);
   if (hold === null) return undefined;

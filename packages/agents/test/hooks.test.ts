@@ -100,7 +100,7 @@ describe('installHooks and uninstallHooks', () => {
     const file = dir.file('.claude/settings.json');
     await write(file, MODEL);
     const { after = '' } = await installHooks('claude-code', { program });
-    const old = after.replace(/sh .*? claude-code .*?null"/g, '/usr/bin/node /opt/aep.js hook claude-code || exit 0"');
+    const old = after.replace(/test -s \S+ && sh .*? claude-code .*?null"/g, '/usr/bin/node /opt/aep.js hook claude-code || exit 0"');
     await writeFile(file, old);
     await writeRecord('claude-code', file, hasRecord ? { before: MODEL, after: old } : undefined);
     expect(await hookStatus('claude-code')).toMatchObject({ hooks: { length: 20 }, notes: [expect.stringContaining('aep hooks install claude-code'), expect.anything()] });
@@ -213,7 +213,7 @@ describe('installHooks', () => {
       const { file, after } = await installHooks(agent, { program, project: dir.file('work') });
       expect([dirname(dirname(file)), after?.includes(dir.path), after?.includes(program), after?.includes(process.execPath)]).toEqual([dir.file('work'), false, false, false]);
       const status = await hookStatus(agent, { project: dir.file('work') });
-      expect([status.hooks[0]?.command, status.problems.join()]).toEqual([expect.stringMatching(/^sh "\$HOME\/\.local\//), expect.not.stringContaining('hooks need')]);
+      expect([status.hooks[0]?.command, status.problems.join()]).toEqual([expect.stringMatching(/ && sh "\$HOME\/\.local\//), expect.not.stringContaining('hooks need')]);
     }
   });
 
