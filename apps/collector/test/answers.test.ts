@@ -21,7 +21,7 @@ const HOOKS = {
   'a hook call with a key': json('/hooks/claude-code', START.replace('h1', 'h2'), KEY),
   'the same hook call again': json('/hooks/claude-code', START.replace('h1', 'h2'), KEY),
   'a hook call with a malformed key': json('/hooks/claude-code', START, 'Idempotency-Key: x'),
-  'a hook call that may be held, and asks nothing': json('/hooks/claude-code', START, 'AEP-Hold: 1000'),
+  'a hook call that may be held, and asks nothing': json('/hooks/claude-code', START.replace('h1', 'h3'), 'AEP-Hold: 1000'),
   'records of hook calls': lines('/hooks/claude-code', `${records.join('\n')}\n{"v":1,\n`),
   'a record that may be held, and asks nothing': lines('/hooks/claude-code', records[0] ?? '', 'AEP-Hold: 1000'),
   'a hook of an unknown agent': json('/hooks/other', START),

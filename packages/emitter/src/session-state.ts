@@ -12,6 +12,9 @@ const ACKS: ReadonlySet<string> = new Set(['control.accepted', 'control.rejected
 /** Type of the mark on a tool call that has no end when its run or session ends, after the name of its vendor. */
 export const UNFINISHED = 'tool.unfinished';
 
+/** Reports of one start of a session are at most this far apart, in milliseconds. A start has no id, and a killed agent resumes without an end. */
+const SAME_START_MS = 5000;
+
 /** Part of a session that Events start and end. */
 type UnitKind = 'run' | 'step' | 'tool' | 'task' | 'subagent';
 
@@ -120,6 +123,8 @@ export class SessionState {
   readonly #requests = new Map<string, OpenRequest>();
   #requestSize = 0;
   readonly #calls = new Map<string, OpenCall>();
+  /** The last `session.started`, until a run or the session ends. */
+  #start: { readonly time: number; readonly digest: string } | undefined;
 
   constructor(limits: StateLimits) {
     const { maxUnits } = limits;
@@ -219,6 +224,11 @@ export class SessionState {
     return unit !== undefined && (unit.last === event.type || isOver(unit));
   }
 
+  /** Returns whether a `session.started` says the same as one a moment ago, with no end between them. `time` is in milliseconds since 1970. */
+  repeatsStart({ data }: EventInfo, time: number): boolean {
+    return this.#start?.digest === dataDigest(data) && Math.abs(time - this.#start.time) <= SAME_START_MS;
+  }
+
   /** Returns the id of the Event that led to this one, if the session knows it: the start of the unit that it ends. */
   causeOf(event: EventInfo): string | undefined {
     const { type, subject } = event;
@@ -233,6 +243,8 @@ export class SessionState {
     const { type, id, run, subject, cause } = event;
     if (run !== undefined && !this.#runs.has(run)) this.#runs.set(run, {});
     this.#applyUnit(event);
+    if (type === 'session.started') this.#start = { time: Date.parse(event.time ?? ''), digest: dataDigest(event.data) };
+    else if (RUN_ENDS.has(type) || type.endsWith('session.ended')) this.#start = undefined;
     if (Object.hasOwn(STARTS, type) || type === 'session.started' || type === 'attention.requested') this.resumed = this.ended;
     if (type === 'state.snapshot' || type === 'state.delta') {
       const key = stateKey(event.data);
@@ -355,6 +367,11 @@ export class SessionState {
 /** Returns whether a time is before another one. False if one of them is unknown. */
 function isEarlier(time: string | undefined, other: string | undefined): boolean {
   return time !== undefined && other !== undefined && Date.parse(time) < Date.parse(other);
+}
+
+/** Digests the JSON text, because `digest` throws for a lone surrogate in a value. */
+function dataDigest(data: JsonObject | undefined): string {
+  return digest(JSON.stringify(data ?? null));
 }
 
 function unitKey(event: EventInfo): string | undefined {

@@ -63,6 +63,29 @@ describe('a hook call that is reported twice', () => {
     expect(twice('End', {})).toEqual([['attention.resolved', 'session.ended'], []]);
   });
 
+  it('a start that is reported twice is one Event, also with a prompt in between', () => {
+    let time = 0;
+    const call = hooksOf(testAdapter({ now: () => time }));
+    expect(types(call('Start'))).toEqual(['session.started']);
+    expect(call('Start')).toEqual([]);
+    call('Prompt');
+    time += 1000;
+    expect(call('Start')).toEqual([]);
+  });
+
+  it('a session starts again after an end, after a run, some time later, or with other data', () => {
+    let time = 0;
+    const call = hooksOf(testAdapter({ now: () => time }));
+    const startTwice = (model = 'a'): string[] => types([...call('Start', { model }), ...call('Start', { model })]);
+    for (const hooks of [[], ['End'], ['End'], ['Prompt', 'Done']]) {
+      for (const hook of hooks) call(hook);
+      expect(startTwice()).toEqual(['session.started']);
+    }
+    time += 6000;
+    expect(startTwice()).toEqual(['session.started']);
+    expect(startTwice('b')).toEqual(['session.started']);
+  });
+
   it('two questions about one call, and calls that look the same, are not mistaken for repeats', () => {
     const call = hooksOf(testAdapter({ ceiling: 'full' }));
     call('Tool', { tool: 'T', id: 'c1', input: 1 });

@@ -55,6 +55,7 @@ class Linker {
     else if (type === 'session.ended') this.#endSession(event);
     // Hooks that are installed twice report a call twice, with the same ids.
     else if (this.#state.repeats(event)) return;
+    else if (type === 'session.started' && this.#state.repeatsStart(event, time)) return;
     else if (type === 'tool.requested' && this.#isCallKnown) return;
     else if (TOOL_ENDS.has(type)) this.#endCall(event);
     else if (type === 'attention.requested') this.#ask(event);
