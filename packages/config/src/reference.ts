@@ -59,11 +59,18 @@ export function describeSettings<T extends Settings>(settings: T, { values, orig
   return Object.entries(settings)
     .map(([key, setting]) => {
       const value: unknown = values[key];
-      const isSecret = setting.type === 'string' && setting.secret === true;
+      const isSecret = (setting.type === 'string' && setting.secret === true) || [value].flat().some(hasPassword);
       const shown = value === undefined ? '(none)' : isSecret ? '(set)' : JSON.stringify(value);
       return `${key} = ${shown} (${origins[key] ?? 'default'})`;
     })
     .join('\n');
+}
+
+/** Programs reject such a URL, but they log their settings before that. */
+function hasPassword(value: unknown): boolean {
+  if (typeof value !== 'string' || !URL.canParse(value)) return false;
+  const { password, searchParams } = new URL(value);
+  return password !== '' || searchParams.has('password') || searchParams.has('access_token');
 }
 
 function defaultText(setting: Setting): string {

@@ -32,3 +32,9 @@ it('the settings in force are listed with their origin, and never with a secret'
   expect(lines).toEqual(expect.arrayContaining(['token = (set) (environment)', 'port = 9 (flag)', 'token-file = (none) (default)']));
   expect(lines.join()).not.toContain('hunter2');
 });
+
+it('describeSettings hides a URL that contains a password', () => {
+  const flags = { store: 'postgres://db/aep?password=hunter2', upstream: 'http://a,https://kim:hunter2@b', uplink: 'https://aep.example' };
+  const text = describeSettings(collectorSettings, resolveSettings(collectorSettings, { flags }));
+  expect([text.includes('hunter2'), text.includes(flags.uplink)]).toEqual([false, true]);
+});
