@@ -41,6 +41,11 @@ async function get(path: string, headers: Readonly<Record<string, string>> = { a
 }
 
 describe('/api/sessions', () => {
+  it('the list of sessions can be limited to some states', async () => {
+    expect((await get('sessions?state=working,failed')).body.sessions).toHaveLength(1);
+    expect((await get('sessions?state=ended')).body.sessions).toEqual([]);
+  });
+
   it('says what each session does and needs', async () => {
     const { body } = await get('sessions?limit=1');
     expect(body).toMatchObject({ sessions: [{ key: 1, name: 'shop', folder: '~/code/shop', state: 'working', turn: { prompt: 'Add a test' }, calls: 2, failedCalls: 1 }] });

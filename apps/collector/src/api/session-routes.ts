@@ -38,11 +38,11 @@ export function sessionRoutes(history: HistoryReader): ReadRoutes {
       parameters: {
         id: text('beginning of the id of the session'), folder: text('folder, or one above it; needs a key'),
         since: whole('sessions whose first Event is not before this time'), until: whole('sessions whose last Event is before this time'),
-        before: sessionCursor, limit: limit(500, 100),
+        state: texts('states, such as `asks-you`. A page can then have fewer sessions than `limit`'), before: sessionCursor, limit: limit(500, 100),
       },
       answer: object({ now: number, revision: number, sessions: SESSIONS, next: optional(string) }),
     } as const;
-    api('GET /api/sessions', sessions, async ({ id, ...query }, reader) => {
+    api('GET /api/sessions', sessions, async ({ id, state, ...query }, reader) => {
       const now = Date.now();
       // First, so that `/api/changes` repeats what changes meanwhile.
       const revision = history.revision();
@@ -51,7 +51,8 @@ export function sessionRoutes(history: HistoryReader): ReadRoutes {
       const sessions = await history.sessions({ ...query, ...(id === undefined ? {} : { prefix: id }) });
       const last = sessions[query.limit - 1];
       const next = last && `${last.lastTime}_${last.key}`;
-      return { now, revision, sessions: sessions.flatMap((summary) => viewSession(summary, now, reader) ?? []), next };
+      const shown = sessions.flatMap((summary) => viewSession(summary, now, reader) ?? []);
+      return { now, revision, sessions: shown.filter((session) => state?.includes(session.state) !== false), next };
     });
 
     const session = object({ now: number, session: SESSION, turns: list(TURN) });
