@@ -131,8 +131,8 @@ describe('aep tail FILE', () => {
     const live = aep.start(['tail', log, '--json', '--live']);
     const last = aep.start(['tail', log, '--json', '-n', '1']);
     await last.output(shown(events[5]));
-    const stream = await aep.run(['tail', '-', '--json'], { input: `${events[0]?.json ?? ''}\nx\n` });
-    expect([ids(stream.stdout), stream.stderr]).toEqual([idsOf(events.slice(0, 1)), expect.stringContaining('-:2: invalid Event')]);
+    const stream = await aep.run(['tail', '-', '--json'], { input: `x\n${events[0]?.json ?? ''}` });
+    expect([ids(stream.stdout), stream.stderr]).toEqual([idsOf(events.slice(0, 1)), expect.stringContaining('-:1: invalid Event')]);
     const fresh = buildSession(1, { first: 6 });
     // The other command does not report when it is ready. It cannot miss all of these.
     for (let tries = 0; !live.stdout().includes('\n') && tries < 200; tries += 1) {

@@ -190,7 +190,7 @@ async function tailStream(view: LogView, signal: AbortSignal): Promise<number> {
       resolve(undefined);
     });
   });
-  const items = readJsonl(process.stdin, { maxLineBytes: MAX_LINE_BYTES });
+  const items = readJsonl(wholeLines(process.stdin), { maxLineBytes: MAX_LINE_BYTES });
   for (;;) {
     const step = await Promise.race([items.next(), ended]);
     if (step === undefined || step.done === true) break;
@@ -203,6 +203,12 @@ async function tailStream(view: LogView, signal: AbortSignal): Promise<number> {
   process.stdin.destroy();
   view.end();
   return EXIT.ok;
+}
+
+/** Ends the last line of a pipe. Unlike a file, the pipe cannot grow after its end. */
+async function* wholeLines(pipe: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  yield* pipe;
+  yield Buffer.from('\n');
 }
 
 /** Returns a string that changes when the log is written or rotated. */
