@@ -408,10 +408,10 @@ importers:
       '@aepkit/emitter':
         specifier: workspace:^
         version: link:../emitter
+    devDependencies:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
-    devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -446,10 +446,10 @@ importers:
       '@aepkit/emitter':
         specifier: workspace:^
         version: link:../emitter
+    devDependencies:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
-    devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -497,10 +497,10 @@ importers:
       '@aepkit/emitter':
         specifier: workspace:^
         version: link:../emitter
+    devDependencies:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
-    devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -510,10 +510,10 @@ importers:
       '@aepkit/emitter':
         specifier: workspace:^
         version: link:../emitter
+    devDependencies:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
-    devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit

@@ -8,8 +8,8 @@ export async function bundleForBrowser(path: string): Promise<string> {
   return outputFiles[0]?.text ?? '';
 }
 
-/** Optional dependencies of `ws` and `weida`. They contain native code. */
-const SPARED: ReadonlySet<string> = new Set(['bufferutil', 'utf-8-validate', 'koffi']);
+/** Optional dependencies of `ws`, `pg` and `weida`. They contain native code. */
+const SPARED: ReadonlySet<string> = new Set(['bufferutil', 'utf-8-validate', 'pg-native', 'koffi']);
 
 /** Returns a minified bundle of one entry, for Node or browsers. */
 export async function bundleEntry(name: string, folder: string, browser: boolean): Promise<Uint8Array> {

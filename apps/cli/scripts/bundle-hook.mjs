@@ -9,6 +9,14 @@ import { build } from 'esbuild';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
+/** The list of agents names their transcripts, which the hook command never reads. */
+const withoutTranscripts = {
+  name: 'without-transcripts',
+  setup({ onLoad }) {
+    onLoad({ filter: /adapter-[\w-]+.dist.transcript\.js$/ }, () => ({ contents: 'export {};' }));
+  },
+};
+
 /** Path below `dist` to text: the hook command, and the licences of its libraries. */
 export async function bundleHook() {
   const { outputFiles, metafile } = await build({
@@ -20,8 +28,8 @@ export async function bundleHook() {
     target: 'node20',
     // The Node builds of some packages load `node:crypto`, which is slow.
     platform: 'neutral',
-    // The list of agents names their transcripts, which the hook command never reads.
-    external: ['node:*', '@aepkit/adapter-*/transcript'],
+    external: ['node:*'],
+    plugins: [withoutTranscripts],
     metafile: true,
     write: false,
   });

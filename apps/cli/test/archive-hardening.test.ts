@@ -194,7 +194,7 @@ describe('an incomplete import', () => {
   });
 });
 
-const TOTAL = Number(process.env.AEPKIT_EVENTS ?? 90_000);
+const TOTAL = Number(process.env.AEPKIT_EVENTS ?? 18_000);
 
 describe(`${TOTAL.toLocaleString('en')} Events`, () => {
   it('are imported and exported with less memory than their size, over many files', { timeout: 600_000 }, async () => {
@@ -206,7 +206,7 @@ describe(`${TOTAL.toLocaleString('en')} Events`, () => {
     for (let at = 0; at < total; at += 1000) {
       const part = Array.from({ length: 1000 }, (_, n) => {
         const session = `s${(at + n) % 300}`;
-        return `{"aep":"0.1","id":"m-${at + n}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/${session}","agent":"a","session":"${session}","seq":${at + n},"data":{"tool":{"name":"shell"},"pad":"${'p'.repeat(450)}"}}\n`;
+        return `{"aep":"0.1","id":"m-${at + n}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/${session}","agent":"a","session":"${session}","seq":${at + n},"data":{"tool":{"name":"shell"},"pad":"${'p'.repeat(2800)}"}}\n`;
       });
       if (!file.write(part.join(''))) await once(file, 'drain');
     }

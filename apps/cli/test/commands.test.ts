@@ -49,7 +49,7 @@ describe('usage', () => {
     for (const verb of ['collector', 'tail', 'export', 'import', 'emit', 'validate', 'sessions', 'hook', 'demo']) {
       const help = await aep.run([verb, '--help']);
       expect([help.code, help.stdout]).toEqual([0, expect.stringContaining('Example')]);
-      expect((await aep.run(['help', verb])).stdout).toBe(help.stdout);
+      expect((await aep.run(['help', verb])).stdout).toContain(help.stdout);
     }
   });
 

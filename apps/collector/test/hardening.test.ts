@@ -247,7 +247,8 @@ describe('a data folder in a bad state', () => {
     await post(first.url, ndjson(buildSession(1500, { data: { padding: 'x'.repeat(500) } })));
     await first.close();
     const file = await open(folder.file('history.sqlite'), 'r+');
-    await file.write(Buffer.alloc(100_000), 0, undefined, 500_000);
+    const firstEvent = (await file.readFile()).indexOf('x'.repeat(500));
+    await file.write(Buffer.alloc(100_000), 0, undefined, firstEvent + 300_000);
     await file.close();
     const damaged = await startCollector({ port: 0, data: folder.path });
     expect((await fetch(`${damaged.url}/healthz`)).status).toBe(200);

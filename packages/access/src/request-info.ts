@@ -1,4 +1,9 @@
-import type { IncomingMessage } from 'node:http';
+/** The parts of Node's `IncomingMessage` that are read here. Programs for browsers reach this file, and lack the types of Node. */
+interface NodeRequest {
+  readonly headers: Readonly<Record<string, unknown>>;
+  readonly rawHeaders: readonly string[];
+  readonly socket: { readonly remoteAddress?: string | undefined };
+}
 
 /** The parts of a request that {@link Access} checks. {@link requestInfo} creates them for HTTP. */
 export interface RequestInfo {
@@ -26,7 +31,7 @@ export interface RequestInfo {
  * @example
  * server.on('request', (request) => access.admit(requestInfo(request), 'observe'));
  */
-export function requestInfo(request: Pick<IncomingMessage, 'headers' | 'rawHeaders' | 'socket'> | Request, queryToken?: string): RequestInfo {
+export function requestInfo(request: NodeRequest | Request, queryToken?: string): RequestInfo {
   if (!('rawHeaders' in request)) {
     const { headers, url } = request;
     // Some runtimes remove the Host header, but the URL has the same host.

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 
 import { Access } from '@aepkit/access';
-import { attachWebSocket, decodeMessage, webSocketBinding } from '@aepkit/binding-ws/server';
+import { attachWebSocket, webSocketBinding } from '@aepkit/binding-ws/server';
 import { Hub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 
@@ -20,7 +20,7 @@ export async function serve({ origin }) {
   await once(server, 'listening');
   const principal = { name: 'test', scopes: new Set(['emit']), authenticated: false };
   await hub.ingest(
-    [0, 1, 2].map((seq) => decodeMessage(line(seq)).wire),
+    [0, 1, 2].map((seq) => ({ json: line(seq), event: JSON.parse(line(seq)) })),
     { principal, via: 'post' },
   );
   return { url: `ws://127.0.0.1:${server.address().port}/socket` };

@@ -56,7 +56,8 @@ function variables(settings: Settings, env: NonNullable<Sources['env']>): Readon
 }
 
 function misspelt(env: NonNullable<Sources['env']>): string[] {
-  const known = Object.values(allSettings).map(({ env: name }) => name.slice(PREFIX.length));
+  // `AEP_STATE` names a folder, and looks like a misspelt `AEP_STORE`.
+  const known = ['STATE', ...Object.values(allSettings).map(({ env: name }) => name.slice(PREFIX.length))];
   return Object.keys(env).flatMap((name) => {
     const word = name.slice(PREFIX.length);
     if (!name.startsWith(PREFIX) || known.includes(word)) return [];
