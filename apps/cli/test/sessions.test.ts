@@ -22,6 +22,12 @@ it('keeps columns in line for Chinese names, emoji and combining accents, and es
   expect(lines.join('')).not.toContain('\u001b');
 });
 
+it('does not treat localhost as another machine', () => {
+  const text = (...hosts: string[]) => sessionLines(hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })), NOW, painter({})).join();
+  expect(text('localhost', 'laptop')).not.toMatch(/localhost|laptop/);
+  expect(text('server', 'laptop')).toMatch(/server.*laptop/);
+});
+
 it('cuts between characters', () => {
   expect(clip('代码审查', 5)).toBe('代码…');
   expect(column('ab', 4)).toBe('ab  ');

@@ -36,6 +36,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
       expect.stringMatching(/^gpt-5 +101K +0 % +1 +0 +\$0\.14$/),
       expect.stringMatching(/^unheard-of +6 +0 % +1 +0 +–$/),
       expect.stringMatching(/^Total +101K +0 % +1 +0 +\$0\.14\+$/),
+      'A turn with several models counts in each of their lines, and once in the total.',
       'Cost is an estimate at list prices. Subscriptions with a flat rate are not billed like this.',
       'The price of 6 tokens is unknown.',
     ],

@@ -143,3 +143,11 @@ it.each([
 ])('a collector with the uplink %s and %j does not start', async (url, values, advice) => {
   await expect(startLaptop(url, values)).rejects.toThrow(advice);
 });
+
+it('a check notices that the centre is down, although nothing waits', async () => {
+  const centre = await startCentre();
+  const laptop = await startLaptop(centre.url);
+  expect(await ask(laptop, 'uplink?check=now')).toMatchObject({ uplink: { error: null } });
+  await centre.close();
+  expect(await ask(laptop, 'uplink?check=now')).toMatchObject({ uplink: { error: expect.any(String) as string } });
+});

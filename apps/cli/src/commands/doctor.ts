@@ -6,7 +6,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { EXIT, withExitCode } from '../command.js';
 import { checkAgents, checkCalls } from '../doctor/agents.js';
-import { checkClock, checkCollector, checkStart } from '../doctor/collector.js';
+import { checkClock, checkCollector, checkStart, checkUplink } from '../doctor/collector.js';
 import { type Finding, type Findings, ok, problem, warning } from '../doctor/finding.js';
 import { checkDisk, checkLeftovers, checkProxy } from '../doctor/machine.js';
 import { escapeText, painter, print } from '../terminal.js';
@@ -22,6 +22,7 @@ export const doctorCommand = new Command('doctor')
 /** Checks by topic. */
 const CHECKS: Readonly<Record<string, (values: CollectorValues) => Findings>> = {
   collector: checkCollector,
+  uplink: checkUplink,
   start: checkStart,
   agents: checkAgents,
   calls: checkCalls,

@@ -83,10 +83,13 @@ function parameters(query: { readonly from?: readonly string[]; readonly since?:
 }
 
 function foundLines({ agents, capture }: Found): string[] {
-  const lines = agents.map(({ agent, files, bytes, since, newFiles }) => {
+  const lines = agents.map(({ agent, files, bytes, since, newFiles, recentFiles }) => {
     if (files === 0 || since === null) return `${escapeText(agent)}: no past sessions found`;
-    return `${escapeText(agent)}: ${formatCount(files, 'file')} since ${new Date(since).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })}, ${formatBytes(bytes)}; ${newFiles === 0 ? 'all imported' : `${newFiles.toLocaleString('en')} new or changed`}`;
+    const done = recentFiles > 0 ? 'no changes' : 'all imported';
+    return `${escapeText(agent)}: ${formatCount(files, 'file')} since ${new Date(since).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })}, ${formatBytes(bytes)}; ${newFiles === 0 ? done : `${newFiles.toLocaleString('en')} new or changed`}`;
   });
+  const recent = agents.reduce((sum, { recentFiles }) => sum + recentFiles, 0);
+  if (recent > 0) lines.push(`Agents may still write ${formatCount(recent, 'file')}, so the end of the last turn can be missing. To add it, import again in 5 minutes.`);
   if (agents.every(({ newFiles }) => newFiles === 0)) return lines;
   return [...lines, `Stores ${STORED[capture]}. A later import cannot add text to these sessions. The setting "capture" decides this: aep config check`];
 }

@@ -1,3 +1,7 @@
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { text as readText } from 'node:stream/consumers';
+
 import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
@@ -37,13 +41,19 @@ const BATCH_CHARS = 4_194_304;
 const MAX_NAMED = 20;
 /** Default for `--max-line-bytes`. The collector has its own limit. */
 const MAX_LINE_BYTES = 67_108_864;
+/** Beginning of a file that shows whether an agent wrote it. */
+const SAMPLE_BYTES = 1_048_576;
+const SAMPLE_LINES = 100;
+
+const FROM_OWN_FOLDERS = 'aepkit reads past sessions in the folder of their agent, such as ~/.claude/projects/shop. Copy files of other machines there.';
 
 type Placed = LinePlace & { readonly event: WireEvent };
 
 /** Sends the Events of logs to a collector, unchanged. The collector ignores duplicates, so an import can be repeated. */
 async function importEvents(paths: readonly string[], options: ImportOptions): Promise<number> {
   const { from } = options;
-  if ((from === undefined) === (paths.length === 0)) throw new CliError('name an agent with --from, or files to import', EXIT.usage);
+  if (from !== undefined && paths.length > 0) throw new CliError(`--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep import --from ${from}`, EXIT.usage);
+  if (from === undefined && paths.length === 0) throw new CliError('name an agent with --from, or files to import', EXIT.usage);
   if (from !== undefined) return await importPast({ ...options, from });
   if (paths.filter((path) => path === '-').length > 1) throw new CliError('use - only once: it is standard input', EXIT.usage);
   const endpoint = await findEndpoint(options);
@@ -110,6 +120,7 @@ class Import {
           batch = [];
           chars = 0;
           await sending;
+          if (this.#accepted === 0 && line.line === 1 && this.#options.keepGoing !== true) await rejectTranscript(line.file);
           this.#report(line, line.reason);
           continue;
         }
@@ -188,6 +199,17 @@ class Import {
     if (error.code === 'network' && error.status === undefined) return new CliError(`${notReached(this.#endpoint.url, causeOf(error.cause))}. ${before}`);
     if (error.status === 404 || error.status === 405) return new CliError(`${this.#endpoint.url} does not accept imports: it is not a collector, or an older version`);
     return new CliError(`${error.message} (${error.code}). ${before}`);
+  }
+}
+
+/** Throws CliError if an agent wrote the file. A pipe cannot be read again. */
+async function rejectTranscript(path: string): Promise<void> {
+  if (path === '-' || !(await stat(path)).isFile()) return;
+  const lines = (await readText(createReadStream(path, { end: SAMPLE_BYTES }))).split('\n', SAMPLE_LINES);
+  for (const [agent, load] of TRANSCRIPT_FORMATS) {
+    const reader = (await load()).createReader(path);
+    if (!lines.some((line) => (reader.read(line) ?? []).length > 0)) continue;
+    throw new CliError(`${path} is a past session, not a log of Events. ${FROM_OWN_FOLDERS} Run: aep import --from ${agent}`, EXIT.usage);
   }
 }
 

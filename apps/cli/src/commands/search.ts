@@ -69,7 +69,15 @@ async function search(words: readonly string[], options: SearchOptions): Promise
     left -= hits.length;
     before = next;
   } while (before !== undefined && left > 0);
-  if (left === options.limit && options.json !== true) say('aep: found nothing. Prompts and output are stored only if you chose that in: aep setup');
+  if (left === options.limit && options.json !== true) say(`aep: found nothing. ${await adviceOf(history)}`);
+}
+
+/** The latest sessions show what is stored, also on another machine and without a collector. */
+async function adviceOf(history: HistoryClient): Promise<string> {
+  const turns = (await history.sessions({}, MAX_PAGE)).flatMap(({ turn }) => turn ?? []);
+  if (turns.length === 0) return 'To add your past sessions, run: aep import --from all';
+  if (turns.some(({ prompt }) => prompt !== null)) return 'Try fewer words, or fewer filters.';
+  return 'Your latest sessions have no prompts and no output. To store those of new sessions, run: aep setup';
 }
 
 /** Returns a result as a line: time, session, place, and the text around the words. */

@@ -107,7 +107,7 @@ function jsonLines(found: readonly Session[]): string[] {
 
 /** Returns a line per session: state and since when, name, agent, id, and what it is about. With several machines, it names the machine. */
 export function sessionLines(found: readonly Session[], now: number, paint: Paint): string[] {
-  const hasMachines = new Set(found.map(machineOf)).size > 1;
+  const hasMachines = new Set(found.map(machineOf).filter((name) => name !== '')).size > 1;
   const columns = [
     found.map(({ since }) => formatDuration(now - since)),
     ...(hasMachines ? [found.map(machineOf)] : []),
@@ -129,8 +129,10 @@ function aligned(texts: readonly string[]): string[] {
   return cells.map((cell) => column(cell, width));
 }
 
+/** `aep emit`, and emitters without a `host`, say `localhost`. That can be any machine, so it has no name here. */
 function machineOf({ source }: Session): string {
-  return URL.parse(source)?.hostname ?? '';
+  const host = URL.parse(source)?.hostname ?? '';
+  return host === 'localhost' ? '' : host;
 }
 
 function subjectOf({ state, turn, asks, doing, turns, calls }: Session): string {

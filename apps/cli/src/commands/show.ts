@@ -39,12 +39,15 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   await print([...sessionLines([session], history.now, paint), paint.dim(about.map(oneLine).join('  '))].join('\n'));
   if (latest === undefined) for (const call of calls) await print(callText(call, paint));
   for (const turn of turns) {
-    await print(`\n${turnLine(turn, usage.find((row) => row.turn === turn.number)?.cost.usd ?? null, paint)}`);
+    await print(`\n${turnLine(turn, session.state === 'quiet', usage.find((row) => row.turn === turn.number)?.cost.usd ?? null, paint)}`);
     if (turn.prompt !== null) await print(`  > ${clip(oneLine(turn.prompt), 300)}`);
     for (const call of turn === latest ? calls : failures.filter((each) => each.turn === turn.number)) await print(callText(call, paint));
     if (turn.error !== null) await print(paint.red(`  Error: ${oneLine(turn.error)}`));
     if (turn.answer !== null) await print(`  ${clip(oneLine(turn.answer), 300)}`);
   }
+  const lacksReason = [...failures, ...turns].some(({ outcome, error }) => outcome === 'failed' && error === null);
+  const hasTexts = turns.some(({ prompt }) => prompt !== null) || failures.some(({ text }) => text !== null);
+  if (lacksReason && !hasTexts) await print(paint.dim('\nThe reasons of failures were not stored. To read them in new sessions, run: aep setup'));
 }
 
 async function allRows<Row extends Turn | Call>(history: HistoryClient, route: string, query = {}): Promise<Row[]> {
@@ -56,10 +59,11 @@ async function allRows<Row extends Turn | Call>(history: HistoryClient, route: s
   }
 }
 
-function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, usd: number | null, paint: Paint): string {
+function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, isQuiet: boolean, usd: number | null, paint: Paint): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
   const cost = usd === null ? '' : `, ${usd < 0.01 ? '' : 'about '}${formatCost(usd)}`;
-  return `${paint.bold(`Turn ${number}`)}  ${new Date(startedAt).toLocaleString('sv-SE')}  ${outcome}  ${formatCount(calls, 'call')}${failed}${cost}`;
+  const state = isQuiet && outcome === 'working' ? 'no end reported' : outcome;
+  return `${paint.bold(`Turn ${number}`)}  ${new Date(startedAt).toLocaleString('sv-SE')}  ${state}  ${formatCount(calls, 'call')}${failed}${cost}`;
 }
 
 function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call, paint: Paint): string {

@@ -96,6 +96,7 @@ export function usageLines(usage: Usage, paint: Paint, explain = false): string[
     ...more,
     paint.bold(line('Total', cellsOf(total))),
     '',
+    ...(rows.reduce((sum, { turns }) => sum + turns, 0) > total.turns ? [`A turn with several ${by}s counts in each of their lines, and once in the total.`] : []),
     ...(explain ? explanation(total) : summary(total)),
   ];
 }

@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 
-import { formatDuration } from '@aepkit/activity';
+import { formatCount, formatDuration } from '@aepkit/activity';
+import type { UplinkState } from '@aepkit/collector';
 import { readCommandSettings } from '@aepkit/collector/command-settings';
 import { findCollector } from '@aepkit/collector/running';
 import type { CollectorValues } from '@aepkit/config';
@@ -67,6 +68,19 @@ async function checkAddress({ host, port, autostart }: CollectorValues): Promise
   } finally {
     server.close();
   }
+}
+
+/** Checks that your collector can send its history to the centre. Finds nothing without an uplink, or if the collector does not answer. */
+export async function* checkUplink({ data }: CollectorValues): AsyncGenerator<Finding> {
+  const own = await findCollector(data);
+  if (isElsewhere() || own?.version === undefined) return;
+  const history = new HistoryClient({ url: own.url });
+  const { uplink } = await history.get<{ uplink: UplinkState | null }>('uplink', { check: 'now' }).catch(() => ({ uplink: null }));
+  if (uplink === null) return;
+  const { url, waiting, error } = uplink;
+  const left = `${formatCount(waiting, 'Event')} to send`;
+  if (error === null) yield ok(`${url} answers, ${left}`);
+  else yield problem(`cannot send to ${url}: ${error} (${left})`, 'Check that the centre runs, and the settings uplink and uplink-token-file. Events wait until then.');
 }
 
 /** Checks that something starts the collector after a restart of the machine. */

@@ -7,7 +7,7 @@ import { jsonBody } from './body.js';
 import { choices, text, whole } from './parameters.js';
 import { list, number, numberOrNull, object, oneOf, optional, orNull, type Schema, string, stringOrNull } from './schema.js';
 
-const FOUND: Schema<FoundTranscripts> = object({ agent: string, files: number, bytes: number, since: numberOrNull, newFiles: number, newBytes: number });
+const FOUND: Schema<FoundTranscripts> = object({ agent: string, files: number, bytes: number, since: numberOrNull, newFiles: number, newBytes: number, recentFiles: number });
 const PROGRESS: Schema<ImportProgress> = object({
   state: oneOf('running', 'done', 'stopped', 'failed'), startedAt: number, endedAt: numberOrNull, files: number, filesDone: number, bytes: number, bytesDone: number,
   unreadable: number, error: stringOrNull, sessions: number, turns: number, calls: number, answers: number, inputTokens: number, outputTokens: number, events: number,

@@ -45,6 +45,8 @@ export interface FoundTranscripts {
   /** Files, and their bytes, that were not read yet or have changed since. */
   readonly newFiles: number;
   readonly newBytes: number;
+  /** Files that the agent may still write. The end of their last turn needs a later import. */
+  readonly recentFiles: number;
 }
 
 /** Imports the past of agents. One import runs at a time. */
@@ -68,8 +70,9 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
       return Promise.all(
         from.map(async (agent) => {
           const files = (await findTranscripts(agent)).filter(({ modifiedAt }) => modifiedAt >= (since ?? 0));
-          const fresh = files.filter((file) => !read.has(file, project));
-          return { agent, files: files.length, bytes: sizeOf(files), since: files[0]?.modifiedAt ?? null, newFiles: fresh.length, newBytes: sizeOf(fresh) };
+          const fresh = files.filter((file) => !read.has(file, project) && (isQuiet(file) || !read.has(whileRecent(file), project)));
+          const recentFiles = files.filter((file) => !isQuiet(file)).length;
+          return { agent, files: files.length, bytes: sizeOf(files), since: files[0]?.modifiedAt ?? null, newFiles: fresh.length, newBytes: sizeOf(fresh), recentFiles };
         }),
       );
     },
@@ -136,6 +139,7 @@ class Job {
         };
         let isDone = read.has(file, project);
         if (!isDone) {
+          const wasQuiet = isQuiet(file);
           try {
             const result = await importFile(file, parts, { count: this.#count, signal, onRead, isWanted: isInside(project) });
             // The session of a helper can come later, and even in a later import.
@@ -151,7 +155,7 @@ class Job {
             log.warn({ path: file.path, code: error.code }, 'cannot read a transcript');
           }
           // A file that the agent may still write is read again.
-          if (isDone && isQuiet(file)) read.add(file, project);
+          if (isDone) read.add(wasQuiet ? file : whileRecent(file), project);
         }
         state.filesDone += 1;
         onRead(file.bytes);
@@ -167,6 +171,11 @@ class Job {
       await read.save();
     }
   }
+}
+
+/** Returns the entry in {@link ReadFiles} for a file that was read before it was quiet. */
+function whileRecent(file: Transcript): Transcript {
+  return { ...file, path: `recent ${file.path}` };
 }
 
 function sizeOf(files: readonly Transcript[]): number {

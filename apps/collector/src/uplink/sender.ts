@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import type { EndpointLog } from '@aepkit/endpoint';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { backoffMs, delay, systemTimers, type Timers, Wakeup, within } from '@aepkit/envelope/internal';
@@ -12,6 +14,8 @@ const BATCH_EVENTS = 500;
 const BATCH_CHARS = 131_072;
 /** Time in which new Events join the same request, in milliseconds. */
 const GATHER_MS = 100;
+/** Longest wait for the centre in a check, in milliseconds. */
+const CHECK_MS = 5000;
 const BACKOFF = { minMs: 500, maxMs: 60_000, random: Math.random };
 /** Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that the centre still has everything. */
 const MAX_WAIT_MS = 3_600_000;
@@ -67,6 +71,7 @@ export class UplinkSender {
   #read = 0;
   #error: string | null = null;
   #failures = 0;
+  #checking: Promise<string | null> | undefined;
 
   constructor(parts: SenderParts) {
     this.#parts = parts;
@@ -77,6 +82,13 @@ export class UplinkSender {
   get state(): UplinkState {
     const { settings, history } = this.#parts;
     return { url: settings.url, capture: settings.capture, waiting: history.offset() - this.#read, error: this.#error };
+  }
+
+  /** Returns the state after a request to the centre. An uplink with nothing to send does not notice that the centre is down. */
+  async check(): Promise<UplinkState> {
+    this.#checking ??= this.#centre.offset().then(() => null, reasonOf).finally(() => (this.#checking = undefined));
+    const error = await Promise.race([this.#checking, sleep(CHECK_MS, 'it did not answer in time', { ref: false })]);
+    return { ...this.state, error: error ?? this.#error };
   }
 
   /** Stops sending. The next start sends the rest. */

@@ -54,7 +54,7 @@ const MODELS = 5;
 
 /** Costs by day and model, and the most expensive turns. */
 export function Cost({ usage, query, revision, days }: CostProps): VNode {
-  const models = useLoad<Usage>(`usage?by=model&${query}`, revision).data?.rows ?? [];
+  const models = useLoad<Usage>(`usage?by=model&${query}`, revision).data?.rows.filter((row) => row.models?.length !== 0) ?? [];
   const turns = useLoad<{ rows: DearTurn[] }>(`usage?by=turn&limit=3&${query}`, revision).data?.rows.filter(({ cost }) => cost.usd !== null) ?? [];
   const lookOf = (key: string | null): Look => LOOKS[Math.min(LOOKS.length - 1, Math.max(0, models.findIndex((model) => model.key === key)))] ?? 'c';
   return (
