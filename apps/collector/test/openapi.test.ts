@@ -131,9 +131,10 @@ it('each route answers as the description says', async () => {
   const { rows } = await get('sessions/{key}/turns/{turn}/rows', undefined, { ...key, turn: 1 });
   expect(new Set((rows as unknown as { kind: string }[]).map(({ kind }) => kind))).toEqual(new Set(['call', 'fold', 'pause', 'gap', 'request']));
   await get('sessions/{key}/events/{id}', undefined, { ...key, id: 'e5' });
+  await get('sessions/{key}/calls/{call}', undefined, { ...key, call: 4 });
   await get('find/counts', 'outcome=failed,completed');
   for (const by of ['day', 'model', 'agent', 'folder', 'session', 'turn']) expect((await get('usage', `by=${by}`)).rows).not.toHaveLength(0);
-  for (const name of ['waits', 'tools', 'hour', 'seen', 'agents', 'changes', 'export', 'openapi.json']) await get(name);
+  for (const name of ['series', 'waits', 'tools', 'hour', 'seen', 'agents', 'changes', 'export', 'openapi.json']) await get(name);
 
   const question = { session_id: 'ask', prompt_id: 'p', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command: 'make' } };
   const agent = fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body: JSON.stringify(question), headers: { 'content-type': 'application/json', 'aep-hold': '20000' } });
@@ -183,7 +184,7 @@ it('each route answers as the description says', async () => {
 });
 
 it('parameters are rejected if they are not what the description says', async () => {
-  const path = { key: 1, turn: 1, event: 'x', id: 'x', agent: 'x' };
+  const path = { key: 1, turn: 1, call: 1, event: 'x', id: 'x', agent: 'x' };
   for (const [name, { parameters }] of operations) {
     for (const parameter of parameters.filter(({ schema }) => schema.type === 'integer' || schema.enum !== undefined)) {
       const response = await send(name, parameter.in === 'path' ? { path: { ...path, [parameter.name]: 'x' } } : { path, query: `${parameter.name}=x` });

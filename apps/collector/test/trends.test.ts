@@ -82,7 +82,7 @@ it('counts tokens and cost on the day of the time zone, with what was stated, es
 });
 
 it.each([
-  ['model', [{ key: 'gpt-5', turns: 1 }, { key: 'claude-sonnet-4-5' }, { key: 'unheard-of' }]],
+  ['model', [{ key: 'gpt-5', turns: 1 }, { key: 'claude-sonnet-4-5' }, { key: 'unheard-of' }, { key: null, turns: 1 }]],
   ['agent', [{ key: 'codex', turns: 2 }, { key: 'claude-code' }]],
   ['folder', [{ key: '~/code/blog' }, { key: '~/code/shop' }]],
   ['session', [{ key: 2, session: 'blog', name: 'blog', agent: 'codex' }, { key: 1, folder: '~/code/shop' }]],

@@ -22,12 +22,13 @@ export function changeRoutes(history: History): ApiPlugin {
     const clients = new Set<() => void>();
     const declaration = {
       summary: 'Server-Sent Events: `sessions` that changed, in their latest state, and keys of `deleted` ones', scope: 'observe',
-      parameters: { after: whole('`revision` to continue from') }, answer: string, contentType: 'text/event-stream',
+      parameters: { after: whole('`revision` to continue from'), session: whole('`key` of the only session to report') }, answer: string, contentType: 'text/event-stream',
     } as const;
-    api('GET /api/changes', declaration, ({ after }, reader, c) => {
+    api('GET /api/changes', declaration, ({ after, session }, reader, c) => {
       const last = c.req.header('last-event-id') ?? '';
       let revision = after ?? (/^\d{1,16}$/.test(last) ? Number(last) : history.revision());
       if (clients.size >= MAX_CLIENTS) throw new RouteError(503, 'unavailable', 'too many clients read changes', { 'retry-after': '10' });
+      const isWanted = (key: number): boolean => session === undefined || key === session;
       const encoder = new TextEncoder();
       let stop = (): void => undefined;
       const body = new ReadableStream<Uint8Array>({
@@ -48,8 +49,9 @@ export function changeRoutes(history: History): ApiPlugin {
             if (closed || changes.revision === revision) return;
             ({ revision } = changes);
             if (revision < history.revision()) later();
-            const sessions = changes.sessions.flatMap((summary) => viewSession(summary, now, reader) ?? []);
-            stream.enqueue(encoder.encode(`id: ${revision}\ndata: ${JSON.stringify({ now, revision, sessions, deleted: changes.deleted })}\n\n`));
+            const deleted = changes.deleted.filter(isWanted);
+            const sessions = changes.sessions.filter(({ key }) => isWanted(key)).flatMap((summary) => viewSession(summary, now, reader) ?? []);
+            stream.enqueue(encoder.encode(`id: ${revision}\ndata: ${JSON.stringify({ now, revision, sessions, deleted })}\n\n`));
           };
           const later = (): void => {
             timer ??= setTimeout(() => void send().catch(() => stop()), Math.max(0, sent + UPDATE_MS - performance.now()));

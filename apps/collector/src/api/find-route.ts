@@ -8,7 +8,7 @@ import { CALL, SESSIONS, TURN } from './answers.js';
 import type { ReadRoutes } from './api.js';
 import { mayReadTexts, visibleTo } from './content.js';
 import { countHits } from './find-counts.js';
-import { filter, limit, text, texts, whole } from './parameters.js';
+import { filter, limit, text, texts, whole, withDefault } from './parameters.js';
 import { list, map, number, object, type ObjectOf, optional, string, tuple } from './schema.js';
 import { viewSession } from './sessions.js';
 
@@ -45,9 +45,10 @@ export function findRoute(history: HistoryReader): ReadRoutes {
       return { now, hits: visibleTo(reader, hits.map(viewHit)), sessions: summaries.flat().flatMap((summary) => viewSession(summary, now, reader) ?? []), next };
     });
 
-    const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place and time. It stops after 2,000: continue with `next` as `before`, and add up';
-    api('GET /api/find/counts', { summary: counting, scope: 'observe', parameters: CONDITIONS, answer: COUNTS }, async (conditions, reader) => {
-      const counts = await countHits((query) => search(history, query), queryOf(conditions, reader));
+    const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. It stops after 2,000: continue with `next` as `before`, and add up';
+    const step = withDefault(whole('width of a bar in `by.time`, in milliseconds', 1), 600_000);
+    api('GET /api/find/counts', { summary: counting, scope: 'observe', parameters: { ...CONDITIONS, step }, answer: COUNTS }, async ({ step, ...conditions }, reader) => {
+      const counts = await countHits((query) => search(history, query), queryOf(conditions, reader), step, reader);
       const summaries = await Promise.all(Object.keys(counts.by.session).map((key) => history.sessions({ key: Number(key) })));
       const sessions = summaries.flat().flatMap((summary) => viewSession(summary, Date.now(), reader) ?? []);
       const folders = new Map<string, number>();
@@ -66,7 +67,8 @@ function queryOf({ outcome, place, filter, ...query }: ObjectOf<typeof CONDITION
   return { ...query, ...(outcome === undefined ? {} : { outcomes: outcome }), ...(filter === undefined && place === undefined ? {} : { matches }) };
 }
 
-async function search(history: HistoryReader, query: SearchQuery): Promise<SearchPage> {
+/** Returns a page of a search. Rejects with RouteError `invalid-parameter`. */
+export async function search(history: Pick<HistoryReader, 'search'>, query: SearchQuery): Promise<SearchPage> {
   try {
     return await history.search(query);
   } catch (error) {

@@ -84,14 +84,22 @@ export function limit(max: number, usual: number): Parameter<number> {
 export const sessionKey: Parameter<number> = inPath(whole('`key` of the session'));
 
 /** A place in the list of sessions. */
-export const sessionCursor: Parameter<{ readonly lastTime: number; readonly key: number }> & Optional = {
+export interface SessionCursor {
+  readonly lastTime: number;
+  readonly key: number;
+  /** Where the search continues in the next session. */
+  readonly search?: number;
+}
+
+/** Parameter with a {@link SessionCursor}. */
+export const sessionCursor: Parameter<SessionCursor> & Optional = {
   description: '`next` of the answer before',
   json: { type: 'string' },
   isOptional: true,
   read([text = ''], name) {
-    const [, lastTime, key] = /^(-?\d{1,16})_(\d{1,16})$/.exec(text) ?? [];
+    const [, lastTime, key, search] = /^(-?\d{1,16})_(\d{1,16})(?:_(\d{1,16}))?$/.exec(text) ?? [];
     if (key === undefined) throw invalid(`${name} must be the value of next in an earlier answer`);
-    return { lastTime: Number(lastTime), key: Number(key) };
+    return { lastTime: Number(lastTime), key: Number(key), ...(search === undefined ? {} : { search: Number(search) }) };
   },
 };
 

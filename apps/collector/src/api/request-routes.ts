@@ -10,12 +10,14 @@ import { QUESTION, type Question } from './answers.js';
 import type { ApiPlugin } from './api.js';
 import { jsonBody } from './body.js';
 import { eventFor, visibleTo } from './content.js';
-import { choice, inPath, limit, sessionKey, text, withDefault } from './parameters.js';
-import { anyObject, list, number, object } from './schema.js';
+import { choice, inPath, limit, sessionKey, text, whole, withDefault } from './parameters.js';
+import { anyObject, list, number, object, optional } from './schema.js';
 import { viewSession } from './sessions.js';
 
 /** A real session has one source, or a few. With more, an attacker could hide the real one. */
 const MAX_SOURCES = 20;
+/** Maximum number of questions of one millisecond that a list has. */
+const MAX_AT_ONCE = 200;
 const STATES = ['open', 'settled'] as const;
 
 /** Adds the routes for questions of agents to people: those that wait, those that were answered, and answers. */
@@ -23,13 +25,19 @@ export function requestRoutes(history: History): ApiPlugin {
   return ({ api, hub }) => {
     const questions = {
       summary: 'questions of agents that wait for you, or those that were settled', scope: 'observe',
-      parameters: { state: withDefault(choice('which questions', STATES), 'open'), limit: limit(200, 50) }, answer: object({ now: number, requests: list(QUESTION) }),
+      parameters: { state: withDefault(choice('which questions', STATES), 'open'), before: whole('`next` of the answer before'), limit: limit(200, 50) },
+      answer: object({ now: number, requests: list(QUESTION), next: optional(number) }),
     } as const;
-    api('GET /api/requests', questions, async ({ state, limit }, reader) => {
+    api('GET /api/requests', questions, async ({ state, before, limit }, reader) => {
       const settled = state === 'settled';
       const outcomes = settled ? ['answered', 'dismissed', 'auto', 'expired'] : ['open'];
-      const rows = await history.rows('requests', { outcomes, order: settled ? 'descending' : 'ascending', limit });
-      return { now: Date.now(), requests: await Promise.all(rows.map((row) => withQuestion(history, row, reader))) };
+      const rest = before === undefined ? {} : settled ? { until: before } : { since: before + 1 };
+      const page = await history.rows('requests', { outcomes, ...rest, order: settled ? 'descending' : 'ascending', limit });
+      const next = page[limit - 1]?.askedAt;
+      // `next` is a time, so a page has all questions of its last millisecond.
+      const last = next === undefined ? [] : await history.rows('requests', { outcomes, since: next, until: next + 1, limit: MAX_AT_ONCE });
+      const rows = [...page.filter(({ askedAt }) => askedAt !== next), ...last];
+      return { now: Date.now(), next, requests: await Promise.all(rows.map((row) => withQuestion(history, row, reader))) };
     });
 
     const answering = {

@@ -1,12 +1,13 @@
 import { RouteError } from '@aepkit/endpoint';
-import type { HistoryReader } from '@aepkit/history';
+import type { HistoryReader, SearchQuery } from '@aepkit/history';
 
 import { CALL, REQUEST, SESSION, SESSIONS, TURN, USAGE } from './answers.js';
 import type { ReadRoutes } from './api.js';
 import { eventFor, mayReadTexts, visibleTo } from './content.js';
 import { overviewOfSession } from './overview.js';
-import { choice, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
+import { choice, filter, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
 import { anyObject, either, list, number, numberOrNull, object, oneOf, optional, string, tuple } from './schema.js';
+import { sessionsWith } from './session-search.js';
 import { viewSession } from './sessions.js';
 import { othersOf, ROW_FILTERS, TurnOutlines, withCalls } from './turn-rows.js';
 
@@ -38,20 +39,23 @@ export function sessionRoutes(history: HistoryReader): ReadRoutes {
       parameters: {
         id: text('beginning of the id of the session'), folder: text('folder, or one above it; needs a key'),
         since: whole('sessions whose first Event is not before this time'), until: whole('sessions whose last Event is before this time'),
+        text: text('words in an Event of the session; needs a key'), filter,
         state: texts('states, such as `asks-you`. A page can then have fewer sessions than `limit`'), before: sessionCursor, limit: limit(500, 100),
       },
       answer: object({ now: number, revision: number, sessions: SESSIONS, next: optional(string) }),
     } as const;
-    api('GET /api/sessions', sessions, async ({ id, state, ...query }, reader) => {
+    api('GET /api/sessions', sessions, async ({ id, state, text, filter, ...query }, reader) => {
       const now = Date.now();
       // First, so that `/api/changes` repeats what changes meanwhile.
       const revision = history.revision();
       // The folder of a session is content.
-      if (query.folder !== undefined && !mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can search for folders');
+      if ((query.folder ?? text) !== undefined && !mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can search for folders and words');
       const sessions = await history.sessions({ ...query, ...(id === undefined ? {} : { prefix: id }) });
       const last = sessions[query.limit - 1];
-      const next = last && `${last.lastTime}_${last.key}`;
-      const shown = sessions.flatMap((summary) => viewSession(summary, now, reader) ?? []);
+      const wanted: SearchQuery = { ...(text === undefined ? {} : { text }), matches: (event) => filter?.matches(event) !== false };
+      const page = (text ?? filter) === undefined ? undefined : await sessionsWith(history, sessions, wanted, query.before);
+      const next = page?.next ?? (last && `${last.lastTime}_${last.key}`);
+      const shown = (page?.found ?? sessions).flatMap((summary) => viewSession(summary, now, reader) ?? []);
       return { now, revision, sessions: shown.filter((session) => state?.includes(session.state) !== false), next };
     });
 
@@ -82,7 +86,7 @@ export function sessionRoutes(history: HistoryReader): ReadRoutes {
     const turnRows = {
       summary: 'rows of a turn as the page shows them: a window that begins `from` a row, or with the row of a `call` or `time`', scope: 'observe',
       parameters: {
-        key: sessionKey, turn: inPath(whole('`number` of the turn')), only: choice('calls that failed, were repeated or took long', ROW_FILTERS),
+        key: sessionKey, turn: inPath(whole('`number` of the turn')), only: choice('calls that failed, were repeated or took long; or settled questions', [...ROW_FILTERS, 'asks']),
         open: withDefault(text('`number` of each `fold` whose calls have own rows, with commas between them'), ''), call: whole('`number` of a call'), time: whole('a time'),
         from: withDefault(whole('place of the first row'), 0), count: withDefault(whole('most rows in the answer', 1, MAX_ROWS), 200),
       },
@@ -92,7 +96,7 @@ export function sessionRoutes(history: HistoryReader): ReadRoutes {
       const outline = await outlines.of(session, turn);
       const [summary] = await history.sessions({ key: session });
       const others = summary === undefined ? [] : await othersOf(history, summary, turn);
-      const rows = outline.rows(others, only, open);
+      const rows = only === 'asks' ? others.filter(({ kind }) => kind === 'request') : outline.rows(others, only, open);
       const from = call !== undefined || time !== undefined ? Math.max(0, rows.findLastIndex((row) => (call === undefined ? row.at <= (time ?? 0) : 'number' in row && row.number <= call))) : first;
       const shown = rows.slice(from, from + count);
       return { total: rows.length, from, rows: visibleTo(reader, await Promise.all(shown.map((row) => withCalls(history, session, row, outline.repeated)))), counts: outline.counts };

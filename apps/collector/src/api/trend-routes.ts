@@ -31,7 +31,8 @@ const KEYS = {
 } as const;
 const GROUPS = Object.keys(KEYS) as readonly (keyof typeof KEYS)[];
 
-const PERIOD = {
+/** Parameters that choose a period and its sessions. */
+export const PERIOD: Record<'since' | 'until' | 'session', ReturnType<typeof whole>> & Record<'zone' | 'agent' | 'folder', ReturnType<typeof text>> = {
   since: whole('begin of the period, by default six days before the day of its end', 0, MAX_TIME),
   until: whole('end of the period, by default now', 0, MAX_TIME),
   zone: text('time zone of the days, such as `Europe/Berlin`, by default that of the collector'),
@@ -66,8 +67,8 @@ export function trendRoutes(history: HistoryReader): ReadRoutes {
       const days = by === 'day' ? daysOf(calendar, period) : [];
       const keyOf = KEYS[by] ?? (({ time }) => dayOf(days, time)?.key ?? null);
       for await (const usage of history.usage(period)) table.add(keyOf(usage), usage);
-      // Turns without tokens have no model, and some usage has no turn. The total has them all.
-      const rows = table.rows().filter(({ models, example }) => (by !== 'model' || models.size > 0) && (by !== 'turn' || example.turn !== null));
+      // Some usage has no turn. The total has it too.
+      const rows = table.rows().filter(({ example }) => by !== 'turn' || example.turn !== null);
       const answer = { since: period.since, until: period.until, zone: calendar.zone, by, total: table.total, groups: rows.length };
       if (by === 'day') {
         const found = new Map(rows.map((row) => [row.key, row]));
@@ -98,7 +99,8 @@ export function trendRoutes(history: HistoryReader): ReadRoutes {
   };
 }
 
-function periodOf({ zone, until = Date.now(), since: given, ...query }: ObjectOf<typeof PERIOD>, reader: Principal): { readonly period: PeriodQuery; readonly calendar: Calendar } {
+/** Returns the period of a request. Throws RouteError. */
+export function periodOf({ zone, until = Date.now(), since: given, ...query }: ObjectOf<typeof PERIOD>, reader: Principal): { readonly period: PeriodQuery; readonly calendar: Calendar } {
   const calendar = new Calendar(zone);
   const since = given ?? (query.session === undefined ? calendar.startOfDay(until, DEFAULT_DAYS - 1) : 0);
   if (since >= until) throw new RouteError(400, 'invalid-parameter', 'since is before until');
@@ -111,7 +113,8 @@ function checkKey(reader: Principal): void {
   if (!mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can see folders');
 }
 
-function daysOf(calendar: Calendar, { since, until }: PeriodQuery): Day[] {
+/** Returns the days of a period. Throws RouteError if there are too many. */
+export function daysOf(calendar: Calendar, { since, until }: PeriodQuery): Day[] {
   if (until - since > MAX_DAYS * DAY_MS) throw new RouteError(400, 'invalid-parameter', `since and until are at most ${MAX_DAYS} days apart`);
   return calendar.daysOf(since, until);
 }
@@ -136,9 +139,13 @@ async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { exampl
   return { ...details, turn: number, startedAt: turn?.startedAt, ...visibleTo(reader, { prompt: turn?.prompt ?? null }) };
 }
 
+/** Returns the length of a wait. An agent that no longer waits for an answer may have been unable to say so. */
+export function waitedMs({ askedAt, settledAt, expiresAt }: Pick<Wait, 'askedAt' | 'settledAt' | 'expiresAt'>, now: number): number {
+  return Math.max(0, (settledAt ?? Math.min(now, expiresAt ?? now)) - askedAt);
+}
+
 function sumWaits(waits: readonly Wait[], now: number): { requests: number; waitedMs: number; answered: number; medianMs: number | null } {
-  // An agent that no longer waits for an answer may have been unable to say so.
-  const lengthOf = ({ askedAt, settledAt, expiresAt }: Wait): number => Math.max(0, (settledAt ?? Math.min(now, expiresAt ?? now)) - askedAt);
+  const lengthOf = (wait: Wait): number => waitedMs(wait, now);
   const answers = waits.filter(({ outcome }) => outcome === 'answered').map(lengthOf).sort((a, b) => a - b);
   return {
     requests: waits.length,

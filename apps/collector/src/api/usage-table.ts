@@ -53,7 +53,7 @@ export class UsageTable<Key> {
   add(key: Key, usage: TurnUsage): void {
     let row = this.#rows.get(key);
     if (row === undefined) this.#rows.set(key, (row = { all: new Adder(), models: new Map(), example: usage }));
-    const cost = this.#costOf(usage);
+    const cost = costOf(usage, this.#estimateCost);
     this.#total.add(usage, cost);
     row.all.add(usage, cost);
     if (!this.#hasModels || (tokensOf(usage) === 0 && cost === undefined)) return;
@@ -67,13 +67,13 @@ export class UsageTable<Key> {
     const rows = Array.from(this.#rows, ([key, { all, models, example }]) => ({ key, sums: all.sums, models: new Map(Array.from(models, ([model, { sums }]) => [model, sums])), example }));
     return rows.sort((a, b) => byCost(a.sums, b.sums));
   }
+}
 
-  /** An agent knows best what it cost. Amounts in other currencies cannot be added, but the estimate can. */
-  #costOf(usage: TurnUsage): Cost | undefined {
-    if (usage.cost !== null && usage.currency === 'USD') return { usd: usage.cost, isEstimate: false };
-    const usd = tokensOf(usage) === 0 ? undefined : this.#estimateCost(usage);
-    return usd === undefined ? undefined : { usd, isEstimate: true };
-  }
+/** Returns a cost, if it is known. An agent knows best what it cost. Amounts in other currencies cannot be added, but the estimate can. */
+export function costOf(usage: TurnUsage, estimateCost: EstimateCost): Cost | undefined {
+  if (usage.cost !== null && usage.currency === 'USD') return { usd: usage.cost, isEstimate: false };
+  const usd = tokensOf(usage) === 0 ? undefined : estimateCost(usage);
+  return usd === undefined ? undefined : { usd, isEstimate: true };
 }
 
 /** Sorts the dearest first, then those with the most tokens. */

@@ -1,0 +1,115 @@
+import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import type { SessionSummary } from '@aepkit/history';
+import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+
+import { sessionCursor } from '../src/api/parameters.js';
+import { sessionsWith } from '../src/api/session-search.js';
+import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
+import { ndjson, post } from './support.js';
+
+const START = Date.UTC(2026, 0, 1);
+const PERIOD = `since=${START}&until=${START + 20_000}&step=10000`;
+
+let dir: TempDir;
+let collector: Collector;
+let authorization: string;
+
+async function get(path: string, headers: Record<string, string> = { authorization }): Promise<Record<string, unknown>> {
+  return (await (await fetch(`${collector.url}/api/${path}`, { headers })).json()) as Record<string, unknown>;
+}
+
+async function allPages(path: string, member: string, rest = ''): Promise<unknown[]> {
+  const { next, [member]: rows } = await get(path + rest);
+  return [...(rows as unknown[]), ...(next === undefined ? [] : await allPages(path, member, `&before=${next as string}`))];
+}
+
+function eventsOf(session: string, steps: readonly (readonly [second: number, type: string, data: object])[]) {
+  return steps.map(([second, type, data], seq) => buildWire({ session, seq, type, run: 'r', data, capture: 'redacted', time: new Date(START + second * 1000).toISOString() }));
+}
+
+beforeAll(async () => {
+  dir = await tempDir();
+  collector = await startCollector({ port: 0, data: dir.path });
+  authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(dir.path)))?.token}`;
+  const tool = { name: 'Bash', call_id: 'c' };
+  const questions = [4, 4, 5].map((second) => [second, 'attention.requested', { kind: 'input' }] as const);
+  const shop = eventsOf('shop', [
+    [0, 'run.started', {}],
+    [1, 'tool.requested', { tool, args_redacted: { command: 'make' } }],
+    [2, 'tool.completed', { tool, result_redacted: 'ab😀cd', duration_ms: 1000 }],
+    [3, 'tool.failed', { tool: { name: 'Read' }, error: { message: 'no rule' }, duration_ms: 10 }],
+    ...questions,
+    [6, 'x.codex.run.usage', { models: [{ model: 'gpt-5', requests: 1, input: 100_000, output: 0 }] }],
+    [7, 'session.ended', {}],
+  ]);
+  await post(collector.url, ndjson([...shop, ...eventsOf('blog', [[0, 'run.started', { prompt: 'Write' }], ...questions])]));
+  await vi.waitFor(async () => expect((await get('find?text=Write')).hits).toHaveLength(1), 20_000);
+}, 30_000);
+
+afterAll(async () => {
+  await collector.close();
+  await dir.remove();
+});
+
+it('the output of a call comes in pages of whole characters', async () => {
+  expect(await get('sessions/1/calls/1?count=3')).toMatchObject({ input: { command: 'make' }, output: { text: 'ab', total: 6, next: 2 }, missing: [] });
+  expect((await get('sessions/1/calls/1?from=2')).output).toEqual({ format: 'text', text: '😀cd', total: 6 });
+  expect(await get('sessions/1/calls/0')).toMatchObject({ error: 'unknown-call' });
+});
+
+it('calls, counts and the search for sessions reveal no content without a key', async () => {
+  expect(await get('sessions/1/calls/1', {})).toMatchObject({ call: { text: null }, input: null, output: null, missing: ['input', 'output'] });
+  for (const path of ['sessions/1/calls/2', 'find/counts']) expect(JSON.stringify(await get(path, {}))).not.toContain('no rule');
+  expect(await get('sessions?text=make', {})).toMatchObject({ error: 'key-needed' });
+});
+
+it('sessions are found by words and filters', async () => {
+  expect(await allPages('sessions?text=write&limit=1', 'sessions')).toMatchObject([{ session: 'blog' }]);
+  expect(await allPages('sessions?filter={"type":"tool.failed"}', 'sessions')).toMatchObject([{ session: 'shop' }]);
+});
+
+it('the search in a long session continues on the next page', async () => {
+  const search = vi.fn(() => Promise.resolve({ hits: [], next: 77 }));
+  const sessions = [{ key: 3, firstTime: 1, lastTime: 2 } as SessionSummary];
+  const { next = '' } = await sessionsWith({ search }, sessions, {}, undefined);
+  await sessionsWith({ search }, sessions, {}, sessionCursor.read([next], 'before'));
+  expect(search).toHaveBeenLastCalledWith(expect.objectContaining({ session: 3, before: 77 }));
+});
+
+it.each(['open', 'settled'])('pages have each %s question once, also those of the same time', async (state) => {
+  expect(await allPages(`requests?state=${state}&limit=1`, 'requests')).toHaveLength(3);
+});
+
+it('the rows of a turn can be limited to questions', async () => {
+  expect(await get('sessions/1/turns/1/rows?only=asks')).toMatchObject({ total: 3 });
+});
+
+it('Events are counted by type, error and a step of time', async () => {
+  expect((await get('find/counts?step=1000')).by).toMatchObject({ type: { 'run.started': 2 }, error: { 'no rule': 1 }, time: { [START]: 2 } });
+});
+
+it('changes can be limited to one session', async () => {
+  const { body } = await fetch(`${collector.url}/api/changes?after=0&session=2`);
+  let text = '';
+  for await (const chunk of body!.pipeThrough(new TextDecoderStream())) {
+    text += chunk;
+    if (text.includes('"deleted"')) break;
+  }
+  expect(text.match(/"key":\d+/g)).toEqual(['"key":2']);
+});
+
+it.each([
+  ['by=session', [{ key: '1', values: [2, 0] }]],
+  ['agent=other', []],
+  ['measure=failed&by=tool&limit=1', [{ key: 'Read', values: [1, 0] }]],
+  ['measure=toolMs&percentile=p95', [{ key: null, values: [1000, null] }]],
+  ['measure=waitedMs&session=1', [{ key: null, values: [8000, 0] }]],
+  ['measure=cost&by=model', [{ key: 'gpt-5', values: [0.125, 0] }]],
+])('the series %s has a value for each step', async (query, rows) => {
+  expect(await get(`series?${PERIOD}&${query}`)).toMatchObject({ times: [START, START + 10_000], rows });
+});
+
+it('a series with too many steps is rejected', async () => {
+  expect(await get('series?step=1')).toMatchObject({ error: 'invalid-parameter' });
+});
