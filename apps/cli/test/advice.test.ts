@@ -42,7 +42,7 @@ it('usage by model has a line for turns without a model', async () => {
 });
 
 it.each([[[]], [['--from', 'codex']]])('import %j with a folder of transcripts names the command that reads them', async (flags) => {
-  expect((await aep('import', ...flags, home.file('.codex/sessions'))).stderr).toMatch(/folder of their agent.* Run: aep import --from codex\n$/);
+  expect((await aep('import', ...flags, home.file('.codex/sessions'))).stderr).toMatch(/folder of their agent.* Run: aep import --from (all|codex)\n$/);
 });
 
 it('a fresh copy of an old transcript is new only once, and search then needs no set-up', async () => {

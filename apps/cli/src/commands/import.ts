@@ -1,7 +1,3 @@
-import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
-import { text as readText } from 'node:stream/consumers';
-
 import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
@@ -41,9 +37,6 @@ const BATCH_CHARS = 4_194_304;
 const MAX_NAMED = 20;
 /** Default for `--max-line-bytes`. The collector has its own limit. */
 const MAX_LINE_BYTES = 67_108_864;
-/** Beginning of a file that shows whether an agent wrote it. */
-const SAMPLE_BYTES = 1_048_576;
-const SAMPLE_LINES = 100;
 
 const FROM_OWN_FOLDERS = 'aepkit reads past sessions in the folder of their agent, such as ~/.claude/projects/shop. Copy files of other machines there.';
 
@@ -120,7 +113,6 @@ class Import {
           batch = [];
           chars = 0;
           await sending;
-          if (this.#accepted === 0 && line.line === 1 && this.#options.keepGoing !== true) await rejectTranscript(line.file);
           this.#report(line, line.reason);
           continue;
         }
@@ -184,6 +176,9 @@ class Import {
   #report({ file, line }: LinePlace, reason: string): void {
     this.#progress.clear();
     const text = `${file}:${line}: ${reason}`;
+    if (this.#options.keepGoing !== true && this.#accepted === 0 && reason.startsWith('missing-attribute at $.aep:')) {
+      throw new CliError(`${file}:${line}: this is not an Event. Did an agent write this file? ${FROM_OWN_FOLDERS} Run: aep import --from all`);
+    }
     if (this.#options.keepGoing !== true) throw new CliError(`${text}. ${formatCount(this.#accepted, 'Event')} accepted before it. --keep-going skips such lines`);
     this.#bad += 1;
     say(escapeText(text));
@@ -199,17 +194,6 @@ class Import {
     if (error.code === 'network' && error.status === undefined) return new CliError(`${notReached(this.#endpoint.url, causeOf(error.cause))}. ${before}`);
     if (error.status === 404 || error.status === 405) return new CliError(`${this.#endpoint.url} does not accept imports: it is not a collector, or an older version`);
     return new CliError(`${error.message} (${error.code}). ${before}`);
-  }
-}
-
-/** Throws CliError if an agent wrote the file. A pipe cannot be read again. */
-async function rejectTranscript(path: string): Promise<void> {
-  if (path === '-' || !(await stat(path)).isFile()) return;
-  const lines = (await readText(createReadStream(path, { end: SAMPLE_BYTES }))).split('\n', SAMPLE_LINES);
-  for (const [agent, load] of TRANSCRIPT_FORMATS) {
-    const reader = (await load()).createReader(path);
-    if (!lines.some((line) => (reader.read(line) ?? []).length > 0)) continue;
-    throw new CliError(`${path} is a past session, not a log of Events. ${FROM_OWN_FOLDERS} Run: aep import --from ${agent}`, EXIT.usage);
   }
 }
 
