@@ -910,6 +910,9 @@ importers:
       '@aepkit/activity':
         specifier: workspace:^
         version: link:../activity
+      '@aepkit/control':
+        specifier: workspace:^
+        version: link:../control
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope

@@ -4,10 +4,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 
 import { SseConsumer } from '@aepkit/binding-sse/client';
+import type { SocketClient } from '@aepkit/binding-ws/client';
+import { parseEvent } from '@aepkit/envelope';
 import { buildWire, launch, selfSigned, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../src/index.js';
+import { cancel, connectSender, testAgent } from './postgres-agents.js';
 import { hasPostgres, startPostgres, unusedPort } from './postgres-server.js';
 import { launchCollector, ndjson, post, readLive, readReplay, type RunningCollector } from './support.js';
 
@@ -36,12 +39,21 @@ async function storedAt(index: number, session: string): Promise<number[]> {
   return data.map((json) => (JSON.parse(json) as { seq: number }).seq);
 }
 
+async function commandsAt(index: number, session: string): Promise<string[]> {
+  const { data } = await readReplay(replica(index).url, { from: 'all', filter: JSON.stringify({ session, type: 'control.cancel' }) }, headers);
+  return data.map((json) => parseEvent(json).event.id);
+}
+
+async function claimsOf(sender: SocketClient, session: string): Promise<unknown[]> {
+  return (await sender.roster()).filter((entry) => entry.session === session);
+}
+
 describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors on PostgreSQL (needs an installed server)', { timeout: 180_000 * ROUNDS }, () => {
   beforeAll(async () => {
     dir = await tempDir();
     server = await startPostgres();
     writeFileSync(dir.file('password'), `${server.password}\n`, { mode: 0o600 });
-    writeFileSync(dir.file('tokens'), `team emit,observe ${TOKEN}\n`, { mode: 0o600 });
+    writeFileSync(dir.file('tokens'), `team emit,observe,control ${TOKEN}\nreader observe ${TOKEN}r\nother observe,control ${TOKEN}o agent=other\n`, { mode: 0o600 });
     await Promise.all(numbers(3).map(start));
   }, 180_000);
 
@@ -58,12 +70,82 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
     }
   });
 
-  it('each collector answers questions about all sessions, and none takes hooks or commands', async () => {
+  it('each collector answers questions about all sessions, and none takes hooks', async () => {
     await post(replica(0).url, buildWire({ session: 'asked', type: 'run.started', run: 'r', capture: 'redacted', data: { prompt: 'Find the zebra' } }).json, headers);
     await expect.poll(() => ask(1, '/api/find?text=ZEBRA'), PATIENT).toMatchObject({ hits: [{ turn: { number: 1 } }], sessions: [{ session: 'asked' }] });
     expect(await ask(2, '/api/usage?by=agent&since=0')).toMatchObject({ total: { turns: 1 } });
     expect(await ask(2, '/hooks/codex')).toMatchObject({ error: 'not-found' });
-    expect(JSON.stringify(await ask(2, '/events'))).not.toContain('"control"');
+  });
+
+  it.each(numbers(ROUNDS))('commands follow the same rules if their target is at another collector (%i)', async (round) => {
+    const session = `rules-${round}`;
+    const { url } = replica(round + 1);
+    const [agent, sender] = [testAgent(session, TOKEN), connectSender(url, TOKEN)];
+    expect(await sender.command(cancel(session))).toMatchObject({ code: 'no-route' });
+    await agent.connect(replica(round).url);
+    const commands = numbers(3).map(() => cancel(session));
+    expect(await Promise.all(commands.map((command) => sender.command(command)))).toEqual(commands.map(() => ({ type: 'sent' })));
+    await expect.poll(() => agent.received, PATIENT).toEqual(commands);
+    expect(await claimsOf(sender, session)).toMatchObject([{ agent: 'a1', control: { accepts: ['control.cancel'] } }]);
+
+    expect(await sender.command(cancel(session, { type: 'control.pause' }))).toMatchObject({ code: 'unsupported' });
+    for (const token of [`${TOKEN}r`, `${TOKEN}o`]) expect(await connectSender(url, token).command(cancel(session))).toMatchObject({ code: 'unauthorized' });
+    const twin = await testAgent(session, TOKEN).connect(replica(round + 2).url);
+    expect(await sender.command(cancel(session))).toMatchObject({ code: 'ambiguous' });
+    await twin.close();
+    await agent.end();
+    await expect.poll(() => claimsOf(sender, session), PATIENT).toEqual([]);
+    expect(await sender.command(cancel(session))).toMatchObject({ code: 'no-route' });
+    // A retry after the end, at a collector that has not seen the first copy.
+    expect(await connectSender(replica(round + 2).url, TOKEN).command(commands[0]!)).toEqual({ type: 'sent' });
+    await expect.poll(() => agent.received, PATIENT).toHaveLength(4);
+    expect(agent.executed).toEqual(commands.map(({ event }) => event.id));
+    expect(await commandsAt(round, session)).toEqual(agent.executed);
+    expect((await fetch(`${url}/readyz`)).status).toBe(200);
+  });
+
+  it.each(numbers(ROUNDS))('Allow on the page of one collector reaches a laptop that is connected to another (%i)', async (round) => {
+    const uplink = { uplink: replica(round).url, 'uplink-token': TOKEN, 'uplink-capture': 'redacted', 'uplink-answers': true } as const;
+    const laptop = await startCollector({ port: 0, data: dir.file(`asking-${round}`), spool: 'off', 'shutdown-ms': 0, ...uplink });
+    onTestFinished(() => laptop.close());
+    const postJson = (url: string, body: object, more: object) => fetch(url, { method: 'POST', body: JSON.stringify(body), headers: { 'content-type': 'application/json', ...more } });
+    const call = { session_id: `ask-${round}`, hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command: 'make' } };
+    const hook = postJson(`${laptop.url}/hooks/claude-code`, call, { 'aep-hold': '120000' });
+    const question = async () => ((await ask(round + 1, '/api/requests')) as { requests: { session: number; event: string }[] }).requests[0];
+    const { session, event } = await vi.waitUntil(question, PATIENT);
+    const allow = async () => (await postJson(`${replica(round + 1).url}/api/sessions/${session}/requests/${event}/answer`, { answer: { option: 'allow' } }, headers)).json();
+    await expect.poll(allow, PATIENT).toMatchObject({ outcome: { type: 'accepted' } });
+    expect(await (await hook).text()).toContain('"allow"');
+    await expect.poll(question, PATIENT).toBeUndefined();
+  });
+
+  it.each(numbers(ROUNDS))('a command is executed once and stored, although its collector is killed and another has a half-open claim (%i)', async (round) => {
+    const session = `killed-${round}`;
+    const [agent, sender] = [testAgent(session, TOKEN), connectSender(replica(round + 1).url, TOKEN)];
+    const killed = Promise.withResolvers<unknown>();
+    await agent.connect(replica(round).url, () => killed.resolve(replica(round).process.stop('SIGKILL')));
+    const command = cancel(session);
+    const receipt = sender.command(command);
+    await killed.promise;
+    expect(await commandsAt(round + 2, session)).toEqual([command.event.id]);
+    await agent.connectHalfOpen(replica(round + 1).port);
+    await agent.connect(replica(round + 2).url);
+    await start(round % 3);
+    expect(await receipt).toEqual({ type: 'sent' });
+    // Without a probe, the half-open connection would stay for longer than this.
+    await expect.poll(() => sender.command(command), { timeout: 60_000, interval: 250 }).toEqual({ type: 'sent' });
+    await expect.poll(() => agent.received, PATIENT).toHaveLength(2);
+    expect(agent.executed).toEqual([command.event.id]);
+    expect(await commandsAt(round, session)).toEqual(agent.executed);
+  });
+
+  it.each(numbers(ROUNDS))('claims are written again after a crash of the server (%i)', async (round) => {
+    const session = `crash-${round}`;
+    const [agent, sender] = [testAgent(session, TOKEN), connectSender(replica(round + 1).url, TOKEN)];
+    await agent.connect(replica(round).url);
+    await server.crash();
+    const command = cancel(session);
+    await expect.poll(() => sender.command(command).then(() => agent.executed), PATIENT).toEqual([command.event.id]);
   });
 
   it('after a failover to a standby that lags, streams end, and an uplink sends the lost Events again', async () => {

@@ -38,6 +38,15 @@ export interface RouterOptions {
   readonly probe?: (connection: PeerConnection) => void;
   /** Called for each command that was not passed on. Must not throw. */
   readonly onRejection?: (rejection: RejectedCommand) => void;
+  /** Called when the {@link Claims} of a connection change. Read them in a later tick. Must not throw. */
+  readonly onChange?: (connection: PeerConnection) => void;
+}
+
+/** State of a connection, for the router of another process. */
+export interface Claims {
+  readonly sessions: readonly string[];
+  /** Keys of the commands that it got, for retries after the end of a session. */
+  readonly handed: readonly string[];
 }
 
 /** Current size of a router. */
@@ -89,6 +98,25 @@ export class Router implements Commands {
   }
 
   hello(connection: PeerConnection): void {
+    this.#add(connection);
+  }
+
+  /** Returns the claims of a connection, for {@link Router.mirror} in another process. */
+  claimsOf({ id }: PeerConnection): Claims {
+    const peer = this.#peers.get(id);
+    return { sessions: [...(peer?.claims.keys() ?? [])], handed: [...(peer?.handed.keys() ?? [])] };
+  }
+
+  /** Adds or replaces a connection of another process. `closed` removes it. */
+  mirror(connection: PeerConnection, { sessions, handed }: Claims): void {
+    this.closed(connection);
+    const peer = this.#add(connection);
+    for (const session of sessions) this.#claim(peer, session);
+    // If a local connection also got the command, it gets the retry. Otherwise two processes could point at each other.
+    for (const key of handed) peer.handed.set(key, Infinity, key.length);
+  }
+
+  #add(connection: PeerConnection): Peer {
     const peer: Peer = {
       connection,
       accepts: acceptsOf(connection.capabilities),
@@ -98,6 +126,7 @@ export class Router implements Commands {
       last: undefined,
     };
     this.#peers.set(connection.id, peer);
+    return peer;
   }
 
   seen(connection: PeerConnection, { event }: WireEvent): void {
@@ -112,6 +141,7 @@ export class Router implements Commands {
       if (peer.claims.delete(session)) this.#release(peer, session);
       peer.ended.set(session, now, session.length);
       peer.last = undefined;
+      this.#options.onChange?.(connection);
       return;
     }
     if (peer.last === session) return;
@@ -121,13 +151,14 @@ export class Router implements Commands {
       if (end !== undefined && (type !== 'session.started' || comparePositions(seqPositionOf(event), end) <= 0)) return;
       const others = [...(this.#claimants.get(session) ?? [])];
       if (!this.#claim(peer, session)) return;
+      this.#options.onChange?.(connection);
       // The older connections may be half-open ones of the same emitter. Merging or choosing is forbidden (AEP-0004 §4.5).
       this.#probe(others);
     }
     peer.last = session;
   }
 
-  closed(connection: PeerConnection): void {
+  closed(connection: Pick<PeerConnection, 'id'>): void {
     const peer = this.#peers.get(connection.id);
     if (peer === undefined) return;
     this.#peers.delete(connection.id);
@@ -214,7 +245,10 @@ export class Router implements Commands {
     // Remember the command first, because a peer may answer within the call.
     const key = handedKey(command.event);
     const known = handed.has(key);
-    if (!known) handed.set(key, this.#counts.handed, key.length);
+    if (!known) {
+      handed.set(key, this.#counts.handed, key.length);
+      this.#options.onChange?.(connection);
+    }
     // After an error it is unknown whether the command was written. If it were rejected, it could be executed without being stored. So its
     // sender waits for the ack.
     if (ignoreErrors(() => connection.send(command)) !== false) return { type: 'handed', connection: connection.id };

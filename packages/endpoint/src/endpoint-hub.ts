@@ -1,8 +1,8 @@
 import { webSocketBinding, type WebSocketBinding } from '@aepkit/binding-ws/server';
 import type { EndpointValues } from '@aepkit/config';
-import { createRouter } from '@aepkit/control';
+import { createRouter, type RouterOptions } from '@aepkit/control';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
+import { type Commands, type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 
 import type { EndpointAccess } from './endpoint-access.js';
 import type { EndpointLog } from './endpoint-log.js';
@@ -14,12 +14,17 @@ export const SOCKET_PATH = '/socket';
 /** How long a failed commit makes the endpoint not ready, in milliseconds. A load balancer sends nothing that could show the recovery. */
 const FAILED_MS = 10_000;
 
+/** Log of an endpoint. If several processes share it, commands need its own router. */
+export interface EndpointEvents extends EventLog {
+  readonly createRouter?: (options: RouterOptions) => Commands;
+}
+
 /** Options of {@link EndpointHub}. */
 export interface EndpointHubOptions {
   /** This endpoint and those that it reads from, at any moment. */
   readonly chain: Chain;
   readonly role: 'collector' | 'relay';
-  readonly events: EventLog;
+  readonly events: EndpointEvents;
   readonly access: EndpointAccess;
   /** Whether there can be tokens. Without authentication, no command is routed (AEP-0004 §4.1). */
   readonly authenticates: boolean;
@@ -46,7 +51,9 @@ export class EndpointHub extends Hub {
   #failedAt = -Infinity;
 
   constructor({ chain, role, events, access, authenticates, watermarks, values, log, onRejected }: EndpointHubOptions) {
-    const commands = createRouter({
+    // On a shared log, a local router would not know all claims (AEP-0004 §4.5).
+    const create = events.sync === undefined ? createRouter : events.createRouter;
+    const commands = create?.({
       probe: ({ id }) => this.socket.probe(id),
       onRejection: ({ code, detail, command: { event }, from }) => {
         log.debug({ code, detail, type: event.type, connection: from.id, principal: from.principal.name }, 'a command was rejected');
@@ -56,8 +63,7 @@ export class EndpointHub extends Hub {
       log: events,
       id: chain.id,
       role,
-      // On a shared log, no process knows all claims, so none can decide where a command goes (AEP-0004 §4.5).
-      ...(events.sync === undefined ? { commands } : {}),
+      ...(commands === undefined ? {} : { commands }),
       // Stated only if commands can be routed (AEP-0004 §7).
       ...(authenticates ? { control: { accepts: [] } } : {}),
       experimental: (): JsonObject => stateChain(chain),
@@ -103,8 +109,9 @@ export class EndpointHub extends Hub {
       receipt.then(
         () => this.onStored?.((performance.now() - started) / 1000),
         (error: unknown) => {
-          if (this.problem === undefined) this.#log.error({ err: error }, 'cannot store Events');
           this.rejectedEvents += events.length;
+          if (error instanceof HubError && error.code === 'command-refused') return;
+          if (this.problem === undefined) this.#log.error({ err: error }, 'cannot store Events');
           this.#failedAt = performance.now();
         },
       );

@@ -5,11 +5,11 @@ import { httpBinding, type HttpBindingOptions } from '@aepkit/binding-http/serve
 import type { SavedPosition } from '@aepkit/binding-sse/client';
 import { sseBinding } from '@aepkit/binding-sse/server';
 import { endpointSettings, type EndpointValues, resolveSettings } from '@aepkit/config';
-import type { EventLog, Hub, HubStats } from '@aepkit/hub';
+import type { Hub, HubStats } from '@aepkit/hub';
 import type { Hono } from 'hono';
 
 import { EndpointAccess, parseTokens, readTokenFile } from './endpoint-access.js';
-import { EndpointHub, SOCKET_PATH } from './endpoint-hub.js';
+import { type EndpointEvents, EndpointHub, SOCKET_PATH } from './endpoint-hub.js';
 import { type EndpointLog, SILENT_LOG } from './endpoint-log.js';
 import { EndpointError, reason } from './errors.js';
 import { Watermarks, type WatermarkValues } from './limits.js';
@@ -53,7 +53,7 @@ export interface EndpointOptions {
 export interface EndpointStore {
   /** Identity of the endpoint, for consumers and for endpoints that subscribe to it. */
   readonly id: string;
-  readonly events: EventLog;
+  readonly events: EndpointEvents;
   /** Number of sessions that it stores. Links remember at least as many positions. Default 10,000. */
   readonly sessions?: number;
   /** Returns how far each session is stored, so that Events of upstreams do not arrive again after a restart. Default: nothing is stored. */

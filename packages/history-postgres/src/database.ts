@@ -19,7 +19,7 @@ export interface Database {
   /** For the log. Questions cannot use up these connections. */
   readonly log: Query;
   /** Listens for `NOTIFY aepkit`, unless it does already. Call it from time to time, since connections break. */
-  listen(onNotice: () => void): void;
+  listen(onNotice: (payload: string | undefined) => void): void;
   close(): Promise<void>;
 }
 
@@ -62,7 +62,7 @@ export function connect(url: URL, password: string | undefined): Database {
         if (listener === client) listener = undefined;
         void client.end();
       };
-      client.on('notification', onNotice).on('error', forget);
+      client.on('notification', ({ payload }) => onNotice(payload)).on('error', forget);
       client.connect().then(() => client.query('LISTEN aepkit')).catch(forget);
     },
     async close() {

@@ -32,10 +32,11 @@ export async function prune(query: Query, { before = -Infinity, maxBytes = Infin
   return await deleteSessions(query, old.map(({ session }) => session), Math.min(keepAfter, offset));
 }
 
-/** Removes the Events of deleted sessions, also if another process began it, and drops partitions that are empty. */
+/** Removes the Events of deleted sessions, also if another process began it, empty partitions, and what killed processes have left. */
 export async function tidy(query: Query): Promise<void> {
   while ((await query<{ more: boolean }>('SELECT aep_erase() AS more'))[0]?.more === true);
   await query('SELECT aep_tidy()');
+  for (const table of ['replicas', 'mail']) await query(`DELETE FROM ${table} WHERE at < now() - interval '1 minute'`);
 }
 
 /** Changes marks of a session. Like all that write, it locks `state` first. */

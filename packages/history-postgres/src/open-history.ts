@@ -1,8 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 
+import type { RouterOptions } from '@aepkit/control';
 import { checkLimit, delay, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 import { DEFAULT_BUFFER_EVENTS, DEFAULT_SESSIONS, type History } from '@aepkit/history';
+import type { Commands } from '@aepkit/hub';
 
 import { connect, type Database, escaped } from './database.js';
 import { derive } from './derive.js';
@@ -12,6 +14,7 @@ import { deletedPosition, replay } from './replay.js';
 import { migrate } from './schema.js';
 import { search } from './search.js';
 import { SharedLog } from './shared-log.js';
+import { SharedRouter } from './shared-router.js';
 import { tools, usage, waits } from './trends.js';
 
 /** Options of {@link openPostgresHistory}. */
@@ -34,6 +37,8 @@ export interface PostgresHistory extends History {
   readonly id: string;
   /** Resolves when this process has all that any process has acknowledged. */
   sync(): Promise<void>;
+  /** Returns `commands` for the hub of this process. They reach the emitters of all processes. Throws TypeError if it is called twice. */
+  readonly createRouter: (options?: Omit<RouterOptions, 'onChange'>) => Commands;
 }
 
 const POLL_MS = 1000;
@@ -77,7 +82,12 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
   const log = new SharedLog(db.log, limits.buffer);
   await log.sync();
   const closing = new AbortController();
-  const following = follow(db, log, closing.signal, onError);
+  let router: SharedRouter | undefined;
+  const onNotice = (payload: string | undefined): void => {
+    if (payload === 'commands') router?.wake();
+    else log.sync().catch(() => undefined);
+  };
+  const following = follow(db, log, closing.signal, onNotice, onError);
   let closed: Promise<void> | undefined;
 
   const announced = async <T>(edit: Promise<T>): Promise<T> => {
@@ -127,22 +137,26 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
       const { pos } = log.head;
       while (log.head.derived < Math.min(pos, log.head.pos) && (await delay(systemTimers, CAUGHT_UP_MS, closing.signal))) await log.sync();
     },
+    createRouter(routing = {}) {
+      if (router !== undefined) throw new TypeError('this history has a router already. Open one history for each hub');
+      return (router = new SharedRouter(db.log, log, routing));
+    },
     close() {
       closing.abort();
-      return (closed ??= following.then(() => log.drained()).then(() => db.close()));
+      return (closed ??= Promise.all([following, router?.close()]).then(() => log.drained()).then(() => db.close()));
     },
   };
 }
 
 /** Follows the commits of other processes, and derives tables, until the signal comes. */
-async function follow(db: Database, log: SharedLog, signal: AbortSignal, onError: PostgresOptions['onError']): Promise<void> {
+async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotice: Parameters<Database['listen']>[0], onError: PostgresOptions['onError']): Promise<void> {
   const worker = randomUUID();
   let tidyAt = performance.now() + TIDY_MS;
   let hasFailed = false;
   while (!signal.aborted) {
     const start = performance.now();
     try {
-      db.listen(() => void log.sync().catch(() => undefined));
+      db.listen(onNotice);
       await log.sync();
       const { head } = log;
       if (head.derived >= head.pos) await withDeadline(systemTimers, POLL_MS, signal, (deadline) => once(log, 'commit', { signal: deadline }).catch(() => undefined));

@@ -182,8 +182,18 @@ const DELETE = `
   END $$;
 `;
 
+/**
+ * `replicas` has the heartbeat of each process, `claims` a row for each connection of an emitter, and `mail` the messages between processes. They are
+ * empty after a crash or a failover, so no mail is read twice. Processes write their claims again.
+ */
+const COMMANDS = `
+  CREATE UNLOGGED TABLE replicas (replica uuid PRIMARY KEY, at timestamptz NOT NULL);
+  CREATE UNLOGGED TABLE claims (connection text PRIMARY KEY, replica uuid NOT NULL REFERENCES replicas ON DELETE CASCADE, version bigint NOT NULL, json text NOT NULL);
+  CREATE UNLOGGED TABLE mail (replica uuid NOT NULL, at timestamptz NOT NULL, json text NOT NULL);
+`;
+
 /** To change the schema, add an entry. Collectors of the version before keep running. If they could not, the entry also raises `aep_version.oldest`. */
-export const MIGRATIONS: readonly string[] = [TABLES + APPEND + DELETE];
+export const MIGRATIONS: readonly string[] = [TABLES + APPEND + DELETE, COMMANDS];
 
 /** Creates or upgrades the tables. Several processes may do it at the same time. Rejects with HistoryError `newer-schema` or `unavailable`. */
 export async function migrate(query: Query, migrations: readonly string[] = MIGRATIONS): Promise<void> {

@@ -47,6 +47,8 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   /** Offset up to which Events were emitted. */
   offset = 0;
   readonly counts: { commits: number; appended: number } = { commits: 0, appended: 0 };
+  /** Runs before each commit. If it rejects, the commit fails. */
+  beforeCommit: () => Promise<void> = () => Promise.resolve();
   readonly #query: Query;
   readonly #buffer: number;
   readonly #waiting = new Fifo<Waiting>();
@@ -94,7 +96,8 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     const events = group.flatMap((batch) => batch.events);
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
     const sql = 'SELECT * FROM aep_append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, string_to_array($12, chr(30)))';
-    const [result] = (await this.#query<{ admissions: Admission[]; commit_tag: string }>(sql, this.#buffer, ...columnsOf(events)).catch(fail)) ?? [];
+    const commit = () => this.#query<{ admissions: Admission[]; commit_tag: string }>(sql, this.#buffer, ...columnsOf(events));
+    const [result] = (await this.beforeCommit().then(commit).catch(fail)) ?? [];
     if (result === undefined) return;
     this.notify();
     this.counts.commits += 1;

@@ -1,9 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 
+import { parseEvent } from '@aepkit/envelope';
 import { HistoryError } from '@aepkit/history';
+import type { PeerConnection } from '@aepkit/hub';
+import { buildEvent } from '@aepkit/testkit';
 import { PGlite } from '@electric-sql/pglite';
 import { pg_trgm } from '@electric-sql/pglite/contrib/pg_trgm';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { at, tested, testStore } from '../../history/test/support.js';
 import type { Query } from '../src/database.js';
@@ -60,6 +63,32 @@ it('a process notices that the database has lost a commit, even if its offset wa
   await query('UPDATE commits SET tag = gen_random_uuid()');
   await store.history.sync?.();
   expect(onReset).toHaveBeenCalledOnce();
+});
+
+it('a command reaches the target of another process unchanged, and only after it is stored', async () => {
+  let isFull = false;
+  const log: Query = (sql, ...values) => (isFull && sql.includes('aep_append') ? Promise.reject(new Error('full')) : query(sql, ...values));
+  const open = async () => {
+    const history = await historyOn({ read: query, log, listen: () => undefined, close: () => Promise.resolve() }, { url: '' });
+    onTestFinished(() => history.close());
+    return { history, router: history.createRouter() };
+  };
+  const [owner, other] = [await open(), await open()];
+  const control = { accepts: ['control.cancel'], large: 2n ** 60n + 1n };
+  const send = vi.fn(() => true);
+  const peer: PeerConnection = { id: 'c', role: 'both', principal: { name: 'p', authenticated: true, scopes: new Set(['control']) }, capabilities: { control }, send };
+  const session = 'a\0b';
+  owner.router.hello(peer);
+  owner.router.seen(peer, at(0, { session }));
+  await owner.history.append([at(0, { session })]);
+  const command = parseEvent(JSON.stringify(buildEvent({ type: 'control.cancel', session, seq: undefined }), null, 2));
+  isFull = true;
+  await expect(owner.router.route(command, peer)).rejects.toThrow('full');
+  expect(send).not.toHaveBeenCalled();
+  isFull = false;
+  expect(await other.router.route(command, peer)).toMatchObject({ type: 'routed' });
+  await expect.poll(() => send.mock.calls).toEqual([[command]]);
+  expect(other.router.roster()).toEqual([{ session, control }]);
 });
 
 it('retention drops the partitions that it has emptied', async () => {

@@ -1,7 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import type { Capture, Position, WireEvent } from '@aepkit/envelope';
 
-import type { Exhausted } from './event-log.js';
+import type { Admission, Exhausted } from './event-log.js';
 
 /**
  * Encodes one Event for one binding, framing included. Encoded bytes are shared between consumers that use the same function, so create it
@@ -81,6 +81,13 @@ export interface Handed {
   readonly connection: string;
 }
 
+/** The process that has the target stores the command and passes it on. */
+export interface Routed {
+  readonly type: 'routed';
+  /** Result of its append. Empty if that process did not answer in time. The command may still be executed. */
+  readonly admissions: readonly Admission[];
+}
+
 /** The command was rejected. It is not stored. */
 export interface Refused {
   readonly type: 'refused';
@@ -103,7 +110,8 @@ export interface Commands {
   /** Called for each numbered Event of an emitter connection. The first one of a session claims the session. */
   seen(connection: PeerConnection, event: WireEvent): void;
   closed(connection: PeerConnection): void;
-  route(command: WireEvent, from: PeerConnection): Handed | Refused;
+  /** Returns a promise if several processes share the log. The hub then does not append the command. */
+  route(command: WireEvent, from: PeerConnection): Handed | Refused | Promise<Routed | Refused>;
   roster(): readonly RosterEntry[];
 }
 

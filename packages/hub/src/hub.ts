@@ -41,8 +41,8 @@ export class Hub {
    * `(source, id)` counts as success (AEP-0003 §5).
    *
    * @throws HubError synchronously, if it rejects the batch: `unauthorized`, `command-refused`, `invalid-event`, `overloaded` or
-   * `closing`. `index` names the invalid Event. The promise rejects only with `unavailable`, if the log could not store the batch. In both
-   * cases no Event of the batch was sent to consumers.
+   * `closing`. `index` names the invalid Event. The promise rejects with `unavailable` if the log could not store the batch, and with
+   * `command-refused` if `commands` rejects a command later. In all cases no Event of the batch was sent to consumers.
    */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     return this.#ingest.ingest(events, from);

@@ -19,6 +19,7 @@ export type {
   PeerConnection,
   Refused,
   RosterEntry,
+  Routed,
   Sink,
   SubscribeRequest,
   Subscription,

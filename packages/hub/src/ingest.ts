@@ -2,14 +2,14 @@ import { mayAccess } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { isObject, Wakeup } from '@aepkit/envelope/internal';
 
-import type { Ingress, Refused } from './contracts.js';
+import type { Ingress, Refused, Routed } from './contracts.js';
 import { HubError } from './errors.js';
 import type { Admission } from './event-log.js';
 import { type HubState, notifyCommands } from './hub-state.js';
 
 /** Result of a batch. */
 export interface IngestReceipt {
-  /** One per Event, in the same order. */
+  /** One per Event, in the same order. Empty for a command whose fate is unknown, see `Routed`. */
   readonly admissions: readonly Admission[];
 }
 
@@ -31,24 +31,35 @@ export class Ingest {
   /** See `Hub.ingest`. Everything up to the append happens synchronously, so batches keep their order. */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     let bytes: number;
+    let routing: Promise<Routed | Refused> | undefined;
     try {
       bytes = this.#check(events, from);
       this.#claim(events, from);
-      this.#route(events, from);
+      routing = this.#route(events, from);
     } catch (error) {
       this.#hub.counters.refused++;
       throw error;
     }
-    const receipt = events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#append(events, bytes);
+    // Without `accepted`, so that the next command of the sender cannot overtake this one.
+    if (routing !== undefined) return this.#routed(routing, bytes);
+    const append = async (): Promise<IngestReceipt> => ({ admissions: await this.#hub.options.log.append(events) });
+    const receipt = events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
     from.accepted?.();
     return receipt;
   }
 
-  async #append(events: readonly WireEvent[], bytes: number): Promise<IngestReceipt> {
+  async #routed(routing: Promise<Routed | Refused>, bytes: number): Promise<IngestReceipt> {
+    const answer = await this.#store(() => routing, bytes);
+    if (answer.type === 'routed') return { admissions: answer.admissions };
+    this.#hub.counters.refused++;
+    throw rejectedCommand(answer.code, answer.detail, 0);
+  }
+
+  async #store<T>(commit: () => Promise<T>, bytes: number): Promise<T> {
     this.#hub.counters.uncommittedBytes += bytes;
     this.#running++;
     try {
-      return { admissions: await this.#hub.options.log.append(events) };
+      return await commit();
     } catch (error) {
       this.#hub.counters.refused++;
       throw new HubError('unavailable', 'the log could not store the batch', { cause: error });
@@ -95,13 +106,15 @@ export class Ingest {
   }
 
   /** Passes a command to its target. `ingest` appends it to the log in the same tick, and only if it was not rejected (AEP-0004 §4.5). */
-  #route(events: readonly WireEvent[], from: Ingress): void {
+  #route(events: readonly WireEvent[], from: Ingress): Promise<Routed | Refused> | undefined {
     const [command] = events;
     const { commands } = this.#hub.options;
-    if (command === undefined || commands === undefined || from.via !== 'connection' || from.connection === undefined) return;
-    if (!isCommand(command.event.type)) return;
+    if (command === undefined || commands === undefined || from.via !== 'connection' || from.connection === undefined) return undefined;
+    if (!isCommand(command.event.type)) return undefined;
     const answer = commands.route(command, from.connection);
+    if (answer instanceof Promise) return answer;
     if (answer.type === 'refused') throw rejectedCommand(answer.code, answer.detail, 0);
+    return undefined;
   }
 
   /** Only Events of an emitter on its own connection claim a session, not those of a POST or a link (AEP-0003 §4.1). */

@@ -1,0 +1,152 @@
+import { randomUUID } from 'node:crypto';
+
+import { createRouter, type Router, type RouterOptions } from '@aepkit/control';
+import { parseEvent, type WireEvent } from '@aepkit/envelope';
+import { ignoreErrors, serial, systemTimers, within } from '@aepkit/envelope/internal';
+import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
+
+import { decodePeer, encodePeer, notify, RECENT, replicaOf, SharedClaims } from './claims.js';
+import type { Query } from './database.js';
+import type { SharedLog } from './shared-log.js';
+
+const HEARTBEAT_MS = 1000;
+const ANSWER_MS = 5000;
+/** Mail is deleted when it is read, so no command is passed on twice. */
+const TAKE_MAIL = `WITH taken AS (DELETE FROM mail WHERE replica = $1 RETURNING *) SELECT json FROM taken WHERE at > ${RECENT}`;
+const MOVED: Refused = { type: 'refused', code: 'no-route', detail: 'the session has moved to another connection. Send the command again' };
+
+type Answer = Routed | Refused;
+type Mail =
+  | { readonly type: 'command'; readonly id: string; readonly replyTo: string; readonly command: string; readonly from: string }
+  | { readonly type: 'answer'; readonly id: string; readonly answer: Answer }
+  | { readonly type: 'probe'; readonly connection: string };
+
+/**
+ * Routes commands between the processes that share a database. The process that has the target decides, stores the command, and only then passes it
+ * on. So no command is executed without being in the history, whenever a process is killed.
+ */
+export class SharedRouter implements Commands {
+  readonly #query: Query;
+  readonly #log: SharedLog;
+  readonly #options: RouterOptions;
+  /** Knows the claims of all processes. It only decides: `send` of its connections does nothing. */
+  readonly #router: Router;
+  readonly #claims: SharedClaims;
+  readonly #waiting = new Map<string, (answer: Answer) => void>();
+  /** Connections of other processes that have to be checked. */
+  readonly #probes = new Set<string>();
+  readonly #inOrder = serial();
+  readonly #heartbeat = setInterval(() => this.wake(), HEARTBEAT_MS);
+  #isClosed = false;
+  #nextSync: Promise<void> | undefined;
+
+  constructor(query: Query, log: SharedLog, options: RouterOptions) {
+    this.#query = query;
+    this.#log = log;
+    this.#options = options;
+    this.#router = createRouter({ ...options, probe: (connection) => this.#probe(connection), onChange: (connection) => this.#changed(connection) });
+    this.#claims = new SharedClaims(query, this.#router);
+    // A sender that has seen an Event must find the claim that it made.
+    log.beforeCommit = () => this.#claims.flush();
+    this.wake();
+  }
+
+  hello(connection: PeerConnection): void {
+    this.#claims.local.set(this.#claims.idOf(connection), connection);
+    this.#router.hello({ ...connection, send: () => true });
+  }
+
+  seen(connection: PeerConnection, event: WireEvent): void {
+    this.#router.seen(connection, event);
+  }
+
+  closed(connection: PeerConnection): void {
+    this.#router.closed(connection);
+    if (connection.role !== 'consumer') this.#changed(connection);
+    this.#claims.local.delete(this.#claims.idOf(connection));
+  }
+
+  roster(): readonly RosterEntry[] {
+    return this.#router.roster();
+  }
+
+  async route(command: WireEvent, from: PeerConnection): Promise<Answer> {
+    await this.#sync();
+    return await this.#decide(command, from, (replica) => this.#forward(replica, command, from));
+  }
+
+  /** Exchanges claims and mail soon. The next heartbeat tries again after an error, and the log reports a database that fails. */
+  wake(): void {
+    if (!this.#isClosed && this.#nextSync === undefined) this.#sync().catch(() => undefined);
+  }
+
+  /** Ends the claims of this process. If that fails, they expire. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearInterval(this.#heartbeat);
+    await this.#inOrder(() => this.#claims.leave()).catch(() => undefined);
+  }
+
+  async #decide(command: WireEvent, from: PeerConnection, elsewhere: (replica: string) => Answer | Promise<Answer>): Promise<Answer> {
+    const decision = this.#router.route(command, from);
+    if (decision.type === 'refused') return decision;
+    const target = this.#claims.local.get(this.#claims.idOf({ id: decision.connection }));
+    if (target === undefined) return await elsewhere(replicaOf(decision.connection));
+    const admissions = await this.#log.append([command]);
+    // A stored command cannot be rejected any more (AEP-0004 §4.5). If the target has left, the sender gets no ack.
+    ignoreErrors(() => target.send(command));
+    return { type: 'routed', admissions };
+  }
+
+  /** Neither an error nor silence is a rejection: the command may be executed, so its sender waits for the ack. */
+  async #forward(replica: string, command: WireEvent, from: PeerConnection): Promise<Answer> {
+    const id = randomUUID();
+    const answered = new Promise<Answer>((resolve) => this.#waiting.set(id, resolve));
+    this.#post(replica, { type: 'command', id, replyTo: this.#claims.replica, command: command.received ?? command.json, from: encodePeer(from) });
+    const answer = await within(systemTimers, ANSWER_MS, answered);
+    this.#waiting.delete(id);
+    return answer ?? { type: 'routed', admissions: [] };
+  }
+
+  /** Callers share an exchange that has not started yet. */
+  #sync(): Promise<void> {
+    return (this.#nextSync ??= this.#inOrder(async () => {
+      this.#nextSync = undefined;
+      for (const connection of this.#probes) this.#post(replicaOf(connection), { type: 'probe', connection });
+      this.#probes.clear();
+      // Mail comes first, so that a command is decided with claims that are newer than it.
+      const mail = await this.#query<{ json: string }>(TAKE_MAIL, this.#claims.replica);
+      await this.#claims.sync();
+      for (const { json } of mail) this.#receive(JSON.parse(json) as Mail).catch(() => undefined);
+    }));
+  }
+
+  async #receive(mail: Mail): Promise<void> {
+    if (mail.type === 'answer') this.#waiting.get(mail.id)?.(mail.answer);
+    if (mail.type === 'probe') {
+      const connection = this.#claims.local.get(mail.connection);
+      if (connection !== undefined) this.#options.probe?.(connection);
+    }
+    if (mail.type === 'command') {
+      const answer = await this.#decide(parseEvent(mail.command, { maxBytes: Infinity }), decodePeer(mail.from), () => MOVED);
+      this.#post(mail.replyTo, { type: 'answer', id: mail.id, answer });
+    }
+  }
+
+  #post(replica: string, mail: Mail): void {
+    this.#query('INSERT INTO mail VALUES ($1, now(), $2)', replica, JSON.stringify(mail)).then(() => notify(this.#query), () => undefined);
+  }
+
+  #probe(connection: PeerConnection): void {
+    if (this.#claims.local.has(this.#claims.idOf(connection))) this.#options.probe?.(connection);
+    else this.#probes.add(connection.id);
+    this.wake();
+  }
+
+  #changed(connection: PeerConnection): void {
+    const id = this.#claims.idOf(connection);
+    if (!this.#claims.local.has(id)) return;
+    this.#claims.change(id);
+    this.wake();
+  }
+}
