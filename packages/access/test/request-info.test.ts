@@ -41,6 +41,6 @@ it('requestInfo reads a Request of fetch', () => {
 
 it('requestInfo tells TLS by the connection, not by a header', () => {
   const rawHeaders = ['X-Forwarded-Proto', 'https'];
-  expect(requestInfo({ headers: {}, rawHeaders, socket: {} as never }).encrypted).toBe(false);
+  expect(requestInfo({ headers: {}, rawHeaders, socket: {} }).encrypted).toBe(false);
   expect(requestInfo({ headers: {}, rawHeaders: [], socket: { encrypted: true } as never }).encrypted).toBe(true);
 });
