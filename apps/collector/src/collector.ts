@@ -7,6 +7,7 @@ import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { type History, HistoryError, openHistory } from '@aepkit/history';
 import { makeFolder, readPrivateFile } from '@aepkit/spool/files';
 
+import { agentsRoute } from './api/agents-route.js';
 import { createApi } from './api/api.js';
 import { keyRoutes } from './api/key-routes.js';
 import { apiRoutes } from './api/routes.js';
@@ -78,7 +79,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
     open: async () => {
       const { id, history, keys } = await openData(data, values, log);
       // One process has to number all hook calls of a session, so collectors that share a database take none.
-      const local = values.store === undefined ? [setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)] : [];
+      const local = values.store === undefined ? [setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)] : [agentsRoute()];
       if (history.backup !== undefined) log.info({ copy: history.backup }, 'the history was upgraded; delete this copy of the old one when you no longer need it');
       return {
         id,

@@ -12,6 +12,7 @@ import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Context } from 'hono';
 
+import { agentsRoute } from './api/agents-route.js';
 import type { ApiPlugin } from './api/api.js';
 import { transcriptRoutes } from './api/transcript-routes.js';
 import { type ApprovalResult, createApprovals, type PendingApproval } from './hooks/approvals.js';
@@ -69,7 +70,10 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         for (const definition of definitions) adapters.set(definition.agent, definition.create(options));
         await informCommands(changed);
       });
-      const hookIngest = createHookIngest({ adapters, history, hub });
+      const lastCalls = new Map<string, number>();
+      const refused = new Map<string, number>();
+      const onRejected = (agent: string): void => void refused.set(agent, (refused.get(agent) ?? 0) + 1);
+      const hookIngest = createHookIngest({ adapters, history, hub, onRejected, onStored: ({ agent }) => void lastCalls.set(agent, Date.now()) });
       const onLost = (count: number, reason: string): void => {
         countLostCalls(hookFolder(values.data), count, reason);
       };
@@ -78,6 +82,13 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       const transcripts = { createAdapter, hookIngest, history, ahead: () => spools.ahead() };
       const imports = createImports(values.data, transcripts, log);
       const liveTokens = followTurns(createLiveTokens(transcripts, log), transcripts, log);
+      agentsRoute({
+        of(agent) {
+          const { capture, categories } = captureSettings(settings.current());
+          return { lastCallAt: lastCalls.get(agent) ?? null, refused: refused.get(agent) ?? 0, holdMs: times.get(agent) ?? 0, capture, categories };
+        },
+        waiting: () => spools.waiting(),
+      })(endpoint);
       transcriptRoutes(imports, settings)(endpoint);
       const approvals = createApprovals({ hub, hookIngest, times, instance: id, log });
       const largeCalls = createLargeCalls();
@@ -120,6 +131,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
           // If the body broke off, the hook command keeps the call in its spool.
           const isBroken = error instanceof RouteError && error.status === 400 && error.members.code !== 'body-aborted';
           if (error instanceof AdapterError || isBroken) {
+            onRejected(adapter.agent);
             onLost(1, `a call of ${adapter.agent} was unreadable`);
             log.warn({ agent: adapter.agent, reason: error.message }, 'a hook call is lost: it cannot be read');
           }

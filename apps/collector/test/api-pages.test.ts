@@ -25,7 +25,7 @@ async function allPages(path: string, member: string, rest = ''): Promise<unknow
 }
 
 function eventsOf(session: string, steps: readonly (readonly [second: number, type: string, data: object])[]) {
-  return steps.map(([second, type, data], seq) => buildWire({ session, seq, type, run: 'r', data, capture: 'redacted', time: new Date(START + second * 1000).toISOString() }));
+  return steps.map(([second, type, data], seq) => buildWire({ id: `${session}-${seq}`, session, seq, type, run: 'r', data, capture: 'redacted', time: new Date(START + second * 1000).toISOString() }));
 }
 
 beforeAll(async () => {
@@ -70,7 +70,7 @@ it('sessions are found by words and filters', async () => {
 });
 
 it('the search in a long session continues on the next page', async () => {
-  const search = vi.fn(() => Promise.resolve({ hits: [], next: 77 }));
+  const search = vi.fn(() => Promise.resolve({ hits: [], looked: 1, next: 77 }));
   const sessions = [{ key: 3, firstTime: 1, lastTime: 2 } as SessionSummary];
   const { next = '' } = await sessionsWith({ search }, sessions, {}, undefined);
   await sessionsWith({ search }, sessions, {}, sessionCursor.read([next], 'before'));
@@ -83,6 +83,27 @@ it.each(['open', 'settled'])('pages have each %s question once, also those of th
 
 it('the rows of a turn can be limited to questions', async () => {
   expect(await get('sessions/1/turns/1/rows?only=asks')).toMatchObject({ total: 3 });
+});
+
+it('filters of rows can be combined', async () => {
+  expect(await get('sessions/1/turns/1/rows?only=asks,slow,failed&count=2')).toMatchObject({ total: 4, rows: [{ number: 2 }, { kind: 'request' }] });
+  expect(await get('sessions/1/turns/1/rows?only=failed,other')).toMatchObject({ error: 'invalid-parameter' });
+});
+
+it('rows can begin at an Event of the session', async () => {
+  const pages = await Promise.all([2, 3, 4, 5, 7].map((seq) => get(`sessions/1/turns/1/rows?at=shop-${seq}`)));
+  expect(pages.map(({ from }) => from)).toEqual([0, 1, 2, 3, 4]);
+  expect(await get('sessions/1/turns/1/rows?at=blog-0')).toMatchObject({ error: 'unknown-event' });
+});
+
+it('a search says how many Events it has checked', async () => {
+  expect(await get('find?agent=other')).toMatchObject({ hits: [], looked: 13 });
+});
+
+it('counts can be limited to the largest, and keep each step of time', async () => {
+  const { by } = await get('find/counts?top=1&step=5000');
+  expect(by).toHaveProperty('type', { 'attention.requested': 6 });
+  expect(by).toHaveProperty('time', { [START]: 9, [START + 5000]: 4 });
 });
 
 it('Events are counted by type, error and a step of time', async () => {

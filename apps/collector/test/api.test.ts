@@ -151,10 +151,12 @@ describe('/api/requests', () => {
     expect((await answer(path, { answer: { option: 'allow' } }, {})).status).toBe(403);
     expect(await (await answer(path, { answer: { option: 'maybe' } })).json()).toMatchObject({ error: 'invalid-answer' });
     expect(await (await answer(path, { option: 'allow' })).json()).toMatchObject({ error: 'invalid-answer' });
-    expect((await answer(path, { answer: { option: 'allow' } })).status).toBe(200);
+    const withKey = async (option: string, key = 'k1') => (await answer(path, { answer: { option } }, { authorization: `Bearer ${token}`, 'idempotency-key': key })).status;
+    expect(await Promise.all([withKey('allow'), withKey('allow')])).toEqual([200, 200]);
     expect(await (await agent).text()).toContain('allow');
     await expect.poll(async () => (await get('requests?state=settled')).body.requests).toMatchObject([{ outcome: 'answered', answer: 'allow' }]);
-    expect(await (await answer(path, { answer: { option: 'allow' } })).json()).toMatchObject({ error: 'settled' });
+    expect(await (await answer(path, { answer: { option: 'allow' } })).json()).toMatchObject({ error: 'settled', first: { answer: 'allow', by: 'aepkit' } });
+    expect(await Promise.all([withKey('allow'), withKey('deny'), withKey('allow', 'k2')])).toEqual([200, 409, 409]);
   });
 
   it('an answer to a harmless copy of a permission prompt does not allow the real one', async () => {

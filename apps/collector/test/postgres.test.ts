@@ -72,8 +72,9 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
 
   it('each collector answers questions about all sessions, and none takes hooks', async () => {
     await post(replica(0).url, buildWire({ session: 'asked', type: 'run.started', run: 'r', capture: 'redacted', data: { prompt: 'Find the zebra' } }).json, headers);
-    await expect.poll(() => ask(1, '/api/find?text=ZEBRA'), PATIENT).toMatchObject({ hits: [{ turn: { number: 1 } }], sessions: [{ session: 'asked' }] });
+    await expect.poll(() => ask(1, '/api/find?text=ZEBRA'), PATIENT).toMatchObject({ looked: 1, hits: [{ turn: { number: 1 } }], sessions: [{ session: 'asked' }] });
     expect(await ask(2, '/api/usage?by=agent&since=0')).toMatchObject({ total: { turns: 1 } });
+    expect(await ask(2, '/api/agents')).toHaveProperty('agents.0.title');
     expect(await ask(2, '/hooks/codex')).toMatchObject({ error: 'not-found' });
   });
 
@@ -117,6 +118,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
     await expect.poll(allow, PATIENT).toMatchObject({ outcome: { type: 'accepted' } });
     expect(await (await hook).text()).toContain('"allow"');
     await expect.poll(question, PATIENT).toBeUndefined();
+    expect(await allow()).toMatchObject({ error: 'settled', first: { outcome: 'answered' } });
   });
 
   it.each(numbers(ROUNDS))('a command is executed once and stored, although its collector is killed and another has a half-open claim (%i)', async (round) => {

@@ -121,6 +121,19 @@ it('collector stores hook calls and records only up to its capture level [B-185]
   await strict.close();
 });
 
+it('the list of agents has the state of their hook calls', async () => {
+  const send = (body: string, type: string) => fetch(`${collector.url}/hooks/codex`, { method: 'POST', body, headers: { 'content-type': `application/${type}` } });
+  const state = async () => {
+    const { agents, waiting } = (await (await fetch(`${collector.url}/api/agents`)).json()) as { agents: { agent: string; hooks: object }[]; waiting: number };
+    return { waiting, ...agents.find(({ agent }) => agent === 'codex')?.hooks };
+  };
+  await send('{}', 'json');
+  await send('{"agent":"codex"}', 'x-ndjson');
+  expect(await state()).toEqual({ waiting: 0, lastCallAt: null, refused: 2, holdMs: 3_600_000, capture: 'default', categories: [] });
+  await send('{"session_id":"state","hook_event_name":"SessionStart","source":"startup"}', 'json');
+  expect(await state()).toHaveProperty('lastCallAt', expect.any(Number));
+});
+
 describe('health', () => {
   it('says that the collector serves', async () => {
     const response = await fetch(`${collector.url}/healthz`);

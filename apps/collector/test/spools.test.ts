@@ -104,6 +104,7 @@ describe('hook calls that wait', () => {
     await begun.promise;
     const spools = createSpools({ hookIngest: { takeAll: () => Promise.reject(new Error('never')) }, log: logOf().log });
     spools.start([path]);
+    expect(await spools.waiting()).toBe(1);
     const order: number[] = [];
     const direct = [1, 2].map((call) => spools.ahead().then(() => order.push(call)));
     await direct[0];

@@ -26,7 +26,7 @@ it('rowsOf shows failures, pauses and missing Events as rows of their own', () =
 
 it('rowsOf filters calls that failed, were slow, or had the same input before', () => {
   const given = calls({ at: 0, tool: 'Bash', inputDigest: 'a', outcome: 'failed' }, { at: 1, inputDigest: 'a' }, { at: 2, tool: 'Bash', inputDigest: 'a', ms: 10_000 }, { at: 3, inputDigest: null }, { at: 4, inputDigest: null });
-  const numbers = (only: 'failed' | 'repeated' | 'slow'): unknown[] => rowsOf(given, [], only, new Set()).map((row) => 'number' in row && row.number);
+  const numbers = (only: 'failed' | 'repeated' | 'slow'): unknown[] => rowsOf(given, [], [only], new Set()).map((row) => 'number' in row && row.number);
   expect([numbers('failed'), numbers('repeated'), numbers('slow')]).toEqual([[1], [1, 3], [3]]);
   expect(countRows(given)).toEqual({ failed: 1, repeated: 2, slow: 1 });
   expect([...repeatedInputs(given).values()]).toMatchObject([{ number: 1 }]);

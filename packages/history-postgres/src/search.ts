@@ -31,6 +31,7 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
   const floor = recencyOf(since ?? 0);
   let before = Math.min(wanted.before ?? Infinity, recencyOf(until ?? Infinity) + HOUR);
   const hits: SearchHit[] = [];
+  let looked = 0;
   const skip = `SELECT recency FROM search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${STEP_ENTRIES} LIMIT 1`;
   const end = (await query<{ recency: number }>(skip, before, floor))[0]?.recency ?? floor;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
@@ -39,8 +40,9 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
     for (const word of words?.words ?? []) where.add('text LIKE ?', `%${folded(word).replace(/[\\%_]/g, '\\$&')}%`);
     const sql = `SELECT recency, pos, session, time, json FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
     const rows = await query<{ recency: number; pos: number; session: number | null; time: number; json: string }>(page(sql), ...where.values);
+    looked += rows.length;
     const last = rows.at(-1);
-    if (last === undefined) return { hits, next: end === floor ? undefined : end };
+    if (last === undefined) return { hits, looked, next: end === floor ? undefined : end };
     const matching = rows.flatMap((row) => {
       const event = new LogEvent(row.json, row.pos);
       const match = matchOf(event.event, wanted, words);
@@ -51,9 +53,9 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
     for (const [index, { event, session, found, recency }] of matching.entries()) {
       const [call, turn] = [contexts[index]?.call ?? undefined, contexts[index]?.turn ?? undefined];
       if (wanted.outcomes?.includes(call?.outcome ?? turn?.outcome ?? '') === false) continue;
-      if (hits.push({ event, session: session ?? undefined, call, turn, found }) === limit) return { hits, next: recency };
+      if (hits.push({ event, session: session ?? undefined, call, turn, found }) === limit) return { hits, looked, next: recency };
     }
     before = last.recency;
   }
-  return { hits, next: before };
+  return { hits, looked, next: before };
 }

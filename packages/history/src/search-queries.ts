@@ -47,6 +47,8 @@ export interface SearchHit {
 /** Events that were found, the newest first. It can have less than `limit` of them, or none, although there are more. */
 export interface SearchPage {
   readonly hits: readonly SearchHit[];
+  /** Number of Events that were checked for this page. Those that an index rules out do not count. */
+  readonly looked: number;
   /** `before` of the next page. Undefined: this is the last one. */
   readonly next: number | undefined;
 }
@@ -107,29 +109,31 @@ export class SearchQueries {
     const floor = recencyOf(since);
     let before = Math.min(query.before ?? NEWEST, recencyOf(until) + HOUR);
     const hits: SearchHit[] = [];
+    let looked = 0;
     for (let step = 0; step < PAGE_STEPS; step += 1) {
       const end = match === undefined ? floor : Number(this.#skip.get({ before, floor })?.recency ?? floor);
       const rows = match === undefined ? this.#all({ ...filter, before, floor }) : this.#matching({ ...filter, before, floor: end, match });
-      let looked = 0;
+      let entries = 0;
       let chars = 0;
       for (const [recency, offset, key, time, json] of rows) {
         before = Number(recency);
+        entries += 1;
         looked += 1;
         if (typeof json === 'string') {
           const candidate = { event: new LogEvent(json, Number(offset)), session: key === null ? null : Number(key), time: Number(time) };
           const hit = this.#hitOf(candidate, query, words);
-          if (hit !== undefined && hits.push(hit) === limit) return { hits, next: before };
+          if (hit !== undefined && hits.push(hit) === limit) return { hits, looked, next: before };
           chars += json.length;
         }
         if (chars >= STEP_CHARS) break;
       }
-      if (looked < SCAN_ROWS && chars < STEP_CHARS) {
-        if (end === floor) return { hits, next: undefined };
+      if (entries < SCAN_ROWS && chars < STEP_CHARS) {
+        if (end === floor) return { hits, looked, next: undefined };
         before = end;
       }
       yield;
     }
-    return { hits, next: before };
+    return { hits, looked, next: before };
   }
 
   #hitOf(candidate: Candidate, query: SearchQuery, words: SearchWords | undefined): SearchHit | undefined {

@@ -1,17 +1,32 @@
 import { AGENTS, limitsOf } from '@aepkit/agents';
 
 import type { ApiPlugin } from './api.js';
-import { boolean, list, object, string } from './schema.js';
+import { boolean, list, number, numberOrNull, object, optional, string } from './schema.js';
 
-/** Adds `GET /api/agents`. With `needsHold`, aepkit can answer permission prompts only if the hooks were installed with `--hold`. */
-export const agentsRoute: ApiPlugin = ({ api }) => {
-  const answer = object({ agents: list(object({ agent: string, title: string, limits: list(string), needsHold: boolean })) });
-  api('GET /api/agents', { summary: 'the agents that aepkit knows, with their names for people and what aepkit cannot see of them', scope: 'observe', answer }, async () => {
-    const agents = await Promise.all([...AGENTS].map(async ([agent, load]) => {
-      const { hookSettings, adapter, coverage } = await load();
-      return { agent, title: hookSettings.title, limits: limitsOf(coverage), needsHold: adapter.questions.PermissionRequest === 'afterwards' };
-    }));
-    return { agents };
-  });
-  return undefined;
-};
+const HOOKS = { lastCallAt: numberOrNull, refused: number, holdMs: number, capture: string, categories: list(string) };
+const AGENT = object({ agent: string, title: string, limits: list(string), needsHold: boolean, hooks: optional(object(HOOKS)) });
+
+/** State of the hook calls of a collector. `docs/api.md` explains the members. */
+export interface HookState {
+  of(agent: string): { lastCallAt: number | null; refused: number; holdMs: number; capture: string; categories: readonly string[] };
+  waiting(): Promise<number | undefined>;
+}
+
+/**
+ * Adds `GET /api/agents`. With `needsHold`, aepkit can answer permission prompts only if the hooks were installed with `--hold`.
+ *
+ * @param state undefined if the collector accepts no hook calls
+ */
+export function agentsRoute(state?: HookState): ApiPlugin {
+  return ({ api }) => {
+    const summary = 'the agents that aepkit knows: their names for people, what aepkit cannot see of them, and the state of their hook calls';
+    api('GET /api/agents', { summary, scope: 'observe', answer: object({ agents: list(AGENT), waiting: optional(number) }) }, async () => {
+      const agents = await Promise.all([...AGENTS].map(async ([agent, load]) => {
+        const { hookSettings, adapter, coverage } = await load();
+        return { agent, title: hookSettings.title, limits: limitsOf(coverage), needsHold: adapter.questions.PermissionRequest === 'afterwards', hooks: state?.of(agent) };
+      }));
+      return { agents, waiting: await state?.waiting() };
+    });
+    return undefined;
+  };
+}

@@ -20,6 +20,11 @@ export interface HitCounts {
   readonly by: Readonly<Record<Group, Readonly<Record<string, number>>>>;
 }
 
+/** Returns the `top` keys with the largest numbers. */
+export function largest(tally: Readonly<Record<string, number>>, top: number): Readonly<Record<string, number>> {
+  return Object.fromEntries(Object.entries(tally).sort(([, a], [, b]) => b - a).slice(0, top));
+}
+
 /** Counts what a search finds, the newest first, until a bounded amount of work is done. */
 export async function countHits(search: (query: SearchQuery) => ReturnType<HistoryReader['search']>, query: SearchQuery, stepMs: number, reader: Principal): Promise<HitCounts> {
   const tallies = new Map(GROUPS.map((name) => [name, new Map<string, number>()]));

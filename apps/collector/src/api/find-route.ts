@@ -7,7 +7,7 @@ import type { HistoryReader, SearchHit, SearchPage, SearchQuery } from '@aepkit/
 import { CALL, SESSIONS, TURN } from './answers.js';
 import type { ReadRoutes } from './api.js';
 import { mayReadTexts, visibleTo } from './content.js';
-import { countHits } from './find-counts.js';
+import { countHits, largest } from './find-counts.js';
 import { filter, limit, text, texts, whole, withDefault } from './parameters.js';
 import { list, map, number, object, type ObjectOf, optional, string, tuple } from './schema.js';
 import { viewSession } from './sessions.js';
@@ -30,7 +30,7 @@ const HIT = object({
   time: number, type: string, event: string, session: optional(number), turn: optional(TURN), call: optional(CALL),
   place: optional(string), text: optional(string), matches: optional(list(tuple(number, number))),
 });
-const HITS = object({ now: number, hits: list(HIT), sessions: SESSIONS, next: optional(number) });
+const HITS = object({ now: number, hits: list(HIT), looked: number, sessions: SESSIONS, next: optional(number) });
 const COUNTS = object({ hits: number, from: optional(number), next: optional(number), sessions: map(object({ name: string, startedAt: number })), by: map(map(number)) });
 
 /** Adds `GET /api/find`, and the numbers of what it finds. */
@@ -38,23 +38,26 @@ export function findRoute(history: HistoryReader): ReadRoutes {
   return ({ api }) => {
     const summary = 'Events that contain words or meet other conditions, the newest first. While there is a `next`, continue with it as `before`';
     api('GET /api/find', { summary, scope: 'observe', parameters: { ...CONDITIONS, limit: limit(200, 50) }, answer: HITS }, async ({ limit, ...conditions }, reader) => {
-      const { hits, next } = await search(history, { ...queryOf(conditions, reader), limit });
+      const { hits, looked, next } = await search(history, { ...queryOf(conditions, reader), limit });
       const now = Date.now();
       const keys = new Set(hits.flatMap(({ session }) => session ?? []));
       const summaries = await Promise.all([...keys].map((key) => history.sessions({ key })));
-      return { now, hits: visibleTo(reader, hits.map(viewHit)), sessions: summaries.flat().flatMap((summary) => viewSession(summary, now, reader) ?? []), next };
+      return { now, looked, hits: visibleTo(reader, hits.map(viewHit)), sessions: summaries.flat().flatMap((summary) => viewSession(summary, now, reader) ?? []), next };
     });
 
     const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. It stops after 2,000: continue with `next` as `before`, and add up';
     const step = withDefault(whole('width of a bar in `by.time`, in milliseconds', 1), 600_000);
-    api('GET /api/find/counts', { summary: counting, scope: 'observe', parameters: { ...CONDITIONS, step }, answer: COUNTS }, async ({ step, ...conditions }, reader) => {
+    const top = whole('most keys in each group but `time`: those with the largest numbers', 1);
+    api('GET /api/find/counts', { summary: counting, scope: 'observe', parameters: { ...CONDITIONS, step, top }, answer: COUNTS }, async ({ step, top, ...conditions }, reader) => {
       const counts = await countHits((query) => search(history, query), queryOf(conditions, reader), step, reader);
       const summaries = await Promise.all(Object.keys(counts.by.session).map((key) => history.sessions({ key: Number(key) })));
       const sessions = summaries.flat().flatMap((summary) => viewSession(summary, Date.now(), reader) ?? []);
       const folders = new Map<string, number>();
       for (const { key, folder } of sessions) if (folder !== null) folders.set(folder, (folders.get(folder) ?? 0) + (counts.by.session[key] ?? 0));
       const names = sessions.map(({ key, name, startedAt }) => [key, { name, startedAt }] as const);
-      return { ...counts, by: { ...counts.by, folder: Object.fromEntries(folders) }, sessions: Object.fromEntries(names) };
+      const groups = Object.entries({ ...counts.by, folder: Object.fromEntries(folders) });
+      const by = groups.map(([name, tally]) => [name, top === undefined || name === 'time' ? tally : largest(tally, top)] as const);
+      return { ...counts, by: Object.fromEntries(by), sessions: Object.fromEntries(names) };
     });
     return undefined;
   };

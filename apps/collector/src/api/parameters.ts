@@ -44,10 +44,10 @@ export function choice<T extends string>(description: string, names: readonly T[
   return { description, json: { type: 'string', enum: names }, isOptional: true, read };
 }
 
-/** Some of several names. Each is a parameter of its own in the query. */
+/** Some of several names. Each is a parameter of its own in the query, or they have commas between them. */
 export function choices<T extends string>(description: string, names: readonly T[]): Parameter<readonly T[]> & Optional {
   const one = choice(description, names);
-  return { description, json: { type: 'array', items: one.json }, isOptional: true, read: (texts, name) => texts.map((text) => one.read([text], name)) };
+  return { description, json: { type: 'array', items: one.json }, isOptional: true, read: (texts, name) => texts.join(',').split(',').map((text) => one.read([text], name)) };
 }
 
 /** A filter in attr-match. */

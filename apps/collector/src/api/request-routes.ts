@@ -1,7 +1,10 @@
+import { createHash } from 'node:crypto';
+
 import type { Principal } from '@aepkit/access';
 import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/control';
 import { RouteError } from '@aepkit/endpoint';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/envelope/internal';
 import type { History, StoredRow } from '@aepkit/history';
 import { type Hub, HubError, type PeerConnection, type Sink } from '@aepkit/hub';
 import type { Context } from 'hono';
@@ -18,6 +21,8 @@ import { viewSession } from './sessions.js';
 const MAX_SOURCES = 20;
 /** Maximum number of questions of one millisecond that a list has. */
 const MAX_AT_ONCE = 200;
+/** Answers with an `idempotency-key` that are remembered. */
+const MAX_REMEMBERED = 1000;
 const STATES = ['open', 'settled'] as const;
 
 /** Adds the routes for questions of agents to people: those that wait, those that were answered, and answers. */
@@ -40,12 +45,15 @@ export function requestRoutes(history: History): ApiPlugin {
       return { now: Date.now(), next, requests: await Promise.all(rows.map((row) => withQuestion(history, row, reader))) };
     });
 
+    const remembered = new BoundedMap<Promise<CommandOutcome>>(MAX_REMEMBERED);
     const answering = {
       summary: 'answers a question, such as `{"answer":{"option":"allow"}}`. 409 `settled` if another answer came first', scope: 'control',
       parameters: { key: sessionKey, event: inPath(text('`event` of the question')) }, body: object({ answer: anyObject }), answer: object({ outcome: anyObject }),
     } as const;
     api('POST /api/sessions/{key}/requests/{event}/answer', answering, async ({ key, event }, principal, c) => {
-      return { outcome: await answerRequest({ history, hub, principal, name: 'aepkit', key, event, answer: await readAnswer(c) }) };
+      const given = { history, hub, principal, name: 'aepkit', key, event, answer: await readAnswer(c) };
+      const idempotencyKey = c.req.header('idempotency-key') ?? '';
+      return { outcome: await (idempotencyKey === '' ? answerRequest(given) : answerOnce(remembered, idempotencyKey, given)) };
     });
   };
 }
@@ -64,6 +72,23 @@ export interface GivenAnswer {
   readonly answer: JsonObject;
 }
 
+/** For a retry, returns the result of the first try, unless that has failed. Another answer with the same key is not a retry: "deny" must not get the success of "allow". */
+function answerOnce(remembered: BoundedMap<Promise<CommandOutcome>>, idempotencyKey: string, given: GivenAnswer): Promise<CommandOutcome> {
+  const { principal, key, event, answer } = given;
+  const digest = createHash('sha256').update(JSON.stringify([idempotencyKey, principal.name, key, event, answer])).digest('hex');
+  const outcome = remembered.get(digest) ?? answerRequest(given);
+  remembered.set(digest, outcome);
+  outcome.catch(() => remembered.delete(digest));
+  return outcome;
+}
+
+/** Returns how a question was settled, and by whom. Undefined if the history does not say so yet. */
+async function firstAnswer({ id, time }: AepEvent, { history, key, principal }: GivenAnswer): Promise<object | undefined> {
+  const rows = await history.rows('requests', { session: key, since: Date.parse(time), limit: MAX_AT_ONCE });
+  const row = rows.find(({ event, outcome }) => event === id && outcome !== 'open');
+  return row && visibleTo(principal, { outcome: row.outcome, answer: row.answer, by: row.answeredBy, via: row.answeredVia, at: row.settledAt });
+}
+
 /** Answers a question. Rejects with RouteError `unknown-request`, `settled`, `invalid-answer`, `ambiguous` or `not-accepted`. */
 export async function answerRequest(given: GivenAnswer): Promise<CommandOutcome> {
   const { history, key, event, answer } = given;
@@ -71,13 +96,14 @@ export async function answerRequest(given: GivenAnswer): Promise<CommandOutcome>
   const request = summary && (await history.event(summary.source, event))?.event;
   if (request?.type !== 'attention.requested' || request.session !== summary?.session) throw new RouteError(404, 'unknown-request', 'the session has no such request');
   const open = summary?.activity?.openRequests.some(({ event }) => event === request.id);
-  if (open !== true) throw new RouteError(409, 'settled', 'this question was answered in the terminal or elsewhere, or it has ended');
+  if (open !== true) throw new RouteError(409, 'settled', 'this question was answered in the terminal or elsewhere, or it has ended', {}, { first: await firstAnswer(request, given) });
   const verdict = checkAnswer(request, answer);
   if (verdict.type === 'invalid') throw new RouteError(400, 'invalid-answer', verdict.detail);
   if (await hasLookalike(history, request)) throw new RouteError(409, 'ambiguous', 'two programs sent this question, so one copy may be forged. Answer in the terminal of the agent');
   const outcome = await sendAnswer(request, given);
-  if (outcome.type !== 'accepted') throw new RouteError(409, 'not-accepted', 'the agent did not accept the answer. The question may have been answered in the terminal or elsewhere', {}, { outcome });
-  return outcome;
+  if (outcome.type === 'accepted') return outcome;
+  const first = await firstAnswer(request, given);
+  throw new RouteError(409, 'not-accepted', 'the agent did not accept the answer. The question may have been answered in the terminal or elsewhere', {}, { outcome, first });
 }
 
 /**

@@ -1,6 +1,5 @@
 import type { History } from '@aepkit/history';
 
-import { agentsRoute } from './agents-route.js';
 import type { ApiPlugin } from './api.js';
 import { callRoute } from './call-route.js';
 import { changeRoutes } from './change-routes.js';
@@ -15,5 +14,5 @@ import { trendRoutes } from './trend-routes.js';
 
 /** Returns plug-ins with the routes that read and change the history. Each file beside this one serves a subject. */
 export function apiRoutes(history: History): readonly ApiPlugin[] {
-  return [...[sessionRoutes, callRoute, requestRoutes, findRoute, trendRoutes, seriesRoute, hourRoute, changeRoutes, deletionRoutes, seenRoute, marksRoutes].map((routes) => routes(history)), agentsRoute];
+  return [sessionRoutes, callRoute, requestRoutes, findRoute, trendRoutes, seriesRoute, hourRoute, changeRoutes, deletionRoutes, seenRoute, marksRoutes].map((routes) => routes(history));
 }

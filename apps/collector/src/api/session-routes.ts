@@ -5,11 +5,11 @@ import { CALL, REQUEST, SESSION, SESSIONS, TURN, USAGE } from './answers.js';
 import type { ReadRoutes } from './api.js';
 import { eventFor, mayReadTexts, visibleTo } from './content.js';
 import { overviewOfSession } from './overview.js';
-import { choice, filter, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
+import { choices, filter, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
 import { anyObject, either, list, number, numberOrNull, object, oneOf, optional, string, tuple } from './schema.js';
 import { sessionsWith } from './session-search.js';
 import { viewSession } from './sessions.js';
-import { othersOf, ROW_FILTERS, TurnOutlines, withCalls } from './turn-rows.js';
+import { indexOfRow, othersOf, ROW_FILTERS, targetOf, TurnOutlines, withCalls } from './turn-rows.js';
 
 const MAX_ROWS = 500;
 
@@ -86,18 +86,18 @@ export function sessionRoutes(history: HistoryReader): ReadRoutes {
     const turnRows = {
       summary: 'rows of a turn as the page shows them: a window that begins `from` a row, or with the row of a `call` or `time`', scope: 'observe',
       parameters: {
-        key: sessionKey, turn: inPath(whole('`number` of the turn')), only: choice('calls that failed, were repeated or took long; or settled questions', [...ROW_FILTERS, 'asks']),
+        key: sessionKey, turn: inPath(whole('`number` of the turn')), only: choices('calls that failed, were repeated or took long; or settled questions', [...ROW_FILTERS, 'asks']),
         open: withDefault(text('`number` of each `fold` whose calls have own rows, with commas between them'), ''), call: whole('`number` of a call'), time: whole('a time'),
-        from: withDefault(whole('place of the first row'), 0), count: withDefault(whole('most rows in the answer', 1, MAX_ROWS), 200),
+        at: text('`id` of an Event'), from: withDefault(whole('place of the first row'), 0), count: withDefault(whole('most rows in the answer', 1, MAX_ROWS), 200),
       },
       answer: object({ total: number, from: number, rows: list(TURN_ROW), counts: object({ failed: number, repeated: number, slow: number }) }),
     } as const;
-    api('GET /api/sessions/{key}/turns/{turn}/rows', turnRows, async ({ key: session, turn, only, open, call, time, from: first, count }, reader) => {
+    api('GET /api/sessions/{key}/turns/{turn}/rows', turnRows, async ({ key: session, turn, only, open, call, time, at, from: first, count }, reader) => {
       const outline = await outlines.of(session, turn);
       const [summary] = await history.sessions({ key: session });
       const others = summary === undefined ? [] : await othersOf(history, summary, turn);
-      const rows = only === 'asks' ? others.filter(({ kind }) => kind === 'request') : outline.rows(others, only, open);
-      const from = call !== undefined || time !== undefined ? Math.max(0, rows.findLastIndex((row) => (call === undefined ? row.at <= (time ?? 0) : 'number' in row && row.number <= call))) : first;
+      const rows = outline.rows(others, only, open);
+      const from = indexOfRow(rows, at === undefined ? { call, time } : await targetOf(history, summary, turn, at)) ?? first;
       const shown = rows.slice(from, from + count);
       return { total: rows.length, from, rows: visibleTo(reader, await Promise.all(shown.map((row) => withCalls(history, session, row, outline.repeated)))), counts: outline.counts };
     });

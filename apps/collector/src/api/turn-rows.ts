@@ -1,3 +1,4 @@
+import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader, SessionSummary, StoredRow } from '@aepkit/history';
 
 /** Filters of the rows of a turn. */
@@ -73,16 +74,17 @@ export function countRows(calls: readonly CallOutline[], repeated: ReadonlyMap<s
 }
 
 /**
- * Returns the rows of a turn: calls, or those that pass a filter. Without a filter, quick calls of one tool that follow each other share a
+ * Returns the rows of a turn: calls, or those that pass any filter. Without a filter, quick calls of one tool that follow each other share a
  * row, and pauses have rows.
  *
  * @param others questions and gaps, by time
  * @param open numbers of the first calls of folds whose calls have rows
  */
-export function rowsOf(calls: readonly CallOutline[], others: readonly Other[], only: RowFilter | undefined, open: ReadonlySet<number>): readonly Row[] {
+export function rowsOf(calls: readonly CallOutline[], others: readonly Other[], only: readonly (RowFilter | 'asks')[] | undefined, open: ReadonlySet<number>): readonly Row[] {
   if (only !== undefined) {
     const repeated = repeatedInputs(calls);
-    return calls.filter((call) => passes(call, only, repeated)).map(({ number, startedAt }) => ({ kind: 'call', at: startedAt, number }));
+    const passed = calls.filter((call) => only.some((filter) => filter !== 'asks' && passes(call, filter, repeated))).map(rowOf);
+    return only.includes('asks') ? [...others.filter(({ kind }) => kind === 'request'), ...passed].sort((a, b) => a.at - b.at) : passed;
   }
   const rows: Row[] = [];
   const left = [...others];
@@ -128,6 +130,32 @@ function continues(before: CallOutline, next: CallOutline): boolean {
   return isQuick(before) && isQuick(next) && next.tool === before.tool && next.helper === before.helper && next.startedAt - (before.endedAt ?? before.startedAt) < PAUSE_MS;
 }
 
+/** Place at which a window of rows begins. */
+interface RowTarget {
+  /** Id of an Event. */
+  readonly event?: string;
+  readonly call: number | undefined;
+  readonly time: number | undefined;
+}
+
+/** Returns the time of an Event, and the call that it starts or ends. Rejects with RouteError `unknown-event`. */
+export async function targetOf(history: HistoryReader, summary: SessionSummary | undefined, turn: number, event: string): Promise<RowTarget> {
+  const stored = summary && (await history.event(summary.source, event))?.event;
+  if (summary === undefined || stored?.session !== summary.session) throw new RouteError(404, 'unknown-event', 'the session has no such Event');
+  const time = Date.parse(stored.time);
+  const columns = ['number', 'startEvent', 'endEvent'] as const;
+  const calls = await history.rows('calls', { session: summary.key, turn, until: time + 1, order: 'descending', limit: PAGE_CALLS, columns });
+  return { event, time, call: calls.find(({ startEvent, endEvent }) => startEvent === event || endEvent === event)?.number };
+}
+
+/** Returns the index of the row of a target, or of the last row before it. Undefined if the target names nothing. */
+export function indexOfRow(rows: readonly Row[], { event, call, time }: RowTarget): number | undefined {
+  if (call !== undefined) return Math.max(0, rows.findLastIndex((row) => 'number' in row && row.number <= call));
+  if (time === undefined) return undefined;
+  const question = rows.findIndex((row) => row.kind === 'request' && row.request.event === event);
+  return question >= 0 ? question : Math.max(0, rows.findLastIndex(({ at }) => at <= time));
+}
+
 /** Returns a row with its calls: one, or the first ones of a fold. `sameAs` is the time of the first call of the turn with the same input. */
 export async function withCalls(history: HistoryReader, session: number, row: Row, repeated: ReadonlyMap<string, CallOutline>): Promise<object> {
   if (!('number' in row)) return row;
@@ -152,7 +180,7 @@ class TurnOutline {
   }
 
   /** For the parameters see {@link rowsOf}. `open` has numbers with commas between them. */
-  rows(others: readonly Other[], only: RowFilter | undefined, open: string): readonly Row[] {
+  rows(others: readonly Other[], only: readonly (RowFilter | 'asks')[] | undefined, open: string): readonly Row[] {
     // Questions and gaps are only added.
     const key = `${String(only)} ${open} ${String(others.length)}`;
     if (this.#rows?.key !== key) this.#rows = { key, rows: rowsOf(this.calls, others, only, new Set(open.split(',').map(Number))) };

@@ -53,6 +53,10 @@ export interface HookIngestParts {
   readonly adapters: ReadonlyMap<string, HookAdapter>;
   readonly history: Pick<History, 'events' | 'sessions' | 'has' | 'deletedPosition'>;
   readonly hub: Pick<Hub, 'ingest'>;
+  /** Called for each call that was stored. */
+  readonly onStored?: (record: HookRecord) => void;
+  /** Called for each record of a known agent that `takeAll` rejects. */
+  readonly onRejected?: (agent: string) => void;
 }
 
 interface Indexed {
@@ -61,7 +65,7 @@ interface Indexed {
 }
 
 /** Creates a {@link HookIngest}. */
-export function createHookIngest({ adapters, history, hub }: HookIngestParts): HookIngest {
+export function createHookIngest({ adapters, history, hub, onStored, onRejected }: HookIngestParts): HookIngest {
   const turns = new Map<string, Promise<unknown>>();
   const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
   const owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
@@ -139,7 +143,10 @@ export function createHookIngest({ adapters, history, hub }: HookIngestParts): H
     const { session } = first.record;
     try {
       const events = await store(adapter, session, () => calls.flatMap(({ record }) => adapter.place(record)), from);
-      for (const { record } of calls) if (record.key !== undefined) knownCalls.set(nameOf(record.key, session), true);
+      for (const { record } of calls) {
+        if (record.key !== undefined) knownCalls.set(nameOf(record.key, session), true);
+        onStored?.(record);
+      }
       return { events, rejected: [] };
     } catch (error) {
       if (!isFinal(error)) throw error;
@@ -198,6 +205,10 @@ export function createHookIngest({ adapters, history, hub }: HookIngestParts): H
         events.push(...taken.events);
         rejected.push(...taken.rejected);
         known += taken.known;
+      }
+      for (const { index } of rejected) {
+        const { agent = '' } = (records[index] ?? {}) as Partial<HookRecord>;
+        if (adapters.has(agent)) onRejected?.(agent);
       }
       return { events, known, rejected: rejected.sort((a, b) => a.index - b.index) };
     },

@@ -38,6 +38,8 @@ export interface HookSpools {
   start(folders: readonly string[]): void;
   /** Waits until the calls that wait are stored, or cannot be for the moment. A direct call must not overtake them, nor each other. Never rejects. */
   ahead(): Promise<void>;
+  /** Returns the number of calls that wait on disk. Undefined if a spool is unreadable. */
+  waiting(): Promise<number | undefined>;
   /** Settles after the delivery that runs. */
   close(): Promise<void>;
 }
@@ -61,6 +63,10 @@ export function createSpools({ hookIngest, log, onLost, pollMs = POLL_MS }: Hook
         for (const drain of drains) await drain.finish();
       });
       return last;
+    },
+    async waiting() {
+      const counts = await Promise.all(drains.map((drain) => drain.waiting())).catch(() => undefined);
+      return counts?.reduce((sum, count) => sum + count, 0);
     },
     async close() {
       clearInterval(timer);
@@ -94,6 +100,12 @@ class Drain {
     if (this.#closed || !hasLines(this.#path)) return Promise.resolve('done');
     this.#running ??= this.#drain().finally(() => (this.#running = undefined));
     return this.#running;
+  }
+
+  async waiting(): Promise<number> {
+    if (!hasLines(this.#path)) return 0;
+    const spool = await openSpool({ path: this.#path });
+    return (await spool.stats().finally(() => spool.close())).lines;
   }
 
   async finish(): Promise<void> {
