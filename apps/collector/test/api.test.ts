@@ -14,7 +14,8 @@ beforeAll(async () => {
   dir = await tempDir();
   collector = await startCollector({ port: 0, data: dir.path });
   token = (await readOwnerToken(ownerTokenFile(dir.path)))?.token ?? '';
-  const event = (seq: number, type: string, data: object) => buildWire({ session: 'shop', seq, id: `shop-${seq}`, type, run: 'r1', data, capture: 'redacted', time: new Date().toISOString() });
+  const time = new Date().toISOString();
+  const event = (seq: number, type: string, data: object) => buildWire({ session: 'shop', seq, id: `shop-${seq}`, type, run: 'r1', data, capture: 'redacted', time });
   await post(
     collector.url,
     ndjson([

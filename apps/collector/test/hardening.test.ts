@@ -4,6 +4,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { gzipSync } from 'node:zlib';
 
 import type { EndpointLog } from '@aepkit/endpoint';
+import { openHistory } from '@aepkit/history';
 import { buildSession, buildWire, rawClient, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
@@ -246,6 +247,10 @@ describe('a data folder in a bad state', () => {
     const first = await startCollector({ port: 0, data: folder.path });
     await post(first.url, ndjson(buildSession(1500, { data: { padding: 'x'.repeat(500) } })));
     await first.close();
+    // Otherwise the work on the indexes could find the damage before the request does.
+    const history = await openHistory({ path: folder.file('history.sqlite') });
+    await history.caughtUp();
+    await history.close();
     const file = await open(folder.file('history.sqlite'), 'r+');
     const firstEvent = (await file.readFile()).indexOf('x'.repeat(500));
     await file.write(Buffer.alloc(100_000), 0, undefined, firstEvent + 300_000);
