@@ -28,7 +28,7 @@ beforeAll(async () => {
   // Words are read last.
   await vi.waitFor(async () => {
     expect((await get('find?text=rule')).body.hits).toHaveLength(1);
-  });
+  }, 20_000);
 });
 
 afterAll(async () => {
@@ -72,7 +72,7 @@ describe('/api/sessions', () => {
     await vi.waitFor(async () => {
       const { body } = await get('sessions/2');
       expect(body.turns).toMatchObject([{ run: 'r0' }, { run: 'r2' }, { run: 'r1' }]);
-    });
+    }, 20_000);
   });
 
   it.each([

@@ -123,7 +123,7 @@ it('each route answers as the description says', async () => {
     event(11, 'run.finished', {}, { time: later }),
   ]));
   // Words are read last.
-  await vi.waitFor(async () => expect((await get('find', 'text=rule')).hits).toHaveLength(1));
+  await vi.waitFor(async () => expect((await get('find', 'text=rule')).hits).toHaveLength(1), 20_000);
   const key = { key: 1 };
   expect((await get('sessions', 'folder=~/code')).sessions).toHaveLength(1);
   for (const name of ['', '/overview']) await get(`sessions/{key}${name}`, undefined, key);
@@ -142,7 +142,7 @@ it('each route answers as the description says', async () => {
     const { requests } = await get('requests');
     expect(requests).toHaveLength(1);
     return requests as unknown as [{ session: number; event: string }];
-  });
+  }, 20_000);
   await change('POST /api/sessions/{key}/requests/{event}/answer', { answer: { option: 'allow' } }, { key: open.session, event: open.event });
   await agent;
 

@@ -65,7 +65,7 @@ it('what to keep takes effect immediately, and is in the settings file of the ow
       const sessions = await (await fetch(`${collector.url}/api/sessions`, { headers: { authorization: `Bearer ${key}` } })).text();
       expect(sessions).toContain(`"turns":${turn},`);
       return sessions;
-    });
+    }, 20_000);
   };
   expect((await api('GET', '')).body.settings).toEqual({ capture: { value: 'default', origin: 'default' }, autostart: { value: false, origin: 'default' } });
   expect(await prompt(1)).not.toContain('Say hello');

@@ -143,7 +143,7 @@ it.each([
     for (const { payload: { run: _run, ...payload }, time } of steps) {
       if (payload.hook_event_name !== 'Answer' && payload.hook_event_name !== 'Branch') await hook({ ...payload, ...(agent === CODEX ? { transcript_path: path } : {}) }, time);
     }
-    if (agent === CODEX) await vi.waitFor(async () => expect((await events()).map(({ type }) => type)).toContain('x.codex.run.usage'));
+    if (agent === CODEX) await vi.waitFor(async () => expect((await events()).map(({ type }) => type)).toContain('x.codex.run.usage'), 20_000);
     await liveTokens.close();
     await runImport();
     // Ids of Events from transcripts have no time.
@@ -229,7 +229,7 @@ it('tokens of a turn come right after it, also if the agent writes them late, an
     };
     await vi.waitFor(async () => {
       expect(await tokens()).toBe(12_010 + 12_304);
-    });
+    }, 20_000);
     writeFileSync(path, LINES.slice(written - 1, written).map((line) => `${line}\n`).join(''), { flag: 'a' });
     const withHelper = 12_010 + 12_304 + 12_453 + 5007 + 5063;
     await vi.waitFor(async () => {

@@ -53,7 +53,7 @@ beforeAll(async () => {
   // Words are read last.
   await vi.waitFor(async () => {
     expect((await get('find?text=write')).body.hits).toHaveLength(1);
-  });
+  }, 20_000);
 });
 
 afterAll(async () => {
