@@ -45,7 +45,8 @@ async function bare() {
 async function endpoint(log, end) {
   const hub = new Hub({ id: 'bench', log });
   for (let at = 0; at < HELD; at += 100) await hub.ingest(events.slice(at, at + 100), from);
-  const server = serve({ fetch: sseBinding({ hub, access: new Access({ host: HOST }) }).fetch, port: 0, hostname: HOST });
+  // Measures a reader who may see everything. Reducing Events for a reader without a token halves the speed.
+  const server = serve({ fetch: sseBinding({ hub, access: new Access({ host: HOST, anonymousCeiling: 'full' }) }).fetch, port: 0, hostname: HOST });
   await once(server, 'listening');
   return { server, end: () => hub.close().then(end) };
 }
