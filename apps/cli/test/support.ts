@@ -13,7 +13,7 @@ export const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
 /** Environment without the settings of this machine. */
 export function cleanEnv(home: string, more: Readonly<Record<string, string>> = {}): Record<string, string | undefined> {
   const cleared = Object.fromEntries(Object.keys(process.env).filter((name) => /^(AEP|XDG|CLAUDE_CODE)_|^CI$|_(DIR|HOME)$/.test(name)).map((name) => [name, undefined]));
-  return { ...cleared, HOME: home, NO_COLOR: '1', ...more };
+  return { ...cleared, HOME: home, USERPROFILE: home, NO_COLOR: '1', ...more };
 }
 
 export interface Aep {
