@@ -71,3 +71,16 @@ it('service install writes nothing if the machine has no service manager, and na
   expect(await aepIn(home.path).run(['service', 'install'], { env: { PATH: home.path } })).toMatchObject({ code: 1, stderr: expect.stringContaining('instead: aep setup') as string });
   expect(await readdir(home.path)).toEqual([]);
 });
+
+it.runIf(process.platform === 'linux').each(['install', 'uninstall'])('service %s keeps a unit that a person has written', async (action) => {
+  await using home = await tempDir();
+  const unit = '.config/systemd/user/aepkit.service';
+  await writeFiles(home, { 'bin/systemctl': '#!/bin/sh\n', [unit]: 'mine' });
+  const result = await aepIn(home.path).run(['service', action], { env: { PATH: home.file('bin') } });
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('did not write') as string });
+  expect(await readFile(home.file(unit), 'utf8')).toBe('mine');
+});
+
+it('no quotation mark in a path ends a string of PowerShell', () => {
+  expect(serviceManager({ platform: 'win32', home: '/home/me', env: {} }).quote('‘’‚‛')).toBe("'‘‘’’‚‚‛‛'");
+});

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readdir, symlink, utimes } from 'node:fs/promises';
+import { homedir } from 'node:os';
 
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -33,4 +34,15 @@ it('uninstall deletes a history that was moved to another disk with a link', { t
   await symlink(home.file('disk'), home.file('.local/share/aepkit'));
   expect(await aepIn(home.path).run(['uninstall', '--yes', '--delete-data'])).toMatchObject({ code: 0 });
   expect(await readdir(home.file('disk'))).toEqual(['thesis.txt']);
+});
+
+it('uninstall keeps the files of a person in folders named hook and tokens', async () => {
+  await using home = await tempDir();
+  await writeFiles(home, { 'work/hook/deploy.mjs': 'mine', 'work/tokens/colours.css': 'mine', 'work/hook/pi.mjs': '', 'work/hook/spool/call': '' });
+  expect(await aepIn(home.path).run(['uninstall', '--yes', '--delete-data'], { env: { AEP_DATA: home.file('work') } })).toMatchObject({ code: 0 });
+  expect((await readdir(home.file('work'), { recursive: true })).sort()).toEqual(['hook', 'hook/deploy.mjs', 'tokens', 'tokens/colours.css']);
+});
+
+it('tests do not run in the home folder of the developer', () => {
+  expect(homedir()).toContain('aepkit-home-');
 });

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { lstat, readdir, rm, stat } from 'node:fs/promises';
+import { lstat, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
@@ -15,6 +15,10 @@ import { usersCollector } from '../endpoint.js';
 import { MAIN_PROGRAM } from '../hook-program.js';
 import { serviceStatus, uninstallService } from '../service/service.js';
 import { confirm, escapeText, say } from '../terminal.js';
+
+/** Names in a hook folder. In a data folder that a person has chosen, `hook` can have other files, too. */
+const HOOK_PROGRAMS = ['launch', 'node', ...['aep', ...AGENTS.keys()].map((name) => `${name}.mjs`)];
+const HOOK_DATA = ['socket', 'spool', 'started', 'settings.json', 'lost.json'];
 
 /** `aep uninstall`. */
 export const uninstallCommand = new Command('uninstall')
@@ -33,7 +37,7 @@ async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>):
   const failures = await removeHooks();
   // Agents that run keep their hooks. Without these files, those do nothing, and cannot start the collector again.
   for (const folder of new Set([hookFolder(data), hookFolder()])) {
-    for (const name of await readdir(folder).catch(() => [])) if (/^(?:launch|node|.*\.mjs)$/.test(name)) await rm(join(folder, name), { force: true });
+    for (const name of await readdir(folder).catch(() => [])) if (HOOK_PROGRAMS.includes(name)) await rm(join(folder, name), { force: true });
   }
   if (await uninstallService(data)) say('Removed the service.');
   if (await stopCollector(data)) say('Stopped the collector.');
@@ -95,12 +99,21 @@ async function deletePlace(place: string, data: string): Promise<void> {
   // A folder that a person has chosen can be any, even the home folder. Removing only a link to one would leave the history.
   const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
   const isShared = isLinked || (place === data && !defaultFolders().includes(place)) || isInside(place, MAIN_PROGRAM);
-  const paths = isShared ? (await readdir(place)).filter(isDataFile).map((name) => join(place, name)) : [place];
+  const paths = isShared ? await ownFiles(place) : [place];
   for (const path of paths) await rm(path, { recursive: true, force: true });
+  if (isShared) await rmdir(join(place, 'hook')).catch(() => undefined);
   // aepkit may have created folders such as ~/.local/state.
   const [top = ''] = relative(homedir(), place).split(sep);
   if (isShared) await removeFolders(join(place, basename(place)), place);
   else if (isInside(homedir(), place) && top.startsWith('.')) await removeFolders(place, join(homedir(), top));
+}
+
+/** Returns what aepkit has written into a folder. Its `tokens` is a file, so a folder of that name stays. */
+async function ownFiles(folder: string): Promise<readonly string[]> {
+  const entries = await readdir(folder, { withFileTypes: true });
+  const names = entries.filter((entry) => isDataFile(entry.name) && (entry.name !== 'tokens' || !entry.isDirectory())).map(({ name }) => name);
+  const paths = names.flatMap((name) => (name === 'hook' ? HOOK_DATA.map((file) => join(folder, name, file)) : [join(folder, name)]));
+  return paths.filter((path) => existsSync(path));
 }
 
 function isInside(folder: string, path: string): boolean {

@@ -126,7 +126,7 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
   const name = `aepkit ${USERNAME}`;
   const file = join(stateFolder(user), 'task.xml');
   const log = join(stateFolder(user), 'service.log');
-  const string = (text: string): string => `'${text.replace(/['‘’]/g, '$&$&')}'`;
+  const string = (text: string): string => `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
   // The scheduler does not start a task again because of its exit code, so a loop does.
   const script = ({ node, main, env }: ServiceProgram): string =>
     [

@@ -60,6 +60,7 @@ export async function installService(data: string): Promise<void> {
   await run(manager.probe).catch((error: unknown) => {
     throw new CliError(`cannot use ${manager.title} here (${(error as Error).message}). Let your agents start aepkit instead: aep setup`);
   });
+  await rejectForeignFile();
   // This link follows upgrades of Node.
   const node = process.platform === 'win32' ? nodePath() : join(hookFolder(data), 'node');
   makeFolder(dirname(manager.file));
@@ -77,6 +78,7 @@ export async function upgradeService(data: string): Promise<void> {
 /** Stops the service and removes it. Returns whether there was one. Throws CliError. */
 export async function uninstallService(data: string): Promise<boolean> {
   if (!existsSync(manager.file)) return false;
+  await rejectForeignFile();
   const wasRunning = await isRunning();
   await disable();
   // Task Scheduler ends only the loop around the collector.
@@ -84,6 +86,12 @@ export async function uninstallService(data: string): Promise<boolean> {
   await rm(manager.file);
   await removeFolders(manager.file, dirname(dirname(manager.file)));
   return true;
+}
+
+/** A person may have written a service of the same name. */
+async function rejectForeignFile(): Promise<void> {
+  if (!existsSync(manager.file) || (await readFile(manager.file, manager.encoding)).includes('AEPKIT_SERVICE')) return;
+  throw new CliError(`aepkit did not write ${manager.file}, and does not change it. Stop that service, remove its file, and run this command again`);
 }
 
 async function restart(data: string): Promise<void> {
