@@ -121,6 +121,22 @@ it.each([true, false])('a person at the centre can answer a permission prompt on
   expect((await agent).includes('allow')).toBe(answers);
 });
 
+it('the centre can answer a readable permission prompt, but not one that arrived without its text', async () => {
+  const centre = await startCentre();
+  const laptop = await startLaptop(centre.url, { capture: 'full', 'uplink-capture': 'redacted', 'uplink-answers': true });
+  const outcomes = [];
+  for (const [index, level] of ['full', 'redacted'].entries()) {
+    const body = JSON.stringify({ session_id: level, hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command: 'make' } });
+    void fetch(`${laptop.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json', 'aep-hold': '60000', 'aep-capture': level } }).catch(() => undefined);
+    const requests = async () => (await ask<{ requests: { event: string; session: number }[] }>(centre, 'requests')).requests;
+    const { event, session } = await vi.waitUntil(async () => (await requests()).find((each) => each.session === index + 1), PATIENT);
+    outcomes.push(() => ask(centre, `sessions/${session}/requests/${event}/answer`, { answer: { option: 'allow' } }));
+  }
+  const [hidden, readable] = outcomes;
+  await expect.poll(readable!).toMatchObject({ outcome: { type: 'accepted' } });
+  expect(await hidden!()).toMatchObject({ outcome: { type: 'refused' } });
+});
+
 it.each([429, 503])('after a %i the uplink waits as long as the centre asks, and a random time more', async (status) => {
   await using server = createServer((_request, response) => response.writeHead(status, { 'retry-after': '120' }).end());
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -44,8 +44,9 @@ export class RemoteAnswers {
   /** Call it with the Events that the centre has stored. */
   sent(events: readonly WireEvent[]): void {
     for (const wire of events) {
-      const { id, type, subject = '' } = wire.event;
-      if (isAnswerable(wire)) this.#open.set(id, wire);
+      const { id, type, capture, subject = '' } = wire.event;
+      // People must see what they allow. A question loses its text if it is stored at a higher level than the uplink sends.
+      if (isAnswerable(wire) && (capture === 'redacted' || capture === 'full')) this.#open.set(id, wire);
       else if (type === 'attention.resolved' || type === 'attention.timeout') this.#open.delete(subject);
     }
     this.#claim(events.filter(({ event }) => this.#open.has(event.id)));
@@ -61,8 +62,8 @@ export class RemoteAnswers {
   }
 
   async #receive(command: WireEvent): Promise<void> {
-    // The setting allows answers only, whatever the centre sends.
-    if (command.event.type !== RESPOND) return;
+    // The setting allows only answers to those questions, whatever the centre sends.
+    if (command.event.type !== RESPOND || !this.#open.has(command.event.subject ?? '')) return;
     try {
       await this.#endpoint.hub.ingest([command], { principal: CENTRE, via: 'connection', connection: PEER });
     } catch (error) {
