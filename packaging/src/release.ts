@@ -37,7 +37,7 @@ async function release(repository: string, isDryRun: boolean): Promise<void> {
   for (const each of packages) await stage(each, folder, repository);
   writeFileSync(join(folder, 'pnpm-workspace.yaml'), 'packages:\n  - packages/*\nlinkWorkspacePackages: true\n');
 
-  const flags = ['--recursive', '--access=public', '--ignore-scripts', '--no-git-checks'];
+  const flags = ['--recursive', '--access=public', '--ignore-scripts', '--no-git-checks', `--tag=${version.includes('-') ? 'next' : 'latest'}`];
   // With `--force`, pnpm does not ask the registry which versions it has.
   if (isDryRun) flags.push('--dry-run', '--force');
   else if (process.env.GITHUB_ACTIONS === 'true') flags.push('--provenance');
