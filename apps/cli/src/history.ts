@@ -16,7 +16,7 @@ export interface Session extends SessionOverview {
 
 type Query = Readonly<Record<string, string | number | undefined>>;
 
-/** Most rows that one request returns. */
+/** Maximum number of rows that one request returns. */
 export const MAX_PAGE = 500;
 const MAX_SUGGESTIONS = 5;
 /** Where any name is valid, a shorter one is not taken for the beginning of an id. So `s1` does not mean `s10`. */

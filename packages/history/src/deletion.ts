@@ -76,7 +76,7 @@ export class Deletion {
       if (row === undefined) continue;
       deleted.sessions += 1;
       deleted.events += Number(row.events);
-      // An old session may have continued, with Events that are still on their way. A retention must not reject those.
+      // An old session may have continued, with Events that are still in flight. A retention must not reject those.
       const time = Math.max(Number(row.last_time), erase ? Date.now() : 0);
       const name = hashOf(row.name as Uint8Array);
       const foreign = this.#sql(`SELECT session FROM sessions WHERE name = (SELECT name FROM sessions WHERE session = ?) AND source = ${NOBODY}`).get(session)?.session;

@@ -1,12 +1,12 @@
 import type { SocketClient } from '@aepkit/binding-ws/client';
 import { checkAnswer, type CommandOutcome, type Observation, type SentCommand } from '@aepkit/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+import { own } from '@aepkit/envelope/internal';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
 import { type ControlLink, endsRequest, openLink, outcomeCode, outcomeJson, outcomeText, storedEvents } from '../control/control-link.js';
 import { isSameRequest } from '../control/open-requests.js';
-import { member } from '../control/request-text.js';
 import { type Endpoint, type EndpointFlags, findEndpoint } from '../endpoint.js';
 import { eventLine } from '../event-line.js';
 import { jsonObjectFlag, positive, TOKEN_FLAG, URL_FLAG, whole } from '../flags.js';
@@ -216,7 +216,7 @@ async function roster(flags: EndpointFlags & { readonly json?: boolean }): Promi
 }
 
 function line({ session, agent, instance, control }: RosterEntry): string {
-  const accepts = member(control, 'accepts');
+  const accepts = own(control, 'accepts');
   const takes = Array.isArray(accepts) ? accepts.filter((type) => typeof type === 'string').map((type) => type.replace(/^control\./, '')) : [];
   return [session, agent ?? '-', instance ?? '-', takes.length === 0 ? 'nothing' : takes.join(', ')].map(escapeText).join('  ');
 }

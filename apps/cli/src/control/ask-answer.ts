@@ -1,9 +1,10 @@
 import { checkAnswer } from '@aepkit/control';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { formOf, type FormField } from '@aepkit/taxonomy';
+import { own } from '@aepkit/envelope/internal';
+import { type FormField, formOf } from '@aepkit/taxonomy';
 
 import { escapeText } from '../terminal.js';
-import { fieldsOf, member, type OfferedOption, optionsOf, optionText } from './request-text.js';
+import { fieldsOf, type OfferedOption, optionsOf, optionText } from './request-text.js';
 
 /** A conversation with a person. */
 export interface Talk {
@@ -29,7 +30,7 @@ export async function askAnswer(event: AepEvent, talk: Talk): Promise<Asked> {
 function askOnce(event: AepEvent, talk: Talk): Promise<Asked> {
   const options = optionsOf(event);
   if (options.length > 0) return askOption(options, talk);
-  const kind = member(event.data, 'kind');
+  const kind = own(event.data, 'kind');
   if (kind === 'form') return askForm(event, talk);
   return askText(kind === 'permission', talk);
 }
@@ -63,7 +64,7 @@ async function askForm(event: AepEvent, talk: Talk): Promise<Asked> {
   if (first === undefined || first === 'q') return { type: 'quit' };
   if (first !== 'y' && first !== 'yes') return { type: 'skip' };
   const values: [string, JsonValue][] = [];
-  const specs = new Map(fieldsOf(event).map((field) => [member(field, 'id'), field]));
+  const specs = new Map(fieldsOf(event).map((field) => [own(field, 'id'), field]));
   for (const [id, field] of formOf(fieldsOf(event))) {
     const value = await askField(id, field, specs.get(id), talk);
     if (value === 'gone') return { type: 'quit' };
@@ -73,7 +74,7 @@ async function askForm(event: AepEvent, talk: Talk): Promise<Asked> {
 }
 
 async function askField(id: string, field: FormField, spec: JsonValue | undefined, talk: Talk): Promise<{ readonly value: JsonValue } | 'gone' | undefined> {
-  const label = member(spec, 'label');
+  const label = own(spec, 'label');
   talk.tell(`${typeof label === 'string' && label !== '' ? escapeText(label) : escapeText(id)}${field.required ? ' (required)' : ''}`);
   const choices = choicesOf(spec);
   choices.forEach((choice, index) => {
@@ -119,9 +120,9 @@ function chosen(choices: readonly OfferedOption[], word: string, other: boolean)
 }
 
 function choicesOf(spec: JsonValue | undefined): OfferedOption[] {
-  const choices = member(spec, 'choices');
+  const choices = own(spec, 'choices');
   return (Array.isArray(choices) ? choices : []).flatMap((choice: unknown) => {
-    const [id, label] = [member(choice, 'id'), member(choice, 'label')];
+    const [id, label] = [own(choice, 'id'), own(choice, 'label')];
     return typeof id === 'string' ? [{ id, label: typeof label === 'string' ? label : id }] : [];
   });
 }

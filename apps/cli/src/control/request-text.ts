@@ -1,6 +1,7 @@
 import { type AepEvent, captureOf, type JsonValue } from '@aepkit/envelope';
+import { own } from '@aepkit/envelope/internal';
 
-import { clip, type Paint, escapeText } from '../terminal.js';
+import { clip, escapeText, type Paint } from '../terminal.js';
 
 /** Maximum number of lines of a prompt. */
 const MAX_PROMPT_LINES = 40;
@@ -34,29 +35,29 @@ export function requestLines({ event, now, paint }: { readonly event: AepEvent; 
 /** Returns the fields of a form, one per line. */
 export function fieldLines(event: AepEvent): string[] {
   return fieldsOf(event).map((field) => {
-    const choices = list(member(field, 'choices')).map((choice) => optionText({ id: textOf(member(choice, 'id')) ?? '', label: textOf(member(choice, 'label')) ?? '' }));
-    const marks = [textOf(member(field, 'type')) ?? '', ...['required', 'multi', 'other'].filter((mark) => member(field, mark) === true)];
-    return `  ${escapeText(textOf(member(field, 'id')) ?? '')}: ${clip(escapeText(textOf(member(field, 'label')) ?? ''), MAX_LINE)} (${marks.join(', ')})${choices.length === 0 ? '' : `: ${choices.join(', ')}`}`;
+    const choices = list(own(field, 'choices')).map((choice) => optionText({ id: textOf(own(choice, 'id')) ?? '', label: textOf(own(choice, 'label')) ?? '' }));
+    const marks = [textOf(own(field, 'type')) ?? '', ...['required', 'multi', 'other'].filter((mark) => own(field, mark) === true)];
+    return `  ${escapeText(textOf(own(field, 'id')) ?? '')}: ${clip(escapeText(textOf(own(field, 'label')) ?? ''), MAX_LINE)} (${marks.join(', ')})${choices.length === 0 ? '' : `: ${choices.join(', ')}`}`;
   });
 }
 
 /** Returns whether the question can be answered with a command. Undefined if it does not say (AEP-0008). */
 export function isAnswerable(event: AepEvent): boolean | undefined {
-  const via = member(event.data, 'respond_via');
+  const via = own(event.data, 'respond_via');
   return Array.isArray(via) ? via.includes('control') : undefined;
 }
 
 /** Returns the options of a question. */
 export function optionsOf(event: AepEvent): OfferedOption[] {
-  return list(member(event.data, 'options')).flatMap((option) => {
-    const [id, label] = [textOf(member(option, 'id')), textOf(member(option, 'label'))];
+  return list(own(event.data, 'options')).flatMap((option) => {
+    const [id, label] = [textOf(own(option, 'id')), textOf(own(option, 'label'))];
     return id === undefined ? [] : [{ id, label: label ?? id }];
   });
 }
 
 /** Returns the fields of a form, unchanged. */
 export function fieldsOf(event: AepEvent): readonly JsonValue[] {
-  return list(member(event.data, 'fields'));
+  return list(own(event.data, 'fields'));
 }
 
 /** A choice: its id always, since that is what is answered, whatever its label says. */
@@ -78,11 +79,6 @@ function expiry(value: unknown, now: number): string {
 function span(seconds: number): string {
   if (seconds < 120) return `${seconds} s`;
   return seconds < 7200 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`;
-}
-
-/** Returns an own member of an unchecked value. */
-export function member(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : undefined;
 }
 
 function textOf(value: unknown): string | undefined {

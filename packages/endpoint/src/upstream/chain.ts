@@ -1,4 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
+import { own } from '@aepkit/envelope/internal';
 
 /** Member of `capabilities.experimental` in which endpoints of aepkit state their chain. */
 export const CHAIN_MEMBER = 'aepkit.chain';
@@ -45,17 +46,13 @@ export function stateChain({ id, from }: Chain): JsonObject {
 
 /** Reads the chain that an endpoint states in its `capabilities`: `undefined` if it states none, `invalid` if the statement is malformed or too long. */
 export function readChain(capabilities: unknown): Chain | 'invalid' | undefined {
-  const chain = member(member(capabilities, 'experimental'), CHAIN_MEMBER);
+  const chain = own(own(capabilities, 'experimental'), CHAIN_MEMBER);
   if (chain === undefined) return undefined;
-  const id = member(chain, 'id');
-  const from = member(chain, 'from');
+  const id = own(chain, 'id');
+  const from = own(chain, 'from');
   return isId(id) && Array.isArray(from) && from.length <= MAX_CHAIN && from.every(isId) ? { id, from } : 'invalid';
 }
 
 function isId(value: unknown): value is string {
   return typeof value === 'string' && value.length > 0 && value.length <= 256;
-}
-
-function member(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : undefined;
 }
