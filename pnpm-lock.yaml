@@ -71,6 +71,9 @@ importers:
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../packages/config
+      '@aepkit/console':
+        specifier: workspace:^
+        version: link:../console
       '@aepkit/control':
         specifier: workspace:^
         version: link:../../packages/control
@@ -83,6 +86,9 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../packages/envelope
+      '@aepkit/prices':
+        specifier: workspace:^
+        version: link:../../packages/prices
       '@aepkit/relay':
         specifier: workspace:^
         version: link:../relay
@@ -107,6 +113,9 @@ importers:
       eventsource-parser:
         specifier: 4.1.3
         version: 4.1.3
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
       string-width:
         specifier: 9.0.0
         version: 9.0.0

@@ -11,4 +11,4 @@ if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
 }
 // Agents wait for a hook command before each tool call, so it loads nothing but itself.
 if (isHook) await import('../dist/run-hook.js');
-else await import('../dist/main.js');
+else await import('../dist/program/main.js');

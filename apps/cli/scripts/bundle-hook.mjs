@@ -36,7 +36,8 @@ export async function bundleHook() {
   return new Map([['run-hook.js', outputFiles[0].text], ['run-hook.licenses.txt', licences(Object.keys(metafile.inputs))]]);
 }
 
-function licences(inputs) {
+/** Returns the licences of the libraries among the inputs of a bundle. */
+export function licences(inputs) {
   const folders = new Set(inputs.map((path) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0]).filter((folder) => folder !== undefined));
   return [...folders].toSorted().map((folder) => {
     const { name, version } = JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8'));

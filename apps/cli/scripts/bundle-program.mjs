@@ -1,0 +1,43 @@
+// Bundles the commands into `dist/program`. Node needs about a millisecond for each module, and a collector has 500. Each command still loads
+// only its own parts. The files are not minified, for readable stack traces.
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+import { build } from 'esbuild';
+
+import { licences } from './bundle-hook.mjs';
+
+const OUTPUT = new URL('../dist/program/', import.meta.url);
+
+/** Modules find threads, plugins and the page beside themselves. So each keeps the address that it has in its package. */
+const ownAddresses = {
+  name: 'own-addresses',
+  setup({ onLoad }) {
+    onLoad({ filter: /(?:apps|packages).[\w-]+.dist.*\.js$/ }, async ({ path }) => {
+      const [, name, file] = /.*\/([\w-]+)\/(dist\/.*)/.exec(pathToFileURL(path).pathname);
+      // Its thread is in the bundle, since each start waits for it.
+      if (name === 'history') return undefined;
+      const address = `new URL('${file}', import.meta.resolve('@aepkit/${name}/package.json')).href`;
+      return { contents: (await readFile(path, 'utf8')).replaceAll('import.meta.url', address) };
+    });
+  },
+};
+
+await rm(OUTPUT, { recursive: true, force: true });
+const { metafile } = await build({
+  absWorkingDir: fileURLToPath(new URL('..', import.meta.url)),
+  entryPoints: { main: 'dist/main.js', 'writer-thread': '../../packages/history/dist/writer-thread.js' },
+  outdir: fileURLToPath(OUTPUT),
+  bundle: true,
+  splitting: true,
+  format: 'esm',
+  platform: 'node',
+  mainFields: ['module', 'main'],
+  // These are large, and rarely loaded.
+  external: ['pg', '@aepkit/prices'],
+  // Libraries in CommonJS need `require` for the modules of Node.
+  banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+  plugins: [ownAddresses],
+  metafile: true,
+});
+await writeFile(new URL('licenses.txt', OUTPUT), licences(Object.keys(metafile.inputs)));
