@@ -40,7 +40,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     expect(files.filter((path) => /\.tsbuildinfo$|\.test\.|^dist\/(test|bench)\//.test(path))).toEqual([]);
     // Each module needs its declarations, and each source map its source.
     const modules = files.filter((path) => path.startsWith('dist/') && path.endsWith('.js'));
-    expect(modules.filter((path) => !files.includes(path.replace(/\.js$/, '.d.ts')) && !path.includes('/generated/'))).toEqual([]);
+    expect(modules.filter((path) => !files.includes(path.replace(/\.js$/, '.d.ts')) && !/\/(?:generated|program)\//.test(path))).toEqual([]);
     for (const path of files.filter((name) => name.endsWith('.js.map'))) {
       const { sources } = JSON.parse(readFileSync(join(folder, path), 'utf8')) as { sources: readonly string[] };
       for (const source of sources) expect(existsSync(join(folder, path, '..', source)), `${source} of ${path}`).toBe(true);

@@ -33,8 +33,8 @@ const { metafile } = await build({
   format: 'esm',
   platform: 'node',
   mainFields: ['module', 'main'],
-  // These are large, and rarely loaded.
-  external: ['pg', '@aepkit/prices'],
+  // These are large, and rarely loaded. weida has a native addon.
+  external: ['pg', '@aepkit/prices', '@aepkit/weida', '@aepkit/weida-codec'],
   // Libraries in CommonJS need `require` for the modules of Node.
   banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
   plugins: [ownAddresses],
