@@ -1,5 +1,5 @@
 import { type AepEvent, type Capture, captureOf, type JsonObject, type JsonValue, type WireEvent } from '@aepkit/envelope';
-import { elementsOf, JsonEditor, own } from '@aepkit/envelope/internal';
+import { elementsOf, isObject, JsonEditor, own } from '@aepkit/envelope/internal';
 
 import { GateError } from './errors.js';
 import { FULL, type GateNode, type GateTree, labelOf, levelRank, METADATA, nodeOf, NONE, promptOf } from './gate-tree.js';
@@ -36,12 +36,13 @@ export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
 
 /** Whether an object contains a member that its schema allows only above a rank. Recursion follows the schema, not the data. */
 function hasAbove(tree: GateTree, data: JsonValue, rank: number): boolean {
-  return tree.some(([name, node]) => {
-    const value = own(data, name);
-    if (value === undefined || typeof node === 'string') return false;
-    if (typeof node === 'number') return node > rank;
-    return 'members' in node ? hasAbove(node.members, value, rank) : elementsOf(value).some((element) => hasAbove(node.elements, element, rank));
-  });
+  return isObject(data) && tree.some(([name, node]) => Object.hasOwn(data, name) && isAbove(node, data[name], rank));
+}
+
+function isAbove(node: GateNode, value: JsonValue | undefined, rank: number): boolean {
+  if (value === undefined || typeof node === 'string') return false;
+  if (typeof node === 'number') return node > rank;
+  return 'members' in node ? hasAbove(node.members, value, rank) : elementsOf(value).some((element) => hasAbove(node.elements, element, rank));
 }
 
 interface Lowering {
@@ -62,9 +63,8 @@ function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: num
       if (name === 'capture' && capture !== undefined) editor.replace(`"${capture}"`);
       if (name !== 'data') return true;
       if (tree === undefined) return false;
-      const start = editor.result().length;
-      lowerMembers({ editor, event, rank, degrade: capture !== undefined }, tree, event.data, 0);
-      data = JSON.parse(editor.result().slice(start)) as JsonObject;
+      const lowering = { editor, event, rank, degrade: capture !== undefined };
+      data = JSON.parse(editor.edited(() => lowerMembers(lowering, tree, event.data, 0))) as JsonObject;
       return true;
     });
   } catch {
@@ -72,9 +72,10 @@ function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: num
   }
   // Without `capture` an Event is at `metadata`, so another level has to be written.
   if (capture === 'none' && own(event, 'capture') === undefined) editor.append('capture', '"none"');
-  const lowered = data === undefined ? withoutData(event) : { ...event, data };
+  const lowered: AepEvent & { capture?: Capture } = data === undefined ? withoutData(event) : { ...event, data };
+  if (capture !== undefined) lowered.capture = capture;
   // `received` may contain content above the ceiling, so it is left out.
-  return { event: capture === undefined ? lowered : { ...lowered, capture }, json: editor.result() };
+  return { event: lowered, json: editor.result() };
 }
 
 function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {

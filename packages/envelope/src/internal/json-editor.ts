@@ -1,6 +1,8 @@
 import { endOfString } from '../inspect-text.js';
 
 const SPACE = 0x20;
+const QUOTE = 0x22;
+const COMMA = 0x2c;
 const SCALAR = /[-+.\w]+/y;
 
 /**
@@ -23,8 +25,7 @@ export class JsonEditor {
 
   /** Skips white space and returns the next character. Before a value, that shows its type. */
   peek(): string {
-    while (this.#text.charCodeAt(this.#at) <= SPACE) this.#at += 1;
-    return this.#text.charAt(this.#at);
+    return String.fromCharCode(this.#peekCode());
   }
 
   /**
@@ -38,11 +39,11 @@ export class JsonEditor {
     let hasKept = false;
     for (let index = 0, hasMore = this.peek() !== close; hasMore; index++) {
       const name = open === '{' ? this.#readName() : '';
-      this.peek();
+      this.#peekCode();
       const valueStart = this.#at;
       const isKept = keep(name, index);
       if (this.#at === valueStart) this.#skip();
-      hasMore = this.peek() === ',';
+      hasMore = this.#peekCode() === COMMA;
       // A removed value takes the comma before it along, or the one after it if it is the first.
       if (!isKept) this.#splice(hasKept ? start - 1 : start, !hasKept && hasMore ? this.#at + 1 : this.#at, '');
       hasKept ||= isKept;
@@ -66,6 +67,16 @@ export class JsonEditor {
     this.#splice(this.#at - 1, this.#at - 1, `,${JSON.stringify(name)}:${json}`);
   }
 
+  /** Calls `edit`, which has to read the next value. Returns that value as it is afterwards. */
+  edited(edit: () => void): string {
+    const before = this.result();
+    this.#output = '';
+    edit();
+    const value = this.result();
+    this.#output = before + value;
+    return value;
+  }
+
   /** Returns the edited text, as far as it has been read. */
   result(): string {
     this.#splice(this.#at, this.#at, '');
@@ -77,8 +88,14 @@ export class JsonEditor {
     this.#copied = to;
   }
 
+  #peekCode(): number {
+    let code = this.#text.charCodeAt(this.#at);
+    while (code <= SPACE) code = this.#text.charCodeAt(++this.#at);
+    return code;
+  }
+
   #expect(char: string): void {
-    if (this.peek() !== char) throw new SyntaxError(`expected ${char} in the JSON text`);
+    if (this.#peekCode() !== char.charCodeAt(0)) throw new SyntaxError(`expected ${char} in the JSON text`);
     this.#at += 1;
   }
 
@@ -93,6 +110,7 @@ export class JsonEditor {
   /** Skips a value and returns its end. Works without recursion, because the sender chooses the depth. */
   #skip(): number {
     const text = this.#text;
+    if (text.charCodeAt(this.#at) === QUOTE) return (this.#at = endOfString(text, this.#at) + 1);
     for (let at = this.#at, depth = 0; at < text.length; at += 1) {
       const char = text[at];
       if (char === '"') at = endOfString(text, at);
