@@ -9,6 +9,8 @@ const file = join(folder, 'results.json');
 const reporter = process.env.CI ? ['--reporter=dot'] : ['--reporter=default'];
 const run = spawnSync('vitest', ['run', ...reporter, '--reporter=json', `--outputFile.json=${file}`, ...process.argv.slice(2)], {
   stdio: 'inherit',
+  // Tests start the same programs a thousand times. With this cache, Node compiles them once.
+  env: { ...process.env, NODE_COMPILE_CACHE: join(folder, 'compiled') },
 });
 
 let results;
@@ -23,14 +25,14 @@ try {
 
 const passed = results.numPassedTests;
 const skipped = results.numPendingTests + results.numTodoTests;
-// A file that fails to load holds no failed test, yet it is a failure.
+// A file that cannot be loaded has no failed test, but counts as a failure.
 const failed = results.numFailedTests + results.testResults.filter((suite) => suite.status === 'failed' && suite.assertionResults.length === 0).length;
 for (const suite of results.testResults) {
   for (const test of suite.assertionResults) {
     if (test.status === 'pending' || test.status === 'skipped') console.log(`skipped: ${test.fullName}`);
   }
 }
-// Where the time goes: a file that grows slow is seen before the whole run is.
+// List the slowest files, so that a new slow test is noticed early.
 const slowest = results.testResults
   .map((suite) => ({ name: relative(process.cwd(), suite.name), seconds: (suite.endTime - suite.startTime) / 1000 }))
   .sort((a, b) => b.seconds - a.seconds)

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 
 import { expect } from 'vitest';
 
-// Property tests draw the same cases in every run, so that a change is judged by what it changes. AEPKIT_SEED names other
-// cases: a number, or `random` to look for new ones; fast-check prints the seed of a failure either way.
+// Property tests use the same cases in every run, so only a change of the code can make them fail. For other cases, set
+// AEPKIT_SEED to a number or to `random`. fast-check prints the seed of a failure.
 const named = process.env.AEPKIT_SEED ?? '20261130';
 const file = expect.getState().testPath;
 if (named !== 'random' && file !== undefined && readFileSync(file, 'utf8').includes("from 'fast-check'")) {
