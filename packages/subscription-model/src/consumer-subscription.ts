@@ -83,6 +83,7 @@ export class TrackedSubscription implements ConsumerSubscription {
     this.#shift();
   }
 
+  /** Moves the cursor past all processed events before the oldest open one. */
   #shift(): void {
     for (const [id, { cursor, done }] of this.#tracked) {
       if (!done) return;

@@ -6,19 +6,22 @@ import { type ConsumerItem, type ConsumerOptions, type ConsumerSettings, type Ev
 import { type ConsumerSubscription, type ConsumerSubscriptionState, TrackedSubscription } from './consumer-subscription.js';
 import { ConsumerError, MessageError, readWireError, wireError, type WireError } from './errors.js';
 import type { FilterSource } from './filter.js';
-import { isControlType, isDeliveryMode, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
+import { isControlType, isDeliveryMode, type Message, MESSAGE_VERSION } from './message.js';
 import {
   agreedHeartbeat,
   createMessage,
   type Heartbeat,
   type Incoming,
   isFinal,
-  nextSessionState,
   type Outgoing,
+  parseIncoming,
   rejectionMessage,
   type SessionState,
   startHeartbeat,
 } from './peer.js';
+
+/** Result of a control message: an item to report, `handled` if none is left to report, or `undefined` if it is not valid here and now. */
+type Outcome = ConsumerItem | 'handled' | undefined;
 
 /**
  * The consumer side of the protocol: a session with its subscriptions, duplicates, acknowledgements and cursors (§3 to §5, C2 to C6).
@@ -71,7 +74,7 @@ export class SubscriptionConsumer {
    * their cursors (C6). Throws {@link ConsumerError} `already-open`.
    */
   open(): void {
-    if (!isFinal(this.#state)) throw new ConsumerError('already-open', 'the session is still open');
+    if (!isFinal(this.#state)) throw new ConsumerError('already-open', 'the session is still open. Call close() first');
     const { createId, heartbeatIntervalMs } = this.#settings;
     this.#sessionId = `sess_${createId()}`;
     this.#state = 'opened';
@@ -92,8 +95,8 @@ export class SubscriptionConsumer {
 
   /** Cancels a subscription (§3.4). Events that were already sent arrive as `late`. Throws {@link ConsumerError} `unknown-subscription`. */
   cancel(handle: ConsumerSubscription): void {
-    const subscription = [...this.#subscriptions].find((one) => one === handle);
-    if (subscription === undefined) throw new ConsumerError('unknown-subscription', 'the subscription has ended or belongs to another consumer');
+    const subscription = this.#find((one) => one === handle);
+    if (subscription === undefined) throw new ConsumerError('unknown-subscription', 'the subscription has ended or belongs to another consumer. Pass one of consumer.subscriptions');
     const { state } = subscription;
     subscription.state = 'cancelled';
     // If the id is not known yet, the subscription is cancelled when it arrives.
@@ -124,26 +127,8 @@ export class SubscriptionConsumer {
 
   /** Handles a message of the producer. Errors in it are answered and passed to `onItem`, never thrown. */
   receive(input: Incoming): void {
-    if (typeof input === 'object' && 'bad' in input) {
-      this.#settings.onItem({ type: 'bad', error: undefined, detail: input.bad });
-      return;
-    }
-    let message: Message;
-    try {
-      message = parseMessage(input, this.#settings);
-    } catch (error) {
-      if (!(error instanceof MessageError)) throw error;
-      const { id, type } = error.parts;
-      // Rejecting a rejection would never end.
-      if (type?.startsWith('event.') !== true) this.#send(rejectionMessage(id, wireError(error.wireCode, error.message, { reason: error.code })));
-      this.#settings.onItem({ type: 'bad', error, detail: error.message });
-      return;
-    }
-    this.#heartbeat?.heard();
-    // An event can name the session in which it occurred, so its session id is not checked (S-O27).
-    if (!isControlType(message.type)) this.#settings.onItem(this.#event(message, input));
-    else if (message.session_id !== undefined && message.session_id !== this.#sessionId) this.#settings.onItem({ type: 'ignored', message });
-    else if (!this.#control(message)) this.#settings.onItem({ type: 'ignored', message });
+    const item = this.#read(input);
+    if (item !== undefined) this.#settings.onItem(item);
   }
 
   /** Resolves when the session has ended. */
@@ -153,7 +138,7 @@ export class SubscriptionConsumer {
 
   /** Call this if the transport has closed. The next `open` resumes the subscriptions. */
   disconnected(): void {
-    this.#endSession('disconnected', undefined, undefined);
+    this.#endSession('closed', undefined, undefined);
   }
 
   /** Closes the session (C2) and all its subscriptions (§6). */
@@ -161,6 +146,23 @@ export class SubscriptionConsumer {
     if (isFinal(this.#state)) return;
     this.#send({ type: 'session.closed', payload: { session_id: this.#sessionId ?? '', reason } });
     this.#endSession('closed', reason, undefined);
+  }
+
+  /** Handles received data. Returns the item that is still to be reported, if there is one. */
+  #read(input: Incoming): ConsumerItem | undefined {
+    if (typeof input === 'object' && 'bad' in input) return { type: 'bad', error: undefined, detail: input.bad };
+    const parsed = parseIncoming(input, this.#settings);
+    if (parsed instanceof MessageError) {
+      const { id, type } = parsed.parts;
+      // Rejecting a rejection would never end.
+      if (type?.startsWith('event.') !== true) this.#send(rejectionMessage(id, wireError(parsed.wireCode, parsed.message, { reason: parsed.code })));
+      return { type: 'bad', error: parsed, detail: parsed.message };
+    }
+    this.#heartbeat?.heard();
+    // An event can name the session in which it occurred, so its session id is not checked (S-O27).
+    if (!isControlType(parsed.type)) return this.#event(parsed, input);
+    const outcome = (parsed.session_id ?? this.#sessionId) === this.#sessionId ? this.#control(parsed) : undefined;
+    return outcome === 'handled' ? undefined : (outcome ?? { type: 'ignored', message: parsed });
   }
 
   /** Passes an event on once, only for active subscriptions, and at most `maxPending` at a time (C4). */
@@ -182,53 +184,47 @@ export class SubscriptionConsumer {
     return { type: 'event', message, text: typeof input === 'string' ? input : decodeUtf8(input), subscriptions, mode, cursor };
   }
 
-  /** Handles a control message. Returns whether it was valid here and now. */
-  #control(message: Message): boolean {
+  #control(message: Message): Outcome {
     const { payload } = message;
-    const { onItem } = this.#settings;
+    const subscription = this.#find(({ id }) => id !== undefined && id === own(payload, 'subscription_id'));
+    const error = readWireError(own(payload, 'error'));
+    const eventId = ownString(payload, 'original_event_id') ?? '';
     switch (message.type) {
       case 'session.ready':
         return this.#ready(payload);
       case 'session.heartbeat':
-        return true;
+        return 'handled';
       case 'session.closed':
         return this.#endSession('closed', ownString(payload, 'reason'), undefined);
       case 'session.error':
-        return this.#endSession('error', undefined, readWireError(own(payload, 'error')));
+        return this.#endSession('error', undefined, error);
       case 'subscription.created':
         return this.#created(message);
       case 'subscription.rejected':
-        return this.#rejected(this.#answered(message), readWireError(own(payload, 'error')));
+        return this.#rejected(this.#answered(message), error);
       case 'subscription.cancelled':
+        return subscription && this.#finish({ type: 'cancelled', subscription });
       case 'subscription.expired':
-        return this.#ended(message);
+        return subscription && this.#finish({ type: 'expired', subscription, reason: ownString(payload, 'reason') });
       case 'event.replayed':
-        onItem({ type: 'replayed', fromCursor: ownString(payload, 'from_cursor'), toCursor: ownString(payload, 'to_cursor'), count: ownNumber(payload, 'events_replayed') });
-        return true;
+        return { type: 'replayed', fromCursor: ownString(payload, 'from_cursor'), toCursor: ownString(payload, 'to_cursor'), count: ownNumber(payload, 'events_replayed') };
       case 'event.redelivered':
-        onItem({ type: 'redelivered', eventId: ownString(payload, 'original_event_id') ?? '', attempt: ownNumber(payload, 'attempt') });
-        return true;
-      case 'event.dead_lettered': {
-        const eventId = ownString(payload, 'original_event_id') ?? '';
-        const subscription = this.#named(payload);
+        return { type: 'redelivered', eventId, attempt: ownNumber(payload, 'attempt') };
+      case 'event.dead_lettered':
         subscription?.settled(eventId);
-        onItem({ type: 'dead-letter', eventId, subscription, error: readWireError(own(payload, 'error')) });
-        return true;
-      }
+        return { type: 'dead-letter', eventId, subscription, error };
       case 'event.rejected': {
         const messageId = ownString(payload, 'acknowledged_event_id');
-        const error = readWireError(own(payload, 'error'));
-        const request = [...this.#subscriptions].find((one) => one.requestId === messageId && one.state === 'requested');
-        if (!this.#rejected(request, error)) onItem({ type: 'refused', messageId, error });
-        return true;
+        const request = this.#find(({ requestId, state }) => requestId === messageId && state === 'requested');
+        return this.#rejected(request, error) ?? { type: 'refused', messageId, error };
       }
       default:
-        return false;
+        return undefined;
     }
   }
 
-  #ready(payload: Message['payload']): boolean {
-    if (ownString(payload, 'session_id') !== this.#sessionId || nextSessionState(this.#state, 'ready') === undefined) return false;
+  #ready(payload: Message['payload']): Outcome {
+    if (ownString(payload, 'session_id') !== this.#sessionId || this.#state !== 'opened') return undefined;
     this.#state = 'ready';
     const { timers, heartbeatIntervalMs, onItem } = this.#settings;
     const sessionId = this.#sessionId ?? '';
@@ -239,7 +235,7 @@ export class SubscriptionConsumer {
     for (const subscription of this.#subscriptions) {
       if (subscription.state === 'waiting' || subscription.state === 'ended') this.#request(subscription);
     }
-    return true;
+    return 'handled';
   }
 
   #request(subscription: TrackedSubscription): void {
@@ -253,54 +249,44 @@ export class SubscriptionConsumer {
     this.#send({ type: 'subscription.requested', payload }, (id) => (subscription.requestId = id));
   }
 
-  #created(message: Message): boolean {
+  #created(message: Message): Outcome {
     const { payload } = message;
     const subscription = this.#answered(message);
     const id = ownString(payload, 'subscription_id');
-    if (subscription === undefined || id === undefined) return false;
+    if (subscription === undefined || id === undefined) return undefined;
     subscription.id = id;
     if (subscription.state === 'cancelled') this.#sendCancel(subscription);
-    if (subscription.state !== 'requested') return true;
+    if (subscription.state !== 'requested') return 'handled';
     subscription.state = 'active';
     subscription.established = true;
     const mode = own(payload, 'delivery_mode');
     subscription.mode = isDeliveryMode(mode) ? mode : undefined;
     subscription.startAt(ownString(payload, 'cursor'));
-    this.#settings.onItem({ type: 'created', subscription, resumed: subscription.resumed, gap: subscription.gap });
-    return true;
+    return { type: 'created', subscription, resumed: subscription.resumed, gap: subscription.gap };
   }
 
-  #rejected(subscription: TrackedSubscription | undefined, error: WireError): boolean {
-    return subscription !== undefined && this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
+  #rejected(subscription: TrackedSubscription | undefined, error: WireError): Outcome {
+    return subscription && this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
   }
 
-  /** Handles `subscription.cancelled` and `subscription.expired`. */
-  #ended({ type, payload }: Message): boolean {
-    const subscription = this.#named(payload);
-    if (subscription === undefined) return false;
-    return this.#finish(type === 'subscription.cancelled' ? { type: 'cancelled', subscription } : { type: 'expired', subscription, reason: ownString(payload, 'reason') });
-  }
-
-  #finish(item: ConsumerItem & { readonly type: ConsumerSubscriptionState; readonly subscription: TrackedSubscription }): true {
+  #finish(item: ConsumerItem & { readonly type: ConsumerSubscriptionState; readonly subscription: TrackedSubscription }): Outcome {
     const subscription: TrackedSubscription = item.subscription;
     if (!subscription.isFinal) subscription.state = item.type;
     this.#subscriptions.delete(subscription);
-    this.#settings.onItem(item);
-    return true;
+    return item;
   }
 
   /** Returns the subscription whose request a message answers (S-O20). */
   #answered({ causation_id: cause }: Message): TrackedSubscription | undefined {
-    return [...this.#subscriptions].find(({ id, requestId }) => cause !== undefined && requestId === cause && id === undefined);
+    return this.#find(({ id, requestId }) => cause !== undefined && requestId === cause && id === undefined);
   }
 
-  #named(payload: JsonValue): TrackedSubscription | undefined {
-    return [...this.#subscriptions].find(({ id }) => id !== undefined && id === own(payload, 'subscription_id'));
+  #find(test: (subscription: TrackedSubscription) => boolean): TrackedSubscription | undefined {
+    return [...this.#subscriptions].find(test);
   }
 
-  #endSession(trigger: 'closed' | 'disconnected' | 'error', reason: string | undefined, error: WireError | undefined): true {
-    const state = nextSessionState(this.#state, trigger);
-    if (state !== 'closed' && state !== 'error') return true;
+  #endSession(state: 'closed' | 'error', reason: string | undefined, error: WireError | undefined): Outcome {
+    if (isFinal(this.#state)) return 'handled';
     this.#state = state;
     this.#heartbeat?.stop();
     this.#heartbeat = undefined;
@@ -312,7 +298,7 @@ export class SubscriptionConsumer {
     }
     this.#sessionEnd.wake();
     this.#settings.onItem({ type: 'session-ended', state, reason, error });
-    return true;
+    return 'handled';
   }
 
   #sendCancel({ id }: ConsumerSubscription): void {

@@ -93,11 +93,6 @@ export class DeliveryWindow {
     for (const pending of this.#overdue) this.#redeliver(pending);
   }
 
-  clear(): void {
-    for (const pending of this.#entries.values()) this.#leave(pending, 'given-up');
-    this.#shift();
-  }
-
   #retryAfter(pending: Pending, waitMs: number): void {
     const { retry, timers } = this.#session.core.settings;
     this.#overdue.delete(pending);
@@ -146,6 +141,7 @@ export class DeliveryWindow {
     this.#overdue.delete(pending);
   }
 
+  /** Removes the settled events before the oldest waiting one, and moves the cursors past them. */
   #shift(): void {
     for (const [id, pending] of this.#entries) {
       if (pending.state === 'waiting') return;

@@ -69,22 +69,16 @@ export async function runProducer<I>(
  */
 export async function runConsumer(consumer: SubscriptionConsumer, duplex: TextDuplex): Promise<void> {
   consumer.open();
-  // The session can also end by a call or a timeout. Use one promise for that: `Promise.race` for each message would leak memory.
-  const session = { over: false, stop: (): void => undefined };
-  void consumer.whenOver().then(() => {
-    session.over = true;
-    session.stop();
-  });
-  const incoming = duplex.incoming[Symbol.asyncIterator]();
-  try {
-    while (!session.over) {
-      const next = await new Promise<IteratorResult<Incoming> | undefined>((resolve, reject) => {
-        session.stop = () => resolve(undefined);
-        incoming.next().then(resolve, reject);
-      });
-      if (next === undefined || next.done === true) return;
-      consumer.receive(next.value);
+  let isOver = false;
+  const read = async (): Promise<void> => {
+    for await (const input of duplex.incoming) {
+      if (isOver) return;
+      consumer.receive(input);
     }
+  };
+  try {
+    // The session can also end by a call or a timeout, while the transport is silent.
+    await Promise.race([consumer.whenOver().then(() => (isOver = true)), read()]);
   } finally {
     consumer.disconnected();
     duplex.close();

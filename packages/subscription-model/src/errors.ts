@@ -1,6 +1,16 @@
 import type { JsonObject } from '@aepkit/envelope';
 import { isObject } from '@aepkit/envelope/internal';
 
+/** The base of all errors of this package. Programs compare `code`. */
+class CodedError<Code> extends Error {
+  readonly code: Code;
+
+  constructor(code: Code, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
 /**
  * Why a filter is invalid. On the wire, all of them are `subscription_rejected` with this code in `details.reason` (§2, §3.3).
  *
@@ -30,17 +40,15 @@ export type FilterErrorCode =
   | 'too-many-segments';
 
 /** Thrown for an invalid filter, before a subscription is created (§6). */
-export class FilterError extends Error {
+export class FilterError extends CodedError<FilterErrorCode> {
   override readonly name = 'FilterError';
-  readonly code: FilterErrorCode;
   /** JSON path of the invalid value, for example `$.types[1]`. `$` is the filter itself. */
   readonly path: string;
   /** Explanation for the peer, without the path. Contains field names, but never values. */
   readonly detail: string;
 
   constructor(code: FilterErrorCode, path: string, detail: string, options?: ErrorOptions) {
-    super(`${path}: ${detail}`, options);
-    this.code = code;
+    super(code, `${path}: ${detail}`, options);
     this.path = path;
     this.detail = detail;
   }
@@ -67,17 +75,11 @@ export type MessageErrorCode =
   | 'invalid-type';
 
 /** The readable parts of an invalid message, to answer it. */
-export interface MessageParts {
-  readonly id?: string;
-  readonly type?: string;
-  readonly session_id?: string;
-  readonly correlation_id?: string;
-}
+export type MessageParts = Readonly<Partial<Record<'id' | 'type' | 'session_id' | 'correlation_id', string>>>;
 
 /** Thrown if a string or value is not a message of this draft. */
-export class MessageError extends Error {
+export class MessageError extends CodedError<MessageErrorCode> {
   override readonly name = 'MessageError';
-  readonly code: MessageErrorCode;
   /** JSON path of the problem. `$` is the whole message. */
   readonly path: string;
   /** Code for the `event.rejected` that answers the message (C3). */
@@ -86,8 +88,7 @@ export class MessageError extends Error {
   readonly parts: MessageParts;
 
   constructor(code: MessageErrorCode, path: string, detail: string, parts: MessageParts = {}, options?: ErrorOptions) {
-    super(`${path}: ${detail}`, options);
-    this.code = code;
+    super(code, `${path}: ${detail}`, options);
     this.path = path;
     this.wireCode = MESSAGE_WIRE_CODES[code];
     this.parts = parts;
@@ -114,14 +115,8 @@ const MESSAGE_WIRE_CODES: Readonly<Record<MessageErrorCode, WireErrorCode>> = {
 export type StreamErrorCode = 'evicted' | 'not-appendable' | 'reserved-type';
 
 /** Thrown by streams and by `publish`. */
-export class StreamError extends Error {
+export class StreamError extends CodedError<StreamErrorCode> {
   override readonly name = 'StreamError';
-  readonly code: StreamErrorCode;
-
-  constructor(code: StreamErrorCode, detail: string, options?: ErrorOptions) {
-    super(detail, options);
-    this.code = code;
-  }
 }
 
 /**
@@ -133,14 +128,8 @@ export class StreamError extends Error {
 export type ConsumerErrorCode = 'already-open' | 'unknown-subscription';
 
 /** Thrown if the state of a consumer does not allow a call. Errors of the peer are items instead. */
-export class ConsumerError extends Error {
+export class ConsumerError extends CodedError<ConsumerErrorCode> {
   override readonly name = 'ConsumerError';
-  readonly code: ConsumerErrorCode;
-
-  constructor(code: ConsumerErrorCode, detail: string) {
-    super(detail);
-    this.code = code;
-  }
 }
 
 const RETRYABLE = {
@@ -189,17 +178,13 @@ export function wireError(code: WireErrorCode, message: string, details?: JsonOb
 export function readWireError(value: unknown): WireError {
   if (!isObject(value)) return wireError('protocol_error', 'no error object');
   const { code, message, retryable, details } = value;
-  const known = isWireErrorCode(code) ? code : 'protocol_error';
+  const known = WIRE_ERROR_CODES.find((each) => each === code) ?? 'protocol_error';
   return {
     code: known,
     message: typeof message === 'string' ? message : '',
     retryable: known === code && typeof retryable === 'boolean' ? retryable : RETRYABLE[known],
     ...(isObject(details) ? { details } : {}),
   };
-}
-
-function isWireErrorCode(code: unknown): code is WireErrorCode {
-  return typeof code === 'string' && Object.hasOwn(RETRYABLE, code);
 }
 
 /** Returns whether an error means that events are gone, not that reading failed. */

@@ -57,6 +57,7 @@ export interface EventStream {
 
 /** Maximum number of entries per read. */
 const CHUNK_EVENTS = 256;
+/** Estimated memory of an entry without its message, in bytes. */
 const ENTRY_BYTES = 256;
 
 /** Options of {@link memoryStream}. */
@@ -83,37 +84,24 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
   const maxEvents = checkLimit('maxEvents', options.maxEvents ?? 10_000, 0);
   const maxBytes = checkLimit('maxBytes', options.maxBytes ?? 67_108_864, 0);
   const listeners = new Set<(entries: readonly StreamEntry[]) => void>();
+  /** Entries by their order, without gaps up to `newest`. */
   const stored = new Map<number, StreamEntry>();
   let newest = 0;
-  let oldest = 1;
   let bytes = 0;
 
-  const cursorOf = (order: number): string => `${id}:${String(order)}`;
-  const positionAt = (order: number): StreamPosition => ({ order, cursor: cursorOf(order) });
-  const evict = (): void => {
-    while (oldest <= newest && (newest - oldest + 1 > maxEvents || bytes > maxBytes)) {
-      bytes -= (stored.get(oldest)?.bytes ?? 0) + ENTRY_BYTES;
-      stored.delete(oldest);
-      oldest += 1;
-    }
+  const positionAt = (order: number): StreamPosition => ({ order, cursor: `${id}:${order}` });
+  const entryAt = (order: number): StreamEntry => {
+    const entry = stored.get(order);
+    if (entry === undefined) throw new StreamError('evicted', 'the stream has dropped the next event');
+    return entry;
   };
-  const read = (after: StreamPosition): StreamReader => {
+  const read = ({ order }: StreamPosition): StreamReader => {
     const upTo = positionAt(newest);
-    let at = after.order;
-    return {
-      upTo,
-      next() {
-        if (at >= upTo.order) return undefined;
-        if (at + 1 < oldest) throw new StreamError('evicted', 'the stream has dropped the next event');
-        const entries: StreamEntry[] = [];
-        for (; at < upTo.order && entries.length < CHUNK_EVENTS; at += 1) {
-          const entry = stored.get(at + 1);
-          if (entry !== undefined) entries.push(entry);
-        }
-        return entries;
-      },
-      close: () => undefined,
+    const next = (): StreamEntry[] | undefined => {
+      const length = Math.min(upTo.order - order, CHUNK_EVENTS);
+      return length > 0 ? Array.from({ length }, () => entryAt(++order)) : undefined;
     };
+    return { upTo, next, close: () => undefined };
   };
 
   return {
@@ -124,8 +112,8 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
     },
     open(cursor) {
       const order = Number(cursor.slice(id.length + 1));
-      const isStored = Number.isInteger(order) && order <= newest && order + 1 >= oldest;
-      return isStored && cursor === cursorOf(order) ? read(positionAt(order)) : undefined;
+      const isStored = order === newest || (Number.isInteger(order) && stored.has(order + 1));
+      return isStored && cursor === positionAt(order).cursor ? read(positionAt(order)) : undefined;
     },
     read,
     append(message, text) {
@@ -136,7 +124,10 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
       const entry: StreamEntry = { ...position, sequence: newest, message, bytes: size, stored: true, ...(text === undefined ? {} : { text: () => text }) };
       stored.set(newest, entry);
       bytes += size + ENTRY_BYTES;
-      evict();
+      for (let oldest = newest - stored.size + 1; stored.size > maxEvents || bytes > maxBytes; oldest++) {
+        bytes -= entryAt(oldest).bytes + ENTRY_BYTES;
+        stored.delete(oldest);
+      }
       for (const listener of [...listeners]) listener([entry]);
       return position;
     },

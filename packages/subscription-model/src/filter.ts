@@ -93,12 +93,10 @@ export function explainClauses(clauses: readonly FilterClause[], event: Routable
   return { matches: explained.length > 0 && explained.every(({ matches }) => matches), clauses: explained };
 }
 
-function explainClause(clause: FilterClause, event: Routable): ClauseExplanation {
-  const { field, values, patterns } = clause;
+function explainClause({ field, values, patterns }: FilterClause, event: Routable): ClauseExplanation {
   const actual = fieldOf(event, field);
-  const matches = clauseMatches(clause, event);
-  if (actual === undefined) return { field, matches, reason: 'absent', actual, by: undefined };
-  if (values.has(actual)) return { field, matches, reason: 'equal', actual, by: actual };
-  const pattern = patterns.find((candidate) => candidate.matches(actual));
-  return { field, matches, reason: pattern === undefined ? 'different' : 'pattern', actual, by: pattern?.text };
+  if (actual === undefined) return { field, matches: false, reason: 'absent', actual, by: undefined };
+  if (values.has(actual)) return { field, matches: true, reason: 'equal', actual, by: actual };
+  const by = patterns.find((pattern) => pattern.matches(actual))?.text;
+  return { field, matches: by !== undefined, reason: by === undefined ? 'different' : 'pattern', actual, by };
 }

@@ -1,8 +1,8 @@
 import { createIdFactory, type JsonValue } from '@aepkit/envelope';
 import { after, backgroundTimers, checkInteger, checkLimit, defined, MAX_TIMER_MS, own, type Timers } from '@aepkit/envelope/internal';
 
-import { wireError, type WireError } from './errors.js';
-import { DEFAULT_MAX_MESSAGE_BYTES, type Message, MESSAGE_VERSION } from './message.js';
+import { MessageError, wireError, type WireError } from './errors.js';
+import { DEFAULT_MAX_MESSAGE_BYTES, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
 
 // Shared parts of producers and consumers: options, timers, heartbeats, states of a session, and the envelope of their messages.
 
@@ -77,26 +77,7 @@ export function startHeartbeat(timers: Timers, intervalMs: number, send: () => v
 }
 
 /** State of a session (C2). `closed` and `error` are final. */
-export type SessionState = 'created' | 'opened' | 'ready' | 'closed' | 'error';
-
-/**
- * Cause of a state change (C2): a message, the end of the transport, or an error such as a `session.error`, missing heartbeats
- * or a protocol violation.
- */
-export type SessionTrigger = 'opened' | 'ready' | 'closed' | 'disconnected' | 'error';
-
-const TRANSITIONS: Readonly<Record<SessionState, Partial<Record<SessionTrigger, SessionState>>>> = {
-  created: { opened: 'opened', disconnected: 'closed', error: 'error' },
-  opened: { ready: 'ready', closed: 'closed', disconnected: 'closed', error: 'error' },
-  ready: { closed: 'closed', disconnected: 'closed', error: 'error' },
-  closed: {},
-  error: {},
-};
-
-/** Returns the next state, or `undefined` if the trigger is not valid in this state (C2). */
-export function nextSessionState(state: SessionState, trigger: SessionTrigger): SessionState | undefined {
-  return TRANSITIONS[state][trigger];
-}
+export type SessionState = 'opened' | 'ready' | 'closed' | 'error';
 
 /** Returns whether a session has ended. */
 export function isFinal(state: SessionState): boolean {
@@ -131,3 +112,13 @@ export function timeOf(ms: number): string {
 
 /** Received data: the text or bytes of one message, or a description of a transport error. */
 export type Incoming = string | Uint8Array | { readonly bad: string };
+
+/** Parses what the peer has sent. Returns the error of an invalid message, because it must be answered and not thrown. */
+export function parseIncoming(input: string | Uint8Array, options: PeerOptions): Message | MessageError {
+  try {
+    return parseMessage(input, options);
+  } catch (error) {
+    if (error instanceof MessageError) return error;
+    throw error;
+  }
+}

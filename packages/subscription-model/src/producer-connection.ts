@@ -2,8 +2,8 @@ import { decodeUtf8 } from '@aepkit/envelope';
 import { ignoreErrors, ownString } from '@aepkit/envelope/internal';
 
 import { MessageError, type MessageParts, wireError, type WireError } from './errors.js';
-import { isControlType, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
-import { createMessage, type Incoming, type Outgoing, rejectionMessage } from './peer.js';
+import { isControlType, type Message, MESSAGE_VERSION } from './message.js';
+import { createMessage, type Incoming, type Outgoing, parseIncoming, rejectionMessage } from './peer.js';
 import type { ProducerIncident } from './producer-options.js';
 import { ProducerSession } from './producer-session.js';
 import type { Link, ProducerCore } from './producer-state.js';
@@ -49,7 +49,9 @@ export class ConnectionCore implements ProducerConnection, Link {
   readonly #core: ProducerCore;
   readonly #onClose: (connection: ConnectionCore) => void;
   #full = false;
+  /** Number of control messages since the transport became full. */
   #backlog = 0;
+  /** Index of the session that continued first last time. */
   #first = -1;
 
   constructor(core: ProducerCore, options: ConnectOptions, onClose: (connection: ConnectionCore) => void) {
@@ -69,17 +71,14 @@ export class ConnectionCore implements ProducerConnection, Link {
       this.reject({}, wireError('protocol_error', input.bad));
       return;
     }
-    let message: Message;
-    try {
-      message = parseMessage(input, this.#core.settings);
-    } catch (error) {
-      if (!(error instanceof MessageError)) throw error;
-      const details = error.wireCode === 'unsupported_version' ? { supported: [MESSAGE_VERSION] } : { reason: error.code, path: error.path };
-      this.reject(error.parts, wireError(error.wireCode, error.message, details));
-      return;
+    const parsed = parseIncoming(input, this.#core.settings);
+    if (parsed instanceof MessageError) {
+      const details = parsed.wireCode === 'unsupported_version' ? { supported: [MESSAGE_VERSION] } : { reason: parsed.code, path: parsed.path };
+      this.reject(parsed.parts, wireError(parsed.wireCode, parsed.message, details));
+    } else {
+      const error = parsed.type === 'session.opened' ? this.#open(parsed) : this.#dispatch(parsed, input);
+      if (error !== undefined) this.reject(parsed, error);
     }
-    const error = message.type === 'session.opened' ? this.#open(message) : this.#dispatch(message, input);
-    if (error !== undefined) this.reject(message, error);
   }
 
   drained(): void {

@@ -14,8 +14,27 @@ export interface Subscriber<I = unknown> {
   readonly sessionId: string;
 }
 
+const DEFAULT_LIMITS = {
+  /** Maximum number of active subscriptions per session. Default: 100. */
+  maxSubscriptionsPerSession: 100,
+  /** Maximum number of active subscriptions. Default: 100,000. */
+  maxSubscriptions: 100_000,
+  /** Maximum total size of active filters per connection, in bytes. Default: 1 MiB. */
+  maxFilterBytesPerConnection: 1_048_576,
+  /** Maximum number of sessions per connection, including ended ones. Default: 64. */
+  maxSessions: 64,
+  /** Maximum length of session ids and sources. Default: 256. */
+  maxIdLength: 256,
+  /** Maximum number of events between the oldest unacknowledged one and the newest, per session. Default: 256. */
+  maxUnacknowledged: 256,
+  /** Maximum total size of these events in bytes. A single event may be larger. Default: 8 MiB. */
+  maxUnacknowledgedBytes: 8_388_608,
+  /** Maximum number of unread answers before a connection is closed. Default: 1,024. */
+  maxControlBacklog: 1_024,
+};
+
 /** Options of a {@link SubscriptionProducer}. Limits are positive integers or `Infinity`. */
-export interface ProducerOptions<I = unknown> extends PeerOptions, FilterLimits {
+export interface ProducerOptions<I = unknown> extends PeerOptions, FilterLimits, Readonly<Partial<typeof DEFAULT_LIMITS>> {
   /** The events to deliver and replay. Default: `memoryStream()`. */
   readonly stream?: EventStream;
   /** Supported delivery modes. Must include `best_effort`. Requests for stronger modes are downgraded. Default: all. */
@@ -34,37 +53,10 @@ export interface ProducerOptions<I = unknown> extends PeerOptions, FilterLimits 
   readonly onMessage?: (message: Message, sender: { readonly identity: I | undefined; readonly text: string }) => void;
   /** Receives losses and errors. */
   readonly onIncident?: (incident: ProducerIncident) => void;
-  /** Maximum number of active subscriptions per session. Default: 100. */
-  readonly maxSubscriptionsPerSession?: number;
-  /** Maximum number of active subscriptions. Default: 100,000. */
-  readonly maxSubscriptions?: number;
-  /** Maximum total size of active filters per connection, in bytes. Default: 1 MiB. */
-  readonly maxFilterBytesPerConnection?: number;
-  /** Maximum number of sessions per connection, including ended ones. Default: 64. */
-  readonly maxSessions?: number;
-  /** Maximum length of session ids and sources. Default: 256. */
-  readonly maxIdLength?: number;
-  /** Maximum number of events between the oldest unacknowledged one and the newest, per session. Default: 256. */
-  readonly maxUnacknowledged?: number;
-  /** Maximum total size of these events in bytes. A single event may be larger. Default: 8 MiB. */
-  readonly maxUnacknowledgedBytes?: number;
-  /** Maximum number of unread answers before a connection is closed. Default: 1,024. */
-  readonly maxControlBacklog?: number;
 }
 
 /** {@link ProducerOptions} with defaults. */
 export type ProducerSettings = Required<ProducerOptions> & { readonly retry: Required<RetryPolicy> };
-
-const DEFAULT_LIMITS = {
-  maxSubscriptionsPerSession: 100,
-  maxSubscriptions: 100_000,
-  maxFilterBytesPerConnection: 1_048_576,
-  maxSessions: 64,
-  maxIdLength: 256,
-  maxUnacknowledged: 256,
-  maxUnacknowledgedBytes: 8_388_608,
-  maxControlBacklog: 1_024,
-};
 
 /** Adds defaults. Throws RangeError or TypeError. */
 export function resolveProducerOptions(options: ProducerOptions): ProducerSettings {

@@ -27,7 +27,9 @@ export class ProducerSession implements Session {
   readonly #peer: string;
   /** A producer answers `session.opened` immediately, so the session is ready until it ends. */
   ended = false;
+  /** Number of subscriptions so far, including ended ones. */
   #issued = 0;
+  /** Number of requests whose cursors are being opened. */
   #opening = 0;
   #heartbeat: Heartbeat | undefined;
 
@@ -84,38 +86,20 @@ export class ProducerSession implements Session {
     // Reporting an expiry can close the connection.
     if (this.ended) return;
     const { type, payload } = message;
-    switch (type) {
-      case 'session.ready':
-        if (ownString(payload, 'session_id') !== this.id || typeof own(payload, 'capabilities') !== 'object') {
-          this.link.reject(message, wireError('invalid_envelope', 'session.ready carries session_id and capabilities'));
-        }
-        return;
-      case 'session.heartbeat':
-        return;
-      case 'session.closed':
-      case 'session.error':
-        this.end();
-        return;
-      case 'capabilities.requested':
-        this.send({ type: 'capabilities.declared', payload: this.#capabilities(this.core.settings.heartbeatIntervalMs), causation_id: message.id });
-        return;
-      case 'subscription.requested':
-        this.#request(message);
-        return;
-      case 'subscription.cancelled':
-        this.#cancel(message);
-        return;
-      case 'event.acknowledged':
-      case 'event.rejected': {
-        const id = ownString(payload, 'acknowledged_event_id');
-        if (id === undefined) this.core.counts.ignored += 1;
-        else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
-        else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
-        return;
-      }
-      default:
-        this.link.reject(message, wireError('protocol_error', `${type} is not for a producer`));
-    }
+    if (type === 'event.acknowledged' || type === 'event.rejected') {
+      const id = ownString(payload, 'acknowledged_event_id');
+      if (id === undefined) this.core.counts.ignored += 1;
+      else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
+      else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
+    } else if (type === 'session.ready') {
+      const isValid = ownString(payload, 'session_id') === this.id && typeof own(payload, 'capabilities') === 'object';
+      if (!isValid) this.link.reject(message, wireError('invalid_envelope', 'session.ready carries session_id and capabilities'));
+    } else if (type === 'capabilities.requested') {
+      this.send({ type: 'capabilities.declared', payload: this.#capabilities(this.core.settings.heartbeatIntervalMs), causation_id: message.id });
+    } else if (type === 'subscription.requested') this.#request(message);
+    else if (type === 'subscription.cancelled') this.#cancel(message);
+    else if (type === 'session.closed' || type === 'session.error') this.end();
+    else if (type !== 'session.heartbeat') this.link.reject(message, wireError('protocol_error', `${type} is not for a producer`));
   }
 
   /** Ends the session and its subscriptions, without a message for each (§6, S-O31, S-O32). Returns `false` if it had ended before. */

@@ -77,12 +77,9 @@ export class SessionDelivery {
     this.pump();
   }
 
+  /** Stops delivering. Removing the subscriptions then releases their readers and timers. */
   close(): void {
     this.#closed = true;
-    this.#stopReading();
-    for (const { readers } of this.#replays) for (const reader of readers) reader.close();
-    this.#replays.length = 0;
-    this.window.clear();
   }
 
   /** Delivers as much as possible. If a reader is asynchronous, it continues after the read. */
@@ -124,6 +121,7 @@ export class SessionDelivery {
     );
   }
 
+  /** Chooses the next reader if there is none. Returns false if nothing is left to read. */
   #open(): boolean {
     if (this.#reader !== undefined) return true;
     const [replay] = this.#replays;
@@ -133,6 +131,7 @@ export class SessionDelivery {
     return this.#reader !== undefined;
   }
 
+  /** Delivers an event that was read from the stream, if a subscription needs it. */
   #take(entry: StreamEntry): void {
     const { message } = entry;
     const replay = this.#reading;
@@ -221,6 +220,7 @@ export class SessionDelivery {
   }
 }
 
+/** Returns whether a subscription gets missed events later instead of losing them. */
 function readsInOrder({ mode, catchingUp }: ActiveSubscription): boolean {
   return mode !== 'best_effort' || catchingUp;
 }

@@ -51,6 +51,7 @@ export function matchesType(pattern: string, type: string): boolean {
   return patternIssue(pattern) === undefined && compilePattern(pattern).matches(type);
 }
 
+/** Returns why a pattern is invalid, or `undefined`. */
 export function patternIssue(text: string): string | undefined {
   if (text === '') return 'the type pattern is empty';
   if (text.startsWith('.') || text.endsWith('.') || text.includes('..')) return 'the type pattern has an empty segment';

@@ -1,31 +1,27 @@
 import { manualClock } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { isFinal, nextSessionState, resolvePeerOptions, schedule, type SessionState, type SessionTrigger } from '../src/peer.js';
+import { SubscriptionConsumer } from '../src/index.js';
+import { createMessage, resolvePeerOptions, schedule } from '../src/peer.js';
 
-const ALLOWED: readonly (readonly [SessionState, SessionTrigger, SessionState])[] = [
-  ['created', 'opened', 'opened'],
-  ['created', 'disconnected', 'closed'],
-  ['created', 'error', 'error'],
-  ['opened', 'ready', 'ready'],
-  ['opened', 'closed', 'closed'],
-  ['opened', 'disconnected', 'closed'],
-  ['opened', 'error', 'error'],
-  ['ready', 'closed', 'closed'],
-  ['ready', 'disconnected', 'closed'],
-  ['ready', 'error', 'error'],
-];
-
-describe('the state of a session', () => {
-  it('session state changes only as specified [S-119]', () => {
-    for (const state of ['created', 'opened', 'ready', 'closed', 'error'] as const) {
-      for (const trigger of ['opened', 'ready', 'closed', 'disconnected', 'error'] as const) {
-        const row = ALLOWED.find(([from, by]) => from === state && by === trigger);
-        expect(nextSessionState(state, trigger)).toBe(row?.[2]);
-      }
-    }
-    expect((['created', 'opened', 'ready', 'closed', 'error'] as const).filter(isFinal)).toEqual(['closed', 'error']);
-  });
+it.each([
+  ['ready', 'ready'],
+  ['ready opened', 'ready'],
+  ['ready closed', 'closed'],
+  ['ready error', 'error'],
+  ['ready disconnected', 'closed'],
+  ['disconnected ready', 'closed'],
+  ['closed opened ready error', 'closed'],
+  ['error opened ready closed disconnected', 'error'],
+])('opened session that gets "%s" has the state %s [S-119]', (steps, state) => {
+  const consumer = new SubscriptionConsumer({ source: 'a', send() {}, onItem() {} });
+  const producer = resolvePeerOptions({ source: 'b' });
+  consumer.open();
+  for (const step of steps.split(' ')) {
+    if (step === 'disconnected') consumer.disconnected();
+    else consumer.receive(JSON.stringify(createMessage(producer, { type: `session.${step}`, payload: { session_id: consumer.sessionId! } })));
+  }
+  expect(consumer.state).toBe(state);
 });
 
 describe('timers', () => {

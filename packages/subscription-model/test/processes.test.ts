@@ -151,7 +151,7 @@ describe.each(TRANSPORTS)('processes connected by %s', (transport) => {
 
   it('consumer is informed when its subscription expires, and gets no more events [S-074, S-077]', options, async () => {
     await using dir = await tempDir();
-    const one = await stage(dir, transport, { types: 'memory.*' }, ['--lifetime', '700']);
+    const one = await stage(dir, transport, { types: 'memory.*' }, ['--lifetime', '100']);
     const consumer = await one.consumer();
     await consumer.told(/created/);
     await one.command('publish 3', /published 3/);
