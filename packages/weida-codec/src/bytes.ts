@@ -1,3 +1,6 @@
+/** First byte of the replacement character U+FFFD in UTF-8. */
+const REPLACEMENT_LEAD = 0xef;
+
 /**
  * Throws `TypeError` if a value is not a `Uint8Array`. Otherwise, an `ArrayBuffer` would look empty, and a string like invalid data of the peer.
  * Arrays of other realms are accepted.
@@ -11,25 +14,12 @@ export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || (ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === '[object Uint8Array]');
 }
 
-/** Returns the index of the first byte in `bytes[from..to)` that is not valid UTF-8 (RFC 3629), or -1. */
-export function invalidUtf8At(bytes: Uint8Array, from: number, to: number): number {
-  let at = from;
-  while (at < to) {
-    const lead = bytes[at] ?? 0;
-    if (lead < 0x80) {
-      at++;
-      continue;
-    }
-    const more = lead < 0xc2 ? 0 : lead < 0xe0 ? 1 : lead < 0xf0 ? 2 : lead < 0xf5 ? 3 : 0;
-    if (more === 0 || at + more >= to) return at;
-    const second = bytes[at + 1] ?? 0;
-    const least = lead === 0xe0 ? 0xa0 : lead === 0xf0 ? 0x90 : 0x80;
-    const max = lead === 0xed ? 0x9f : lead === 0xf4 ? 0x8f : 0xbf;
-    if (second < least || second > max) return at;
-    for (let i = 2; i <= more; i++) if (((bytes[at + i] ?? 0) & 0xc0) !== 0x80) return at;
-    at += more + 1;
-  }
-  return -1;
+/** Returns the index of the first invalid character in bytes that are not valid UTF-8. */
+export function invalidUtf8At(bytes: Uint8Array): number {
+  // Decoding replaces that character, so the bytes first differ inside its replacement.
+  const repaired = new TextEncoder().encode(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes));
+  const difference = repaired.findIndex((byte, at) => byte !== bytes[at]);
+  return repaired.lastIndexOf(REPLACEMENT_LEAD, difference);
 }
 
 /** Returns the length of a well-formed string in UTF-8, in bytes. */
@@ -38,13 +28,13 @@ export function utf8Length(text: string): number {
 }
 
 /** Up to this length, building the string directly is faster than the decoder. */
-const SHORT = 24;
+const MAX_SHORT_BYTES = 24;
 
 let decoder: { decode(bytes: Uint8Array): string } | undefined;
 
 /** Returns the text in `bytes[from..to)`, or `undefined` if it is not valid UTF-8. */
 export function readText(bytes: Uint8Array, from: number, to: number): string | undefined {
-  const text = to - from <= SHORT ? shortAscii(bytes, from, to) : undefined;
+  const text = to - from <= MAX_SHORT_BYTES ? shortAscii(bytes, from, to) : undefined;
   if (text !== undefined) return text;
   // Keep a byte-order mark, because topics are compared exactly.
   decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -66,7 +56,7 @@ function shortAscii(bytes: Uint8Array, from: number, to: number): string | undef
   return text;
 }
 
-/** Returns the text of up to eight bytes. */
+/** Returns the text of up to eight ASCII bytes. One call with a fixed number of arguments is much faster than a loop. */
 function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {
   const a = bytes[at] ?? 0;
   if (left === 1) return a > 0x7f ? undefined : String.fromCharCode(a);

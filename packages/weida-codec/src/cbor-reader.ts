@@ -136,7 +136,7 @@ export class CborReader {
     const argument = this.#argument(at, byte & 0x1f);
     if (major !== 2 && major !== 3) return 0;
     const from = this.#advance(at, argument);
-    if (major === 3 && invalidUtf8At(this.#bytes, from, this.#at) >= 0) this.#invalidUtf8(from, this.#at);
+    if (major === 3 && readText(this.#bytes, from, this.#at) === undefined) this.#invalidUtf8(from, this.#at);
     return 0;
   }
 
@@ -203,7 +203,7 @@ export class CborReader {
   }
 
   #invalidUtf8(from: number, to: number): never {
-    return this.failAt(Math.max(from, invalidUtf8At(this.#bytes, from, to)), 'invalid-utf8', 'OPEN-1', 'a string is not valid UTF-8');
+    return this.failAt(from + invalidUtf8At(this.#bytes.subarray(from, to)), 'invalid-utf8', 'OPEN-1', 'a string is not valid UTF-8');
   }
 
   #truncated(at: number): never {

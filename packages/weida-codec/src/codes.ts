@@ -1,7 +1,6 @@
 import { type Uint } from './integers.js';
 
-/** Codes for `CONNECTION_CLOSE`, `RESET_STREAM` and `STOP_SENDING` (weida §7). Not the same as {@link ERROR_CODE}. */
-export const APPLICATION_CODE: { readonly noError: 0; readonly internal: 1; readonly protocolViolation: 2; readonly canceled: 3; readonly negotiationFailed: 4; readonly limitExceeded: 5; readonly shutdown: 6; readonly rejected: 7; readonly unknownEndpoint: 8; readonly unsupported: 9; readonly restarting: 10 } = Object.freeze({
+const APPLICATION_CODES = {
   noError: 0,
   internal: 1,
   protocolViolation: 2,
@@ -13,7 +12,10 @@ export const APPLICATION_CODE: { readonly noError: 0; readonly internal: 1; read
   unknownEndpoint: 8,
   unsupported: 9,
   restarting: 10,
-});
+} as const;
+
+/** Codes for `CONNECTION_CLOSE`, `RESET_STREAM` and `STOP_SENDING` (weida §7). Not the same as {@link ERROR_CODE}. */
+export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICATION_CODES);
 
 /** One of {@link APPLICATION_CODE}. */
 export type ApplicationCode = (typeof APPLICATION_CODE)[keyof typeof APPLICATION_CODE];

@@ -1,5 +1,5 @@
 import { APPLICATION_CODE, type ApplicationCode, ERROR_CODE, LEVEL } from './codes.js';
-import { type DataFrame, type ErrorFrame, type Frame } from './frames.js';
+import { type DataFrame, type ErrorFrame } from './frames.js';
 
 /** The pattern that is registered at a path, or `undefined` for nothing. */
 export type Registration = 'puller' | 'subscriber' | 'acceptor' | 'queue' | 'replier' | 'publisher' | undefined;
@@ -34,13 +34,13 @@ const TRANSFERS: readonly TransferKind[] = ['uni', 'bidi', 'local'];
 const AUTHORIZATIONS: readonly Authorization[] = ['allowed', 'rejected', 'hidden'];
 
 /** Transfers that each registration accepts. */
-const SERVES: Readonly<Record<NonNullable<Registration>, { readonly oneWay: boolean; readonly exchange: boolean }>> = {
-  puller: { oneWay: true, exchange: false },
-  subscriber: { oneWay: true, exchange: false },
-  acceptor: { oneWay: true, exchange: true },
-  queue: { oneWay: true, exchange: true },
-  replier: { oneWay: false, exchange: true },
-  publisher: { oneWay: false, exchange: false },
+const SERVES: Readonly<Record<NonNullable<Registration>, readonly TransferKind[]>> = {
+  puller: ['uni', 'local'],
+  subscriber: ['uni', 'local'],
+  acceptor: TRANSFERS,
+  queue: TRANSFERS,
+  replier: ['bidi', 'local'],
+  publisher: [],
 };
 
 /**
@@ -55,10 +55,8 @@ export function dispatch(transfer: TransferKind, registration: Registration, opt
   if (registration !== undefined && !Object.hasOwn(SERVES, registration)) throw new TypeError('unknown registration');
   // A hidden path must look exactly like one that does not exist.
   if (registration === undefined || options.authorization === 'hidden') return reject(transfer, undefined, 'unknownEndpoint');
-  const serves = SERVES[registration];
-  const answers = transfer === 'local' ? serves.exchange : transfer === 'bidi';
-  const served = transfer === 'uni' ? serves.oneWay : transfer === 'bidi' ? serves.exchange : serves.oneWay || serves.exchange;
-  if (!served) return reject(transfer, registration, 'unsupported');
+  if (!SERVES[registration].includes(transfer)) return reject(transfer, registration, 'unsupported');
+  const answers = transfer !== 'uni' && SERVES[registration].includes('bidi');
   if (options.authorization === 'rejected') return reject(transfer, registration, 'rejected');
   if (registration !== 'queue') return { action: 'accept', answers };
   if (options.queueFull === true) return reject(transfer, registration, 'rejected');
@@ -70,30 +68,8 @@ function reject(transfer: TransferKind, registration: Registration, rejection: R
   const reply: ErrorFrame = { kind: 'ERROR', code: ERROR_CODE[rejection] };
   if (transfer === 'uni') return { action: 'reject', code, stop: code };
   // Local connections have no code for stopping a transfer, and one-way paths cannot answer (OPEN-27).
-  if (transfer === 'local') return registration === undefined || SERVES[registration].exchange ? { action: 'reject', code, reply } : { action: 'reject', code };
+  if (transfer === 'local') return registration === undefined || SERVES[registration].includes('bidi') ? { action: 'reject', code, reply } : { action: 'reject', code };
   return rejection === 'rejected' ? { action: 'reject', code, reply } : { action: 'reject', code, stop: code, reply };
-}
-
-/** State of an exchange, as seen by the requester. */
-export type ExchangeOutcome =
-  /** `received` means that the transport of the peer has the whole request. The application may still reject it. */
-  | { readonly state: 'open'; readonly received: boolean }
-  | { readonly state: 'replied'; readonly reply: DataFrame }
-  /** `error` is a name of {@link ERROR_CODE}, or `unknown`. */
-  | { readonly state: 'failed'; readonly error: keyof typeof ERROR_CODE | 'unknown'; readonly frame: ErrorFrame };
-
-/**
- * Returns the state of an exchange (weida §6.3, §9.1, §9.2). Every ERROR means failure, even after a receipt. The message of an ERROR is only for
- * people.
- *
- * @param frame the frame on the reply half, if there is one
- * @param receipt whether the whole request was acknowledged
- */
-export function exchangeOutcome(frame: Frame | undefined, receipt = false): ExchangeOutcome {
-  if (frame?.kind === 'DATA') return { state: 'replied', reply: frame };
-  if (frame?.kind !== 'ERROR') return { state: 'open', received: receipt };
-  const name = (Object.keys(ERROR_CODE) as (keyof typeof ERROR_CODE)[]).find((key) => ERROR_CODE[key] === frame.code);
-  return { state: 'failed', error: name ?? 'unknown', frame };
 }
 
 /** The reply for an exchange that was accepted but dropped without an answer, followed by FIN (weida §9.4). */

@@ -24,8 +24,6 @@ export interface FrameReaderOptions {
   readonly stream?: StreamRole | undefined;
   /** Maximum size of a header in bytes, up to 2^30. It cannot be turned off. Default: {@link DEFAULT_MAX_HEADER_BYTES}. */
   readonly maxHeaderBytes?: number | undefined;
-  /** Allocates memory for a header that arrives in several chunks. Default: `new Uint8Array(length)`. */
-  readonly allocate?: ((length: number) => Uint8Array) | undefined;
 }
 
 /**
@@ -44,24 +42,24 @@ export interface FrameReaderOptions {
 export class FrameReader {
   readonly #role: StreamRole | undefined;
   readonly #maxHeaderBytes: number;
-  readonly #allocate: (length: number) => Uint8Array;
   readonly #varint = new VarintReader();
-  #state: 'magic' | 'kind' | 'length' | 'header' | 'payload' | 'level' | 'offset' | 'surplus' = 'magic';
   #kind: FrameKind | undefined;
   #position = 0;
+  /** Position of the header. 0 until the preamble is complete. */
   #headerAt = 0;
   #headerLength = 0;
+  /** Collects a header that arrives in several chunks. */
   #header: Uint8Array | undefined;
-  #filled = 0;
+  #hasFrame = false;
   #recordAt = 0;
-  #level: Uint = 0;
+  /** The level of a record whose offset is still missing. */
+  #level: Uint | undefined;
   #failure: Error | undefined;
 
   constructor(options: FrameReaderOptions = {}) {
     if (options.stream !== undefined) allowedFrames(options.stream);
     this.#role = options.stream;
     this.#maxHeaderBytes = resolveHeaderLimit(options.maxHeaderBytes);
-    this.#allocate = options.allocate ?? ((length) => new Uint8Array(length));
   }
 
   /** Kind of the frame, as soon as it was read. */
@@ -71,7 +69,7 @@ export class FrameReader {
 
   /** Whether the frame is complete and all further data is ignored. The transport can stop reading (OPEN-13). */
   get finished(): boolean {
-    return this.#state === 'surplus';
+    return this.#hasFrame && this.#kind !== undefined && isHeaderOnly(this.#kind);
   }
 
   /** Number of bytes read so far. */
@@ -108,98 +106,72 @@ export class FrameReader {
   #truncation(): WeidaDecodeError | undefined {
     const at = this.#position;
     if (this.#headerAt === 0) return new WeidaDecodeError('truncated-preamble', at, 'OPEN-14', 'the stream ends inside its preamble');
-    if (this.#state === 'header') return new WeidaDecodeError('truncated-header', at, 'OPEN-14', 'the stream ends inside its header');
-    if (this.#state === 'offset' || this.#varint.partial) return new WeidaDecodeError('truncated-record', at, 'W-341', 'the stream ends inside a record');
+    if (!this.#hasFrame) return new WeidaDecodeError('truncated-header', at, 'OPEN-14', 'the stream ends inside its header');
+    if (this.#level !== undefined || this.#varint.partial) return new WeidaDecodeError('truncated-record', at, 'W-341', 'the stream ends inside a record');
     return undefined;
   }
 
   #read(chunk: Uint8Array): readonly FrameEvent[] {
     const events: FrameEvent[] = [];
     let i = 0;
-    for (; i < chunk.length && this.#headerAt === 0; i++) this.#readPreamble(chunk[i] ?? 0, i);
-    if (i < chunk.length && this.#state === 'header') {
-      const taken = Math.min(this.#headerLength - this.#filled, chunk.length - i);
-      const frame = this.#readHeader(chunk, i, taken);
-      i += taken;
-      if (frame !== undefined) events.push({ type: 'frame', frame, at: this.#headerAt, length: this.#headerLength });
-    }
-    if (i < chunk.length && this.#state === 'payload') events.push({ type: 'payload', bytes: i === 0 ? chunk : chunk.subarray(i), at: this.#position + i });
-    for (; i < chunk.length && this.#kind === 'CURSOR'; i++) {
-      const event = this.#readRecord(chunk[i] ?? 0, this.#position + i);
-      if (event !== undefined) events.push(event);
-    }
+    for (; i < chunk.length && this.#headerAt === 0; i++) this.#readPreamble(chunk[i] ?? 0, this.#position + i);
+    if (i < chunk.length && this.#kind !== undefined && !this.#hasFrame) i = this.#readHeader(this.#kind, chunk, i, events);
+    if (i < chunk.length && this.#kind === 'DATA') events.push({ type: 'payload', bytes: i === 0 ? chunk : chunk.subarray(i), at: this.#position + i });
+    for (; i < chunk.length && this.#kind === 'CURSOR'; i++) this.#readRecord(chunk[i] ?? 0, this.#position + i, events);
     this.#position += chunk.length;
     return events;
   }
 
-  #readPreamble(byte: number, i: number): void {
-    if (this.#state === 'length') this.#readLength(byte, i);
-    else if (this.#state === 'kind') this.#readKind(byte);
-    else if (byte === MAGIC) this.#state = 'kind';
-    else throw new WeidaDecodeError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
-  }
-
-  #readKind(byte: number): void {
-    const kind = FRAME_KINDS[byte];
-    if (kind === undefined) throw new WeidaDecodeError('unknown-kind', 1, 'W-120', `unknown frame kind ${byte}`);
-    if (this.#role !== undefined) {
-      const { kinds, clause } = allowedFrames(this.#role);
-      if (!kinds.includes(kind)) throw new WeidaDecodeError('frame-not-allowed', 1, clause, `${kind} is not allowed on a stream of kind ${this.#role}`);
-    }
-    this.#kind = kind;
-    this.#state = 'length';
-  }
-
-  #readLength(byte: number, i: number): void {
-    const length = this.#varint.push(byte);
+  #readPreamble(byte: number, at: number): void {
+    if (at === 0 && byte !== MAGIC) throw new WeidaDecodeError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
+    if (at === 1) this.#kind = kindOf(byte, this.#role);
+    const length = at > 1 ? this.#varint.push(byte) : undefined;
     if (length === undefined) return;
     // Check the length first, so that a peer cannot make us allocate memory (weida §3.1).
     if (length > this.#maxHeaderBytes) {
       throw new WeidaDecodeError('header-too-long', 2, 'W-115', `the header has ${length} bytes, but at most ${this.#maxHeaderBytes} are allowed`);
     }
-    this.#headerAt = this.#position + i + 1;
+    this.#headerAt = at + 1;
     this.#headerLength = Number(length);
-    this.#state = 'header';
     // An empty header is not a map, and there will be no byte to detect that.
     if (length === 0) throw new WeidaDecodeError('malformed', this.#headerAt, 'W-121', 'the header is empty');
   }
 
-  #readHeader(chunk: Uint8Array, start: number, taken: number): Frame | undefined {
-    const kind = this.#kind;
+  /** Reads the header, or a part of it. Returns the index after the header, which can be beyond the chunk. */
+  #readHeader(kind: FrameKind, chunk: Uint8Array, start: number, events: FrameEvent[]): number {
+    const at = this.#headerAt;
     const length = this.#headerLength;
-    if (kind === undefined) return undefined;
-    let frame: Frame;
-    if (taken === length) frame = readHeader(kind, chunk, start, start + length, this.#headerAt);
-    else {
-      this.#header ??= this.#allocate(length);
-      this.#header.set(chunk.subarray(start, start + taken), this.#filled);
-      this.#filled += taken;
-      if (this.#filled < length) return undefined;
-      const header = this.#header;
-      this.#header = undefined;
-      frame = readHeader(kind, header, 0, length, this.#headerAt);
-    }
+    const end = at + length - this.#position;
+    if (end > chunk.length) this.#header ??= new Uint8Array(length);
+    this.#header?.set(chunk.subarray(start, end), this.#position + start - at);
+    if (end > chunk.length) return end;
+    const frame = this.#header === undefined ? readHeader(kind, chunk, start, end, at) : readHeader(kind, this.#header, 0, length, at);
     if (frame.kind === 'DATA' && frame.endpoint === undefined && this.#role !== undefined && this.#role !== 'reply') {
-      throw new WeidaDecodeError('missing-endpoint', this.#headerAt, this.#role === 'initiating' ? 'W-208' : 'W-207', 'DATA has no endpoint');
+      throw new WeidaDecodeError('missing-endpoint', at, this.#role === 'initiating' ? 'W-208' : 'W-207', 'DATA has no endpoint');
     }
-    this.#state = isHeaderOnly(kind) ? 'surplus' : kind === 'DATA' ? 'payload' : 'level';
-    return frame;
+    this.#header = undefined;
+    this.#hasFrame = true;
+    events.push({ type: 'frame', frame, at, length });
+    return end;
   }
 
-  #readRecord(byte: number, at: number): FrameEvent | undefined {
-    const first = this.#state === 'level';
-    if (first && !this.#varint.partial) this.#recordAt = at;
+  #readRecord(byte: number, at: number, events: FrameEvent[]): void {
+    const level = this.#level;
+    if (level === undefined && !this.#varint.partial) this.#recordAt = at;
     const value = this.#varint.push(byte);
-    if (value === undefined) return undefined;
-    if (!first) {
-      this.#state = 'level';
-      return { type: 'record', record: { level: this.#level, offset: value }, at: this.#recordAt };
-    }
-    if (!isLevel(value)) throw new WeidaDecodeError('undefined-value', this.#recordAt, 'W-343', `undefined record level ${value}`);
-    this.#level = value;
-    this.#state = 'offset';
-    return undefined;
+    if (value === undefined) return;
+    if (level !== undefined) events.push({ type: 'record', record: { level, offset: value }, at: this.#recordAt });
+    else if (!isLevel(value)) throw new WeidaDecodeError('undefined-value', this.#recordAt, 'W-343', `undefined record level ${value}`);
+    this.#level = level === undefined ? value : undefined;
   }
+}
+
+/** Returns the kind that a byte stands for. Throws unless it can start a stream of this role. */
+function kindOf(byte: number, role: StreamRole | undefined): FrameKind {
+  const kind = FRAME_KINDS[byte];
+  if (kind === undefined) throw new WeidaDecodeError('unknown-kind', 1, 'W-120', `unknown frame kind ${byte}`);
+  if (role === undefined || allowedFrames(role).kinds.includes(kind)) return kind;
+  throw new WeidaDecodeError('frame-not-allowed', 1, allowedFrames(role).clause, `${kind} is not allowed on a stream of kind ${role}`);
 }
 
 /** A decoded stream. */
@@ -217,19 +189,13 @@ export interface DecodedFrame {
  * @throws {@link WeidaDecodeError} like {@link FrameReader}; `TypeError` if the argument is not a `Uint8Array`
  */
 export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): DecodedFrame {
-  checkBytes(stream);
   const reader = new FrameReader(options);
-  let frame: Frame | undefined;
-  let payload = stream.subarray(0, 0);
-  const records: CursorRecord[] = [];
-  for (const event of reader.push(stream)) {
-    if (event.type === 'frame') frame = event.frame;
-    else if (event.type === 'payload') payload = event.bytes;
-    else records.push(event.record);
-  }
+  const events = reader.push(stream);
+  // This throws unless the first event is the frame.
   reader.end();
-  // Cannot happen: a stream without a complete header has thrown an error above.
-  if (frame === undefined) throw new WeidaDecodeError('truncated-header', stream.length, 'OPEN-14', 'the header is missing');
+  const { frame } = events[0] as Extract<FrameEvent, { type: 'frame' }>;
+  const payload = events.find((event) => event.type === 'payload')?.bytes ?? stream.subarray(0, 0);
+  const records = events.filter((event) => event.type === 'record').map(({ record }) => record);
   return { frame, payload, records };
 }
 

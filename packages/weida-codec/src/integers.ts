@@ -52,14 +52,10 @@ export class VarintReader {
   }
 }
 
-/** Writes a varint in its shortest form and returns the index after it. The value must not exceed {@link MAX_VARINT}. */
-export function writeVarint(value: Uint, bytes: Uint8Array, at: number): number {
+/** Returns the bytes of a varint in its shortest form. The value must not exceed {@link MAX_VARINT}. */
+export function encodeVarint(value: Uint): number[] {
   const size = value < 0x40 ? 1 : value < 0x4000 ? 2 : value < 0x4000_0000 ? 4 : 8;
-  let rest = BigInt(value);
-  for (let i = at + size - 1; i >= at; i--) {
-    bytes[i] = Number(rest & 0xffn);
-    rest >>= 8n;
-  }
-  bytes[at] = (bytes[at] ?? 0) | ([0, 0, 0x40, 0, 0x80, 0, 0, 0, 0xc0][size] ?? 0);
-  return at + size;
+  // The two highest bits state the size.
+  const bits = BigInt(value) | (BigInt(Math.log2(size)) << BigInt(8 * size - 2));
+  return Array.from({ length: size }, (_, i) => Number((bits >> BigInt(8 * (size - 1 - i))) & 0xffn));
 }

@@ -1,6 +1,5 @@
 import { APPLICATION_CODE } from './codes.js';
-import { WeidaDecodeError } from './errors.js';
-import { type FrameKind, type HelloFrame } from './frames.js';
+import { type HelloFrame } from './frames.js';
 import { beyondCore, DIMENSIONS, firstUnmet, type GuaranteeDimension, type GuaranteeSet } from './guarantees.js';
 import { ascending, plainUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
@@ -116,42 +115,4 @@ function applies(name: GuaranteeDimension, { acknowledgement, deduplication }: G
   if (name === 'durability') return acknowledgement === 3 || acknowledgement === 4;
   if (name === 'replicas') return acknowledgement === 4;
   return name !== 'dedupWindowMs' || deduplication === 1;
-}
-
-/** Action for a stream of a known kind: read it, keep it waiting after its preamble, or ignore it. */
-export type Arrival = 'process' | 'park' | 'ignore';
-
-/**
- * Tracks whether the HELLO of the peer has arrived (weida §2.2). Streams that arrive earlier must wait. Sockets and timers belong to the
- * transport.
- */
-export class HelloGate {
-  readonly #ours: HelloFrame;
-  #outcome: Negotiation | undefined;
-
-  constructor(ours: HelloFrame) {
-    this.#ours = ours;
-  }
-
-  /** The result, after the HELLO of the peer was processed. */
-  get outcome(): Negotiation | undefined {
-    return this.#outcome;
-  }
-
-  /** Returns the action for a stream of this kind. After a failed negotiation, all streams are ignored. */
-  arrival(kind: FrameKind): Arrival {
-    if (this.#outcome === undefined) return kind === 'HELLO' ? 'process' : 'park';
-    return this.#outcome.ok ? 'process' : 'ignore';
-  }
-
-  /** Processes the HELLO of the peer. If the result is `ok`, continue with the waiting streams. Throws `frame-not-allowed` for a second HELLO. */
-  hello(theirs: HelloFrame): Negotiation {
-    if (this.#outcome !== undefined) throw new WeidaDecodeError('frame-not-allowed', 1, 'W-431', 'the connection has a second HELLO');
-    return (this.#outcome = negotiate(this.#ours, theirs));
-  }
-
-  /** Call this after `helloTimeoutMs`. Returns the code for closing the connection, or `undefined` if HELLO has arrived. */
-  timeout(): typeof APPLICATION_CODE.negotiationFailed | undefined {
-    return this.#outcome === undefined ? APPLICATION_CODE.negotiationFailed : undefined;
-  }
 }

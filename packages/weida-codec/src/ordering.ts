@@ -1,7 +1,6 @@
 import { type DataFrame } from './frames.js';
-import { ascending, isUint, MAX_UINT, plainUint, type Uint } from './integers.js';
+import { ascending, MAX_UINT, plainUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
-import { type Agreed } from './negotiation.js';
 
 /** Returns the scope in which a producer numbers a message: its endpoint, and its topic if it has one (weida §6.2). */
 export function sequenceScope({ endpoint, topic }: Pick<DataFrame, 'endpoint' | 'topic'>): string {
@@ -19,70 +18,14 @@ function remember<T>(scopes: Map<string, T>, max: number, scope: string, state: 
 
 /** Numbers the messages of each scope from 0 (OPEN-15). All copies of a message have the same number (weida §6.2). */
 export class SequenceCounter {
-  readonly #maxScopes: number;
   readonly #next = new Map<string, number>();
-
-  constructor(options: SequenceTrackerOptions = {}) {
-    this.#maxScopes = resolveLimit('maxScopes', options.maxScopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes);
-  }
 
   /** Calls `start` with the next number of a scope, and returns its result. If it throws, the number is not used up. */
   use<T>(scope: string, start: (sequence: number) => T): T {
     const sequence = this.#next.get(scope) ?? 0;
     const result = start(sequence);
-    remember(this.#next, this.#maxScopes, scope, sequence + 1);
+    remember(this.#next, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes, scope, sequence + 1);
     return result;
-  }
-}
-
-/** Meaning of a sequence number. */
-export type SequenceVerdict =
-  /** The next number, or the first one of its scope. */
-  | { readonly type: 'next' }
-  /** `missing` numbers were skipped. They may still arrive. */
-  | { readonly type: 'gap'; readonly missing: Uint }
-  /** Not above an earlier number: late, or a copy. */
-  | { readonly type: 'late' }
-  /** There is no number, or no order per producer was negotiated. */
-  | { readonly type: 'ignored' };
-
-/** Options of {@link SequenceCounter} and {@link SequenceTracker}. */
-export interface SequenceTrackerOptions {
-  /** Maximum number of scopes. The one that was idle for longest is forgotten. `Infinity` turns the limit off. Default: 1024. */
-  readonly maxScopes?: number | undefined;
-}
-
-/**
- * Finds gaps in the numbers of each {@link sequenceScope} (weida §6.2, `ordering` 1). A gap is not an error, because messages can
- * arrive in any order.
- */
-export class SequenceTracker {
-  readonly #numbered: boolean;
-  readonly #maxScopes: number;
-  readonly #highest = new Map<string, Uint>();
-
-  constructor(agreed: Agreed, options: SequenceTrackerOptions = {}) {
-    const { ordering } = agreed.guarantees;
-    this.#numbered = ordering === 1 || ordering === 2;
-    this.#maxScopes = resolveLimit('maxScopes', options.maxScopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes);
-  }
-
-  /** Number of tracked scopes. */
-  get scopes(): number {
-    return this.#highest.size;
-  }
-
-  /** Returns what the number of a received message means. */
-  observe(scope: string, sequence: Uint | undefined): SequenceVerdict {
-    if (!this.#numbered || sequence === undefined || !isUint(sequence)) return { type: 'ignored' };
-    const highest = this.#highest.get(scope);
-    const isLate = highest !== undefined && sequence <= highest;
-    remember(this.#highest, this.#maxScopes, scope, isLate ? highest : sequence);
-    if (isLate) return { type: 'late' };
-    if (highest === undefined) return { type: 'next' };
-    const missing = BigInt(sequence) - BigInt(highest) - 1n;
-    if (missing === 0n) return { type: 'next' };
-    return { type: 'gap', missing: plainUint(missing) };
   }
 }
 
@@ -91,13 +34,13 @@ export interface Released<T> {
   readonly value: T;
   readonly scope: string;
   readonly sequence: Uint;
-  /** Whether earlier messages of its scope are missing. */
-  readonly gap: boolean;
+  /** Number of messages of its scope that were skipped directly before it. They may still arrive. */
+  readonly missed: Uint;
 }
 
 /** Options of {@link ReorderBuffer}. */
 export interface ReorderBufferOptions {
-  /** Maximum number of waiting messages in all scopes. `Infinity` turns the limit off. Default: 256. */
+  /** Maximum number of waiting messages in all scopes. With 0, it only detects gaps (`ordering` 1). `Infinity` turns the limit off. Default: 256. */
   readonly maxHold?: number | undefined;
   /** Maximum number of scopes. The one that was idle for longest releases its messages. `Infinity` turns the limit off. Default: 1024. */
   readonly maxScopes?: number | undefined;
@@ -127,7 +70,7 @@ export class ReorderBuffer<T> {
   readonly #waiting = new Set<Waiting<T>>();
 
   constructor(options: ReorderBufferOptions = {}) {
-    this.#maxHold = resolveLimit('maxHold', options.maxHold, DEFAULT_CONNECTION_LIMITS.maxReorderHold);
+    this.#maxHold = options.maxHold === 0 ? 0 : resolveLimit('maxHold', options.maxHold, DEFAULT_CONNECTION_LIMITS.maxReorderHold);
     this.#maxScopes = resolveLimit('maxScopes', options.maxScopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes);
   }
 
@@ -146,7 +89,7 @@ export class ReorderBuffer<T> {
     const forgotten = remember(this.#scopes, this.#maxScopes, scope, at);
     const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
     if (number === at.next) at.next++;
-    if (number < at.next) return [...released, { value, scope, sequence: plainUint(sequence), gap: false }, ...this.#releaseFrom(at, at.next)];
+    if (number < at.next) return [...released, { value, scope, sequence: plainUint(sequence), missed: 0 }, ...this.#releaseFrom(at, at.next)];
     const item: Waiting<T> = { value, scope: at, sequence: number };
     this.#waiting.add(item);
     at.waiting.set(number, [...(at.waiting.get(number) ?? []), item]);
@@ -171,7 +114,8 @@ export class ReorderBuffer<T> {
     for (let number = first; scope.waiting.has(number); number++) {
       for (const item of scope.waiting.get(number) ?? []) {
         this.#waiting.delete(item);
-        released.push({ value: item.value, scope: scope.name, sequence: plainUint(number), gap: number > scope.next });
+        released.push({ value: item.value, scope: scope.name, sequence: plainUint(number), missed: plainUint(number - scope.next) });
+        scope.next = number;
       }
       scope.waiting.delete(number);
       scope.next = number + 1n;

@@ -1,7 +1,6 @@
-import { APPLICATION_CODE, isLevel } from './codes.js';
-import { invalidField, WeidaEncodeError } from './errors.js';
-import { ascending, isUint, MAX_VARINT, plainUint, type Uint, writeVarint } from './integers.js';
-import { MAX_REPORT } from './limits.js';
+import { isLevel } from './codes.js';
+import { invalidField } from './errors.js';
+import { encodeVarint, isUint, MAX_VARINT, plainUint, type Uint } from './integers.js';
 
 /** A record of a CURSOR stream: a level, and how much of the payload has reached it (weida §6.7). */
 export interface CursorRecord {
@@ -20,8 +19,7 @@ export function encodeRecord(record: CursorRecord): Uint8Array {
   const { level, offset } = record;
   if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) throw invalidField('level', 'W-343', 'a record cannot have this level');
   if (!isUint(offset) || offset > MAX_VARINT) throw invalidField('offset', 'W-333', 'the offset must be an integer up to 2^62-1');
-  const bytes = new Uint8Array(16);
-  return bytes.slice(0, writeVarint(offset, bytes, writeVarint(level, bytes, 0)));
+  return Uint8Array.of(...encodeVarint(level), ...encodeVarint(offset));
 }
 
 /**
@@ -49,52 +47,5 @@ export class Cursor {
   /** Returns the number of bytes that have reached a level, or `undefined` if nothing was reported. */
   at(level: Uint): Uint | undefined {
     return this.#offsets.get(plainUint(level));
-  }
-}
-
-/** A requested report: the members for the DATA header, and the cursor that collects its records. */
-export interface ReportOrder {
-  readonly reportId: number;
-  readonly report: readonly Uint[];
-  readonly cursor: Cursor;
-}
-
-/**
- * The reports that this side has requested on a connection. Ids start at 1 and are never reused. Unknown ids of the peer have no effect
- * (weida §6.2, §6.7).
- */
-export class Reports {
-  readonly #open = new Map<Uint, Cursor>();
-  #last = 0;
-
-  /** Number of open reports. */
-  get size(): number {
-    return this.#open.size;
-  }
-
-  /**
-   * Requests a report for the given levels, in any order.
-   *
-   * @throws {@link WeidaEncodeError} if a DATA header cannot contain the request
-   */
-  order(levels: readonly Uint[]): ReportOrder {
-    const report = [...new Set(levels.map(plainUint))].sort(ascending);
-    if (report.length === 0) throw invalidField('report', 'OPEN-4', 'at least one level is required');
-    if (report.length > MAX_REPORT) throw new WeidaEncodeError('too-long', 'report', 'W-236', `more than ${MAX_REPORT} levels`);
-    for (const level of report) if (!isUint(level) || !isLevel(level)) throw invalidField('report', 'W-237', `${String(level)} is not a valid level`);
-    const cursor = new Cursor(report);
-    const reportId = ++this.#last;
-    this.#open.set(reportId, cursor);
-    return { reportId, report, cursor };
-  }
-
-  /** Returns the cursor of a CURSOR frame, or the code for stopping only that stream. */
-  find(reportId: Uint): Cursor | typeof APPLICATION_CODE.canceled {
-    return this.#open.get(plainUint(reportId)) ?? APPLICATION_CODE.canceled;
-  }
-
-  /** Removes a report that has ended or is no longer needed. */
-  close(reportId: Uint): boolean {
-    return this.#open.delete(plainUint(reportId));
   }
 }

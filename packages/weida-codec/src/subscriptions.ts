@@ -27,16 +27,6 @@ export class Credit {
     return this.#limit;
   }
 
-  /** Number of messages delivered since the subscription started. */
-  get delivered(): number {
-    return this.#delivered;
-  }
-
-  /** Number of deliveries without a result. */
-  get unsettled(): number {
-    return this.#unsettled;
-  }
-
   /** Whether {@link deliver} would succeed. */
   get available(): boolean {
     return this.#delivered < this.#limit && this.#unsettled < this.#maxUnsettled;
@@ -80,10 +70,7 @@ export interface SubscriptionTableOptions extends CreditOptions {
   readonly maxSubscriptions?: number | undefined;
 }
 
-interface Path {
-  readonly index: TopicFilterIndex<StoredSubscription>;
-  readonly entries: Map<string, TopicFilterEntry<StoredSubscription>>;
-}
+const keyOf = (endpoint: string, filter: string): string => JSON.stringify([endpoint, filter]);
 
 /**
  * The subscriptions of a connection (weida §6.4, §6.6). They do not depend on what is registered at a path, and end with the connection. A
@@ -92,9 +79,10 @@ interface Path {
 export class SubscriptionTable {
   readonly #max: number;
   readonly #options: CreditOptions;
-  readonly #paths = new Map<string, Path>();
+  readonly #index = new TopicFilterIndex<StoredSubscription>();
+  readonly #entries = new Map<string, TopicFilterEntry<StoredSubscription>>();
+  /** Credit whose SUBSCRIBE has not arrived yet, oldest first. */
   readonly #early = new Map<string, Uint>();
-  #size = 0;
 
   constructor(options: SubscriptionTableOptions = {}) {
     this.#max = resolveLimit('maxSubscriptions', options.maxSubscriptions, DEFAULT_CONNECTION_LIMITS.maxSubscriptions);
@@ -103,47 +91,36 @@ export class SubscriptionTable {
 
   /** Number of filters on all paths. */
   get size(): number {
-    return this.#size;
+    return this.#entries.size;
   }
 
   /** Handles a SUBSCRIBE. After `limit-exceeded`, close the connection with `APPLICATION_CODE.limitExceeded`. */
   subscribe(endpoint: string, filter: string): 'added' | 'unchanged' | 'limit-exceeded' {
-    const path = this.#paths.get(endpoint);
-    if (path?.entries.has(filter) === true) return 'unchanged';
-    if (this.#size >= this.#max) return 'limit-exceeded';
-    const parsed = TopicFilter.parse(filter);
-    const item: StoredSubscription = { endpoint, filter: parsed, credit: new Credit(this.#options) };
-    const key = JSON.stringify([endpoint, filter]);
-    const early = this.#early.get(key);
-    if (early !== undefined) item.credit.grant(early);
+    const key = keyOf(endpoint, filter);
+    if (this.#entries.has(key)) return 'unchanged';
+    if (this.size >= this.#max) return 'limit-exceeded';
+    const subscription = { endpoint, filter: TopicFilter.parse(filter), credit: new Credit(this.#options) };
+    subscription.credit.grant(this.#early.get(key) ?? 0);
     this.#early.delete(key);
-    const at = path ?? { index: new TopicFilterIndex(), entries: new Map() };
-    if (path === undefined) this.#paths.set(endpoint, at);
-    at.entries.set(filter, at.index.add(parsed, item));
-    this.#size++;
+    this.#entries.set(key, this.#index.add(subscription.filter, subscription));
     return 'added';
   }
 
   /** Handles an UNSUBSCRIBE. Returns false if there was no such subscription, which is not an error. */
   unsubscribe(endpoint: string, filter: string): boolean {
-    this.#early.delete(JSON.stringify([endpoint, filter]));
-    const path = this.#paths.get(endpoint);
-    const entry = path?.entries.get(filter);
-    if (path === undefined || entry === undefined) return false;
-    path.index.delete(entry);
-    path.entries.delete(filter);
-    if (path.entries.size === 0) this.#paths.delete(endpoint);
-    this.#size--;
-    return true;
+    const key = keyOf(endpoint, filter);
+    const entry = this.#entries.get(key);
+    if (entry !== undefined) this.#index.delete(entry);
+    this.#early.delete(key);
+    return this.#entries.delete(key);
   }
 
   /** Handles a CREDIT for a path with a queue. Returns whether it raised the limit of a subscription. */
   grant(endpoint: string, filter: string, limit: Uint): boolean {
-    const entry = this.#paths.get(endpoint)?.entries.get(filter);
+    const key = keyOf(endpoint, filter);
+    const entry = this.#entries.get(key);
     if (entry !== undefined) return entry.value.credit.grant(limit);
-    const key = JSON.stringify([endpoint, filter]);
-    const early = this.#early.get(key) ?? 0;
-    if (limit > early) this.#early.set(key, limit);
+    if (limit > (this.#early.get(key) ?? 0)) this.#early.set(key, limit);
     const [oldest] = this.#early.keys();
     if (this.#early.size > this.#max && oldest !== undefined) this.#early.delete(oldest);
     return false;
@@ -151,18 +128,11 @@ export class SubscriptionTable {
 
   /** Returns the subscriptions at a path that match a topic. Publishers send one copy if there is any (OPEN-16). */
   match(endpoint: string, topic: string): StoredSubscription[] {
-    return this.#paths.get(endpoint)?.index.match(topic) ?? [];
+    return this.#index.match(topic).filter((each) => each.endpoint === endpoint);
   }
 
   /** Returns all subscriptions at a path. */
   at(endpoint: string): StoredSubscription[] {
-    return Array.from(this.#paths.get(endpoint)?.entries.values() ?? [], ({ value }) => value);
-  }
-
-  /** Removes everything after the connection has closed. */
-  clear(): void {
-    this.#paths.clear();
-    this.#early.clear();
-    this.#size = 0;
+    return Array.from(this.#entries.values(), ({ value }) => value).filter((each) => each.endpoint === endpoint);
   }
 }

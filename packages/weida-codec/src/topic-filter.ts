@@ -16,20 +16,13 @@ export interface FilterIssue {
 
 /** Returns the first syntax error of a topic filter, or `undefined` (weida §6.4). */
 export function filterIssue(filter: string): FilterIssue | undefined {
-  const length = filter.length;
-  let start = 0;
-  for (let i = 0; i < length; i++) {
-    const unit = filter.charCodeAt(i);
-    if (unit === DOT) start = i + 1;
-    else if (unit === STAR || unit === HASH) {
-      const alone = i === start && (i + 1 === length || filter.charCodeAt(i + 1) === DOT);
-      if (!alone) {
-        return unit === STAR
-          ? { code: 'filter-wildcard', index: i, clause: 'W-275', detail: '* must be a whole segment' }
-          : { code: 'filter-wildcard', index: i, clause: 'W-276', detail: '# must be a whole segment' };
-      }
-      if (unit === HASH && i + 1 < length) return { code: 'filter-rest', index: i, clause: 'W-277', detail: '# must be the last segment' };
-    }
+  for (let index = 0; index < filter.length; index++) {
+    const unit = filter.charCodeAt(index);
+    if (unit !== STAR && unit !== HASH) continue;
+    const isLast = index === filter.length - 1;
+    const isAlone = (index === 0 || filter[index - 1] === '.') && (isLast || filter[index + 1] === '.');
+    if (!isAlone) return { code: 'filter-wildcard', index, clause: unit === STAR ? 'W-275' : 'W-276', detail: `${filter.charAt(index)} must be a whole segment` };
+    if (unit === HASH && !isLast) return { code: 'filter-rest', index, clause: 'W-277', detail: '# must be the last segment' };
   }
   return undefined;
 }
@@ -75,18 +68,9 @@ export class TopicFilter {
 
   /** Returns whether the filter matches a topic. Reads the topic once and allocates no memory. */
   matches(topic: string): boolean {
-    switch (this.#method) {
-      case 'all':
-        return true;
-      case 'exact':
-        return topic === this.text;
-      case 'stem': {
-        const stem = this.#stem;
-        return topic.startsWith(stem) && (topic.length === stem.length || topic.charCodeAt(stem.length) === DOT);
-      }
-      case 'walk':
-        return this.#walk(topic);
-    }
+    if (this.#method === 'exact') return topic === this.text;
+    if (this.#method === 'walk') return this.#walk(topic);
+    return this.#method === 'all' || (topic.startsWith(this.#stem) && isSegmentEnd(topic, this.#stem.length));
   }
 
   /** Returns the text of the filter. */
@@ -95,43 +79,25 @@ export class TopicFilter {
   }
 
   #walk(topic: string): boolean {
-    const { text } = this;
-    const filterEnd = this.#stem.length;
-    const hasRest = filterEnd < text.length;
-    const topicEnd = topic.length;
-    let f = 0;
-    let t = 0;
-    // Both indexes are at the start of a segment.
-    for (;;) {
-      if (f < filterEnd && text.charCodeAt(f) === STAR) {
-        f++;
-        while (t < topicEnd && topic.charCodeAt(t) !== DOT) t++;
-      } else {
-        while (f < filterEnd && text.charCodeAt(f) !== DOT) {
-          if (t >= topicEnd || topic.charCodeAt(t) !== text.charCodeAt(f)) return false;
-          f++;
-          t++;
-        }
-        if (t < topicEnd && topic.charCodeAt(t) !== DOT) return false;
-      }
-      if (f === filterEnd) return hasRest || t === topicEnd;
-      if (t === topicEnd) return false;
-      f++;
-      t++;
+    const stem = this.#stem;
+    let at = 0;
+    for (let i = 0; i < stem.length; i++) {
+      const unit = stem.charCodeAt(i);
+      if (unit === STAR) while (!isSegmentEnd(topic, at)) at++;
+      else if (at === topic.length || topic.charCodeAt(at++) !== unit) return false;
     }
+    return stem.length < this.text.length ? isSegmentEnd(topic, at) : at === topic.length;
   }
 }
 
+const isSegmentEnd = (topic: string, at: number): boolean => at === topic.length || topic.charCodeAt(at) === DOT;
+
+/** A node of the tree. Its path consists of the segments of a filter, including `*` and `#`. */
 interface Node<T> {
   readonly parent: Node<T> | undefined;
-  /** The segment between the parent and this node, or `undefined` for `*`. */
-  readonly segment: string | undefined;
-  readonly literal: Map<string, Node<T>>;
-  star: Node<T> | undefined;
-  /** Entries whose filter ends here. */
-  readonly here: Set<TopicFilterEntry<T>>;
-  /** Entries whose filter continues with `#`. */
-  readonly rest: Set<TopicFilterEntry<T>>;
+  readonly segment: string;
+  readonly children: Map<string, Node<T>>;
+  readonly entries: Set<TopicFilterEntry<T>>;
 }
 
 /** An entry, to pass to {@link TopicFilterIndex.delete}. */
@@ -145,82 +111,57 @@ export interface TopicFilterEntry<T> {
  * take longer, and never longer than checking each filter.
  */
 export class TopicFilterIndex<T> {
-  readonly #root: Node<T> = node(undefined, undefined);
-  readonly #locations = new Map<TopicFilterEntry<T>, { readonly node: Node<T>; readonly set: Set<TopicFilterEntry<T>> }>();
+  readonly #root: Node<T> = { parent: undefined, segment: '', children: new Map(), entries: new Set() };
+  readonly #nodes = new Map<TopicFilterEntry<T>, Node<T>>();
 
   /** Number of entries. */
   get size(): number {
-    return this.#locations.size;
+    return this.#nodes.size;
   }
 
   /** Adds a filter with a value. The same pair can be added several times. */
   add(filter: TopicFilter, value: T): TopicFilterEntry<T> {
     const entry: TopicFilterEntry<T> = { filter, value };
-    let at = this.#root;
-    let rest = filter.text === '';
-    if (!rest) {
-      for (const segment of filter.text.split('.')) {
-        if (segment === '#') rest = true;
-        else if (segment === '*') at = at.star ??= node(at, undefined);
-        else at = child(at, segment);
-      }
-    }
-    const set = rest ? at.rest : at.here;
-    set.add(entry);
-    this.#locations.set(entry, { node: at, set });
+    const node = (filter.text || '#').split('.').reduce(childOf, this.#root);
+    node.entries.add(entry);
+    this.#nodes.set(entry, node);
     return entry;
   }
 
   /** Removes an entry. Returns false if it was already removed. */
   delete(entry: TopicFilterEntry<T>): boolean {
-    const location = this.#locations.get(entry);
-    if (location === undefined) return false;
-    this.#locations.delete(entry);
-    location.set.delete(entry);
-    for (let at = location.node; at.parent !== undefined && isEmpty(at); at = at.parent) {
-      if (at.segment === undefined) at.parent.star = undefined;
-      else at.parent.literal.delete(at.segment);
-    }
-    return true;
+    let node = this.#nodes.get(entry);
+    node?.entries.delete(entry);
+    for (; node?.entries.size === 0 && node.children.size === 0; node = node.parent) node.parent?.children.delete(node.segment);
+    return this.#nodes.delete(entry);
   }
 
   /** Returns the values of all entries whose filter matches the topic, in no particular order. */
   match(topic: string): T[] {
     const found: T[] = [];
-    let level: Node<T>[] = [this.#root];
-    let start = 0;
-    while (level.length > 0) {
-      for (const at of level) for (const entry of at.rest) found.push(entry.value);
-      if (start > topic.length) {
-        for (const at of level) for (const entry of at.here) found.push(entry.value);
-        break;
-      }
-      const dot = topic.indexOf('.', start);
-      const end = dot < 0 ? topic.length : dot;
-      const segment = topic.slice(start, end);
-      start = end + 1;
-      const next: Node<T>[] = [];
-      for (const at of level) {
-        const literal = at.literal.get(segment);
-        if (literal !== undefined) next.push(literal);
-        if (at.star !== undefined) next.push(at.star);
-      }
-      level = next;
-    }
+    collect(this.#root, topic, 0, found);
     return found;
   }
 }
 
-function node<T>(parent: Node<T> | undefined, segment: string | undefined): Node<T> {
-  return { parent, segment, literal: new Map(), star: undefined, here: new Set(), rest: new Set() };
+/** Returns a child of a node, and creates it if it is missing. */
+function childOf<T>(parent: Node<T>, segment: string): Node<T> {
+  const child: Node<T> = parent.children.get(segment) ?? { parent, segment, children: new Map(), entries: new Set() };
+  parent.children.set(segment, child);
+  return child;
 }
 
-function child<T>(at: Node<T>, segment: string): Node<T> {
-  let found = at.literal.get(segment);
-  if (found === undefined) at.literal.set(segment, (found = node(at, segment)));
-  return found;
-}
-
-function isEmpty(at: Node<unknown>): boolean {
-  return at.here.size === 0 && at.rest.size === 0 && at.literal.size === 0 && at.star === undefined;
+/** Adds the values below a node that match a topic from the index `start`. The maximum length of a filter limits the recursion. */
+function collect<T>(node: Node<T> | undefined, topic: string, start: number, found: T[]): void {
+  if (node === undefined) return;
+  if (start > topic.length) for (const { value } of node.entries) found.push(value);
+  if (node.children.size === 0) return;
+  collect(node.children.get('#'), topic, topic.length + 1, found);
+  if (start > topic.length) return;
+  const dot = topic.indexOf('.', start);
+  const end = dot < 0 ? topic.length : dot;
+  const segment = topic.slice(start, end);
+  // In a topic, these two are ordinary segments. They must not find the wildcards a second time.
+  if (segment !== '*' && segment !== '#') collect(node.children.get(segment), topic, end + 1, found);
+  collect(node.children.get('*'), topic, end + 1, found);
 }

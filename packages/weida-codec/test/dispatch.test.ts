@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { APPLICATION_CODE, dispatch, encodeFrame, ERROR_CODE, exchangeOutcome, NO_REPLY, type Dispatch, type Registration, type TransferKind } from '../src/index.js';
+import { APPLICATION_CODE, dispatch, type Dispatch, encodeFrame, ERROR_CODE, NO_REPLY, type Registration, type TransferKind } from '../src/index.js';
 import { toHex } from './support.js';
 
 const REGISTRATIONS: Registration[] = ['puller', 'subscriber', 'acceptor', 'queue', 'replier', 'publisher', undefined];
@@ -113,32 +113,6 @@ describe('codes', () => {
   });
 });
 
-describe('the outcome of an exchange', () => {
-  it('exchange ends with its reply', () => {
-    expect(exchangeOutcome({ kind: 'DATA', achieved: 2 })).toEqual({ state: 'replied', reply: { kind: 'DATA', achieved: 2 } });
-  });
-
-  it('exchange fails with every ERROR, whatever its code [W-254, W-255]', () => {
-    const named = { 1: 'unknownEndpoint', 2: 'rejected', 3: 'unsupported', 4: 'internal', 5: 'noReply' };
-    for (const [code, error] of Object.entries(named)) expect(exchangeOutcome({ kind: 'ERROR', code: Number(code) })).toMatchObject({ state: 'failed', error });
-    for (const code of [0, 6, 99, 2n ** 64n - 1n]) expect(exchangeOutcome({ kind: 'ERROR', code })).toMatchObject({ state: 'failed', error: 'unknown' });
-  });
-
-  it('exchange ignores the message of an ERROR [W-251]', () => {
-    for (const message of ['UNKNOWN_ENDPOINT', '{"code":1}', 'ok', 'retry']) expect(exchangeOutcome({ kind: 'ERROR', code: 4, message })).toMatchObject({ state: 'failed', error: 'internal' });
-  });
-
-  it('exchange fails with an ERROR even after the receipt [W-360]', () => {
-    expect(exchangeOutcome({ kind: 'ERROR', code: 2 }, true)).toMatchObject({ state: 'failed', error: 'rejected' });
-  });
-
-  it('exchange stays open after the receipt, which only concerns the transport [W-357]', () => {
-    expect(exchangeOutcome(undefined, true)).toEqual({ state: 'open', received: true });
-    expect(exchangeOutcome(undefined)).toEqual({ state: 'open', received: false });
-  });
-
-  it('exchange that is dropped without an answer gets NO_REPLY [W-367, W-392]', () => {
-    expect(toHex(encodeFrame(NO_REPLY))).toBe('570203a10005');
-    expect(exchangeOutcome(NO_REPLY)).toMatchObject({ state: 'failed', error: 'noReply' });
-  });
+it('exchange that is dropped without an answer gets NO_REPLY [W-367, W-392]', () => {
+  expect(toHex(encodeFrame(NO_REPLY))).toBe('570203a10005');
 });

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { decodeFrame, encodeFrame, encodeRecord, FrameReader, readFrame, WeidaDecodeError, type FrameEvent, type StreamRole } from '../src/index.js';
+import { decodeFrame, encodeFrame, encodeRecord, type FrameEvent, FrameReader, readFrame, type StreamRole, WeidaDecodeError } from '../src/index.js';
 import { arbitraryFrame, arbitraryRecord } from './arbitraries.js';
-import { errorOf, feedings, hex, readPieces, stream, toHex, VECTORS } from './support.js';
+import { errorOf, feedings, hex, readPieces, stream, toHex, VECTORS, watchedReader } from './support.js';
 
 const error = (octets: string, options: Parameters<typeof readPieces>[1] = {}): string | undefined => readPieces([hex(octets)], options).error;
 
@@ -49,7 +49,7 @@ describe('the preamble', () => {
       for (const pieces of feedings(octets)) expect(readPieces(pieces, { allocate, fin: false }).error).toBe('header-too-long 2 W-115');
     }
     expect(asked).toEqual([]);
-    const reader = new FrameReader({ allocate });
+    const reader = watchedReader({ allocate });
     reader.push(hex('570180004000'));
     expect(asked).toEqual([]);
     reader.push(hex('a1'));

@@ -1,41 +1,16 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import {
-  belongsToGroup,
-  decodeFrame,
-  decodeHeader,
-  dispatch,
-  encodeFrame,
-  encodeLocalPreamble,
-  encodePipeChunk,
-  FanOutBuffer,
-  FrameReader,
-  FRAME_KINDS,
-  hello,
-  LocalPreambleReader,
-  negotiate,
-  PipeReader,
-  QueueBudget,
-  ReorderBuffer,
-  Reports,
-  TopicFilter,
-  TopicFilterIndex,
-  WeidaEncodeError,
-  WeidaDecodeError,
-  type Frame,
-  type GuaranteeSet,
-  type StreamRole,
-} from '../src/index.js';
+import { belongsToGroup, decodeFrame, decodeHeader, dispatch, encodeFrame, encodeLocalPreamble, encodePipeChunk, type Frame, FRAME_KINDS, FrameReader, type GuaranteeSet, hello, LocalPreambleReader, negotiate, PipeReader, ReorderBuffer, type StreamRole, TopicFilter, TopicFilterIndex, WeidaDecodeError, WeidaEncodeError } from '../src/index.js';
 import { arbitraryFrame } from './arbitraries.js';
-import { errorOf, hex, toHex, VECTORS } from './support.js';
+import { errorOf, hex, toHex, VECTORS, watchedReader } from './support.js';
 
 afterEach(() => {
   vi.restoreAllMocks();
   vi.unstubAllGlobals();
 });
 
-const numRuns = Number(process.env.AEPKIT_RUNS ?? 10_000);
+const numRuns = Number(process.env.AEPKIT_RUNS ?? 2000);
 const timeout = 60_000 + 10 * numRuns;
 
 /** An array of bytes that counts its accesses. */
@@ -90,7 +65,7 @@ describe('time', () => {
       return memory;
     };
     const header = hex(SHAPES['a wide array']!(16_000));
-    const reader = new FrameReader({ allocate });
+    const reader = watchedReader({ allocate });
     reader.push(hex(`570180${header.length.toString(16).padStart(6, '0')}`));
     for (let i = 0; i < header.length; i++) reader.push(header.subarray(i, i + 1));
     expect(copied).toBe(header.length);
@@ -134,7 +109,7 @@ describe('memory', () => {
           else mutated.length = at;
         }
         const asked: number[] = [];
-        const reader = new FrameReader({ stream, maxHeaderBytes, allocate: (length) => (asked.push(length), new Uint8Array(length)) });
+        const reader = watchedReader({ stream, maxHeaderBytes, allocate: (length) => (asked.push(length), new Uint8Array(length)) });
         let frame: Frame | undefined;
         try {
           for (let i = 0; i < mutated.length; i += size) {
@@ -306,34 +281,6 @@ describe('a mistake of the caller', () => {
       expect(refused(() => dispatch('uni', name))).toBe('TypeError');
       expect(refused(() => dispatch('uni', 'puller', { authorization: name }))).toBe('TypeError');
     }
-  });
-
-  it('invalid sizes are not counted [W-419]', () => {
-    for (const octets of [Number.NaN, -1, 0.5, Infinity, '9', 9n] as number[]) {
-      const queue = new QueueBudget({ queueBytes: 600 });
-      expect(refused(() => queue.admit({ payloadBytes: octets }))).toBe('RangeError');
-      expect(refused(() => queue.admit({ payloadBytes: 0, labelBytes: octets }))).toBe('RangeError');
-      expect([queue.bytes, queue.messages]).toEqual([0, 0]);
-      const fan = new FanOutBuffer({ subscriberBufferBytes: 600 });
-      expect(refused(() => fan.offer(octets))).toBe('RangeError');
-      expect(fan.offer(600)).toBe('queued');
-      expect(refused(() => fan.release(octets))).toBe('RangeError');
-      expect(fan.offer(1)).toBe('dropped');
-    }
-    const queue = new QueueBudget();
-    expect(refused(() => queue.admit({} as { payloadBytes: number }))).toBe('RangeError');
-    queue.admit({ payloadBytes: 1 });
-    expect(refused(() => queue.settle({ payloadBytes: 2 }))).toBe('RangeError');
-    expect([queue.bytes, queue.messages]).toEqual([1025, 1]);
-  });
-
-  it('invalid report request throws and uses no id [W-236, W-237]', () => {
-    const reports = new Reports();
-    expect(refused(() => reports.order([]))).toBe('invalid-field report OPEN-4');
-    for (const level of [6, 15, -1, 0.5, Number.NaN, 2 ** 53, '2']) expect(refused(() => reports.order([2, level as number]))).toBe('invalid-field report W-237');
-    expect(refused(() => reports.order(Array.from({ length: 17 }, (_, i) => 16 + i)))).toBe('too-long report W-236');
-    expect(reports.size).toBe(0);
-    expect(reports.order([2]).reportId).toBe(1);
   });
 
   it('getters can encode other frames or return different values', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { APPLICATION_CODE, beyondCore, encodeFrame, guaranteeIssue, hello, negotiate, type WeidaEncodeError, type GuaranteeSet, type HelloFrame, type Uint } from '../src/index.js';
+import { APPLICATION_CODE, beyondCore, encodeFrame, FrameReader, guaranteeIssue, type GuaranteeSet, hello, type HelloFrame, negotiate, type Uint, WeidaEncodeError } from '../src/index.js';
 import { arbitrarySet } from './arbitraries.js';
 
 const V0 = hello();
@@ -197,4 +197,19 @@ describe('negotiation', () => {
       { numRuns: 1000 },
     );
   });
+});
+
+it('max_transfers never causes a failure and is not negotiated [W-185]', () => {
+  for (const maxTransfers of [0, 1, 2n ** 64n - 1n]) {
+    const outcome = negotiate(hello({ maxTransfers }), hello({ maxTransfers: 0 }));
+    expect(outcome).toEqual(negotiate(hello(), hello()));
+  }
+});
+
+it('our own limit applies to received headers, whatever the peer announced [W-091]', () => {
+  const outcome = negotiate(hello(), hello({ maxHeaderBytes: 10 }));
+  expect(outcome).not.toHaveProperty('maxHeaderBytes');
+  // The peer accepts headers of 10 bytes, but may send longer ones.
+  expect(new FrameReader().push(encodeFrame({ kind: 'DATA', endpoint: 'a'.repeat(100) }))).toHaveLength(1);
+  expect(() => encodeFrame({ kind: 'DATA', endpoint: 'a'.repeat(100) }, { agreed: outcome.ok ? outcome : undefined })).toThrow(WeidaEncodeError);
 });

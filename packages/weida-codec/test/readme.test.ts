@@ -24,7 +24,7 @@ describe('the README', () => {
 
   it('README states the right limits', () => {
     for (const limits of [DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, DEFAULT_BROKER_LIMITS]) {
-      for (const [name, value] of Object.entries(limits)) expect(readme).toMatch(new RegExp(`\`${name}\` ${(value as number).toLocaleString('en')}\\b`));
+      for (const [name, value] of Object.entries(limits)) expect(readme).toMatch(new RegExp(`\`${name}\` ${value.toLocaleString('en')}\\b`));
     }
   });
 

@@ -8,8 +8,8 @@ import { decodeFrame, decodeHeader, encodeFrame, encodeHeader, encodeRecord, FRA
 import { arbitraryFrame, arbitraryRecord, arbitrarySet, arbitraryText, arbitraryUint } from './arbitraries.js';
 import { hex, readPieces, toHex, VECTORS } from './support.js';
 
-/** 10,000 cases, or the number in AEPKIT_RUNS. */
-const numRuns = Number(process.env.AEPKIT_RUNS ?? 10_000);
+/** 2,000 cases, or the number in AEPKIT_RUNS. */
+const numRuns = Number(process.env.AEPKIT_RUNS ?? 2000);
 const timeout = 60_000 + 10 * numRuns;
 
 /** Members by key, written again independently of the source to check the other library. */

@@ -1,22 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import {
-  DedupWindow,
-  encodeFrame,
-  hello,
-  mayBeDuplicate,
-  negotiate,
-  ReorderBuffer,
-  SequenceCounter,
-  sequenceScope,
-  SequenceTracker,
-  traceContext,
-  type WeidaEncodeError,
-  type Agreed,
-  type GuaranteeSet,
-  type Uint,
-} from '../src/index.js';
+import { type Agreed, DedupWindow, encodeFrame, type GuaranteeSet, hello, mayBeDuplicate, negotiate, ReorderBuffer, SequenceCounter, sequenceScope, traceContext, type Uint, type WeidaEncodeError } from '../src/index.js';
 import { header } from './support.js';
 
 function agreedOn(set: GuaranteeSet): Agreed {
@@ -48,31 +33,23 @@ describe('sequence', () => {
     expect([...scopes, ...scopes].map((scope) => counter.use(scope, Number))).toEqual([0, 0, 0, 0, 1, 1, 1, 1]);
   });
 
-  it('sequence is ignored without a negotiated order [W-223]', () => {
-    const tracker = new SequenceTracker(agreedOn({}));
-    expect([5, 9, 5].map((sequence) => tracker.observe('/t', sequence))).toEqual([{ type: 'ignored' }, { type: 'ignored' }, { type: 'ignored' }]);
-    expect(new SequenceTracker(agreedOn({ ordering: 3 })).observe('/t', 1)).toEqual({ type: 'ignored' });
-    expect(new SequenceTracker(agreedOn({ ordering: 1 })).observe('/t', undefined)).toEqual({ type: 'ignored' });
-  });
-
   it('gaps are found per scope, starting at the first number (OPEN-15) [W-222, W-400]', () => {
-    const tracker = new SequenceTracker(agreedOn({ ordering: 1 }));
-    const seen = ([['a', 7], ['a', 8], ['b', 0], ['a', 12], ['a', 10], ['a', 12], ['b', 1], ['b', 2n ** 60n]] as [string, Uint][]).map(([scope, sequence]) => tracker.observe(scope, sequence));
-    expect(seen).toEqual([{ type: 'next' }, { type: 'next' }, { type: 'next' }, { type: 'gap', missing: 3 }, { type: 'late' }, { type: 'late' }, { type: 'next' }, { type: 'gap', missing: 2n ** 60n - 2n }]);
+    const buffer = new ReorderBuffer<null>({ maxHold: 0 });
+    const messages: [string, Uint][] = [['a', 7], ['a', 8], ['b', 0], ['a', 12], ['a', 10], ['a', 12], ['b', 1], ['b', 2n ** 60n]];
+    expect(messages.map(([scope, sequence]) => buffer.push(scope, sequence, null)[0]!.missed)).toEqual([0, 0, 0, 3, 0, 0, 0, 2n ** 60n - 2n]);
   });
 
-  it('tracker keeps 1024 scopes and forgets the one that was idle for longest [W-407]', () => {
-    const tracker = new SequenceTracker(agreedOn({ ordering: 1 }));
-    for (let i = 0; i < 1024; i++) expect(tracker.observe(`/${i}`, 0).type).toBe('next');
-    tracker.observe('/0', 1);
-    tracker.observe('/more', 0);
-    expect(['/0', '/more', '/1'].map((scope) => tracker.observe(scope, 9).type)).toEqual(['gap', 'gap', 'next']);
-    expect(tracker.scopes).toBe(1024);
+  it('receiver keeps 1024 scopes and forgets the one that was idle for longest [W-407]', () => {
+    const buffer = new ReorderBuffer<null>({ maxHold: 0 });
+    for (let i = 0; i < 1024; i++) buffer.push(`/${i}`, 0, null);
+    buffer.push('/0', 1, null);
+    buffer.push('/more', 0, null);
+    expect(['/0', '/more', '/2', '/1'].map((scope) => buffer.push(scope, 9, null)[0]!.missed)).toEqual([7, 8, 8, 0]);
   });
 });
 
 describe('reassembly', () => {
-  const order = (released: readonly { value: unknown; gap: boolean }[]): unknown[] => released.map(({ value, gap }) => (gap ? [value, 'gap'] : value));
+  const order = (released: readonly { value: unknown; missed: Uint }[]): unknown[] => released.map(({ value, missed }) => (missed > 0 ? [value, 'gap'] : value));
 
   it('reorder buffer keeps early messages until missing ones arrive', () => {
     const buffer = new ReorderBuffer<string>();
@@ -91,7 +68,7 @@ describe('reassembly', () => {
     for (const scope of ['s', 't']) buffer.push(scope, 0, 0);
     for (let i = 0; i < 256; i++) expect(buffer.push(i % 2 === 0 ? 's' : 't', i + 10, i)).toEqual([]);
     expect(buffer.size).toBe(256);
-    expect(buffer.push('t', 1000, 999)).toEqual([{ value: 0, scope: 's', sequence: 10, gap: true }]);
+    expect(buffer.push('t', 1000, 999)).toEqual([{ value: 0, scope: 's', sequence: 10, missed: 9 }]);
     expect(buffer.size).toBe(256);
   });
 

@@ -45,9 +45,35 @@ export interface Read {
   readonly error?: string;
 }
 
-/** Reads a stream from these chunks, and ends it unless `fin` is false. */
-export function readPieces(pieces: Iterable<Uint8Array>, options: FrameReaderOptions & { fin?: boolean } = {}): Read {
+type WatchOptions = FrameReaderOptions & { allocate?: (length: number) => Uint8Array };
+
+/** Returns a reader whose `new Uint8Array(length)` calls `allocate` instead. */
+export function watchedReader({ allocate, ...options }: WatchOptions): FrameReader {
   const reader = new FrameReader(options);
+  if (allocate === undefined) return reader;
+  const real = Uint8Array;
+  const watched = new Proxy(real, {
+    construct: (_, [length]) => withUint8Array(real, () => allocate(length as number)),
+    get: (_, key): unknown => (key === 'from' ? real.from.bind(real) : Reflect.get(real, key)),
+  });
+  const push = reader.push.bind(reader);
+  reader.push = (chunk) => withUint8Array(watched, () => push(chunk));
+  return reader;
+}
+
+function withUint8Array<T>(replacement: Uint8ArrayConstructor, call: () => T): T {
+  const before = Uint8Array;
+  globalThis.Uint8Array = replacement;
+  try {
+    return call();
+  } finally {
+    globalThis.Uint8Array = before;
+  }
+}
+
+/** Reads a stream from these chunks, and ends it unless `fin` is false. */
+export function readPieces(pieces: Iterable<Uint8Array>, options: WatchOptions & { fin?: boolean } = {}): Read {
+  const reader = watchedReader(options);
   let frame: Frame | undefined;
   let payload = '';
   const records: CursorRecord[] = [];

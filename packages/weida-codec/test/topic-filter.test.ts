@@ -203,7 +203,7 @@ describe('an index of topic filters', () => {
     // Only the root is checked, because no branch is left.
     const get = vi.spyOn(Map.prototype, 'get');
     expect(index.match('a.b.c.d')).toEqual([]);
-    expect(get).toHaveBeenCalledTimes(1);
+    expect(get).toHaveBeenCalledTimes(0);
     get.mockRestore();
     index.add(TopicFilter.parse('a.b.c'), 9);
     expect(index.match('a.b.c')).toEqual([9]);

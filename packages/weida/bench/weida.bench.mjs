@@ -12,8 +12,8 @@ import { LIBRARIES } from './peers/libraries.mjs';
 
 const SUBSCRIBERS = size(256, 2);
 const CALLS = size(500, 5);
-const BURST = size(16, 2);
-const ROUNDS = size(7, 1);
+/** Far more than the eight connections that a subscriber has parked in advance. */
+const BURST = size(64, 2);
 const [SMALL, KIB] = [Buffer.alloc(64), Buffer.alloc(1024)];
 
 async function runServer({ name, place }) {
@@ -66,18 +66,18 @@ async function start(name, place) {
 
 const CASES = [
   { title: 'requests of 1 KiB, one at a time', count: CALLS, warmUp: 12, atLeast: 1, run: (side) => side.request() },
-  { title: 'fan-out to 256, sustained', count: BURST * SUBSCRIBERS, atLeast: 1, run: (side) => side.publish(BURST) },
-  { title: 'fan-out to 256, one publication until all have it', count: SUBSCRIBERS, atLeast: 1, run: (side) => side.publish(1) },
+  { title: 'fan-out to 256, sustained', count: BURST * SUBSCRIBERS, warmUp: 1, rounds: 3, pauseMs: 400, atLeast: 1, run: (side) => side.publish(BURST) },
+  { title: 'fan-out to 256, one publication until all have it', count: SUBSCRIBERS, rounds: 21, atLeast: 1, run: (side) => side.publish(1) },
   { title: 'pushes of 64 bytes', count: CALLS, run: (side) => side.push() },
 ];
 
 /** Returns the median time per message of each library, in microseconds. */
-async function measure(sides, { count, run, warmUp = 2 }) {
+async function measure(sides, { count, run, warmUp = 2, rounds = 7, pauseMs = 100 }) {
   const times = sides.map(() => []);
-  for (let round = size(-warmUp, 0); round < ROUNDS; round++) {
+  for (let round = size(-warmUp, 0); round < size(rounds, 1); round++) {
     for (const [index, side] of sides.entries()) {
       // Let the previous library finish its background work.
-      await setTimeout(size(100, 0));
+      await setTimeout(size(pauseMs, 0));
       const begin = performance.now();
       await run(side);
       if (round >= 0) times[index].push(((performance.now() - begin) * 1000) / count);

@@ -1,5 +1,5 @@
 import { backgroundTimers, backoffMs, delay, systemTimers } from '@aepkit/envelope/internal';
-import { APPLICATION_CODE, ORDERING } from '@aepkit/weida-codec';
+import { APPLICATION_CODE, type GuaranteeSet } from '@aepkit/weida-codec';
 
 import { toWeidaError, WeidaError, type WeidaErrorCode } from './errors.js';
 import { type CommonOptions, type Limits } from './options.js';
@@ -37,6 +37,7 @@ export interface ConnectOptions extends CommonOptions {
 export interface Target {
   readonly transport: Transport;
   readonly limits: Limits;
+  readonly guarantees: GuaranteeSet;
   readonly options: ConnectOptions;
 }
 
@@ -115,19 +116,18 @@ export class Dialer {
   }
 
   async #start(link: Link): Promise<Session> {
-    const { limits, options } = this.#target;
-    const ordering = options.ordering && ({ detect: ORDERING.perProducerDetect, reassemble: ORDERING.perProducerReassemble } as const)[options.ordering];
+    const { limits, guarantees, options } = this.#target;
     this.#links.add(link);
     void link.closed().then(() => this.#links.delete(link));
     const onTransfer = (transfer: Transfer): void => {
       if (this.#onTransfer !== undefined && transfer.header.endpoint === this.#path) this.#onTransfer(transfer);
       else answer(transfer, undefined, APPLICATION_CODE.unknownEndpoint);
     };
-    const session = new Session(link, limits, { offered: { ordering }, required: { ordering } }, { onTransfer, onError: options.onError });
+    const session = new Session(link, limits, { offered: guarantees, required: guarantees }, { onTransfer, onError: options.onError });
     if (this.isClosed) link.close(new WeidaError('shutdown'));
     await session.ready;
     // The server would close too, but a socket cannot say why.
-    if (session.agreed?.guarantees.ordering !== (ordering ?? ORDERING.none)) {
+    if (session.agreed?.guarantees.ordering !== guarantees.ordering) {
       link.close(new WeidaError('negotiation-failed', 'the server does not offer this ordering. Connect without the option'));
     }
     if (link.endReason !== undefined) throw link.endReason;

@@ -1,5 +1,6 @@
-import { type Authorization, type CreditFrame, dispatch, FanOutBuffer, type Registration, type SubscriptionFrame, SubscriptionTable } from '@aepkit/weida-codec';
+import { type Authorization, type CreditFrame, dispatch, type Registration, type SubscriptionFrame, SubscriptionTable } from '@aepkit/weida-codec';
 
+import { ByteBudget } from './byte-budget.js';
 import { fromWire, toWeidaError, WeidaError } from './errors.js';
 import { type CommonOptions, type Limits } from './options.js';
 import { checkPath } from './payload.js';
@@ -19,7 +20,8 @@ export interface Endpoint {
 export interface Client {
   readonly session: Session;
   readonly subscriptions: SubscriptionTable;
-  readonly buffer: FanOutBuffer;
+  /** Counts the publications that it has not taken yet. */
+  readonly buffer: ByteBudget;
   /** Paths at which it has a subscription. */
   readonly paths: Set<string>;
 }
@@ -84,7 +86,7 @@ export class Endpoints implements SessionHandler {
   onSubscription(session: Session, frame: SubscriptionFrame | CreditFrame): void {
     const { endpoint: path, filter } = frame;
     if (frame.kind !== 'UNSUBSCRIBE' && this.#authorization(session, path) !== 'allowed') return;
-    const client = this.#clients.get(session) ?? { session, subscriptions: new SubscriptionTable(this.limits), buffer: new FanOutBuffer(this.limits), paths: new Set() };
+    const client = this.#clients.get(session) ?? { session, subscriptions: new SubscriptionTable(this.limits), buffer: new ByteBudget(this.limits.subscriberBufferBytes), paths: new Set() };
     this.#clients.set(session, client);
     if (frame.kind === 'CREDIT') client.subscriptions.grant(path, filter, frame.limit);
     else if (frame.kind === 'UNSUBSCRIBE') client.subscriptions.unsubscribe(path, filter);
@@ -105,14 +107,13 @@ export class Endpoints implements SessionHandler {
     const client = this.#clients.get(session);
     if (client === undefined) return;
     this.#clients.delete(session);
-    client.subscriptions.clear();
     for (const path of client.paths) this.#update(client, path);
   }
 
   /** Updates the subscribers of a path after a client has changed. */
   #update(client: Client, path: string): void {
     const subscribers = this.#subscribers.get(path) ?? new Set();
-    if (client.subscriptions.at(path).length > 0) {
+    if (this.#clients.has(client.session) && client.subscriptions.at(path).length > 0) {
       client.paths.add(path);
       this.#subscribers.set(path, subscribers.add(client));
     } else {

@@ -1,10 +1,11 @@
+import { Wakeup } from '@aepkit/envelope/internal';
 import { APPLICATION_CODE } from '@aepkit/weida-codec';
 
 import { WeidaError } from './errors.js';
 import { type Message } from './message.js';
 import { type Limits } from './options.js';
 import { answer, type Transfer } from './session.js';
-import { Condition, Semaphore } from './waiting.js';
+import { Semaphore } from './waiting.js';
 
 /** Incoming messages for `for await`. Leaving the loop closes the source. */
 export interface Messages<M = Message> extends AsyncIterableIterator<M, undefined> {
@@ -18,7 +19,7 @@ export class Inbox<M> implements Messages<M> {
   readonly #toMessage: (transfer: Transfer) => M;
   readonly #onClose: () => void;
   readonly #queue: Transfer[] = [];
-  readonly #changed = new Condition();
+  readonly #changed = new Wakeup();
   #isEnded = false;
   #isClosed = false;
   #error: WeidaError | undefined;
@@ -39,7 +40,7 @@ export class Inbox<M> implements Messages<M> {
     const stopWaiting = this.#places.acquire(() => {
       isQueued = true;
       this.#queue.push(transfer);
-      this.#changed.notify();
+      this.#changed.wake();
       stream.endWriting();
     });
     stream.onClose(() => {
@@ -53,7 +54,7 @@ export class Inbox<M> implements Messages<M> {
   end(error?: WeidaError): void {
     if (!this.#isEnded) this.#error = error;
     this.#isEnded = true;
-    this.#changed.notify();
+    this.#changed.wake();
   }
 
   close(): void {
@@ -65,9 +66,8 @@ export class Inbox<M> implements Messages<M> {
   }
 
   async next(): Promise<IteratorResult<M, undefined>> {
-    const hasResult = (): boolean => this.#queue.length > 0 || this.#isEnded;
     // Several loops can share an inbox, so another one may have taken the message.
-    while (!hasResult()) await this.#changed.until(hasResult);
+    while (this.#queue.length === 0 && !this.#isEnded) await this.#changed.wait();
     const transfer = this.#take();
     if (transfer !== undefined) return { value: this.#toMessage(transfer) };
     if (this.#error !== undefined) throw this.#error;

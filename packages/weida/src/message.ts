@@ -53,7 +53,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   /** Returns the whole payload. It must arrive within `idleTimeoutMs`. */
   async bytes(options: ReadOptions = {}): Promise<Uint8Array> {
     const maxBytes = checkLimit('maxBytes', options.maxBytes ?? DEFAULT_MAX_BYTES, 0);
-    return this.collect((length) => {
+    return await this.collect((length) => {
       if (length > maxBytes) throw new WeidaError('too-large', `the payload has more than ${maxBytes} bytes. Send less, or read it with a larger maxBytes`);
     });
   }
@@ -82,7 +82,8 @@ export class Message implements AsyncIterable<Uint8Array> {
 
   /** Yields the payload in chunks. It is complete only if the loop ends without an error. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array, void, undefined> {
-    let chunk = await this.#first();
+    this.#startReading();
+    let chunk = await this.#next();
     try {
       for (; chunk !== undefined; chunk = await this.#next()) yield chunk;
     } finally {
@@ -90,13 +91,16 @@ export class Message implements AsyncIterable<Uint8Array> {
     }
   }
 
-  /** Reads the whole payload. `checkLength` throws if it has grown too large. */
-  protected async collect(checkLength: (length: number) => void): Promise<Uint8Array> {
+  /** @internal Reads the whole payload. `checkLength` throws if it has grown too large. */
+  async collect(checkLength: (length: number) => void): Promise<Uint8Array> {
     const { stream, session } = this.transfer;
-    let whole = (await this.#first()) ?? Buffer.alloc(0);
+    this.#startReading();
+    let whole = stream.readNow() ?? Buffer.alloc(0);
+    this.bytesRead = whole.length;
     const cancelTimer = stream.isReadEnded ? undefined : stream.abortAfter(session.limits.idleTimeoutMs);
     try {
       checkLength(this.bytesRead);
+      if (stream.isReadCompletely) return whole;
       for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {
         checkLength(this.bytesRead);
         // One growing buffer, because a list of tiny chunks would take far more memory than their bytes.
@@ -112,11 +116,9 @@ export class Message implements AsyncIterable<Uint8Array> {
     }
   }
 
-  #first(): Uint8Array | Promise<Uint8Array | undefined> {
+  #startReading(): void {
     if (this.#isUsed) throw new WeidaError('invalid-argument', 'a payload can be read only once. Keep the first result');
     this.#isUsed = true;
-    this.bytesRead = this.transfer.first?.length ?? 0;
-    return this.transfer.first ?? this.#next();
   }
 
   async #next(): Promise<Uint8Array | undefined> {

@@ -1,5 +1,5 @@
 import { checkInteger, resolveLimits } from '@aepkit/envelope/internal';
-import { type ConnectionLimits, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, type RuntimeLimits } from '@aepkit/weida-codec';
+import { BACKPRESSURE, type ConnectionLimits, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, type GuaranteeSet, ORDERING, type RuntimeLimits } from '@aepkit/weida-codec';
 
 import { type WeidaError } from './errors.js';
 
@@ -11,9 +11,13 @@ export type Limits = Pick<ConnectionLimits & RuntimeLimits, ConnectionLimit | Pa
 
 /** Options of both `serve` and `connect`. */
 export interface CommonOptions extends Partial<Limits> {
+  /** Keeps the newest publication of each topic for a subscriber that cannot take it yet (weida §6.5). Both sides must set it. Default: false. */
+  readonly coalesce?: boolean | undefined;
   /** Called for errors that no call can throw, such as a failed handler, a hostile peer or a lost push. It must not throw. */
   readonly onError?: ((error: WeidaError) => void) | undefined;
 }
+
+const ORDERINGS = { none: ORDERING.none, detect: ORDERING.perProducerDetect, reassemble: ORDERING.perProducerReassemble };
 
 /** Default time for a call and for `drain`, in milliseconds. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
@@ -26,4 +30,11 @@ export function limitsOf(options: Partial<Limits>): Limits {
   // One stream must remain for SUBSCRIBE.
   const maxParked = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;
   return { ...limits, maxParkedReverse: checkInteger('maxParkedReverse', maxParkedReverse ?? Math.min(limits.maxParkedReverse, maxParked), 0, maxParked) };
+}
+
+/** Returns the guarantees that a side offers. Throws `RangeError` for an invalid ordering. */
+export function guaranteesOf({ coalesce }: CommonOptions, ordering: 'none' | 'detect' | 'reassemble' = 'none'): GuaranteeSet {
+  if (!Object.hasOwn(ORDERINGS, ordering)) throw new RangeError('ordering must be detect or reassemble');
+  if (coalesce && ordering === 'reassemble') throw new RangeError('coalesce drops messages that reassemble would wait for. Set ordering to detect');
+  return { ordering: ORDERINGS[ordering], backpressure: coalesce ? BACKPRESSURE.coalesce : BACKPRESSURE.block };
 }

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 
 import { type Agreed, type DataFrame, encodeFrame, type Frame } from '@aepkit/weida-codec';
 
-import { errorOf, ignoreError, toWeidaError, WeidaError } from './errors.js';
+import { ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { type Stream } from './transport/stream.js';
 
 /** Large payloads are written in pieces of this size, so that the idle timeout sees their progress. */
@@ -77,13 +77,8 @@ export async function* piecesOf(body: Outgoing['body']): AsyncGenerator<Uint8Arr
 export async function writeTransfer(stream: Stream, head: Uint8Array, body: Outgoing['body'], timeoutMs?: number): Promise<void> {
   try {
     if (!isStreamed(body) && body.length <= PIECE_BYTES) await stream.write([head, body], true, timeoutMs);
-    else {
-      await new Promise((resolve, reject) => {
-        // The source may be silent when the stream fails.
-        stream.onFailure(() => reject(errorOf(stream.failure ?? 'canceled')));
-        writePieces(stream, head, body, timeoutMs).then(resolve, reject);
-      });
-    }
+    // The source may be silent when the stream fails.
+    else await Promise.race([writePieces(stream, head, body, timeoutMs), stream.failed().then((error) => Promise.reject(error))]);
   } catch (cause) {
     const error = toWeidaError(cause);
     if (body instanceof Readable) body.destroy();

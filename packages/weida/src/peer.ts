@@ -4,7 +4,7 @@ import { type CursorRecord, type DataFrame } from '@aepkit/weida-codec';
 import { type ConnectOptions, Dialer, type Target } from './dialer.js';
 import { asIndeterminate, errorOf, ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { Message } from './message.js';
-import { DEFAULT_TIMEOUT_MS, limitsOf } from './options.js';
+import { DEFAULT_TIMEOUT_MS, guaranteesOf, limitsOf } from './options.js';
 import { checkPath, encodeHead, isStreamed, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
 import { type Session } from './session.js';
 import { Subscriber, type SubscriberOptions, type Subscription } from './subscription.js';
@@ -55,9 +55,8 @@ interface Call {
  * @throws {@link WeidaError} `invalid-argument` or `unavailable` for the address; `RangeError` for an invalid option
  */
 export function connect(address: string, options: ConnectOptions = {}): Peer {
-  if (![undefined, 'detect', 'reassemble'].includes(options.ordering)) throw new RangeError('ordering must be detect or reassemble');
   if (![undefined, 'chunks', 'plain'].includes(options.framing)) throw new RangeError('framing must be chunks or plain');
-  return new Peer({ transport: transportOf(address), limits: limitsOf(options), options });
+  return new Peer({ transport: transportOf(address), limits: limitsOf(options), guarantees: guaranteesOf(options, options.ordering), options });
 }
 
 /** The connecting side. It never sends a message twice. Its calls throw {@link WeidaError}. */

@@ -1,9 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 
 import { checkDuration } from '@aepkit/envelope/internal';
-import { type DataFrame, type FanOutBuffer, SequenceCounter, sequenceScope } from '@aepkit/weida-codec';
+import { BACKPRESSURE, type DataFrame, SequenceCounter, sequenceScope } from '@aepkit/weida-codec';
 
-import { type Endpoints } from './endpoints.js';
+import { MESSAGE_OVERHEAD_BYTES } from './byte-budget.js';
+import { type Client, type Endpoints } from './endpoints.js';
 import { ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { encodeHead, isStreamed, type Metadata, type Payload, piecesOf, toOutgoing, writeTransfer } from './payload.js';
 import { type Session } from './session.js';
@@ -16,9 +17,16 @@ const MIN_PIECE_BYTES = 256;
 
 /** One subscriber's copy of a message. */
 interface Copy {
-  readonly buffer: FanOutBuffer;
-  readonly stream: Stream;
+  readonly client: Client;
   readonly head: Uint8Array;
+}
+
+/** A copy that waits for a free stream. */
+interface Unsent {
+  readonly copy: Copy;
+  readonly body: Uint8Array;
+  /** Its part of `subscriberBufferBytes`. */
+  readonly bytes: number;
 }
 
 /** Sends each message to all subscribers whose filter matches. A subscriber that cannot take its copy loses it (weida §9.5). */
@@ -27,6 +35,8 @@ export class Publisher {
   readonly #path: string;
   readonly #counter = new SequenceCounter();
   readonly #changed = new Condition();
+  /** With `coalesce`: the newest unsent message of each subscriber, by topic. */
+  readonly #unsent = new Map<Client, Map<string, Unsent>>();
   readonly #remove: () => void;
   #dropped = 0;
   #isClosed = false;
@@ -34,7 +44,7 @@ export class Publisher {
   constructor(endpoints: Endpoints, path: string) {
     this.#endpoints = endpoints;
     this.#path = path;
-    this.#remove = endpoints.add(path, { pattern: 'publisher', onChange: () => this.#changed.notify(), onClose: () => this.close() });
+    this.#remove = endpoints.add(path, { pattern: 'publisher', onChange: (client) => this.#update(client), onClose: () => this.close() });
   }
 
   /** Number of subscribed connections. */
@@ -48,7 +58,7 @@ export class Publisher {
   }
 
   /**
-   * Publishes a message without waiting. Returns the number of subscribers that it is sent to.
+   * Publishes a message without waiting. Returns the number of subscribers that it is sent to, or kept for with `coalesce`.
    *
    * @throws {@link WeidaError} `too-large` above `subscriberBufferBytes`, `invalid-argument`, or `shutdown` after `close`
    */
@@ -59,20 +69,22 @@ export class Publisher {
     if (body.length > max) throw new WeidaError('too-large', `the payload has more than ${max} bytes. Use stream(), or raise subscriberBufferBytes`);
     // The caller may reuse its memory when we return.
     const bytes = Buffer.from(body);
-    const copies = this.#open(header, bytes.length);
-    for (const { buffer, stream, head } of copies) {
-      stream.onClose(() => buffer.release(bytes.length));
-      writeTransfer(stream, head, bytes).catch(ignoreError);
-    }
-    return copies.length;
+    const copies = this.#copiesOf(header);
+    const taken = copies.filter((copy) => this.#send(copy, bytes) || this.#keep(copy, topic, bytes)).length;
+    this.#dropped += copies.length - taken;
+    return taken;
   }
 
   /** Publishes one message of any size as fast as its source yields. A subscriber that lags by `subscriberBufferBytes` loses it. */
   async stream(topic: string, source: AsyncIterable<string | Uint8Array>, metadata?: Omit<Metadata, 'topic'>): Promise<void> {
     const { header, body } = toOutgoing(this.#path, source, { ...metadata, topic });
-    const copies = this.#open(header, 0).map((copy) => ({ ...copy, writes: Promise.resolve() }));
+    const copies = this.#copiesOf(header).flatMap(({ client, head }) => {
+      const stream = this.#open(client, 0);
+      if (stream === undefined) this.#dropped++;
+      return stream === undefined ? [] : { stream, head, buffer: client.buffer, writes: Promise.resolve() };
+    });
     const append = (copy: (typeof copies)[number], parts: Uint8Array[], size: number): void => {
-      if (copy.stream.isClosed || copy.buffer.offer(size) !== 'queued') copy.stream.cancel();
+      if (copy.stream.isClosed || !copy.buffer.tryTake(size)) copy.stream.cancel();
       else {
         copy.writes = copy.writes
           .then(() => copy.stream.write(parts, parts.length === 0))
@@ -101,9 +113,13 @@ export class Publisher {
    * @param timeoutMs resolves to false after this time. Default: 1000
    */
   ready(timeoutMs: number = DEFAULT_READY_TIMEOUT_MS): Promise<boolean> {
+    const isFull = (client: Client | undefined): boolean => client?.paths.has(this.#path) === true && !client.session.link.canOpen;
+    let full: Client[] = [];
+    // This runs at each change, so it checks all subscribers again only after the known ones have a stream.
     const isReady = (): boolean => {
-      for (const { session } of this.#endpoints.subscribersOf(this.#path)) if (!session.link.canOpen) return false;
-      return true;
+      while (full.length > 0 && !isFull(full.at(-1))) full.pop();
+      if (full.length === 0) full = [...this.#endpoints.subscribersOf(this.#path)].filter(isFull);
+      return full.length === 0;
     };
     return this.#changed.until(isReady, checkDuration('timeoutMs', timeoutMs, 0));
   }
@@ -112,26 +128,67 @@ export class Publisher {
   close(): void {
     this.#isClosed = true;
     this.#remove();
+    for (const client of this.#unsent.keys()) this.#update(client);
   }
 
-  /** Opens a stream to each matching subscriber that has space, and counts the others. */
-  #open(header: DataFrame, size: number): Copy[] {
+  /** Returns a copy for each matching subscriber that accepts its header. */
+  #copiesOf(header: DataFrame): Copy[] {
     if (this.#isClosed) throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
     const plain = encodeHead(header);
     const numbered = this.#counter.use(sequenceScope(header), (sequence) => encodeHead({ ...header, sequence }));
     const copies: Copy[] = [];
-    for (const { session, subscriptions, buffer } of this.#endpoints.subscribersOf(this.#path)) {
-      if (subscriptions.match(this.#path, header.topic ?? '').length === 0) continue;
-      const head = session.isNumbered ? numbered : plain;
-      const canTake = session.link.canOpen && fitsPeer(head, session) && buffer.offer(size) === 'queued';
-      const stream = canTake ? session.link.tryOpen?.() : undefined;
-      if (stream === undefined) this.#dropped++;
-      else {
-        stream.onClose(() => (this.#dropped += Number(stream.failure !== undefined)));
-        copies.push({ buffer, stream, head });
-      }
+    for (const client of this.#endpoints.subscribersOf(this.#path)) {
+      if (client.subscriptions.match(this.#path, header.topic ?? '').length === 0) continue;
+      // An older message must never follow this one.
+      if (this.#unsent.has(client)) this.#update(client);
+      const head = client.session.isNumbered ? numbered : plain;
+      if (fitsPeer(head, client.session)) copies.push({ client, head });
+      else this.#dropped++;
     }
     return copies;
+  }
+
+  /** Opens a stream if the subscriber has a free one, and space for this many bytes. */
+  #open({ session: { link }, buffer }: Client, bytes: number): Stream | undefined {
+    const stream = link.canOpen && buffer.tryTake(bytes) ? link.tryOpen?.() : undefined;
+    stream?.onClose(() => {
+      buffer.release(bytes);
+      if (stream.failure !== undefined) this.#dropped++;
+    });
+    return stream;
+  }
+
+  /** Sends a copy. Returns false if the subscriber cannot take it now. */
+  #send({ client, head }: Copy, body: Uint8Array): boolean {
+    const stream = this.#open(client, body.length);
+    if (stream !== undefined) writeTransfer(stream, head, body).catch(ignoreError);
+    return stream !== undefined;
+  }
+
+  /** Keeps a copy for later, if coalescing was negotiated and it fits. Returns whether it did. */
+  #keep(copy: Copy, topic: string, body: Uint8Array): boolean {
+    const { client } = copy;
+    if (client.session.agreed?.guarantees.backpressure !== BACKPRESSURE.coalesce) return false;
+    const unsent = this.#unsent.get(client) ?? new Map<string, Unsent>();
+    const bytes = MESSAGE_OVERHEAD_BYTES + copy.head.length + body.length;
+    if (!client.buffer.tryTake(bytes - (unsent.get(topic)?.bytes ?? 0))) return false;
+    if (unsent.has(topic)) this.#dropped++;
+    // The new message takes the place of the old one, so that a busy topic still gets its turn.
+    this.#unsent.set(client, unsent.set(topic, { copy, body, bytes }));
+    return true;
+  }
+
+  /** Sends the unsent messages that a subscriber can take now. Drops them if either side has left. */
+  #update(client: Client): void {
+    const isGone = this.#isClosed || !client.paths.has(this.#path);
+    for (const [topic, { copy, body, bytes }] of this.#unsent.get(client) ?? []) {
+      if (!isGone && !client.session.link.canOpen) break;
+      this.#unsent.get(client)?.delete(topic);
+      client.buffer.release(bytes);
+      if (isGone || !this.#send(copy, body)) this.#dropped++;
+    }
+    if (isGone) this.#unsent.delete(client);
+    this.#changed.notify();
   }
 }
 

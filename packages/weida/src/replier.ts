@@ -24,7 +24,8 @@ export class IncomingRequest extends Message {
     if (this.#signal !== undefined) return this.#signal;
     const { stream } = this.transfer;
     const controller = new AbortController();
-    stream.onFailure(() => controller.abort(errorOf(stream.failure ?? 'canceled')));
+    if (stream.failure === undefined) void stream.failed().then((error) => controller.abort(error));
+    else controller.abort(errorOf(stream.failure));
     return (this.#signal = controller.signal);
   }
 }

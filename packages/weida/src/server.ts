@@ -1,11 +1,10 @@
 import { checkDuration } from '@aepkit/envelope/internal';
-import { ORDERING } from '@aepkit/weida-codec';
 
 import { type Authorize, Endpoints } from './endpoints.js';
 import { WeidaError } from './errors.js';
 import { Inbox, type Messages } from './inbox.js';
 import { Message } from './message.js';
-import { type CommonOptions, DEFAULT_TIMEOUT_MS, limitsOf } from './options.js';
+import { type CommonOptions, DEFAULT_TIMEOUT_MS, guaranteesOf, limitsOf } from './options.js';
 import { Publisher } from './publisher.js';
 import { handleRequest, type RequestHandler } from './replier.js';
 import { Session } from './session.js';
@@ -35,11 +34,12 @@ export async function serve(addresses: string | readonly string[], options: Serv
   const listeners: Listener[] = [];
   const server = new Server(endpoints, listeners, links);
   const started = Promise.withResolvers<undefined>();
+  // The client chooses the ordering, because the weaker offer counts.
+  const offered = guaranteesOf(options, options.coalesce ? 'detect' : 'reassemble');
   const onLink = (link: Link): void => {
     links.add(link);
     void link.closed().then(() => links.delete(link));
-    // The client chooses the ordering, because the weaker offer counts.
-    void started.promise.then(() => link.endReason ?? new Session(link, limits, { offered: { ordering: ORDERING.perProducerReassemble } }, endpoints));
+    void started.promise.then(() => link.endReason ?? new Session(link, limits, { offered }, endpoints));
   };
   try {
     for (const transport of transports) listeners.push(await transport.listen(limits, options, onLink));
@@ -92,7 +92,7 @@ export class Server implements AsyncDisposable {
    */
   async drain(timeoutMs: number = DEFAULT_TIMEOUT_MS): Promise<boolean> {
     checkDuration('timeoutMs', timeoutMs, 0);
-    await (this.#stopping ??= Promise.all(this.#listeners.map((listener) => listener.close())));
+    await (this.#stopping ??= Promise.all(this.#listeners.map(async (listener) => listener.close())));
     const results = await Promise.all([...this.#links].map((link) => link.drain(timeoutMs)));
     this.endpoints.close();
     return results.every(Boolean);

@@ -1,5 +1,5 @@
 import { after, systemTimers } from '@aepkit/envelope/internal';
-import { type Agreed, type CreditFrame, type CursorRecord, type DataFrame, encodeFrame, type ErrorFrame, type Frame, type FrameEvent, FrameReader, hello, type HelloFrame, HelloGate, type HelloOptions, ORDERING, type Released, ReorderBuffer, type ReportOrder, Reports, SequenceCounter, sequenceScope, SequenceTracker, type SubscriptionFrame, type Uint } from '@aepkit/weida-codec';
+import { type Agreed, APPLICATION_CODE, type CreditFrame, Cursor, type CursorRecord, type DataFrame, encodeFrame, type ErrorFrame, type Frame, type FrameEvent, FrameReader, hello, type HelloFrame, type HelloOptions, negotiate, ORDERING, type Released, ReorderBuffer, SequenceCounter, sequenceScope, type SubscriptionFrame, type Uint } from '@aepkit/weida-codec';
 
 import { asIndeterminate, errorOf, fromWire, ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { type CommonOptions, type Limits } from './options.js';
@@ -16,10 +16,8 @@ export interface Transfer {
   readonly session: Session;
   readonly stream: Stream;
   readonly header: DataFrame;
-  /** Payload that came with the header. */
-  readonly first: Uint8Array | undefined;
   /** Number of skipped sequence numbers before this one. */
-  missed?: number;
+  readonly missed?: number;
 }
 
 /** Events of a {@link Session}. */
@@ -51,40 +49,35 @@ export class Session {
   readonly limits: Limits;
   /** Resolves when the negotiation has succeeded. */
   readonly ready: Promise<unknown>;
+  readonly #ended = Promise.withResolvers<WeidaError>();
   /** Resolves when the link has ended. */
-  readonly ended: Promise<WeidaError>;
+  readonly ended: Promise<WeidaError> = this.#ended.promise;
   agreed: Agreed | undefined;
   readonly #handler: SessionHandler;
-  readonly #gate: HelloGate;
+  readonly #hello: HelloFrame;
   readonly #negotiated = Promise.withResolvers<Agreed>();
   readonly #headerSlots: Semaphore;
-  readonly #reports = new Reports();
-  readonly #reportHandlers = new Map<Uint, ReportHandler>();
+  /** The open reports that this side has requested, by id. */
+  readonly #reports = new Map<Uint, ReportHandler & { readonly cursor: Cursor }>();
   readonly #counter = new SequenceCounter();
-  readonly #reorder = new ReorderBuffer<Transfer>();
   readonly #cancelHelloTimer: () => void;
   #cancelReorderTimer: (() => void) | undefined;
-  #tracker: SequenceTracker | undefined;
+  #reorder = new ReorderBuffer<Transfer>();
+  #lastReportId = 0;
 
   constructor(link: Link, limits: Limits, guarantees: Pick<HelloOptions, 'offered' | 'required'>, handler: SessionHandler) {
     const ours = hello({ ...guarantees, maxHeaderBytes: limits.maxHeaderBytes });
-    const ended = Promise.withResolvers<WeidaError>();
     this.link = link;
     this.limits = limits;
-    this.ended = ended.promise;
     this.ready = this.#negotiated.promise;
     this.ready.catch(ignoreError);
     this.#handler = handler;
-    this.#gate = new HelloGate(ours);
+    this.#hello = ours;
     this.#headerSlots = new Semaphore(limits.maxHeaderStreams);
     this.#cancelHelloTimer = after(systemTimers, limits.helloTimeoutMs, () => {
       link.close(new WeidaError('negotiation-failed', 'the other side sent no HELLO within helloTimeoutMs. Check that it speaks weida and is not full', { cause: 'timeout' }));
     });
-    const onEnd = (reason: WeidaError): void => {
-      this.#end(reason);
-      ended.resolve(reason);
-    };
-    link.start({ onStream: (stream) => void this.#accept(stream), onCapacity: () => handler.onCapacity?.(this), onEnd }, encodeFrame(ours));
+    link.start({ onStream: (stream) => void this.#accept(stream), onCapacity: () => handler.onCapacity?.(this), onEnd: (reason) => this.#end(reason) }, encodeFrame(ours));
   }
 
   /** Whether one-way transfers carry sequence numbers. */
@@ -127,21 +120,21 @@ export class Session {
       throw asIndeterminate(this.check(error));
     });
     if (head.frame.kind === 'ERROR') throw fromWire('frame', head.frame.code, head.frame.message);
-    return this.#transferOf(stream, head);
+    return { session: this, stream, header: head.frame as DataFrame };
   }
 
-  /** Requests a report. Returns the fields for the DATA header. */
-  orderReport(levels: readonly Uint[], handler: ReportHandler): Pick<ReportOrder, 'reportId' | 'report'> {
-    const { reportId, report } = this.#reports.order(levels);
-    this.#reportHandlers.set(reportId, handler);
+  /** Requests a report of levels in any order. Returns the fields for the DATA header, whose encoder checks them. */
+  orderReport(levels: readonly Uint[], handler: ReportHandler): { reportId: number; report: readonly Uint[] } {
+    const report = [...new Set(levels)].sort((a, b) => (a < b ? -1 : 1));
+    const reportId = ++this.#lastReportId;
+    this.#reports.set(reportId, { ...handler, cursor: new Cursor(report) });
     return { reportId, report };
   }
 
   /** Ends a requested report, unless it has already ended. */
   endReport(reportId: Uint, error?: WeidaError): void {
-    const handler = this.#reportHandlers.get(reportId);
-    this.#reportHandlers.delete(reportId);
-    this.#reports.close(reportId);
+    const handler = this.#reports.get(reportId);
+    this.#reports.delete(reportId);
     handler?.onEnd(error);
   }
 
@@ -162,7 +155,7 @@ export class Session {
       const head = await (stream.role === 'control' ? this.#readHead(stream) : this.#readHeadInTurn(stream));
       const { frame } = head;
       if (frame.kind === 'DATA') {
-        this.#order(this.#transferOf(stream, head));
+        this.#order({ session: this, stream, header: frame });
         return;
       }
       if (frame.kind === 'HELLO') this.#negotiate(frame);
@@ -180,7 +173,7 @@ export class Session {
   /** Parks a stream until HELLO has arrived (weida §2.2), and while `maxHeaderStreams` other headers are being read. */
   async #readHeadInTurn(stream: Stream): Promise<Head> {
     if (this.agreed === undefined) await this.ready;
-    if (!this.#headerSlots.tryAcquire()) await new Promise<void>((resolve) => this.#headerSlots.acquire(resolve));
+    if (!this.#headerSlots.tryAcquire()) await this.#headerSlots.wait();
     try {
       const head = await this.#readHead(stream);
       // The link may have closed with a violation while this stream waited.
@@ -196,43 +189,41 @@ export class Session {
     const tooSlow = (): WeidaError => new WeidaError('timeout', 'the other side did not complete a header within headerTimeoutMs');
     const cancelTimer = stream.isReadEnded || stream.role === 'control' ? undefined : stream.abortAfter(this.limits.headerTimeoutMs, tooSlow);
     for (;;) {
-      const chunk = await stream.read(Infinity);
+      const chunk = stream.readNow() ?? (await stream.read(Infinity));
       // Without a complete header, `end` throws.
       if (chunk === undefined) reader.end();
       const [first, ...events] = chunk === undefined ? [] : reader.push(chunk);
       if (first?.type !== 'frame') continue;
       cancelTimer?.();
+      if (events[0]?.type === 'payload') stream.unread(events[0].bytes);
       return { frame: first.frame, reader, events };
     }
   }
 
-  #transferOf(stream: Stream, { frame, events: [event] }: Head): Transfer {
-    return { session: this, stream, header: frame as DataFrame, first: event?.type === 'payload' ? event.bytes : undefined };
-  }
-
   #negotiate(theirs: HelloFrame): void {
-    const outcome = this.#gate.hello(theirs);
+    // Only the control stream can carry a HELLO, so there is no second one.
+    const outcome = negotiate(this.#hello, theirs);
     this.#cancelHelloTimer();
     if (outcome.ok) {
       this.agreed = outcome;
-      this.#tracker = new SequenceTracker(outcome);
+      if (outcome.guarantees.ordering === ORDERING.perProducerDetect) this.#reorder = new ReorderBuffer({ maxHold: 0 });
       this.#negotiated.resolve(outcome);
     } else {
       const reason = `${outcome.reason} ${outcome.dimension ?? ''}`.trim();
-      this.link.close(new WeidaError('negotiation-failed', `the two sides did not agree (${reason}). Check their versions and guarantees`));
+      this.link.close(new WeidaError('negotiation-failed', `the two sides did not agree (${reason}). Check their versions, and the options coalesce and ordering`));
     }
   }
 
   async #readReport(stream: Stream, reportId: Uint, { reader, events }: Head): Promise<void> {
-    const cursor = this.#reports.find(reportId);
-    if (typeof cursor === 'number') {
-      stream.stop(cursor);
+    const cursor = this.#reports.get(reportId)?.cursor;
+    if (cursor === undefined) {
+      stream.stop(APPLICATION_CODE.canceled);
       return;
     }
     try {
       for (;;) {
         for (const event of events) {
-          if (event.type === 'record' && cursor.record(event.record)) this.#reportHandlers.get(reportId)?.onRecord(event.record);
+          if (event.type === 'record' && cursor.record(event.record)) this.#reports.get(reportId)?.onRecord(event.record);
         }
         // The work that is reported can take any time.
         const chunk = await stream.read(Infinity);
@@ -249,12 +240,12 @@ export class Session {
   #order(transfer: Transfer): void {
     const { header } = transfer;
     if (header.sequence === undefined || !this.isNumbered) this.#handler.onTransfer(transfer);
-    else if (this.agreed?.guarantees.ordering === ORDERING.perProducerDetect || this.link.endReason !== undefined) this.#deliver(transfer);
     else this.#release(this.#reorder.push(sequenceScope(header), header.sequence, transfer));
+    if (this.link.endReason !== undefined) this.#release(this.#reorder.flush());
   }
 
   #release(released: readonly Released<Transfer>[]): void {
-    for (const { value } of released) this.#deliver(value);
+    for (const { value, missed } of released) this.#handler.onTransfer({ ...value, missed: Number(missed) });
     if (this.#reorder.size > 0) this.#cancelReorderTimer ??= after(systemTimers, REORDER_WAIT_MS, () => this.#release(this.#reorder.flush()));
     else {
       this.#cancelReorderTimer?.();
@@ -262,18 +253,13 @@ export class Session {
     }
   }
 
-  #deliver(transfer: Transfer): void {
-    const verdict = this.#tracker?.observe(sequenceScope(transfer.header), transfer.header.sequence);
-    if (verdict?.type === 'gap') transfer.missed = Number(verdict.missing);
-    this.#handler.onTransfer(transfer);
-  }
-
   #end(reason: WeidaError): void {
     this.#cancelHelloTimer();
     this.#negotiated.reject(reason);
+    this.#ended.resolve(reason);
     this.#release(this.#reorder.flush());
     this.#handler.onEnd?.(this, reason);
-    for (const reportId of this.#reportHandlers.keys()) this.endReport(reportId, reason);
+    for (const reportId of this.#reports.keys()) this.endReport(reportId, reason);
   }
 }
 

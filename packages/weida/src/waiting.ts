@@ -22,6 +22,17 @@ export class Semaphore {
     return () => this.#waiting.delete(callback);
   }
 
+  /** Resolves when it has taken a place. Rejects if the call is canceled before. */
+  wait(cancellation?: Cancellation): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const stopWaiting = this.acquire(resolve);
+      cancellation?.onCancel((error) => {
+        stopWaiting();
+        reject(error);
+      });
+    });
+  }
+
   tryAcquire(): boolean {
     if (!this.isFree) return false;
     this.#free--;

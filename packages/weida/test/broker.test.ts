@@ -64,7 +64,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
 });
 
 describe('rules of queues', () => {
-  it('queue confirms only a whole message, and only as Accepted [W-228, W-229, W-230, W-426]', async () => {
+  it('queue confirms only a whole message, and only as Accepted [W-228, W-229, W-230, W-242, W-426]', async () => {
     const { path, peer, stats } = await withQueue();
     const raw = await rawClient(path);
     const half = raw.open(chunk(data('/q', { contentLen: 1 }), 'a'));
@@ -120,7 +120,7 @@ describe('rules of queues', () => {
     const records: CursorRecord[] = [];
     // After this message, the ids of producer and consumer differ.
     await peer.request('/q');
-    const pushed = peer.push('/q', 'abc', { report: { levels: [2, 3, 4, 5], onRecord: (record) => records.push(record) } });
+    const pushed = peer.push('/q', 'abc', { report: { levels: [5, 2, 3, 4, 2], onRecord: (record) => records.push(record) } });
     await until(() => records.length);
     const consumer = consume(peer, '/q');
     await take(consumer);
@@ -128,6 +128,13 @@ describe('rules of queues', () => {
     expect([await delivery.text(), records.length, await delivery.processed()]).toEqual(['abc', 1, true]);
     await pushed;
     expect(records).toEqual([{ level: 2, offset: 3 }, { level: 5, offset: 3 }]);
+  });
+
+  it('push with invalid report levels fails unsent [W-236, W-237]', async () => {
+    const { peer, stats } = await withQueue('inproc');
+    for (const levels of [[], [6], [0.5], Array.from({ length: 17 }, (_, i) => 16 + i)]) {
+      expect([await codeOf(peer.push('/q', '', { report: { levels, onRecord() {} } })), stats().bytes]).toEqual(['invalid-argument', 0]);
+    }
   });
 
   it('push with a report fails unsent on a socket', async () => {

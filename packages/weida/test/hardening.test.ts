@@ -240,6 +240,27 @@ describe('bytes of the server', () => {
     expect(await parked.ended()).toEqual(whole(data('/p', { contentLen: 1, topic: 't' }), 'a'));
   });
 
+  it('each connection negotiates its own header limit [W-099, W-424]', async () => {
+    const { path, server } = await pair();
+    const parked: Raw[] = [];
+    for (const maxHeaderBytes of [100, 3, 100]) {
+      const raw = await rawClient(path, whole(hello({ maxHeaderBytes })));
+      parked.push(raw.park());
+      await raw.send(subscribe());
+    }
+    server.publisher('/p').publish('t', '');
+    await settle();
+    expect(parked.map(({ bytes }) => bytes.length > 0)).toEqual([true, false, true]);
+  });
+
+  it('server ignores sequence numbers unless an order was negotiated [W-223]', async () => {
+    const { path, server } = await pair();
+    const jobs = server.pull('/j');
+    const raw = await rawClient(path);
+    for (const sequence of [0, 5]) await raw.send(data('/j', { sequence }));
+    expect([(await take(jobs)).missed, (await take(jobs)).missed]).toEqual([0, 0]);
+  });
+
   it('two connections of one process share no subscription and no sequence position [W-039, W-106, W-108]', async () => {
     const { path, server } = await pair();
     const [jobs, publisher] = [server.pull('/j'), server.publisher('/p')];
@@ -287,8 +308,23 @@ describe('hostile servers', () => {
     expect([raw.parked.length, raw.transfers[1]?.bytes]).toEqual([8, plain(hex('02'), Buffer.alloc(16, 2), whole(subscribe()))]);
     raw.parked[0]!.socket.end(whole(data('/other'), 'a'));
     raw.parked[1]!.socket.end(whole(data('/p'), 'b'));
+    await until(() => raw.parked.length >= 10);
     await settle();
     expect([raw.parked.length, seen]).toEqual([10, ['b']]);
+  });
+
+  it('subscriber delays only one replacement during a burst, and replaces a connection that ends unused', async () => {
+    const { path, client } = await place();
+    const raw = await rawServer(path);
+    const advance = stopTimers();
+    collect(client().subscribe('/p'));
+    await settle();
+    for (const { socket } of raw.parked.slice(0, 7)) socket.end(whole(data('/p')));
+    raw.parked[7]!.socket.destroy();
+    for (const [ms, replaced] of [[0, 6], [5, 7], [50, 8]] as const) {
+      await advance(ms);
+      expect(raw.parked).toHaveLength(8 + replaced);
+    }
   });
 
   it('client counts parked connections against maxLocalStreams, and cannot subscribe without any [W-043, W-047]', async () => {
@@ -322,7 +358,7 @@ describe('hostile servers', () => {
   it.each([
     ['nothing', plain(), 'connection-lost', false],
     ['half a payload', chunk({ kind: 'DATA' }, 'ha'), 'connection-lost', false],
-    ['an unknown ERROR code [W-255]', whole({ kind: 'ERROR', code: 99 }), 'internal', false],
+    ['an unknown ERROR code after it took the request [W-251, W-254, W-255, W-360]', whole({ kind: 'ERROR', code: 99, message: 'rejected' }), 'internal', false],
     ['an endless header [W-130]', chunk(hex('5701ffffffffffffffff')), 'protocol-violation', true],
     ['a SUBSCRIBE [W-146]', whole(subscribe()), 'protocol-violation', true],
   ])('request fails and is not repeated if the server answers with %s', async (_, bytes, code, isClosed) => {

@@ -224,6 +224,24 @@ describe.each(TRANSPORTS)('publications over %s', (transport) => {
     expect([(await take(slow)).missed, (await take(slow)).missed, (await take(fast)).missed, publisher.dropped]).toEqual([0, 2, 0, 2]);
   });
 
+  it('coalescing publisher keeps the newest message of each topic, within its buffer [W-315]', async () => {
+    const { server, peer, client } = await pair(transport, { coalesce: true, subscriberBufferBytes: 2500, maxLocalStreams: transport === 'unix' ? 2 : 1 });
+    const subscription = client({ coalesce: true, ordering: 'detect', maxParkedReverse: 1 }).subscribe('/p');
+    await subscription.ready;
+    const publisher = server.publisher('/p');
+    const publish = (texts: string[]) => texts.map((text) => publisher.publish(text[0]!, text, { contentType: text }));
+    expect(publish(['a0', 'a1', 'b0', 'b1', 'a2', 'c0', 'a3'])).toEqual([1, 1, 1, 1, 1, 0, 1]);
+    for (const expected of [['a0', 0], ['a3', 2], ['b1', 0]]) {
+      const message = await take(subscription);
+      expect([await message.text(), message.missed]).toEqual(expected);
+    }
+    await publisher.ready(Infinity);
+    expect([publish(['a4', 'b2', 'c1']), publisher.dropped]).toEqual([[1, 1, 1], 4]);
+    publisher.close();
+    expect([publisher.dropped, await codeOf(peer.subscribe('/p').ready)]).toEqual([6, 'negotiation-failed']);
+    expect(() => client({ coalesce: true, ordering: 'reassemble' })).toThrow(RangeError);
+  });
+
   it('streamed publication is reset only for the subscriber that lags [W-402]', async () => {
     const { server, peer } = await pair(transport, { subscriberBufferBytes: 500_000 });
     const [slow, fast] = [peer.subscribe('/p'), peer.subscribe('/p')];

@@ -54,6 +54,21 @@ describe('other processes', () => {
     expect([(await run(address, program).exit).stdout, errors]).toEqual(['rejected\n', ['rejected']]);
   });
 
+  it('peer has user and group from LOCAL_PEERCRED, and no pid, with a simulated macOS kernel [W-021]', async () => {
+    // Only SOL_LOCAL (0) with LOCAL_PEERCRED (1) succeeds. A `struct xucred` has 76 bytes: version, uid, number of groups, groups.
+    const program = `const { default: koffi } = await import('koffi');
+      function getsockopt(fd, level, name, value, length) {
+        value.set([0, 501, 2, 20, 12]);
+        return level === 0 && name === 1 && length[0] >= 76 ? 0 : -1;
+      }
+      koffi.load = () => ({ func: () => getsockopt });
+      Object.defineProperty(process, 'platform', { value: 'darwin' });
+      (await serve(address)).reply('/r', (request) => request.peer);
+      console.log(await (await connect(address).request('/r')).text());
+      process.exit();`;
+    expect((await run((await place()).address, program).exit).stdout).toBe('{"uid":501,"gid":20}\n');
+  });
+
   it('nothing keeps a process alive after close', async () => {
     const program = `const options = { shutdownTimeoutMs: 1 };
       const server = await serve(address, options);

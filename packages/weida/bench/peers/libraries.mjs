@@ -84,7 +84,7 @@ const withNats = {
   },
 };
 
-/** Only the work that weida prescribes for Unix sockets: one connection for each message. */
+/** Only the work that weida prescribes for Unix sockets: one connection for each message. Unlike ours, it closes each one immediately. */
 const bare = {
   async serve({ folder }, onPush) {
     const parked = [];

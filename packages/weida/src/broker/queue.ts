@@ -1,5 +1,7 @@
-import { APPLICATION_LEVEL_FLOOR, type DataFrame, DEFAULT_BROKER_LIMITS, LEVEL, QueueBudget, type QueuedMessage, type Uint } from '@aepkit/weida-codec';
+import { checkLimit } from '@aepkit/envelope/internal';
+import { APPLICATION_LEVEL_FLOOR, type DataFrame, DEFAULT_BROKER_LIMITS, LEVEL, type Uint } from '@aepkit/weida-codec';
 
+import { ByteBudget, MESSAGE_OVERHEAD_BYTES } from '../byte-budget.js';
 import { type Client, type Endpoint, type Endpoints } from '../endpoints.js';
 import { toWeidaError, WeidaError } from '../errors.js';
 import { Message } from '../message.js';
@@ -18,7 +20,9 @@ export interface QueueStats {
   readonly bytes: number;
 }
 
-interface Entry extends QueuedMessage {
+interface Entry {
+  /** Its part of `queueBytes`. */
+  readonly bytes: number;
   readonly header: DataFrame;
   readonly body: Uint8Array;
   /** The levels to request from a consumer. */
@@ -31,34 +35,29 @@ interface Entry extends QueuedMessage {
 /** A report has at most 16 levels, and Processed is one of them. */
 const MAX_RELAYED_LEVELS = 15;
 
-class Upload extends Message {
-  /** Returns the payload in memory of its own, so that it keeps no larger buffer alive. */
-  async read(checkLength: (length: number) => void): Promise<Uint8Array> {
-    return new Uint8Array(await this.collect(checkLength));
-  }
-}
+const NO_SPACE = 'the queue has no space for this message. Try later, or raise queueBytes';
 
 /** A queue in memory. It gives each message to one consumer, and keeps it until that consumer reports Processed (weida §6.6). */
 export class Queue implements Endpoint {
   readonly pattern = 'queue';
   readonly #endpoints: Endpoints;
   readonly #path: string;
-  readonly #queueBytes: number;
-  readonly #budget: QueueBudget;
+  readonly #budget: ByteBudget;
+  /** Messages that are still arriving have a second budget of the same size. */
+  readonly #arriving: ByteBudget;
   readonly #waiting = new Set<Entry>();
-  /** Bytes of messages that are still arriving. They have a budget of the same size. */
-  #arrivingBytes = 0;
+  #unsettled = 0;
   #nextConsumer = 0;
 
   constructor(endpoints: Endpoints, path: string, queueBytes: number = DEFAULT_BROKER_LIMITS.queueBytes) {
     this.#endpoints = endpoints;
     this.#path = path;
-    this.#queueBytes = queueBytes;
-    this.#budget = new QueueBudget({ queueBytes });
+    this.#budget = new ByteBudget(checkLimit('queueBytes', queueBytes));
+    this.#arriving = new ByteBudget(queueBytes);
   }
 
   get stats(): QueueStats {
-    return { waiting: this.#waiting.size, unsettled: this.#budget.messages - this.#waiting.size, bytes: this.#budget.bytes };
+    return { waiting: this.#waiting.size, unsettled: this.#unsettled, bytes: this.#budget.usedBytes };
   }
 
   onTransfer(transfer: Transfer): void {
@@ -74,7 +73,7 @@ export class Queue implements Endpoint {
   }
 
   async #accept(transfer: Transfer): Promise<void> {
-    const upload = new Upload(transfer);
+    const upload = new Message(transfer);
     const body = await this.#read(upload);
     const { topic, contentType, report } = transfer.header;
     const reporter = report !== undefined && transfer.session.link.canServerReport ? new Reporter(transfer) : undefined;
@@ -83,13 +82,12 @@ export class Queue implements Endpoint {
     const entry: Entry = {
       header: toOutgoing(this.#path, body, { topic, contentType, ...upload.trace }).header,
       body,
-      payloadBytes: body.length,
-      labelBytes: Buffer.byteLength(`${topic ?? ''}${contentType ?? ''}`),
+      bytes: MESSAGE_OVERHEAD_BYTES + body.length + Buffer.byteLength(`${topic ?? ''}${contentType ?? ''}`),
       levels: [LEVEL.processed, ...(relayed ?? [])],
       reporter,
       attempts: 0,
     };
-    if (!this.#budget.admit(entry)) throw this.#noSpace();
+    if (!this.#budget.tryTake(entry.bytes)) throw new WeidaError('rejected', NO_SPACE);
     // Accepted means that the whole message is in the queue, so it must not be sent earlier.
     answer(transfer, { kind: 'DATA', achieved: LEVEL.accepted });
     reporter?.record({ level: LEVEL.accepted, offset: body.length });
@@ -97,21 +95,14 @@ export class Queue implements Endpoint {
     this.#enqueue(entry);
   }
 
-  async #read(upload: Upload): Promise<Uint8Array> {
+  /** Returns the payload in memory of its own, so that it keeps no larger buffer alive. */
+  async #read(upload: Message): Promise<Uint8Array> {
     let counted = 0;
-    try {
-      return await upload.read((length) => {
-        this.#arrivingBytes += length - counted;
-        counted = length;
-        if (this.#arrivingBytes > this.#queueBytes) throw this.#noSpace();
-      });
-    } finally {
-      this.#arrivingBytes -= counted;
-    }
-  }
-
-  #noSpace(): WeidaError {
-    return new WeidaError('rejected', 'the queue has no space for this message. Try later, or raise queueBytes');
+    const count = (length: number): void => {
+      if (!this.#arriving.tryTake(length - counted)) throw new WeidaError('rejected', NO_SPACE);
+      counted = length;
+    };
+    return new Uint8Array(await upload.collect(count).finally(() => this.#arriving.release(counted)));
   }
 
   /** Adds a message to the waiting ones, and offers it to the consumers in turn. */
@@ -132,6 +123,7 @@ export class Queue implements Endpoint {
     if (credit === undefined || stream === undefined) return;
     credit.deliver();
     this.#waiting.delete(entry);
+    this.#unsettled++;
     entry.attempts++;
     let isProcessed = false;
     const order = session.orderReport(entry.levels, {
@@ -142,10 +134,11 @@ export class Queue implements Endpoint {
       },
       onEnd: () => {
         credit.settle();
+        this.#unsettled--;
         // A settled message no longer counts, so a consumer must not keep it in memory by not reading.
         stream.cancel();
         if (isProcessed) {
-          this.#budget.settle(entry);
+          this.#budget.release(entry.bytes);
           void entry.reporter?.end();
         } else this.#waiting.add(entry);
         // Older messages are sent first, so that one message that always fails does not block the queue.

@@ -3,11 +3,12 @@ import { type Limits } from '../options.js';
 import { Link, type LinkHandler, type Transport } from './link.js';
 import { Stream } from './stream.js';
 
+/** A server in this thread. */
 interface Bus {
+  readonly name: string;
   readonly limits: Limits;
   readonly onLink: (link: Link) => void;
   links: number;
-  isOpen: boolean;
 }
 
 /** The servers of this thread by name. */
@@ -18,15 +19,8 @@ export function inProcessTransport(name: string): Transport {
   return {
     listen(limits, _options, onLink) {
       if (buses.has(name)) return Promise.reject(new WeidaError('unavailable', `a server already listens at weida+inproc://${name}. Choose another name`));
-      const bus: Bus = { limits, onLink, links: 0, isOpen: true };
-      buses.set(name, bus);
-      return Promise.resolve({
-        close() {
-          if (bus.isOpen) buses.delete(name);
-          bus.isOpen = false;
-          return Promise.resolve();
-        },
-      });
+      buses.set(name, { name, limits, onLink, links: 0 });
+      return Promise.resolve({ close: () => void buses.delete(name) });
     },
     connect(limits) {
       const bus = buses.get(name);
@@ -71,7 +65,7 @@ class MemoryLink extends Link {
   }
 
   protected createStream(): Stream {
-    if (!this.#bus.isOpen) throw new WeidaError('unreachable');
+    if (buses.get(this.#bus.name) !== this.#bus) throw new WeidaError('unreachable');
     return this.#pair();
   }
 

@@ -29,8 +29,8 @@ export interface Transport {
 
 /** An address at which a server listens. */
 export interface Listener {
-  /** Frees the address. Existing links finish their streams, but get no new ones. */
-  close(): Promise<void>;
+  /** Frees the address. Existing links finish their streams, but get no new ones. Call it only once. */
+  close(): Promise<void> | undefined;
 }
 
 /** Events of a {@link Link}. */
@@ -49,7 +49,8 @@ export abstract class Link {
   /** Why the link has ended. Its last streams may still be open. */
   endReason: WeidaError | undefined;
   protected readonly limits: Limits;
-  protected readonly slots: Semaphore;
+  /** One place for each of `maxLocalStreams`. */
+  readonly slots: Semaphore;
   protected handler: LinkHandler | undefined;
   readonly #streams = new Set<Stream>();
   readonly #changed = new Condition();
@@ -74,15 +75,7 @@ export abstract class Link {
 
   /** Opens a stream, and waits while `maxLocalStreams` are open. If it throws, nothing was sent. */
   async open(kind: 'uni' | 'bidi', cancellation?: Cancellation): Promise<Stream> {
-    if (!this.slots.tryAcquire()) {
-      await new Promise<void>((resolve, reject) => {
-        const stopWaiting = this.slots.acquire(resolve);
-        cancellation?.onCancel((error) => {
-          stopWaiting();
-          reject(error);
-        });
-      });
-    }
+    if (!this.slots.tryAcquire()) await this.slots.wait(cancellation);
     try {
       if (this.endReason !== undefined) throw this.endReason;
       return this.track(this.freeSlotAfter(await this.createStream(kind)));

@@ -32,6 +32,8 @@ export class SocketStream extends Stream {
   preamble: Uint8Array = NOTHING;
   /** Called before the first incoming bytes are handled. */
   onFirstBytes: ((framing: Framing) => void) | undefined;
+  /** If it is set, the socket of a successful stream stays open until then. Otherwise, it closes in the next tick. */
+  closeAfter: Promise<unknown> | undefined;
   readonly #socket: Socket;
   readonly #reader = new PipeReader();
   #hasBytes = false;
@@ -84,7 +86,8 @@ export class SocketStream extends Stream {
   protected send(parts: readonly Uint8Array[], isLast: boolean): boolean {
     const socket = this.#socket;
     socket.write(toWire(this.framing ?? 'chunks', parts, isLast, this.preamble), (error) => {
-      if (!error && !socket.destroyed && socket.writableLength === 0) this.flushed();
+      if (error) this.fail('connection-lost');
+      else if (!socket.destroyed && socket.writableLength === 0) this.flushed();
     });
     this.preamble = NOTHING;
     const hasLeft = socket.writable && socket.writableLength === 0;
@@ -104,8 +107,9 @@ export class SocketStream extends Stream {
   protected release(): void {
     // The control connection stays open after HELLO, because its end is the end of the peer.
     if (this.role === 'control') this.#socket.resume();
-    // Closing takes as long as a write, so other messages come first.
-    else if (this.failure === undefined) setImmediate(() => this.#socket.destroy());
-    else this.#socket.destroy();
+    else if (this.failure !== undefined) this.#socket.destroy();
+    // Closing takes longer than a write, so other messages come first.
+    else if (this.closeAfter === undefined) setImmediate(() => this.#socket.destroy());
+    else void this.closeAfter.then(() => this.#socket.destroy());
   }
 }

@@ -22,7 +22,6 @@ export abstract class Stream {
   isEndUncertain = false;
   readonly #idleTimeoutMs: number;
   readonly #changed = new Condition();
-  readonly #failureListeners: (() => void)[] = [];
   #closeListeners: (() => void)[] | undefined = [];
   #chunks: Uint8Array[] = [];
   #unreadBytes = 0;
@@ -45,16 +44,21 @@ export abstract class Stream {
     return this.#readEnd !== undefined;
   }
 
+  /** Whether the sender has certainly finished, and all its bytes were read. */
+  get isReadCompletely(): boolean {
+    return this.#readEnd === 'fin' && this.#chunks.length === 0 && !this.#isDiscarding && !this.isEndUncertain;
+  }
+
   /** Calls back when the stream has closed, immediately if it already has. */
   onClose(listener: () => void): void {
     if (this.#closeListeners === undefined) listener();
     else this.#closeListeners.push(listener);
   }
 
-  /** Calls back when `failure` is set, immediately if it already is. */
-  onFailure(listener: () => void): void {
-    if (this.failure === undefined) this.#failureListeners.push(listener);
-    else listener();
+  /** Resolves to the error when `failure` is set. */
+  async failed(): Promise<WeidaError> {
+    await this.#changed.until(() => this.failure !== undefined);
+    return errorOf(this.failure ?? 'canceled');
   }
 
   /** Waits for data or the end. Resolves to true if there is data, or a reset to report. */
@@ -67,10 +71,21 @@ export abstract class Stream {
   async read(timeoutMs: number = this.#idleTimeoutMs): Promise<Uint8Array | undefined> {
     if (!this.#isReadable() && !(await this.#changed.until(() => this.#isReadable(), timeoutMs))) this.abort('timeout');
     if (this.#isDiscarding) throw new WeidaError('canceled', 'the payload was discarded. Read it earlier');
-    const chunk = this.#chunks.shift();
-    if (this.#chunks.length === 0) this.#clear();
+    const chunk = this.readNow();
     if (chunk !== undefined || this.#readEnd === 'fin') return chunk;
     throw errorOf(this.#readEnd ?? 'canceled');
+  }
+
+  /** Returns the next bytes if they have already arrived. */
+  readNow(): Uint8Array | undefined {
+    const chunk = this.#chunks.shift();
+    if (this.#chunks.length === 0) this.#clear();
+    return chunk;
+  }
+
+  /** Puts back bytes that were read too early. */
+  unread(bytes: Uint8Array): void {
+    if (!this.#isDiscarding) this.#chunks = [bytes, ...this.#chunks];
   }
 
   /** Writes bytes, and then FIN if `isLast` is set. Resolves when the transport of the other side has them. Writes must not overlap. */
@@ -88,8 +103,8 @@ export abstract class Stream {
   }
 
   /** Gives up our payload, unless it is complete (weida §9.3). */
-  reset(code: number = APPLICATION_CODE.canceled): void {
-    if (!this.#isWriteEnded) this.sendReset(code);
+  reset(): void {
+    if (!this.#isWriteEnded) this.sendReset(APPLICATION_CODE.canceled);
     this.endWriting();
   }
 
@@ -162,7 +177,6 @@ export abstract class Stream {
     if (this.isClosed || this.failure !== undefined) return;
     this.failure = failure;
     this.#changed.notify();
-    for (const listener of this.#failureListeners) listener();
   }
 
   async #flush(timeoutMs: number): Promise<void> {

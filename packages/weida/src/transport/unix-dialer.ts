@@ -8,6 +8,7 @@ import { type Limits } from '../options.js';
 import { Semaphore } from '../waiting.js';
 import { type Identify, loadIdentify } from './credentials.js';
 import { Link, type LinkHandler, type PeerIdentity, type TransportOptions } from './link.js';
+import { endOfBurst, turnToReplace } from './pauses.js';
 import { type Framing, SocketStream, toWire } from './socket-stream.js';
 import { type Stream } from './stream.js';
 
@@ -67,7 +68,7 @@ class DialedLink extends Link {
   readonly #greeting: SocketStream;
   readonly #openSocket: () => Promise<Connection>;
   readonly #framing: Framing;
-  readonly #parked = new Set<Stream>();
+  readonly #parked = new Set<Socket>();
   /** Limits parked and used reverse connections, so that unread messages leave slots for CREDIT and CURSOR. */
   readonly #reverseSlots: Semaphore;
   readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
@@ -110,8 +111,8 @@ class DialedLink extends Link {
   }
 
   protected disconnect(reason: WeidaError): void {
-    this.#control.socket.destroy();
-    for (const stream of [this.#greeting, ...this.#parked]) stream.abort(reason);
+    for (const socket of [this.#control.socket, ...this.#parked]) socket.destroy();
+    this.#greeting.abort(reason);
   }
 
   #preamble(role: 'transfer' | 'reverse'): Buffer {
@@ -129,28 +130,36 @@ class DialedLink extends Link {
     const semaphores = [this.#reverseSlots, this.slots];
     const release = (): void => semaphores.forEach((each) => each.release());
     while (this.endReason === undefined) {
-      for (const each of semaphores) if (!each.tryAcquire()) await new Promise<void>((resolve) => each.acquire(resolve));
+      for (const each of semaphores) if (!each.tryAcquire()) await each.wait();
       const connection = await this.#openSocket().catch(ignoreError);
-      if (connection === undefined) release();
-      else onParked();
-      const wasUsed = connection !== undefined && (await this.#park(connection, release));
-      // Messages that have already arrived go to the application first.
-      if (wasUsed) await new Promise((resolve) => setImmediate(resolve));
-      else await delay(backgroundTimers, PARK_RETRY_MS);
+      if (connection !== undefined) {
+        onParked();
+        if (await this.#park(connection, release)) continue;
+      }
+      release();
+      await delay(backgroundTimers, PARK_RETRY_MS);
     }
   }
 
-  /** Resolves to true when the server uses the connection, or to false if it ends unused. */
-  async #park(connection: Connection, onClose: () => void): Promise<boolean> {
-    const stream = this.#streamOf(connection, 'reverse');
-    stream.onClose(onClose);
-    if (this.endReason === undefined) connection.socket.write(this.#preamble('reverse'));
-    else stream.abort(this.endReason);
-    this.#parked.add(stream);
-    const wasUsed = (await stream.hasAnswer()) && this.endReason === undefined;
-    this.#parked.delete(stream);
-    if (wasUsed) this.handler?.onStream(this.track(stream));
-    else stream.abort('canceled');
-    return wasUsed;
+  /** Resolves when it is time to replace the connection: to true if the server has used it, or to false if it has ended unused. */
+  #park(connection: Connection, onStreamClose: () => void): Promise<boolean> {
+    const { socket } = connection;
+    if (this.endReason === undefined) socket.write(this.#preamble('reverse'));
+    else socket.destroy();
+    this.#parked.add(socket);
+    return new Promise((resolve) => {
+      socket.on('end', () => this.#parked.has(socket) && socket.destroy());
+      socket.on('close', () => this.#parked.delete(socket) && resolve(false));
+      connection.onBytes = (bytes) => {
+        // While all others are still parked, the messages of other subscriptions are more urgent than replacing this one.
+        const hasReserve = this.#parked.size === this.limits.maxParkedReverse && this.#parked.size > 1;
+        this.#parked.delete(socket);
+        const stream = this.#streamOf(connection, 'reverse');
+        stream.closeAfter = (hasReserve ? endOfBurst() : turnToReplace()).then(() => resolve(true));
+        stream.onClose(onStreamClose);
+        stream.push(bytes);
+        this.handler?.onStream(this.track(stream));
+      };
+    });
   }
 }

@@ -10,6 +10,7 @@ import { type Limits } from '../options.js';
 import { Semaphore } from '../waiting.js';
 import { type Identify, loadIdentify } from './credentials.js';
 import { Link, type LinkHandler, type Listener, type PeerIdentity, type TransportOptions } from './link.js';
+import { endOfBurst } from './pauses.js';
 import { bindSocketFile } from './socket-file.js';
 import { NOTHING, SocketStream, toWire } from './socket-stream.js';
 import { type Stream } from './stream.js';
@@ -116,25 +117,18 @@ class Acceptor {
       // A subscriber that has just left may have parked this connection. Nothing is lost then.
       const isHarmless = link === undefined && preamble.role === 'reverse';
       this.#drop(newcomer, isHarmless ? undefined : new WeidaError('rejected', `closed a connection of user ${identity.uid}: its token has expired or belongs to another process`));
-    } else this.#admit(newcomer, link.streamSlots, () => link.add(newcomer, preamble.role));
+    } else this.#admit(newcomer, link.slots, () => (preamble.role === 'transfer' ? link.add(newcomer) : link.park(newcomer.socket)));
   }
 
   /** Calls back when there is a free place. Until then, the socket is not read. */
   #admit(newcomer: Newcomer, places: Semaphore, callback: () => void): void {
-    const enter = (): void => {
+    if (!places.isFree) newcomer.socket.pause();
+    newcomer.stopWaiting = places.acquire(() => {
       this.#newcomers.delete(newcomer);
       newcomer.cancelTimer();
-    };
-    if (places.tryAcquire()) {
-      enter();
-      callback();
-      return;
-    }
-    newcomer.socket.pause();
-    newcomer.stopWaiting = places.acquire(() => {
-      enter();
-      // Not directly: thousands of streams that close immediately would overflow the stack.
-      queueMicrotask(callback);
+      if (newcomer.stopWaiting === undefined) callback();
+      // Not directly after a wait: thousands of streams that close immediately would overflow the stack.
+      else queueMicrotask(callback);
     });
   }
 
@@ -180,10 +174,11 @@ class AcceptedLink extends Link implements LocalGroup {
   readonly canServerReport = false;
   readonly token = randomBytes(GROUP_TOKEN_BYTES);
   readonly credentials: LocalCredentials;
-  readonly streamSlots = this.slots;
   readonly #control: Newcomer;
   readonly #greeting: SocketStream;
-  readonly #parked = new Set<SocketStream>();
+  readonly #parked = new Set<Socket>();
+  /** Whether a used connection waits for the end of a burst. Only one does, because it keeps a file descriptor. */
+  #hasDelayedClose = false;
 
   constructor(control: Newcomer, limits: Limits, identity: PeerIdentity) {
     super(limits, identity);
@@ -197,7 +192,7 @@ class AcceptedLink extends Link implements LocalGroup {
   }
 
   get canOpen(): boolean {
-    return this.#parked.size > 0;
+    return this.live && this.#parked.size > 0;
   }
 
   start(handler: LinkHandler, greeting: Uint8Array): void {
@@ -212,29 +207,34 @@ class AcceptedLink extends Link implements LocalGroup {
     if (socket.readableEnded) onGone();
   }
 
-  /** Takes a connection that has a slot. */
-  add(newcomer: Newcomer, role: 'transfer' | 'reverse'): void {
-    const stream = this.freeSlotAfter(new SocketStream(newcomer.socket, role, this.limits));
-    if (!this.live) stream.cancel();
-    else if (role === 'transfer') {
+  /** Takes a transfer connection that has a slot. */
+  add(newcomer: Newcomer): void {
+    const stream = this.freeSlotAfter(new SocketStream(newcomer.socket, 'transfer', this.limits));
+    if (this.live) {
       feed(stream, newcomer);
       this.handler?.onStream(this.track(stream));
-    } else {
-      this.#parked.add(stream);
-      stream.onFailure(() => {
-        if (this.#parked.delete(stream)) stream.abort('connection-lost');
-      });
-      stream.endReading();
-      feed(stream, newcomer);
-      this.handler?.onCapacity();
-    }
+    } else stream.cancel();
+  }
+
+  /** Takes a reverse connection that has a slot. Anything that the peer writes on it is discarded. */
+  park(socket: Socket): void {
+    this.#parked.add(socket);
+    // An empty write fails if the peer has closed, and not only ended its direction.
+    socket.on('end', () => this.#parked.has(socket) && socket.write(NOTHING)).resume();
+    socket.on('close', () => this.#parked.delete(socket) && this.slots.release());
+    if (socket.readableEnded) socket.write(NOTHING);
+    if (this.live) this.handler?.onCapacity();
+    else socket.destroy();
   }
 
   override tryOpen(): Stream | undefined {
-    const [stream] = this.#parked;
-    if (stream === undefined) return undefined;
-    this.#parked.delete(stream);
-    stream.framing = this.#greeting.framing;
+    const [socket] = this.#parked;
+    if (socket === undefined || !this.live) return undefined;
+    this.#parked.delete(socket);
+    const stream = this.freeSlotAfter(new SocketStream(socket, 'reverse', this.limits, this.#greeting.framing));
+    if (!this.#hasDelayedClose) stream.closeAfter = endOfBurst().then(() => (this.#hasDelayedClose = false));
+    this.#hasDelayedClose = true;
+    stream.endReading();
     return this.track(stream);
   }
 
@@ -243,7 +243,7 @@ class AcceptedLink extends Link implements LocalGroup {
   }
 
   protected disconnect(reason: WeidaError): void {
-    this.#control.socket.destroy();
-    for (const stream of [this.#greeting, ...this.#parked]) stream.abort(reason);
+    for (const socket of [this.#control.socket, ...this.#parked]) socket.destroy();
+    this.#greeting.abort(reason);
   }
 }
