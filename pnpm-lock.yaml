@@ -559,6 +559,9 @@ importers:
       '@aepkit/emitter':
         specifier: workspace:^
         version: link:../emitter
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
       '@aepkit/spool':
         specifier: workspace:^
         version: link:../spool
@@ -575,9 +578,6 @@ importers:
       '@aepkit/activity':
         specifier: workspace:*
         version: link:../activity
-      '@aepkit/envelope':
-        specifier: workspace:*
-        version: link:../envelope
       '@aepkit/taxonomy':
         specifier: workspace:*
         version: link:../taxonomy

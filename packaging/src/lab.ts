@@ -112,10 +112,11 @@ async function prepareProject(each: Published, lab: string): Promise<void> {
 
   const test = join(each.folder, 'test');
   const drivers = existsSync(test) ? readdirSync(test).filter((name) => /^alone(\.\w+)?\.mjs$/.test(name)) : [];
+  if (each.short.startsWith('adapter-')) cpSync(new URL('../drivers/adapter.mjs', import.meta.url), join(folder, 'alone.mjs'));
   for (const name of drivers) cpSync(join(test, name), join(folder, name));
 
   const named = programs.map((_, index) => `./readme-${index + 1}.js`);
-  const driver = drivers.includes('alone.mjs') ? './alone.mjs' : undefined;
+  const driver = existsSync(join(folder, 'alone.mjs')) ? './alone.mjs' : undefined;
   writeFileSync(join(folder, 'main.js'), mainProgram({ driver, programs: named, entries: each.entries.map((entry) => specifier(each.name, entry)) }));
   writeFileSync(join(folder, 'run.js'), runProgram('./main.js'));
   if (each.browserEntries.length === 0) return;

@@ -1,15 +1,21 @@
 import {
   type AdapterDefinition,
+  commonHooks,
   type Decision,
   defineAdapter,
+  firstText,
   formAnswers,
   type HookCall,
   type HookEvent,
+  hookOutput,
+  objects,
+  permissionOutput,
   permissionRequest,
   questionAnswers,
   questionFields,
   questionReplies,
   schemaFields,
+  textOf,
   type ToolCall,
 } from '@aepkit/emitter/hooks';
 
@@ -28,9 +34,7 @@ const QUESTIONS = 'AskUserQuestion';
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {
-    SessionStart: (call) => ({ type: 'session.started', data: { client: { name: AGENT }, 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') } }),
-    SessionEnd: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
-    UserPromptSubmit: (call) => ({ type: 'run.started', data: { trigger: 'user', prompt: call.text('prompt') } }),
+    ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'UserPromptSubmit', 'SubagentStart', 'SubagentStop'),
     Stop: (call) => ({ type: 'run.finished', data: { summary: call.text('last_assistant_message') } }),
     StopFailure: (call) => ({ type: 'run.failed', data: { reason: 'error', error: { type: call.token('error'), message: call.text('error_details') ?? call.text('last_assistant_message') ?? call.text('error') } } }),
     PreToolUse: (call) => ({ type: 'tool.requested', tool: toolOf(call) }),
@@ -40,7 +44,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       tool: toolOf(call),
       data: { error: { type: call.flag('is_interrupt') ? 'interrupted' : undefined, message: call.text('error') }, duration_ms: call.count('duration_ms') },
     }),
-    PostToolBatch: (call) => ({ endedCalls: callIds(call.value('tool_calls')) }),
+    PostToolBatch: (call) => ({ endedCalls: objects(call.value('tool_calls')).flatMap((item) => textOf(item, 'tool_use_id') ?? []) }),
     PermissionRequest: permission,
     PermissionDenied: (call) => ({ type: 'tool.denied', tool: toolOf(call), data: { by: 'policy' } }),
     Notification: notification,
@@ -49,8 +53,6 @@ export const adapter: AdapterDefinition = defineAdapter({
       call.token('action') === 'accept'
         ? { type: 'attention.answered', subject: elicitationId(call), data: { answer: { values: formAnswers(call.object('content')) }, via: 'oob' } }
         : { type: 'attention.resolved', subject: elicitationId(call), data: { resolution: 'dismissed' } },
-    SubagentStart: (call) => ({ type: 'delegation.subagent.started', subject: call.identifier('agent_id'), data: { agent_type: call.token('agent_type') } }),
-    SubagentStop: (call) => ({ type: 'delegation.subagent.stopped', subject: call.identifier('agent_id'), data: { agent_type: call.token('agent_type') } }),
     TaskCreated: (call) => ({ type: 'progress.task.planned', subject: call.identifier('task_id'), data: { task: taskOf(call) } }),
     TaskCompleted: (call) => ({ type: 'progress.task.completed', subject: call.identifier('task_id'), data: { task: taskOf(call), status: 'completed' } }),
     TeammateIdle: () => ({ type: 'agent.idle', data: { reason: 'awaiting_input' } }),
@@ -59,33 +61,23 @@ export const adapter: AdapterDefinition = defineAdapter({
     PostCompact: (call) => ({ type: 'session.compacted', data: { trigger: call.token('trigger') ?? call.token('compact_trigger') } }),
   },
   run: (call) => call.token('prompt_id'),
-  helper,
+  helper: (call) => call.identifier('agent_id'),
   questions: {
     // A helper can work in the background. Then the terminal asks after the hook, or in older versions never.
     PermissionRequest: { terminal: 'meanwhile', helperTerminal: 'either', reply: replyToPermission },
     Elicitation: {
       terminal: 'afterwards',
       accepts: (call) => !isPage(call),
-      reply: (call, { values }) => (values === undefined ? undefined : output(call, { action: 'accept', content: values })),
+      reply: (call, { values }) => (values === undefined ? undefined : hookOutput(call, { action: 'accept', content: values })),
     },
   },
 });
 
-function helper(call: HookCall): string | undefined {
-  return call.identifier('agent_id');
-}
-
-function replyToPermission(call: HookCall, { behavior, message, values }: Decision): string | undefined {
-  if (call.required('tool_name') === QUESTIONS && behavior === 'allow') {
-    const input = call.object('tool_input');
-    return values === undefined ? undefined : output(call, { decision: { behavior, updatedInput: { ...input, answers: questionReplies(input, values) } } });
-  }
-  // The agent knows a message for `deny` only.
-  return output(call, { decision: behavior === 'deny' && message !== undefined && message !== '' ? { behavior, message } : { behavior } });
-}
-
-function output(call: HookCall, members: object): string {
-  return JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, ...members } });
+function replyToPermission(call: HookCall, decision: Decision): string | undefined {
+  const { behavior, values } = decision;
+  if (call.required('tool_name') !== QUESTIONS || behavior === 'deny') return permissionOutput(call, decision);
+  const input = call.object('tool_input');
+  return values && hookOutput(call, { decision: { behavior, updatedInput: { ...input, answers: questionReplies(input, values) } } });
 }
 
 function toolOf(call: HookCall): ToolCall {
@@ -94,10 +86,6 @@ function toolOf(call: HookCall): ToolCall {
 
 function taskOf(call: HookCall): { readonly id: string | undefined; readonly title: string | undefined } {
   return { id: call.identifier('task_id'), title: call.text('task_subject') };
-}
-
-function callIds(calls: ToolCall['input']): string[] {
-  return Array.isArray(calls) ? calls.map((item: { readonly tool_use_id?: unknown } | null) => item?.tool_use_id).filter((id) => typeof id === 'string') : [];
 }
 
 /** Members of the inputs of the agent's tools that say what a call is about, in order. */
@@ -109,8 +97,7 @@ function permission(call: HookCall): HookEvent {
   const input = call.object('tool_input') ?? {};
   const fields = tool.name === QUESTIONS ? questionFields(input) : [];
   if (fields.length > 0) return { type: 'attention.requested', tool, prompt: `${AGENT} asks ${count(fields.length, 'question')}`, data: { kind: 'form', fields } };
-  const text = (name: string): string | undefined => (Object.hasOwn(input, name) && typeof input[name] === 'string' && input[name] !== '' ? input[name] : undefined);
-  return permissionRequest(tool, ABOUT.map(text).find((value) => value !== undefined), text('description'));
+  return permissionRequest(tool, firstText(input, ...ABOUT), firstText(input, 'description'));
 }
 
 function answered(call: HookCall): readonly HookEvent[] {
@@ -126,17 +113,10 @@ function notification(call: HookCall): HookEvent {
   const subject = call.token('notification_type');
   const message = call.text('message');
   const request = (kind: string, unless: readonly string[]): HookEvent => ({ type: 'attention.requested', data: { kind, prompt: message }, unless });
-  switch (subject) {
-    case 'permission_prompt':
-      return request('permission', ['permission', 'form']);
-    case 'elicitation_dialog':
-      return request('input', ['form', 'input']);
-    case 'idle_prompt':
-    case 'agent_needs_input':
-      return { ...request('input', ['input']), subject, outsideRun: true };
-    default:
-      return { type: 'progress.status', subject, data: { message } };
-  }
+  if (subject === 'permission_prompt') return request('permission', ['permission', 'form']);
+  if (subject === 'elicitation_dialog') return request('input', ['form', 'input']);
+  if (subject === 'idle_prompt' || subject === 'agent_needs_input') return { ...request('input', ['input']), subject, outsideRun: true };
+  return { type: 'progress.status', subject, data: { message } };
 }
 
 function elicitation(call: HookCall): HookEvent {

@@ -1,9 +1,9 @@
-import { type AnswerTokens, branchEvent, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
-import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { branchEvent, firstText, type HookEvent, messageText, objects, textOf, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import type { JsonObject } from '@aepkit/envelope';
+import { BoundedMap, isObject } from '@aepkit/envelope/internal';
 
 import { AGENT } from './agent.js';
-import { blocksOf, defined, type Line, objectOf, type Said, saidIn, textIn, textOf, tokensOf } from './transcript-line.js';
+import { saidIn, tokensOf } from './transcript-line.js';
 
 /** Calls without a result, and answers without an end, that are remembered. */
 const MAX_OPEN = 1000;
@@ -17,14 +17,6 @@ interface Prompt {
   readonly cwd: string | undefined;
   readonly branch: string | undefined;
 }
-
-interface Answer {
-  readonly time: number;
-  readonly run: string | undefined;
-  readonly tokens: AnswerTokens;
-}
-
-type Members = Readonly<Record<string, JsonValue | undefined>>;
 
 /** Reader of the lines of one session. */
 export class TranscriptSession {
@@ -43,7 +35,7 @@ export class TranscriptSession {
   /** Names of the tools, by id of the call. */
   readonly #calls = new BoundedMap<string>(MAX_OPEN);
   /** Answers that may continue in the next line. Each line repeats the tokens, and the last one is right. */
-  readonly #answers = new BoundedMap<Answer>(MAX_OPEN);
+  readonly #answers = new BoundedMap<{ readonly output: number; readonly step: TranscriptStep }>(MAX_OPEN);
   #counted: string | undefined;
 
   constructor(session: string) {
@@ -51,47 +43,48 @@ export class TranscriptSession {
   }
 
   /** Returns undefined for a line of an unknown form. */
-  read(line: Line, time: number): readonly TranscriptStep[] | undefined {
+  read(line: JsonObject, time: number): readonly TranscriptStep[] | undefined {
     const { type, subtype, uuid, message } = line;
     if (type === 'system') {
       if (subtype === 'turn_duration' || subtype === 'stop_hook_summary') return this.#endTurn();
       if (subtype !== 'compact_boundary' || !this.#isStarted) return [];
-      return [this.#step(`compact ${String(uuid)}`, time, 'PostCompact', { trigger: textOf(objectOf(line.compactMetadata).trigger) })];
+      return [this.#step(`compact ${textOf(line, 'uuid')}`, time, 'PostCompact', { trigger: firstText(line.compactMetadata, 'trigger') })];
     }
-    if (typeof message !== 'object' || message === null || typeof uuid !== 'string') return undefined;
-    if (type === 'assistant') return this.#answer(line, objectOf(message), time);
+    if (!isObject(message) || typeof uuid !== 'string') return undefined;
+    if (type === 'assistant') return this.#answer(line, message, time);
     if (type !== 'user') return undefined;
-    const results = blocksOf(objectOf(message)).filter((block) => block.type === 'tool_result');
-    if (line.isSidechain === true) this.#run = textOf(line.promptId) ?? this.#run;
+    const results = objects(message.content).filter((block) => block.type === 'tool_result');
+    if (line.isSidechain === true) this.#run = firstText(line, 'promptId') ?? this.#run;
     if (results.length > 0) return results.flatMap((result) => this.#result(result, line, results.length === 1 ? line.toolUseResult : undefined, time));
-    return line.isSidechain === true ? [] : this.#say(saidIn(line), line, uuid, time);
+    return line.isSidechain === true ? [] : this.#say(line, uuid, time);
   }
 
-  /** The agent no longer writes the file. */
+  /** Ends what is open, because the next prompt or the end of the file has come. */
   end(): readonly TranscriptStep[] {
-    return [...this.#report(undefined), ...this.#endTurn()];
+    return [...this.#startTurn(undefined), ...this.#endTurn()];
   }
 
-  #say(said: Said, line: Line, uuid: string, time: number): readonly TranscriptStep[] {
+  #say(line: JsonObject, uuid: string, time: number): readonly TranscriptStep[] {
+    const said = saidIn(line);
     if (said.kind === 'nothing') return [];
     if (said.kind === 'output') {
       if (this.#prompt?.kind === 'command') this.#prompt = undefined;
       return [];
     }
     if (said.kind === 'interrupted') {
-      const steps = [...this.#report(undefined), ...this.#countAnswers()];
+      const steps = [...this.#startTurn(undefined), ...this.#countAnswers()];
       if (!this.#isOpen) return steps;
       this.#isOpen = false;
-      return [...steps, this.#step(`end ${String(this.#run)}`, time, 'Interrupt', {}, [{ type: 'run.cancelled', data: { by: 'user' } }])];
+      return [...steps, this.#step(`end ${String(this.#run)}`, time, 'Interrupt', {}, { type: 'run.cancelled', data: { by: 'user' } })];
     }
-    const steps = [...this.#report(undefined), ...this.#endTurn()];
+    const steps = this.end();
     this.#isCopy = false;
-    this.#prompt = { ...said, uuid, time, run: textOf(line.promptId) ?? uuid, cwd: textOf(line.cwd), branch: textOf(line.gitBranch) };
+    this.#prompt = { ...said, uuid, time, run: firstText(line, 'promptId') ?? uuid, cwd: firstText(line, 'cwd'), branch: firstText(line, 'gitBranch') };
     return steps;
   }
 
   /** Reports the prompt that waits for an answer. The first one starts the session. Without an answer, a command was none for the model. */
-  #report(model: string | undefined): readonly TranscriptStep[] {
+  #startTurn(model: string | undefined): readonly TranscriptStep[] {
     const prompt = this.#prompt;
     this.#prompt = undefined;
     if (prompt === undefined || (prompt.kind === 'command' && model === undefined)) return [];
@@ -108,12 +101,12 @@ export class TranscriptSession {
   #changeBranch({ branch, uuid, time }: Prompt): readonly TranscriptStep[] {
     if (branch === undefined || branch === 'HEAD' || branch === this.#branch) return [];
     this.#branch = branch;
-    return [this.#step(`branch ${uuid}`, time, 'Branch', {}, [branchEvent(AGENT, branch)])];
+    return [this.#step(`branch ${uuid}`, time, 'Branch', {}, branchEvent(AGENT, branch))];
   }
 
-  #answer(line: Line, message: Line, time: number): readonly TranscriptStep[] {
-    const blocks = blocksOf(message);
-    const text = textIn(blocks);
+  #answer(line: JsonObject, message: JsonObject, time: number): readonly TranscriptStep[] {
+    const blocks = objects(message.content);
+    const text = messageText(message.content);
     if (line.isSidechain === true) return [...this.#count(message, time), ...this.#useTools(blocks, line, time)];
     if (this.#copies(line, time)) {
       this.#isCopy = true;
@@ -121,13 +114,13 @@ export class TranscriptSession {
       return [];
     }
     if (line.isApiErrorMessage === true) {
-      const steps = [...this.#report(''), ...this.#countAnswers()];
+      const steps = [...this.#startTurn(''), ...this.#countAnswers()];
       this.#isOpen = false;
-      return [...steps, this.#step(`end ${String(this.#run)}`, time, 'StopFailure', { error: textOf(line.error), error_details: text })];
+      return [...steps, this.#step(`end ${String(this.#run)}`, time, 'StopFailure', { error: firstText(line, 'error'), error_details: text })];
     }
     // The agent itself wrote this.
     if (message.model === '<synthetic>') return [];
-    const steps = [...this.#report(textOf(message.model) ?? ''), ...this.#countAnswers(message.id), ...this.#count(message, time), ...this.#useTools(blocks, line, time)];
+    const steps = [...this.#startTurn(firstText(message, 'model') ?? ''), ...this.#countAnswers(message.id), ...this.#count(message, time), ...this.#useTools(blocks, line, time)];
     if (blocks.some(({ type }) => type === 'tool_use')) this.#last = undefined;
     else if (text !== undefined) this.#last = { time, text };
     const isLast = typeof message.stop_reason === 'string' && message.stop_reason !== 'tool_use' && message.stop_reason !== 'pause_turn';
@@ -135,17 +128,17 @@ export class TranscriptSession {
   }
 
   /** Later versions name the session that asked. In older ones, a copy has no id of a request, and all of it has the time of copying. */
-  #copies({ requestSessionId, requestId }: Line, time: number): boolean {
+  #copies({ requestSessionId, requestId }: JsonObject, time: number): boolean {
     if (requestSessionId !== undefined) return requestSessionId !== this.#session;
     return requestId === undefined && (this.#isCopy || this.#prompt?.time === time);
   }
 
-  #count(message: Line, time: number): readonly TranscriptStep[] {
-    const id = textOf(message.id);
+  #count(message: JsonObject, time: number): readonly TranscriptStep[] {
+    const id = firstText(message, 'id');
     const tokens = tokensOf(message);
     if (id === undefined || id === this.#counted || tokens.input + tokens.output === 0) return [];
-    const known = this.#answers.get(id);
-    this.#answers.set(id, known !== undefined && known.tokens.output > tokens.output ? known : { time, run: this.#run, tokens });
+    const step = this.#step(`answer ${id}`, time, 'Answer', {}, usageEvent(AGENT, tokens));
+    if (tokens.output >= (this.#answers.get(id)?.output ?? 0)) this.#answers.set(id, { output: tokens.output, step });
     // The reason to stop comes with the final count.
     return typeof message.stop_reason === 'string' ? this.#countAnswer(id) : [];
   }
@@ -155,7 +148,7 @@ export class TranscriptSession {
     if (answer === undefined) return [];
     this.#answers.delete(id);
     this.#counted = id;
-    return [this.#step(`answer ${id}`, answer.time, 'Answer', { prompt_id: answer.run }, [usageEvent(AGENT, answer.tokens)])];
+    return [answer.step];
   }
 
   /** Counts the answers that broke off. */
@@ -163,24 +156,24 @@ export class TranscriptSession {
     return [...this.#answers.keys()].filter((id) => id !== except).flatMap((id) => this.#countAnswer(id));
   }
 
-  #useTools(blocks: readonly Line[], line: Line, time: number): readonly TranscriptStep[] {
+  #useTools(blocks: readonly JsonObject[], line: JsonObject, time: number): readonly TranscriptStep[] {
     return blocks.flatMap(({ type, id, name, input }) => {
       if (type !== 'tool_use' || typeof id !== 'string' || typeof name !== 'string') return [];
       this.#calls.set(id, name);
-      return [this.#step(`call ${id}`, time, 'PreToolUse', { tool_name: name, tool_use_id: id, tool_input: (input ?? null) as JsonValue, agent_id: helperOf(line) })];
+      return [this.#step(`call ${id}`, time, 'PreToolUse', { tool_name: name, tool_use_id: id, tool_input: input ?? null, agent_id: helperOf(line) })];
     });
   }
 
-  #result({ tool_use_id: id, content, is_error }: Line, line: Line, response: unknown, time: number): readonly TranscriptStep[] {
+  #result({ tool_use_id: id, content, is_error }: JsonObject, line: JsonObject, response: unknown, time: number): readonly TranscriptStep[] {
     const name = typeof id === 'string' ? this.#calls.get(id) : undefined;
     if (typeof id !== 'string' || name === undefined) return [];
     this.#calls.delete(id);
-    const step = (hook: string, members: Members): TranscriptStep[] => [this.#step(`result ${id}`, time, hook, { ...members, agent_id: helperOf(line) })];
+    const step = (hook: string, members: object): TranscriptStep[] => [this.#step(`result ${id}`, time, hook, { ...members, agent_id: helperOf(line) })];
     // The hooks of a call that a person refused report no more than that it has ended.
     if (line.toolDenialKind !== undefined || response === 'User rejected tool use') return step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
     const call = { tool_name: name, tool_use_id: id };
-    if (is_error === true) return step('PostToolUseFailure', { ...call, error: textIn(blocksOf({ content })) });
-    return step('PostToolUse', { ...call, tool_response: (response ?? content ?? null) as JsonValue });
+    if (is_error === true) return step('PostToolUseFailure', { ...call, error: messageText(content) });
+    return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });
   }
 
   /** Ends a turn that is still open. If the agent has used a tool last, the turn broke off, and the next prompt cancels it. */
@@ -192,13 +185,12 @@ export class TranscriptSession {
     return [...steps, this.#step(`end ${String(this.#run)}`, last.time, 'Stop', { last_assistant_message: last.text })];
   }
 
-  #step(id: string, time: number, hook: string, members: Members, events?: TranscriptStep['events']): TranscriptStep {
-    const payload = defined({ session_id: this.#session, hook_event_name: hook, prompt_id: this.#run, ...members });
-    return { id, time, payload, ...(events === undefined ? {} : { events }) };
+  #step(id: string, time: number, hook: string, members: object, event?: HookEvent): TranscriptStep {
+    return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, prompt_id: this.#run, ...members }, event);
   }
 }
 
 /** Older versions do not name the helper. */
-function helperOf({ isSidechain, agentId }: Line): string | undefined {
-  return isSidechain === true ? (textOf(agentId) ?? 'helper') : undefined;
+function helperOf(line: JsonObject): string | undefined {
+  return line.isSidechain === true ? (firstText(line, 'agentId') ?? 'helper') : undefined;
 }

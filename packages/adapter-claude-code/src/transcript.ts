@@ -1,5 +1,5 @@
-import { type HelperFiles, parsePayload, type TranscriptFormat, type TranscriptReader, type TranscriptStep } from '@aepkit/emitter/hooks';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { firstText, type HelperFiles, parsePayload, textOf, timeOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep } from '@aepkit/emitter/hooks';
+import { BoundedMap, ignoreErrors, isObject } from '@aepkit/envelope/internal';
 
 import { TranscriptSession } from './transcript-session.js';
 
@@ -35,19 +35,15 @@ class Reader implements TranscriptReader {
 
   read(text: string): readonly TranscriptStep[] | undefined {
     if (IGNORED.has(KIND.exec(text)?.[1] ?? '')) return [];
-    try {
-      const line = parsePayload(text) as Readonly<Record<string, unknown>>;
-      const { type, sessionId, version, timestamp } = line;
-      const time = typeof timestamp === 'string' ? Date.parse(timestamp) : NaN;
-      if (typeof type === 'string' && IGNORED.has(type)) return [];
-      if (typeof sessionId !== 'string' || sessionId === '' || !(time >= 0)) return undefined;
-      if (typeof version === 'string') this.version = version;
-      const session = this.#sessions.get(sessionId) ?? new TranscriptSession(sessionId);
-      this.#sessions.set(sessionId, session);
-      return session.read(line, time);
-    } catch {
-      return undefined;
-    }
+    const line = ignoreErrors(() => parsePayload(text));
+    if (IGNORED.has(textOf(line, 'type') ?? '')) return [];
+    const id = firstText(line, 'sessionId');
+    const time = timeOf(line);
+    if (!isObject(line) || id === undefined || !(time >= 0)) return undefined;
+    this.version = textOf(line, 'version') ?? this.version;
+    const session = this.#sessions.get(id) ?? new TranscriptSession(id);
+    this.#sessions.set(id, session);
+    return session.read(line, time);
   }
 
   helpers(): HelperFiles | undefined {

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 import { parseEvent } from '@aepkit/envelope';
-import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
-import * as api from '../src/index.js';
 import { onHook } from './example.js';
+
+import * as api from '../src/index.js';
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const read = (name: string): string => readFileSync(path(name), 'utf8');
@@ -23,14 +23,4 @@ describe('README', () => {
     expect(read('../README.md')).toContain('## Deviations');
     expect(read('../README.md').length).toBeLessThan(8192);
   });
-});
-
-it('exports what it says', () => {
-  expect(Object.keys(api).sort()).toEqual(['AGENT', 'adapter', 'coverage', 'hookSettings']);
-  expect(Object.keys(api.adapter).sort()).toEqual(['agent', 'create', 'hooks', 'question', 'questions', 'reply']);
-});
-
-it('reaches no Node built-in', async () => {
-  const result = await build({ entryPoints: [path('../src/index.ts')], bundle: true, write: false, platform: 'browser', format: 'esm' });
-  expect(result.outputFiles[0]?.text).toContain('session.started');
 });

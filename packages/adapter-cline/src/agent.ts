@@ -1,8 +1,10 @@
+import type { Coverage, HookSettings } from '@aepkit/emitter/hooks';
+
 /** The agent's name on every Event, and the vendor token of its own types. */
 export const AGENT = 'cline';
 
 /** Limits of what aepkit sees of Cline. Read by `@aepkit/agents`. */
-export const coverage = {
+export const coverage: Coverage = {
   recordedVersion: '3.0.76',
   partly: {
     turns: 'Cline does not report the end of a session.',
@@ -13,4 +15,18 @@ export const coverage = {
     permissions: 'Cline does not report its permission prompts. While it waits for your approval, the session shows as working.',
     answers: 'Answer its prompts and questions in the terminal.',
   },
-} as const;
+};
+
+/** How Cline loads plugins. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'Cline',
+  folder: '.cline',
+  folderVariable: 'CLINE_DIR',
+  file: '.cline/plugins/aepkit.js',
+  emptyPlugin: "{ name: 'aepkit', manifest: { capabilities: ['hooks'] }, hooks: {} }",
+  switchFiles: ({ folder }) => [`${folder}/data/settings/global-settings.json`],
+  problems: ({ valuesOf, files }) =>
+    valuesOf('disabledPlugins')
+      .filter(({ value }) => Array.isArray(value) && files.some((file) => value.includes(file)))
+      .map(({ file }) => `the plugin is turned off: "disabledPlugins" in ${file}`),
+};

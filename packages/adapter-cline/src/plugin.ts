@@ -17,7 +17,8 @@ export interface Plugin {
 export function createPlugin(host: PluginHost): Plugin {
   let session: { readonly calls: SessionCalls; readonly cwd: string | undefined; isStarted: boolean } | undefined;
 
-  const hook = (handle: (calls: SessionCalls, context: unknown, isHelper: boolean) => void): Plugin['hooks'][string] =>
+  /** @param helperHook reported in place of `handle` if a helper calls the hook */
+  const hook = (handle: (calls: SessionCalls, context: unknown) => void, helperHook?: string): Plugin['hooks'][string] =>
     host.guard((context: unknown) => {
       if (session === undefined) return;
       const { calls, cwd } = session;
@@ -26,7 +27,9 @@ export function createPlugin(host: PluginHost): Plugin {
       const snapshot = own(context, 'snapshot');
       const helper = textOf(snapshot, 'parentAgentId') === undefined ? undefined : textOf(snapshot, 'agentId');
       for (const message of latestMessages(context)) readResults(calls.at(countOf(message, 'createdAt'), helper), message);
-      handle(calls.at(host.now(), helper), context, helper !== undefined);
+      calls.at(host.now(), helper);
+      if (helper !== undefined && helperHook !== undefined) calls.report(helperHook);
+      else handle(calls, context);
       // Cline stops its plugins without notice.
       return handle === endRun ? host.flush() : undefined;
     });
@@ -40,9 +43,9 @@ export function createPlugin(host: PluginHost): Plugin {
       if (id !== undefined) session = { calls: host.session(id), cwd, isStarted: false };
     }),
     hooks: {
-      beforeRun: hook(startRun),
+      beforeRun: hook(startRun, 'SubagentStart'),
       afterModel: hook((calls, context) => readAnswer(calls, own(context, 'assistantMessage'))),
-      afterRun: hook(endRun),
+      afterRun: hook(endRun, 'SubagentStop'),
     },
   };
 }
@@ -53,21 +56,13 @@ function latestMessages(context: unknown): readonly unknown[] {
   return messages.slice(messages.findLastIndex(({ role }) => role === 'assistant') + 1);
 }
 
-function startRun(calls: SessionCalls, context: unknown, isHelper: boolean): void {
-  if (isHelper) {
-    calls.report('SubagentStart');
-    return;
-  }
+function startRun(calls: SessionCalls, context: unknown): void {
   const message = latestMessages(context).findLast((each) => promptOf(each) !== undefined);
   const id = textOf(message, 'id') ?? textOf(own(context, 'snapshot'), 'runId');
   if (id !== undefined) calls.startTurn(id, promptOf(message));
 }
 
-function endRun(calls: SessionCalls, context: unknown, isHelper: boolean): void {
-  if (isHelper) {
-    calls.report('SubagentStop');
-    return;
-  }
+function endRun(calls: SessionCalls, context: unknown): void {
   const result = own(context, 'result');
   const status = textOf(result, 'status');
   if (status === 'completed') calls.answered(textOf(result, 'outputText')?.replace(/^Submission recorded \(\w+\): /, ''));

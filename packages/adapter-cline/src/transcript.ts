@@ -7,6 +7,7 @@ import {
   type SessionHeader,
   sessionReader,
   textOf,
+  timeOf,
   type TranscriptFormat,
 } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
@@ -19,7 +20,7 @@ export const transcript: TranscriptFormat = {
   folders: ['data/sessions'],
   files: /^([^/]+)\/\1\.messages\.json$/,
   linesOfFolder,
-  createReader: () => sessionReader(AGENT, headerOf, (calls, header) => (line) => readMessage(calls, header, line)),
+  createReader: () => sessionReader(AGENT, headerOf, readMessage),
 };
 
 /** Returns the description, and then all messages in the order of their times. */
@@ -35,14 +36,14 @@ function linesOfFolder(documents: readonly unknown[]): readonly unknown[] {
 function headerOf(line: JsonValue): SessionHeader {
   return {
     session: textOf(line, 'session_id'),
-    time: Date.parse(textOf(line, 'started_at') ?? ''),
+    time: timeOf(line, 'started_at'),
     cwd: textOf(line, 'cwd'),
     model: textOf(line, 'model'),
     version: textOf(own(own(line, 'metadata'), 'sessionHistoryOrigin'), 'version'),
   };
 }
 
-function readMessage(calls: SessionCalls, header: SessionHeader, message: JsonValue): boolean {
+function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHeader): boolean {
   const id = textOf(message, 'id');
   const time = countOf(message, 'ts');
   if (id === undefined) return textOf(message, 'session_id') !== undefined;

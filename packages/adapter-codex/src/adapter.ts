@@ -1,4 +1,4 @@
-import { type AdapterDefinition, defineAdapter, type HookCall, type HookEvent, permissionRequest, type ToolCall } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonHooks, defineAdapter, firstText, type HookCall, type HookEvent, permissionOutput, permissionRequest, type ToolCall } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
 
@@ -16,34 +16,21 @@ export const adapter: AdapterDefinition = defineAdapter({
       type: 'session.started',
       data: { client: { name: AGENT }, trigger: call.token('source'), 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') },
     }),
-    SessionEnd: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
-    UserPromptSubmit: (call) => ({ type: 'run.started', data: { trigger: 'user', prompt: call.text('prompt') } }),
+    ...commonHooks(AGENT, 'SessionEnd', 'UserPromptSubmit', 'SubagentStart', 'SubagentStop', 'PostCompact'),
     // A call that was refused has no other end.
     Stop: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
     PreToolUse: (call) => ({ type: 'tool.requested', tool: toolOf(call) }),
     PostToolUse: (call) => ({ type: 'tool.completed', tool: toolOf(call), data: { result: call.value('tool_response'), status: statusOf(call) } }),
     PermissionRequest: permission,
-    SubagentStart: (call) => ({ type: 'delegation.subagent.started', subject: call.identifier('agent_id'), data: { agent_type: call.token('agent_type') } }),
-    SubagentStop: (call) => ({ type: 'delegation.subagent.stopped', subject: call.identifier('agent_id'), data: { agent_type: call.token('agent_type') } }),
     // Compaction is reported once, when it is done.
     PreCompact: () => undefined,
-    PostCompact: (call) => ({ type: 'session.compacted', data: { trigger: call.token('trigger') } }),
   },
   // The calls of a helper belong to the turn that waits for it. Only transcripts name that turn.
   run: (call) => call.token(helper(call) === undefined ? 'turn_id' : 'root_turn_id'),
   namedRuns: true,
   helper,
-  questions: {
-    PermissionRequest: {
-      terminal: 'afterwards',
-      reply(call, { behavior, message }) {
-        // Codex accepts these two members only.
-        const decision = behavior === 'deny' && message !== undefined ? { behavior, message } : { behavior };
-        return JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, decision } });
-      },
-    },
-  },
+  questions: { PermissionRequest: { terminal: 'afterwards', reply: permissionOutput } },
 });
 
 /** Hooks of a helper have the session of the agent that started it, and a turn of their own. */
@@ -61,7 +48,7 @@ function permission(call: HookCall): HookEvent {
   const { command, description, ...others } = call.object('tool_input') ?? {};
   // Other tools have a member of that name of their own.
   const isReason = typeof command === 'string' && description !== undefined && Object.keys(others).length === 0;
-  return permissionRequest(isReason ? { ...tool, input: { command } } : tool, text(command), text(description));
+  return permissionRequest(isReason ? { ...tool, input: { command } } : tool, firstText(tool.input, 'command'), firstText(tool.input, 'description'));
 }
 
 /** Codex does not report how a call ended: the output of a failed command looks like any other. Without a status it would count as a success (AEP-0002 §8). */
@@ -69,8 +56,4 @@ function statusOf(call: HookCall): 'success' | 'error' | 'unknown' {
   // An MCP server says so itself.
   const failed = call.object('tool_response')?.isError;
   return failed === true ? 'error' : failed === false ? 'success' : 'unknown';
-}
-
-function text(value: unknown): string | undefined {
-  return typeof value === 'string' && value !== '' ? value : undefined;
 }

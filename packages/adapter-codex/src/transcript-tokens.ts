@@ -1,21 +1,12 @@
-import { own } from '@aepkit/emitter/hooks';
-import type { JsonValue } from '@aepkit/envelope';
+import { countOf } from '@aepkit/emitter/hooks';
 
 /** Tokens as Codex counts them: input includes the cache, output includes reasoning. */
-export interface Tokens {
-  readonly input: number;
-  readonly output: number;
-  readonly cacheRead: number;
-  readonly cacheWrite: number;
-}
+export type Tokens = Readonly<Record<'input' | 'output' | 'cacheRead' | 'cacheWrite', number>>;
 
 /** Returns undefined if there are no tokens. */
-export function tokensIn(usage: JsonValue | undefined): Tokens | undefined {
-  const count = (name: string): number => {
-    const value = own(usage, name);
-    return Number.isSafeInteger(value) && Number(value) > 0 ? Number(value) : 0;
-  };
-  const tokens = { input: count('input_tokens'), output: count('output_tokens'), cacheRead: count('cached_input_tokens'), cacheWrite: count('cache_write_input_tokens') };
+export function tokensIn(usage: unknown): Tokens | undefined {
+  const count = (name: string): number => countOf(usage, `${name}_tokens`);
+  const tokens = { input: count('input'), output: count('output'), cacheRead: count('cached_input'), cacheWrite: count('cache_write_input') };
   return tokens.input + tokens.output === 0 ? undefined : tokens;
 }
 

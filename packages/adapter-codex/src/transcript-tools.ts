@@ -1,5 +1,6 @@
 import { own, textOf } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
+import { ignoreErrors } from '@aepkit/envelope/internal';
 
 /** A call of a tool, with the name and input that hooks report. */
 export interface ToolUse {
@@ -60,9 +61,5 @@ export function outputOf(output: JsonValue): Ended {
 
 /** Arguments are JSON in a string. */
 function parse(text: JsonValue | undefined): JsonValue {
-  try {
-    return typeof text === 'string' ? (JSON.parse(text) as JsonValue) : (text ?? null);
-  } catch {
-    return text ?? null;
-  }
+  return typeof text === 'string' ? (ignoreErrors(() => JSON.parse(text) as JsonValue) ?? text) : (text ?? null);
 }

@@ -1,6 +1,6 @@
-import { branchEvent, type HelperFiles, type HookEvent, own, parsePayload, textOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { branchEvent, type HelperFiles, type HookEvent, objects, own, parsePayload, textOf, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap, ignoreErrors } from '@aepkit/envelope/internal';
 
 import { AGENT } from './agent.js';
 import { addedTokens, type Tokens, tokensIn } from './transcript-tokens.js';
@@ -44,7 +44,6 @@ class Reader implements TranscriptReader {
   readonly #helpers = new BoundedMap<true>(MAX_OPEN);
   #model: string | undefined;
   #startedAt = 0;
-  #isStarted = false;
   /** Lines before these are copies from the session that was forked. */
   #ownFrom = { ordinal: 0, time: 0 };
   #run: string | undefined;
@@ -54,30 +53,25 @@ class Reader implements TranscriptReader {
   #isTurnOpen = false;
   #prompts = 0;
   #lastMessage: { readonly time: number; readonly text: string } | undefined;
-  readonly #calls = new BoundedMap<ToolUse>(MAX_OPEN);
-  readonly #ended = new BoundedMap<Ended>(MAX_OPEN);
+  readonly #calls = new BoundedMap<ToolUse & { ended?: Ended }>(MAX_OPEN);
   #total: Tokens | undefined;
 
   read(text: string): readonly TranscriptStep[] | undefined {
-    try {
-      const line = parsePayload(text);
-      const [type, payload, timestamp] = [textOf(line, 'type'), own(line, 'payload'), textOf(line, 'timestamp')];
-      const time = Date.parse(timestamp ?? '');
-      if (type === undefined || !(time >= 0)) return undefined;
-      if (type === 'session_meta') return this.#openSession(payload, time);
-      if (this.#session === '') return undefined;
-      if (time < this.#ownFrom.time) this.#findEndOfCopy(textOf(payload, 'turn_id') ?? '');
-      const ordinal = own(line, 'ordinal');
-      const isCopy = time < this.#ownFrom.time || (typeof ordinal === 'number' && ordinal < this.#ownFrom.ordinal);
-      const steps = this.#steps(type, payload, time);
-      return isCopy && steps !== undefined ? this.#skip() : steps;
-    } catch {
-      return undefined;
-    }
+    const line = ignoreErrors(() => parsePayload(text));
+    const [type, payload, time] = [textOf(line, 'type'), own(line, 'payload'), timeOf(line)];
+    if (type === undefined || !(time >= 0)) return undefined;
+    if (type === 'session_meta') return this.#openSession(payload, time);
+    if (this.#session === '') return undefined;
+    if (time < this.#ownFrom.time) this.#findEndOfCopy(textOf(payload, 'turn_id') ?? '');
+    const ordinal = own(line, 'ordinal');
+    const isCopy = time < this.#ownFrom.time || (typeof ordinal === 'number' && ordinal < this.#ownFrom.ordinal);
+    const steps = this.#steps(type, payload, time);
+    return isCopy && steps !== undefined ? this.#skip() : steps;
   }
 
+  /** Older versions do not report the end of a turn. If the last thing in it is a call, it broke off, and the next prompt cancels it. */
   end(): readonly TranscriptStep[] {
-    return this.#inferTurnEnd();
+    return this.#lastMessage === undefined ? [] : this.#close(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
   }
 
   /** Each day has a folder, and a helper can start on a later day than its session. */
@@ -113,7 +107,6 @@ class Reader implements TranscriptReader {
 
   /** Only the totals of copied lines matter: this session adds to them. */
   #skip(): readonly TranscriptStep[] {
-    this.#isStarted = false;
     this.#isTurnOpen = false;
     this.#run = undefined;
     this.#isNamed = false;
@@ -135,7 +128,7 @@ class Reader implements TranscriptReader {
       case 'token_usage_record':
         return this.#answer(payload, time);
       case 'compacted':
-        return this.#isStarted ? [this.#step(`compact ${this.#session} ${time}`, time, 'PostCompact')] : [];
+        return this.#prompts > 0 ? [this.#step(`compact ${this.#session} ${time}`, time, 'PostCompact')] : [];
       default:
         return IGNORED.has(type) ? [] : undefined;
     }
@@ -166,17 +159,17 @@ class Reader implements TranscriptReader {
 
   #itemCompleted(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const type = textOf(item, 'type');
-    const text = (Array.isArray(own(item, 'content')) ? (own(item, 'content') as readonly JsonValue[]) : []).map((part) => textOf(part, 'text') ?? '').join('\n');
+    const text = objects(own(item, 'content')).map((part) => textOf(part, 'text') ?? '').join('\n');
     if (type === 'UserMessage') return this.#prompt(text, time);
     if (type === 'AgentMessage') return this.#rememberMessage(text, time);
     for (const helper of [own(item, 'receiver_thread_ids')].flat()) if (typeof helper === 'string') this.#helpers.set(helper, true);
-    const id = textOf(item, 'id');
-    if (id !== undefined && this.#calls.has(id)) this.#ended.set(id, endedIn(item));
+    const call = this.#calls.get(textOf(item, 'id') ?? '');
+    if (call !== undefined) call.ended = endedIn(item);
     return [];
   }
 
   #begin(event: JsonValue | undefined): readonly TranscriptStep[] {
-    const steps = this.#inferTurnEnd();
+    const steps = this.end();
     // The calls of a helper belong to the turn that waits for it.
     const run = (this.#helper === undefined ? undefined : textOf(event, 'root_turn_id')) ?? textOf(event, 'turn_id');
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
@@ -187,14 +180,13 @@ class Reader implements TranscriptReader {
   #prompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
     // People can add to a prompt while the agent works.
     if (this.#helper !== undefined || (this.#isTurnOpen && this.#isNamed)) return [];
-    const steps = [...this.#inferTurnEnd()];
+    const steps = [...this.end()];
     this.#prompts += 1;
     if (!this.#isNamed) this.#run = `${this.#session}.${this.#prompts}`;
     this.#isTurnOpen = true;
-    if (!this.#isStarted) steps.push(this.#step(`session ${this.#session}`, this.#startedAt, 'SessionStart', { cwd: this.#cwd, model: this.#model }));
+    if (this.#prompts === 1) steps.push(this.#step(`session ${this.#session}`, this.#startedAt, 'SessionStart', { cwd: this.#cwd, model: this.#model }));
     steps.push(this.#step(`prompt ${String(this.#run)}`, time, 'UserPromptSubmit', { prompt }));
-    if (!this.#isStarted && this.#branch !== undefined) steps.push(this.#step(`branch ${this.#session}`, time, 'Branch', {}, [branchEvent(AGENT, this.#branch)]));
-    this.#isStarted = true;
+    if (this.#prompts === 1 && this.#branch !== undefined) steps.push(this.#step(`branch ${this.#session}`, time, 'Branch', {}, branchEvent(AGENT, this.#branch)));
     return steps;
   }
 
@@ -209,19 +201,14 @@ class Reader implements TranscriptReader {
     if (message === undefined || steps.length === 0) return steps;
     // No hook tells that a turn has failed. By now, the turn may have another end.
     const failure: HookEvent = { type: `x.${AGENT}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
-    return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, [failure])];
+    return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, failure)];
   }
 
   #close(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {
     this.#lastMessage = undefined;
     if (!this.#isTurnOpen) return [];
     this.#isTurnOpen = false;
-    return [this.#step(`end ${String(this.#run)}`, time, hook, {}, event && [event])];
-  }
-
-  /** Older versions do not report the end of a turn. If the last thing in it is a call, it broke off, and the next prompt cancels it. */
-  #inferTurnEnd(): readonly TranscriptStep[] {
-    return this.#lastMessage === undefined ? [] : this.#close(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
+    return [this.#step(`end ${String(this.#run)}`, time, hook, {}, event)];
   }
 
   #item(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
@@ -236,18 +223,17 @@ class Reader implements TranscriptReader {
     const known = this.#calls.get(id);
     const output = own(item, 'output');
     if (known === undefined || output === undefined) return [];
-    const { status, ms } = { ...outputOf(output), ...this.#ended.get(id) };
+    const { status, ms } = { ...outputOf(output), ...known.ended };
     this.#calls.delete(id);
-    this.#ended.delete(id);
     // A refused call has no result. `Stop` ends it, as with hooks.
     if (status === 'declined') return [];
-    const event: HookEvent = { type: 'tool.completed', tool: { ...known, call: id }, data: { result: output, status, duration_ms: ms } };
+    const event: HookEvent = { type: 'tool.completed', tool: { name: known.name, input: known.input, call: id }, data: { result: output, status, duration_ms: ms } };
     const members = { tool_name: known.name, tool_use_id: id, tool_input: known.input, tool_response: output, ...this.#byHelper() };
-    const result = this.#step(`result ${String(this.#run)} ${id}`, time, 'PostToolUse', members, [event]);
+    const result = this.#step(`result ${String(this.#run)} ${id}`, time, 'PostToolUse', members, event);
     if (status !== 'error') return [result];
     // Hooks do not tell that a call has failed.
     const failure: HookEvent = { type: `x.${AGENT}.tool.status`, subject: known.name, data: { tool: { name: known.name, call_id: id }, status } };
-    return [result, this.#step(`status ${String(this.#run)} ${id}`, time, 'Status', {}, [failure])];
+    return [result, this.#step(`status ${String(this.#run)} ${id}`, time, 'Status', {}, failure)];
   }
 
   /** Later versions report each answer once. */
@@ -268,20 +254,17 @@ class Reader implements TranscriptReader {
   }
 
   #usage(tokens: Tokens, time: number, answer = `${this.#helper ?? this.#session} ${this.#total?.input} ${this.#total?.output}`): TranscriptStep {
-    return this.#step(`answer ${answer}`, time, 'Answer', {}, [usageEvent(AGENT, { ...tokens, model: this.#model })]);
+    return this.#step(`answer ${answer}`, time, 'Answer', {}, usageEvent(AGENT, { ...tokens, model: this.#model }));
   }
 
-  #byHelper(): Members {
+  #byHelper(): object {
     return { agent_id: this.#helper, root_turn_id: this.#run };
   }
 
-  #step(id: string, time: number, hook: string, members: Members = {}, events?: TranscriptStep['events']): TranscriptStep {
-    const payload = Object.fromEntries(Object.entries({ session_id: this.#session, hook_event_name: hook, turn_id: this.#run, ...members }).filter(([, value]) => value !== undefined)) as JsonObject;
-    return { id, time, payload, ...(events === undefined ? {} : { events }) };
+  #step(id: string, time: number, hook: string, members: object = {}, event?: HookEvent): TranscriptStep {
+    return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, turn_id: this.#run, ...members }, event);
   }
 }
-
-type Members = Readonly<Record<string, JsonValue | undefined>>;
 
 /** Hooks do not report what the agent answered. */
 function endOf(summary: string | undefined, error?: string): HookEvent {

@@ -1,25 +1,17 @@
-import { type AdapterDefinition, commonSpec, commonTool, defineAdapter, type HookCall, type HookEvent, textOf } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonHooks, commonSpec, commonTool, defineAdapter, type HookCall, type HookEvent, textOf } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
 import { commandError } from './tools.js';
 
 const common = commonSpec(AGENT);
-const { SessionStart, SessionEnd, UserPromptSubmit, Stop, PreToolUse, PostToolUseFailure, SubagentStart, SubagentStop } = common.hooks;
 
 /** The hooks of GitHub Copilot CLI as Events. Their names have to start with a capital in the settings: otherwise calls do not name their hook. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
   hooks: {
-    SessionStart,
-    SessionEnd,
-    UserPromptSubmit,
-    Stop,
-    PreToolUse,
+    ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'UserPromptSubmit', 'Stop', 'PreToolUse', 'PostToolUseFailure', 'SubagentStart', 'SubagentStop'),
     PostToolUse: toolEnd,
-    PostToolUseFailure,
     Notification: notification,
-    SubagentStart,
-    SubagentStop,
     PreCompact: common.hooks.PostCompact,
   },
   // A helper has a session of its own in most calls.

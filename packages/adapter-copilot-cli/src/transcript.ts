@@ -1,4 +1,4 @@
-import { countOf, objects, own, type SessionCalls, type SessionHeader, sessionReader, textOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import { countOf, objects, own, type SessionCalls, type SessionHeader, sessionReader, textOf, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './agent.js';
@@ -9,23 +9,23 @@ export const transcript: TranscriptFormat = {
   folders: ['session-state'],
   files: /^[^/]+\/events\.jsonl$/,
   followedFile: (session) => `${session}/events.jsonl`,
-  createReader: () => sessionReader(AGENT, headerOf, (calls, header) => (line) => readLine(calls, header, line)),
+  createReader: () => sessionReader(AGENT, headerOf, readLine),
 };
 
 function headerOf(line: JsonValue): SessionHeader {
   const data = own(line, 'data');
   return {
     session: textOf(data, 'sessionId'),
-    time: Date.parse(textOf(data, 'startTime') ?? ''),
+    time: timeOf(data, 'startTime'),
     cwd: textOf(own(data, 'context'), 'cwd'),
     model: textOf(data, 'selectedModel'),
     version: textOf(data, 'copilotVersion'),
   };
 }
 
-function readLine(calls: SessionCalls, header: SessionHeader, line: JsonValue): boolean {
+function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
   const id = textOf(line, 'id');
-  const time = Date.parse(textOf(line, 'timestamp') ?? '');
+  const time = timeOf(line);
   if (id === undefined || Number.isNaN(time)) return false;
   // Lines from before the session are copies from another one.
   if (time >= header.time) readEntry(calls.at(time, textOf(line, 'agentId')), id, textOf(line, 'type'), own(line, 'data'));

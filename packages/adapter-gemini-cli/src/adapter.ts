@@ -1,4 +1,4 @@
-import { type AdapterDefinition, defineAdapter, type HookCall, type HookEvent, isToken, permissionPrompt, type ToolCall } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, defineAdapter, firstText, type HookCall, type HookEvent, isToken, own, permissionPrompt, type ToolCall } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
 import { shellReport } from './shell-report.js';
@@ -29,7 +29,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
   // Only transcripts name turns.
   run: (call) => call.token('run'),
-  time: (call) => timeOf(call.text('timestamp') ?? ''),
+  time: (call) => parseTime(call.text('timestamp') ?? ''),
 });
 
 /** No hook names a call, so it is found by name and input. */
@@ -39,13 +39,9 @@ function toolOf(call: HookCall): ToolCall {
 
 /** The agent asks in its terminal. The hook can neither grant nor deny. */
 function permission(call: HookCall): HookEvent {
-  const { title, command, filePath, toolName } = call.object('details') ?? {};
-  const [name = 'a tool', what] = [text(title), text(command) ?? text(filePath) ?? text(toolName)];
-  return { type: 'attention.requested', data: { kind: 'permission', prompt: permissionPrompt(name, what) } };
-}
-
-function text(value: unknown): string | undefined {
-  return typeof value === 'string' && value !== '' ? value : undefined;
+  const details = call.object('details');
+  const prompt = permissionPrompt(firstText(details, 'title') ?? 'a tool', firstText(details, 'command', 'filePath', 'toolName'));
+  return { type: 'attention.requested', data: { kind: 'permission', prompt } };
 }
 
 /**
@@ -58,8 +54,9 @@ function toolEnded(call: HookCall): HookEvent {
   if (error === undefined || error === null || error === false || error === '') {
     return { type: 'tool.completed', tool, data: { result: call.value('tool_response'), status: shellReport(tool.name, llmContent) } };
   }
-  const { type, message } = typeof error === 'object' && !Array.isArray(error) ? (error as Readonly<Record<string, unknown>>) : { type: undefined, message: error };
-  return { type: 'tool.failed', tool, data: { error: { type: isToken(type) ? type : undefined, message: text(message) } } };
+  const type = own(error, 'type');
+  const message = typeof error === 'string' ? error : firstText(error, 'message');
+  return { type: 'tool.failed', tool, data: { error: { type: isToken(type) ? type : undefined, message } } };
 }
 
 function model(call: HookCall): HookEvent {
@@ -74,6 +71,6 @@ function compressed(call: HookCall): HookEvent {
 }
 
 /** When the agent called, in milliseconds since 1970; NaN if it does not say so in its usual form. */
-function timeOf(timestamp: string): number {
+function parseTime(timestamp: string): number {
   return /^\d{4}-\d\d-\d\dT[\d:.]{8,16}Z$/.test(timestamp) ? Date.parse(timestamp) : Number.NaN;
 }

@@ -6,7 +6,7 @@ const REPORT_CHARS = 4096;
 
 const FAILED = /^(?:Exit Code: -?[1-9]\d{0,9}|Signal: \S{1,32})$/;
 /** Lines that can follow that one. */
-const BEHIND = /^(?:Background PIDs: [\d, ]*|Process Group PGID: \d+|<\/untrusted_context>|)$/;
+const TRAILER = /^(?:Background PIDs: [\d, ]*|Process Group PGID: \d+|<\/untrusted_context>|)$/;
 /** If the text starts like this, there is no report. */
 const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?cancelled /;
 
@@ -17,9 +17,6 @@ const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?can
 export function shellReport(tool: string, text: unknown): 'error' | 'cancelled' | undefined {
   if (tool !== SHELL || typeof text !== 'string') return undefined;
   if (CANCELLED.test(text.slice(0, 100))) return 'cancelled';
-  for (const line of text.slice(-REPORT_CHARS).split('\n').reverse()) {
-    if (FAILED.test(line)) return 'error';
-    if (!BEHIND.test(line)) return undefined;
-  }
-  return undefined;
+  const lastLine = text.slice(-REPORT_CHARS).split('\n').findLast((line) => !TRAILER.test(line));
+  return FAILED.test(lastLine ?? '') ? 'error' : undefined;
 }

@@ -8,32 +8,22 @@ const SESSION = /^ {2}("sessionId": ".*"),$/;
  * Reads a transcript of older versions: one JSON document, indented by two spaces. Its messages are the lines of later versions, so it passes them to
  * their reader one by one.
  */
-export class DocumentReader implements TranscriptReader {
-  readonly version = undefined;
-  readonly #lines: TranscriptReader;
-  #message: string | undefined;
-
-  constructor(lines: TranscriptReader) {
-    this.#lines = lines;
-  }
-
-  read(line: string): readonly TranscriptStep[] | undefined {
-    const message = this.#message;
+export function documentReader(lines: TranscriptReader): TranscriptReader {
+  let message: string | undefined;
+  const read = (line: string): readonly TranscriptStep[] | undefined => {
     if (message === undefined) {
-      if (line === '    {') this.#message = '{';
+      if (line === '    {') message = '{';
       const session = SESSION.exec(line)?.[1];
-      if (session !== undefined) return this.#lines.read(`{${session}}`);
+      if (session !== undefined) return lines.read(`{${session}}`);
       return /^(?: {2}|[{}]$)/.test(line) ? [] : undefined;
     }
     if (line.startsWith('    }')) {
-      this.#message = undefined;
-      return this.#lines.read(`${message}}`);
+      const steps = lines.read(`${message}}`);
+      message = undefined;
+      return steps;
     }
-    if (message.length < MAX_MESSAGE_CHARS) this.#message = message + line;
+    if (message.length < MAX_MESSAGE_CHARS) message += line;
     return [];
-  }
-
-  end(): readonly TranscriptStep[] {
-    return this.#lines.end();
-  }
+  };
+  return { version: undefined, read, end: () => lines.end() };
 }

@@ -1,9 +1,9 @@
-import { type HelperFiles, own, parsePayload, textOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { countOf, type HelperFiles, type HookEvent, messageText, objects, own, parsePayload, textOf, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap, ignoreErrors, isObject } from '@aepkit/envelope/internal';
 
 import { AGENT } from './agent.js';
-import { DocumentReader } from './transcript-document.js';
+import { documentReader } from './transcript-document.js';
 
 /** Records that are remembered, since the agent repeats them. A forgotten one gives the same steps again, and these count once. */
 const MAX_RECORDS = 20_000;
@@ -29,7 +29,7 @@ const OWN_ID = /^[\da-f]{32}$/;
 export const transcript: TranscriptFormat = {
   folders: ['tmp'],
   files: /^[^/]+\/chats\/(?:[^/]+\/)?[^/]+\.jsonl?$/,
-  createReader: (path = '') => (path.endsWith('.json') ? new DocumentReader(new Reader(undefined)) : new Reader(HELPER.exec(path)?.[1])),
+  createReader: (path = '') => (path.endsWith('.json') ? documentReader(new Reader(undefined)) : new Reader(HELPER.exec(path)?.[1])),
 };
 
 class Reader implements TranscriptReader {
@@ -41,7 +41,6 @@ class Reader implements TranscriptReader {
   #isHelper = false;
   #startedAt = 0;
   #cwd: string | undefined;
-  #isStarted = false;
   #run: string | undefined;
   /** The latest text of the agent, unless it has used a tool since. */
   #last: { readonly time: number; readonly text: string } | undefined;
@@ -53,19 +52,13 @@ class Reader implements TranscriptReader {
   }
 
   read(text: string): readonly TranscriptStep[] | undefined {
-    try {
-      const line = parsePayload(text) as JsonValue;
-      const session = textOf(line, 'sessionId');
-      if (session !== undefined) return this.#open(line, session);
-      if (this.#session === undefined) return undefined;
-      const changes = own(line, '$set');
-      if (changes === undefined) return Object.keys(line as object).some((name) => name.startsWith('$')) ? [] : this.#record(line);
-      // Resuming a session writes all of it again.
-      const messages = own(changes, 'messages');
-      return Array.isArray(messages) ? (messages as readonly JsonValue[]).flatMap((message) => this.#record(message) ?? []) : [];
-    } catch {
-      return undefined;
-    }
+    const line = ignoreErrors(() => parsePayload(text));
+    if (!isObject(line)) return undefined;
+    if (typeof line.sessionId === 'string') return this.#open(line, line.sessionId);
+    if (this.#session === undefined) return undefined;
+    if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#record(line);
+    // Other lines change the session. Resuming it writes all of it again.
+    return objects(own(line.$set, 'messages')).flatMap((message) => this.#record(message) ?? []);
   }
 
   end(): readonly TranscriptStep[] {
@@ -73,7 +66,7 @@ class Reader implements TranscriptReader {
     this.#last = undefined;
     if (last === undefined || this.#run === undefined) return [];
     // Hooks do not report what the agent answered.
-    return [this.#step(`end ${this.#run}`, last.time, 'AfterAgent', {}, [{ type: 'run.finished', data: { summary: last.text }, endsCalls: true }])];
+    return [this.#step(`end ${this.#run}`, last.time, 'AfterAgent', {}, { type: 'run.finished', data: { summary: last.text }, endsCalls: true })];
   }
 
   helpers(): HelperFiles | undefined {
@@ -83,23 +76,23 @@ class Reader implements TranscriptReader {
   #open(header: JsonValue, session: string): readonly TranscriptStep[] {
     this.#isHelper = textOf(header, 'kind') === 'subagent';
     this.#session = this.#isHelper ? this.#parent : session;
-    this.#startedAt = Date.parse(textOf(header, 'startTime') ?? '') || 0;
+    this.#startedAt = timeOf(header, 'startTime') || 0;
     return [];
   }
 
   /** Returns undefined for a record of an unknown form. */
   #record(record: JsonValue): readonly TranscriptStep[] | undefined {
-    const [id, type, time] = [textOf(record, 'id'), textOf(record, 'type'), Date.parse(textOf(record, 'timestamp') ?? '')];
+    const [id, type, time] = [textOf(record, 'id'), textOf(record, 'type'), timeOf(record)];
     if (id === undefined || !(time >= 0)) return undefined;
     if (type === 'gemini') return this.#answer(record, id, time);
     if (type === 'user') return this.#say(record, id, time);
-    if (!this.#records.has(id) && BROKE_OFF.test(textIn(own(record, 'content')) ?? '')) this.#last = undefined;
+    if (!this.#records.has(id) && BROKE_OFF.test(messageText(own(record, 'content')) ?? '')) this.#last = undefined;
     this.#records.set(id, 'seen');
     return type === 'info' || type === 'warning' || type === 'error' ? [] : undefined;
   }
 
   #say(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
-    const prompt = textIn(own(record, 'content'));
+    const prompt = messageText(own(record, 'content'));
     if (this.#records.has(id) || this.#isHelper || prompt === undefined) return [];
     this.#records.set(id, 'seen');
     if (OWN_ID.test(id) || CONTEXT.test(prompt)) {
@@ -107,8 +100,7 @@ class Reader implements TranscriptReader {
       return [];
     }
     const steps = [...this.end()];
-    if (!this.#isStarted) steps.push(this.#step(`session ${String(this.#session)}`, this.#startedAt || time, 'SessionStart', { cwd: this.#cwd }));
-    this.#isStarted = true;
+    if (this.#run === undefined) steps.push(this.#step(`session ${String(this.#session)}`, this.#startedAt || time, 'SessionStart', { cwd: this.#cwd }));
     this.#run = id;
     return [...steps, this.#step(`prompt ${id}`, time, 'BeforeAgent', { prompt })];
   }
@@ -119,18 +111,16 @@ class Reader implements TranscriptReader {
     const tokens = own(record, 'tokens');
     const known = this.#records.get(id);
     if (known !== 'counted' && tokens !== undefined && tokens !== null) {
-      const count = (name: string): number => Math.max(0, Math.trunc(Number(own(tokens, name))) || 0);
+      const count = (name: string): number => countOf(tokens, name);
       const usage = { model: textOf(record, 'model'), input: count('input') + count('tool'), output: count('output') + count('thoughts'), cacheRead: count('cached') };
-      if (usage.input + usage.output > 0) steps.push(this.#step(`answer ${id}`, time, 'Answer', {}, [usageEvent(AGENT, usage)]));
+      if (usage.input + usage.output > 0) steps.push(this.#step(`answer ${id}`, time, 'Answer', {}, usageEvent(AGENT, usage)));
       this.#records.set(id, 'counted');
     } else if (known === undefined) this.#records.set(id, 'seen');
     // The calls of a helper are those of the tool that started it.
     if (this.#isHelper) return steps;
-    const calls = own(record, 'toolCalls');
-    const text = textIn(own(record, 'content'));
-    if (Array.isArray(calls) && calls.length > 0) {
-      return [...steps, ...(calls as readonly JsonValue[]).flatMap((call) => this.#call(call, time))];
-    }
+    const calls = objects(own(record, 'toolCalls'));
+    const text = messageText(own(record, 'content'));
+    if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#call(call, time))];
     if (known === undefined) this.#last = text === undefined ? undefined : { time, text };
     return steps;
   }
@@ -147,18 +137,11 @@ class Reader implements TranscriptReader {
     const [result] = [own(call, 'result')].flat();
     const response = own(own(result, 'functionResponse'), 'response');
     const error = status === 'error' ? { error: { message: textOf(response, 'error') ?? '' } } : {};
-    const endedAt = Date.parse(textOf(call, 'timestamp') ?? '') || time;
+    const endedAt = timeOf(call) || time;
     return [start, this.#step(`result ${id}`, endedAt, 'AfterTool', { ...tool, tool_response: { llmContent: own(response, 'output') ?? null, ...error } })];
   }
 
-  #step(id: string, time: number, hook: string, members: Readonly<Record<string, JsonValue | undefined>>, events?: TranscriptStep['events']): TranscriptStep {
-    const given = Object.entries({ session_id: this.#session, hook_event_name: hook, run: this.#run, ...members });
-    return { id, time, payload: Object.fromEntries(given.filter(([, value]) => value !== undefined)) as JsonObject, ...(events === undefined ? {} : { events }) };
+  #step(id: string, time: number, hook: string, members: object, event?: HookEvent): TranscriptStep {
+    return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, run: this.#run, ...members }, event);
   }
-}
-
-function textIn(content: JsonValue | undefined): string | undefined {
-  if (typeof content === 'string') return content === '' ? undefined : content;
-  const parts = Array.isArray(content) ? (content as readonly JsonValue[]).filter((part) => own(part, 'thought') !== true).flatMap((part) => textOf(part, 'text') ?? []) : [];
-  return parts.length === 0 ? undefined : parts.join('\n');
 }

@@ -29,7 +29,7 @@ export const transcript: TranscriptFormat = {
   folders: ['~/.local/share/opencode'],
   files: /^opencode[\w-]*\.db$/,
   database: { sessions: SESSIONS, lines: LINES },
-  createReader: () => sessionReader(AGENT, headerOf, (calls) => (line) => readMessage(calls, line)),
+  createReader: () => sessionReader(AGENT, headerOf, readMessage),
 };
 
 function headerOf(line: JsonValue): SessionHeader {

@@ -1,8 +1,10 @@
+import type { Coverage, HookSettings } from '@aepkit/emitter/hooks';
+
 /** The agent's name on every Event, and the vendor token of its own types. */
 export const AGENT = 'pi';
 
 /** Limits of what aepkit sees of pi. Read by `@aepkit/agents`. */
-export const coverage = {
+export const coverage: Coverage = {
   recordedVersion: '0.73.1',
   partly: {},
   missing: {
@@ -10,4 +12,14 @@ export const coverage = {
     answers: 'Answer questions of extensions in the terminal.',
     helpers: 'pi has no helpers. If an extension starts pi again, that is a session of its own.',
   },
-} as const;
+};
+
+/** How pi loads extensions. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'pi',
+  folder: '.pi/agent',
+  folderVariable: 'PI_CODING_AGENT_DIR',
+  file: '.pi/agent/extensions/aepkit.js',
+  projectFile: '.pi/extensions/aepkit.js',
+  emptyPlugin: '(() => {})',
+};

@@ -4,19 +4,12 @@ import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@
 export function readMessage(calls: SessionCalls, message: unknown): void {
   const id = String(countOf(message, 'timestamp'));
   const text = messageText(own(message, 'content'));
-  switch (textOf(message, 'role')) {
-    case 'user':
-      calls.steer(id, text);
-      break;
-    case 'assistant':
-      readAnswer(calls, message, id, text);
-      break;
-    case 'toolResult': {
-      const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
-      calls.endCall(textOf(message, 'toolCallId'), own(message, 'isError') === true ? failure : 'completed', text);
-      break;
-    }
-    default:
+  const role = textOf(message, 'role');
+  if (role === 'user') calls.steer(id, text);
+  if (role === 'assistant') readAnswer(calls, message, id, text);
+  if (role === 'toolResult') {
+    const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
+    calls.endCall(textOf(message, 'toolCallId'), own(message, 'isError') === true ? failure : 'completed', text);
   }
 }
 

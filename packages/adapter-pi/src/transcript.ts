@@ -1,4 +1,4 @@
-import { own, type SessionCalls, type SessionHeader, sessionReader, textOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import { own, type SessionCalls, type SessionHeader, sessionReader, textOf, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './agent.js';
@@ -8,14 +8,14 @@ import { readMessage } from './messages.js';
 export const transcript: TranscriptFormat = {
   folders: ['sessions'],
   files: /^[^/]+\/[^/]+\.jsonl$/,
-  createReader: () => sessionReader(AGENT, headerOf, (calls, header) => (line) => readLine(calls, header, line)),
+  createReader: () => sessionReader(AGENT, headerOf, readLine),
 };
 
 function headerOf(line: JsonValue): SessionHeader {
   return { session: textOf(line, 'type') === 'session' ? textOf(line, 'id') : undefined, time: timeOf(line), cwd: textOf(line, 'cwd') };
 }
 
-function readLine(calls: SessionCalls, header: SessionHeader, line: JsonValue): boolean {
+function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
   const type = textOf(line, 'type');
   const time = timeOf(line);
   if (type === undefined || Number.isNaN(time)) return false;
@@ -24,8 +24,4 @@ function readLine(calls: SessionCalls, header: SessionHeader, line: JsonValue): 
   if (type === 'message') readMessage(calls.at(time), own(line, 'message'));
   if (type === 'compaction') calls.at(time).report('PostCompact', {}, String(time));
   return true;
-}
-
-function timeOf(line: JsonValue): number {
-  return Date.parse(textOf(line, 'timestamp') ?? '');
 }

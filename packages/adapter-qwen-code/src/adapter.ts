@@ -1,12 +1,15 @@
 import {
   type AdapterDefinition,
+  commonHooks,
   commonSpec,
   commonTool,
   defineAdapter,
+  firstText,
   type HookCall,
   type HookEvent,
   objects,
   permissionAnswer,
+  permissionOutput,
   permissionRequest,
   questionFields,
   textOf,
@@ -20,27 +23,19 @@ const QUESTIONS = 'ask_user_question';
 const ABOUT = ['command', 'file_path', 'url', 'path', 'plan', 'prompt'];
 
 const common = commonSpec(AGENT);
-const { SessionStart, SessionEnd, Stop, StopFailure, PostToolUse, SubagentStart, SubagentStop, PostCompact } = common.hooks;
 
 /** The hooks of Qwen Code as Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
   hooks: {
-    SessionStart,
-    SessionEnd,
+    ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'Stop', 'StopFailure', 'PostToolUse', 'SubagentStart', 'SubagentStop', 'PostCompact'),
     UserPromptSubmit: startTurn,
-    Stop,
-    StopFailure,
     // The agent asks first, and reports the call only if it may run.
     PermissionRequest: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, request(call)],
     PreToolUse: (call) => [permissionAnswer(commonTool(call), 'allow'), { type: 'tool.requested', tool: commonTool(call) }],
-    PostToolUse,
     PostToolUseFailure: (call) => (call.flag('is_interrupt') ? common.hooks.Interrupt(call) : common.hooks.PostToolUseFailure(call)),
     PostToolBatch: deniedCalls,
     Notification: notification,
-    SubagentStart,
-    SubagentStop,
-    PostCompact,
   },
   time: (call) => Date.parse(call.text('timestamp') ?? ''),
   questions: {
@@ -48,7 +43,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       terminal: 'afterwards',
       // These tools need more than a yes, so the agent shows their dialog in any case.
       accepts: (call) => ![QUESTIONS, 'exit_plan_mode'].includes(call.required('tool_name')),
-      reply: (call, { behavior, message }) => JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, decision: { behavior, message } } }),
+      reply: permissionOutput,
     },
   },
 });
@@ -67,8 +62,7 @@ function request(call: HookCall): HookEvent {
     const prompt = textOf(objects(input?.questions)[0], 'question');
     return { type: 'attention.requested', tool, prompt: `${AGENT} asks a question`, data: { kind: 'form', prompt, fields } };
   }
-  const what = ABOUT.map((name) => textOf(input, name)).find((text) => text !== undefined);
-  return permissionRequest(tool, what, textOf(input, 'description'));
+  return permissionRequest(tool, firstText(input, ...ABOUT), textOf(input, 'description'));
 }
 
 function deniedCalls(call: HookCall): readonly HookEvent[] {

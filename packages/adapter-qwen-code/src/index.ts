@@ -1,3 +1,2 @@
 export { adapter } from './adapter.js';
-export { AGENT, coverage } from './agent.js';
-export { hookSettings } from './hook-settings.js';
+export { AGENT, coverage, hookSettings } from './agent.js';

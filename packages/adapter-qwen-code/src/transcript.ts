@@ -7,6 +7,7 @@ import {
   type SessionHeader,
   sessionReader,
   textOf,
+  timeOf,
   type TranscriptFormat,
 } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
@@ -17,12 +18,11 @@ import { AGENT } from './agent.js';
 export const transcript: TranscriptFormat = {
   folders: ['projects'],
   files: /^[^/]+\/chats\/[^/]+\.jsonl$/,
-  createReader: () => sessionReader(AGENT, headerOf, (calls) => (line) => readLine(calls, line)),
+  createReader: () => sessionReader(AGENT, headerOf, readLine),
 };
 
 function headerOf(line: JsonValue): SessionHeader {
-  const time = Date.parse(textOf(line, 'timestamp') ?? '');
-  return { session: textOf(line, 'sessionId'), time, cwd: textOf(line, 'cwd'), version: textOf(line, 'version') };
+  return { session: textOf(line, 'sessionId'), time: timeOf(line), cwd: textOf(line, 'cwd'), version: textOf(line, 'version') };
 }
 
 function readLine(calls: SessionCalls, line: JsonValue): boolean {
@@ -30,7 +30,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
   if (id === undefined) return false;
   if (own(line, 'forkedFrom') !== undefined) return true;
   const parts = objects(own(own(line, 'message'), 'parts'));
-  calls.at(headerOf(line).time);
+  calls.at(timeOf(line));
   switch (textOf(line, 'type')) {
     case 'user':
       calls.startTurn(id, messageText(parts));

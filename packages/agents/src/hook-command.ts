@@ -3,8 +3,7 @@ import { join } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
 
-import { PROGRAM_NAME } from './hook-folder.js';
-import { nodePath } from './node-path.js';
+import { nodePath, PROGRAM_NAME } from './hook-folder.js';
 
 /**
  * End of a command line. If the launcher is broken, dash ends with 2. For agents that means "block this call". `cat` reads the call, since an

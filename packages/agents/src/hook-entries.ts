@@ -1,20 +1,17 @@
+import type { HookSettings, InstalledHook } from '@aepkit/emitter/hooks';
+import { elementsOf, isObject } from '@aepkit/envelope/internal';
 import { findNodeAtLocation, getNodeValue, type JSONPath, type Node } from 'jsonc-parser';
 
 import { appendChild, parseJson, removeAt } from './edit-json.js';
 import { HookError } from './errors.js';
 import { parseHookCommand } from './hook-command.js';
-import type { HookSettings, InstalledHook } from './hook-settings.js';
 
 /** A hook to install. */
 export type WantedHook = Pick<InstalledHook, 'event' | 'command' | 'timeout'>;
 
 /** Members of a JSON object. Empty for any other value. */
 export function membersOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : {};
-}
-
-function itemsOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
+  return isObject(value) ? value : {};
 }
 
 /** Parses a settings file. An empty one counts as an empty object. Throws {@link HookError} `invalid-settings`. */
@@ -39,13 +36,13 @@ export function readSettingsText(text: string): Readonly<Record<string, unknown>
 /** Returns the hooks of aepkit, in the order of the file. */
 export function findHooks(text: string, agent: string): readonly InstalledHook[] {
   return Object.entries(membersOf(readSettingsText(text).hooks)).flatMap(([event, groups]) =>
-    itemsOf(groups).flatMap((entry, group) => {
+    elementsOf(groups).flatMap((entry, group) => {
       const { hooks, matcher } = membersOf(entry);
-      return itemsOf(hooks).flatMap((item, handler): InstalledHook[] => {
+      return elementsOf(hooks).flatMap((item, handler): InstalledHook[] => {
         const { command, timeout } = membersOf(item);
         if (typeof command !== 'string' || parseHookCommand(command, agent) === undefined) return [];
         const isLimited = typeof matcher === 'string' && matcher !== '' && matcher !== '*';
-        return [{ event, command, ...(typeof timeout === 'number' ? { timeout } : {}), ...(isLimited ? { matcher } : {}), group, handler }];
+        return [{ event, command, timeout: typeof timeout === 'number' ? timeout : undefined, matcher: isLimited ? matcher : undefined, group, handler }];
       });
     }),
   );

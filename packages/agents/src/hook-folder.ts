@@ -1,11 +1,12 @@
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { chmod, readdir, readFile, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, isAbsolute, join } from 'node:path';
 
+import { ignoreErrors } from '@aepkit/envelope/internal';
 import { makeFolder, replaceFile } from '@aepkit/spool/files';
 
 import { HookError } from './errors.js';
-import { nodePath } from './node-path.js';
 
 /** Name of the hook command in the hook folder. */
 export const PROGRAM_NAME = 'aep.mjs';
@@ -58,4 +59,39 @@ async function replaceLink(path: string, target: string): Promise<void> {
   await rm(draft, { force: true });
   await symlink(target, draft);
   await rename(draft, path);
+}
+
+/** Returns the path of this Node, by its name on the search path if there is one: upgrades keep that name. */
+export function nodePath({ platform, env, execPath }: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
+  const folders = (env.PATH ?? '').split(delimiter).filter((folder) => isAbsolute(folder) && !/[\\/]node_modules[\\/]/.test(folder));
+  return folders.map((folder) => join(folder, platform === 'win32' ? 'node.exe' : 'node')).find((file) => realPath(file) === realPath(execPath)) ?? execPath;
+}
+
+function realPath(path: string): string {
+  return ignoreErrors(() => realpathSync(path)) ?? path;
+}
+
+/** The count starts again after this long without a loss, in milliseconds. */
+const WEEK_MS = 7 * 86_400_000;
+
+/** Hook calls that a collector could not store. */
+export interface LostCalls {
+  readonly count: number;
+  /** Time of the last loss, in milliseconds since 1970. */
+  readonly time: number;
+  /** Cause of the last loss, for people. It does not quote the call. */
+  readonly reason: string;
+}
+
+/** Returns the calls that the collector of a hook folder has lost. Undefined if it has lost none for a week. */
+export function lostCalls(folder: string): LostCalls | undefined {
+  const lost = ignoreErrors(() => JSON.parse(readFileSync(join(folder, 'lost.json'), 'utf8')) as LostCalls);
+  return Date.now() - (lost?.time ?? 0) < WEEK_MS ? lost : undefined;
+}
+
+/** Adds to {@link lostCalls}. Never throws. */
+export function countLostCalls(folder: string, count: number, reason: string): void {
+  const lost: LostCalls = { count: count + (lostCalls(folder)?.count ?? 0), time: Date.now(), reason };
+  // The log of the collector has the loss as well.
+  ignoreErrors(() => writeFileSync(join(folder, 'lost.json'), JSON.stringify(lost), { mode: 0o600 }));
 }

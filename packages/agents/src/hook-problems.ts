@@ -1,12 +1,13 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
 
+import type { AgentPlace, HookSettings, HookSituation, InstalledHook } from '@aepkit/emitter/hooks';
+import { ignoreErrors, own } from '@aepkit/envelope/internal';
 import { parse } from 'smol-toml';
 
-import { acceptsHook } from './agent-version.js';
 import { parseHookCommand } from './hook-command.js';
 import { membersOf, readSettingsText } from './hook-entries.js';
-import type { AgentPlace, HookSettings, InstalledHook, SwitchFile } from './hook-settings.js';
+import { acceptsHook } from './installed-agent.js';
 import { pluginParts } from './plugin-file.js';
 
 /** Installed hooks, and what decides whether they work. */
@@ -28,17 +29,19 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
   const ignored = isPlugin ? undefined : reasonToIgnore(checked);
   const problems = ignored === undefined ? [] : [`${settings.title} ignores this whole file, because ${ignored}`];
 
-  const switches: SwitchFile[] = [];
-  for (const path of await filesOf(settings.switchFiles?.(place) ?? (isPlugin ? [] : [file]))) {
-    const content = await readSwitches(path);
-    if (content === undefined) problems.push(`${path} is not valid`);
-    else switches.push({ file: path, settings: content });
+  const switches = await readSwitches(settings.switchFiles?.(place) ?? (isPlugin ? [] : [file]));
+  for (const [path, content] of switches) if (content === undefined) problems.push(`${path} is not valid`);
+  const valuesOf: HookSituation['valuesOf'] = (...names) =>
+    [...switches].flatMap(([path, content]) => {
+      const value = names.map((dotted) => dotted.split('.').reduce<unknown>(own, content)).find((found) => found !== undefined);
+      return value === undefined ? [] : [{ file: path, value }];
+    });
+  for (const [setting, off] of Object.entries(settings.offSwitches ?? {})) {
+    const strongest = valuesOf(setting).at(-1);
+    if (strongest?.value === off) problems.push(`hooks are turned off: "${setting}" in ${strongest.file}`);
   }
-  const { offSwitch = '' } = settings;
-  const strongest = switches.findLast((each) => each.settings[offSwitch] !== undefined);
-  if (strongest?.settings[offSwitch] === true) problems.push(`hooks are turned off: "${offSwitch}" in ${strongest.file}`);
   const files = [file, await realpath(file)];
-  problems.push(...(settings.problems?.({ settings: isPlugin ? {} : readSettingsText(text), switches, files, hooks }) ?? []));
+  problems.push(...(settings.problems?.({ settings: isPlugin ? {} : readSettingsText(text), valuesOf, files, hooks }) ?? []));
 
   const commands = hooks.flatMap(({ command }) => (isPlugin ? pluginParts(command) : parseHookCommand(command, name)) ?? []);
   for (const file of new Set(commands.flatMap(({ files }) => files))) {
@@ -57,7 +60,7 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
 
 function reasonToIgnore({ settings, text, version }: CheckedHooks): string | undefined {
   if (settings.isLenient === true) return undefined;
-  if (!isStrictJson(text)) return 'it contains comments or trailing commas';
+  if (ignoreErrors<unknown>(() => JSON.parse(text.replace(/^\ufeff/, ''))) === undefined) return 'it contains comments or trailing commas';
   for (const [event, groups] of Object.entries(membersOf(readSettingsText(text).hooks))) {
     // Some tools turn hooks off by a new name, such as "_Stop". No version knows it.
     const isName = /^[A-Z][A-Za-z]*$/.test(event);
@@ -66,15 +69,6 @@ function reasonToIgnore({ settings, text, version }: CheckedHooks): string | und
     if (!acceptsHook(settings, event, version ?? (isName ? undefined : '0'))) return `${version === undefined ? 'older versions do' : `version ${version} does`} not know the hook ${JSON.stringify(event)}`;
   }
   return undefined;
-}
-
-function isStrictJson(text: string): boolean {
-  try {
-    JSON.parse(text.replace(/^\ufeff/, ''));
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** Returns the path of the first part that is not as agents expect it, from the list of a hook. */
@@ -94,20 +88,17 @@ function invalidPart(groups: unknown, acceptsNull: boolean): string | undefined 
   return undefined;
 }
 
-/** Returns files, and those in folders. */
-async function filesOf(paths: readonly string[]): Promise<readonly string[]> {
-  const found = await Promise.all(paths.map(async (path) => (path.endsWith('/') ? (await readdir(path).catch(() => [])).filter((name) => name.endsWith('.json')).sort().map((name) => path + name) : [path])));
-  return [...new Set(found.flat())];
-}
-
-/** Returns the content of a JSON or TOML file, nothing if it cannot be read, and undefined if it is not valid. */
-async function readSwitches(path: string): Promise<Readonly<Record<string, unknown>> | undefined> {
-  const text = await readFile(path, 'utf8').catch(() => '');
-  try {
-    return path.endsWith('.toml') ? parse(text) : readSettingsText(text);
-  } catch {
-    return undefined;
+/** Returns the content of JSON and TOML files, and of the JSON files in folders. A file that cannot be read is empty, and an invalid one undefined. */
+async function readSwitches(paths: readonly string[]): Promise<ReadonlyMap<string, unknown>> {
+  const contents = new Map<string, unknown>();
+  for (const path of paths) {
+    const names = path.endsWith('/') ? (await readdir(path).catch(() => [])).filter((name) => name.endsWith('.json')) : [''];
+    for (const name of names.sort()) {
+      const text = await readFile(path + name, 'utf8').catch(() => '');
+      contents.set(path + name, ignoreErrors(() => (path.endsWith('.toml') ? parse(text) : readSettingsText(text))));
+    }
   }
+  return contents;
 }
 
 /** Returns whether there is a file that is not empty, or a program on the search path. */

@@ -1,30 +1,27 @@
 import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
+import type { InstalledHook } from '@aepkit/emitter/hooks';
 
-import { agentFolder, settingsFile } from './agent-folder.js';
-import { acceptsHook, agentVersion } from './agent-version.js';
 import { HookError } from './errors.js';
 import { hookCommand, parseHookCommand } from './hook-command.js';
 import { addHooks, findHooks, removeHooks, type WantedHook } from './hook-entries.js';
 import { writeHookFolder } from './hook-folder.js';
 import { hookProblems } from './hook-problems.js';
-import type { InstalledHook } from './hook-settings.js';
-import { type InstallRecord, readRecord, saveBackup, writeRecord } from './install-record.js';
-import { type Agent, AGENTS } from './list.js';
+import { type InstallRecord, readRecord, RECORD_FILE, recordFolder, saveIn } from './install-record.js';
+import { acceptsHook, agentFolder, agentVersion, settingsFile } from './installed-agent.js';
+import { type Agent, loadAgent } from './list.js';
 import { findPlugin, isOurPlugin, pluginText } from './plugin-file.js';
-import { readSettings, removeFolders, replaceSettings } from './settings-file.js';
+import { readSettings, removeFolders, replaceSettings, type SettingsChange } from './settings-file.js';
 
 export { HookError } from './errors.js';
-export { writeHookFolder } from './hook-folder.js';
+export { countLostCalls, lostCalls, nodePath, writeHookFolder } from './hook-folder.js';
 export { hookedProjects } from './install-record.js';
-export { countLostCalls, lostCalls } from './lost-calls.js';
-export { nodePath } from './node-path.js';
-export { readSettings, removeFolders, replaceSettings } from './settings-file.js';
-export { textDiff } from './text-diff.js';
+export { readSettings, removeFolders, replaceSettings, textDiff } from './settings-file.js';
 export type { HookErrorCode } from './errors.js';
-export type { LostCalls } from './lost-calls.js';
+export type { LostCalls } from './hook-folder.js';
 export type { SettingsChange } from './settings-file.js';
 
 /** Which settings of an agent to use. */
@@ -60,13 +57,9 @@ export interface InstallOptions extends UninstallOptions {
   readonly events?: readonly string[] | undefined;
 }
 
-/** Change of a settings file. */
-export interface HookChange {
+/** Change of a settings file. `after` equals `before` if there is nothing to do. */
+export interface HookChange extends Omit<SettingsChange, 'mode'> {
   readonly file: string;
-  /** Text of the file before. Undefined if there was no file. */
-  readonly before: string | undefined;
-  /** New text. Undefined if the file is removed. The same as `before` if there is nothing to do. */
-  readonly after: string | undefined;
   /** Copy of the file from before the change. */
   readonly backup?: string | undefined;
 }
@@ -101,38 +94,40 @@ export async function installHooks(name: string, options: InstallOptions): Promi
   const agent = await loadAgent(name);
   const wanted = await wantedHooks(name, agent, options);
   const plugin = wantedPlugin(name, agent, options);
-  const file = settingsFile(agent.hookSettings, options.project);
   if (options.dryRun !== true) await writeHookFolder(folderOf(options), options.program);
-  return inFile(file, async () => {
-    const before = await readSettings(file);
-    if (plugin === undefined ? isInstalled(findHooks(before ?? '', name), wanted) : before === plugin) return { file, before, after: before };
-    const record = await readRecord(name, file);
-    const original = withoutHooks(agent, before, record);
+  return changeSettings(agent, options, (current, original) => {
     if (plugin !== undefined && original !== undefined) throw new HookError('invalid-settings', 'was not written by aepkit. Give it another name, and try again');
-    const after = plugin ?? addHooks(original ?? '', wanted, agent.hookSettings);
-    if (options.dryRun === true) return { file, before, after };
-    const backup = before === undefined ? undefined : await saveBackup(name, file, before);
-    const folder = await replaceSettings(file, { before, after, mode: options.project === undefined ? 0o600 : 0o644 });
-    await writeRecord(name, file, { before: original ?? null, after, folder: folder ?? record?.folder, project: options.project });
-    return { file, before, after, backup };
+    return plugin ?? (isInstalled(findHooks(current ?? '', name), wanted) ? current : addHooks(original ?? '', wanted, agent.hookSettings));
   });
 }
 
 /** Removes the hooks of aepkit from the settings of an agent. If nothing else has changed, the file is as it was, to the byte. Throws {@link HookError}. */
 export async function uninstallHooks(name: string, options: UninstallOptions = {}): Promise<HookChange> {
-  const agent = await loadAgent(name);
-  const file = settingsFile(agent.hookSettings, options.project);
-  return inFile(file, async () => {
+  return changeSettings(await loadAgent(name), options, (_, original) => original);
+}
+
+/** Returns the new text of a settings file, from the current one and that without our hooks. Undefined stands for no file. */
+type SettingsEdit = (current: string | undefined, original: string | undefined) => string | undefined;
+
+/** Changes the settings file of an agent. It saves a copy first, and records how to take the change back. */
+async function changeSettings(agent: Agent, { project, dryRun }: UninstallOptions, edit: SettingsEdit): Promise<HookChange> {
+  const file = settingsFile(agent.hookSettings, project);
+  const saved = recordFolder(agent.adapter.agent, file);
+  try {
     const before = await readSettings(file);
-    const record = await readRecord(name, file);
-    const after = withoutHooks(agent, before, record);
-    if (options.dryRun === true || after === before) return { file, before, after };
-    const backup = await saveBackup(name, file, before ?? '');
-    await replaceSettings(file, { before, after });
-    if (after === undefined && record?.folder !== undefined) await removeFolders(file, record.folder);
-    await writeRecord(name, file, undefined);
+    const record = readRecord(saved);
+    const original = withoutHooks(agent, before, record);
+    const after = edit(before, original);
+    if (dryRun === true || after === before) return { file, before, after };
+    const backup = before === undefined ? undefined : await saveIn(saved, basename(file), before);
+    const folder = (await replaceSettings(file, { before, after, mode: project === undefined ? 0o600 : 0o644 })) ?? record?.folder;
+    if (after === undefined && folder !== undefined) await removeFolders(file, folder);
+    if (after === original) await rm(join(saved, RECORD_FILE), { force: true });
+    else await saveIn(saved, RECORD_FILE, JSON.stringify({ before: original ?? null, after, folder, project }));
     return { file, before, after, backup };
-  });
+  } catch (error) {
+    throw error instanceof HookError ? new HookError(error.code, `${file} ${error.message}`) : error;
+  }
 }
 
 /** Returns which hooks are installed, and whether they can work. A file that cannot be read is a problem. */
@@ -163,31 +158,16 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
   }
 }
 
-async function loadAgent(name: string): Promise<Agent> {
-  const agent = await AGENTS.get(name)?.();
-  if (agent === undefined) throw new HookError('unsupported', `unknown agent ${JSON.stringify(name)}. Known are ${[...AGENTS.keys()].join(', ')}`);
-  return agent;
-}
-
 /** Returns the text of the plugin file. Undefined for an agent with hook commands. */
 function wantedPlugin(agent: string, { hookSettings: { title, emptyPlugin } }: Agent, options: InstallOptions): string | undefined {
   if (emptyPlugin === undefined) return undefined;
   if (options.events !== undefined) throw new HookError('unsupported', `${title} gets one plugin, so you cannot choose its hooks`);
-  return pluginText({ agent, folder: folderOf(options), emptyPlugin });
+  return pluginText(agent, folderOf(options), emptyPlugin);
 }
 
 /** Returns the folder that hooks run. People who share a project have it at the same place. */
 function folderOf({ project, data }: InstallOptions): string {
   return hookFolder(project === undefined ? data : undefined);
-}
-
-/** Names the settings file in errors. */
-async function inFile<T>(file: string, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    throw error instanceof HookError ? new HookError(error.code, `${file} ${error.message}`) : error;
-  }
 }
 
 function defaultHooks({ adapter, hookSettings }: Agent, version: string | undefined): readonly string[] {

@@ -1,6 +1,4 @@
-export { limitsOf } from './coverage.js';
-export { AGENTS } from './list.js';
+export { AGENTS, limitsOf, loadAgent } from './list.js';
 
-export type { Coverage, Subject } from './coverage.js';
+export type { Coverage, HookSettings, InstalledHook, Subject } from '@aepkit/emitter/hooks';
 export type { Agent } from './list.js';
-export type { AgentPlace, HookSettings, HookSituation, InstalledHook, StrictVersions, SwitchFile } from './hook-settings.js';

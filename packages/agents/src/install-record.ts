@@ -1,9 +1,14 @@
 import { createHash } from 'node:crypto';
-import { readdir, readFile, rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 
 import { stateFolder } from '@aepkit/config/folders';
+import { ignoreErrors } from '@aepkit/envelope/internal';
 import { makeFolder, replaceFile } from '@aepkit/spool/files';
+
+/** Name of the file with an {@link InstallRecord}. */
+export const RECORD_FILE = 'record.json';
 
 /** Change that an installation made to a settings file. It allows to restore the file to the byte. */
 export interface InstallRecord {
@@ -17,44 +22,27 @@ export interface InstallRecord {
   readonly project?: string | undefined;
 }
 
-function folderOf(agent: string, settings: string): string {
-  return join(stateFolder(), 'hooks', `${agent}-${createHash('sha256').update(settings).digest('hex').slice(0, 16)}`);
+/** Returns the folder with the record and the last copy of a settings file. */
+export function recordFolder(agent: string, file: string): string {
+  return join(stateFolder(), 'hooks', `${agent}-${createHash('sha256').update(file).digest('hex').slice(0, 16)}`);
 }
 
-/** Returns the record of a settings file, or undefined if there is none that makes sense. */
-export async function readRecord(agent: string, settings: string): Promise<InstallRecord | undefined> {
-  return await recordIn(folderOf(agent, settings));
+/** Returns the record in such a folder, or undefined if it is missing or damaged. */
+export function readRecord(folder: string): InstallRecord | undefined {
+  const record = ignoreErrors(() => JSON.parse(readFileSync(join(folder, RECORD_FILE), 'utf8')) as InstallRecord);
+  return typeof record?.after === 'string' ? record : undefined;
+}
+
+/** Writes a private file into such a folder, and returns its path. */
+export async function saveIn(folder: string, name: string, text: string): Promise<string> {
+  makeFolder(folder);
+  await replaceFile(join(folder, name), text);
+  return join(folder, name);
 }
 
 /** Returns the folders of the projects in which this user has installed hooks of an agent. */
 export async function hookedProjects(agent: string): Promise<readonly string[]> {
   const root = join(stateFolder(), 'hooks');
   const names = (await readdir(root).catch((): string[] => [])).filter((name) => name.replace(/-\w+$/, '') === agent);
-  const records = await Promise.all(names.map((name) => recordIn(join(root, name))));
-  return records.flatMap((record) => record?.project ?? []);
-}
-
-async function recordIn(folder: string): Promise<InstallRecord | undefined> {
-  try {
-    const record = JSON.parse(await readFile(join(folder, 'record.json'), 'utf8')) as InstallRecord;
-    return typeof record.after === 'string' ? record : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** Stores the record of a settings file. Undefined removes it. */
-export async function writeRecord(agent: string, settings: string, record: InstallRecord | undefined): Promise<void> {
-  const folder = folderOf(agent, settings);
-  if (record === undefined) return rm(join(folder, 'record.json'), { force: true });
-  makeFolder(folder);
-  await replaceFile(join(folder, 'record.json'), JSON.stringify(record));
-}
-
-/** Saves a copy of a settings file before it is changed, in place of the last copy. Returns its path. */
-export async function saveBackup(agent: string, settings: string, text: string): Promise<string> {
-  const path = join(folderOf(agent, settings), basename(settings));
-  makeFolder(folderOf(agent, settings));
-  await replaceFile(path, text);
-  return path;
+  return names.flatMap((name) => readRecord(join(root, name))?.project ?? []);
 }

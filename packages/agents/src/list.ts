@@ -1,7 +1,6 @@
-import type { AdapterDefinition, TranscriptFormat } from '@aepkit/emitter/hooks';
+import type { AdapterDefinition, Coverage, HookSettings, TranscriptFormat } from '@aepkit/emitter/hooks';
 
-import type { Coverage } from './coverage.js';
-import type { HookSettings } from './hook-settings.js';
+import { HookError } from './errors.js';
 
 /** Exports of an adapter package. */
 export interface Agent {
@@ -29,3 +28,15 @@ export const REGISTRY: readonly Entry[] = [
 
 /** The agents that aepkit knows, by the name in `aep hook <name>`. Each value loads the package of one agent, so that a hook call loads no other. */
 export const AGENTS: ReadonlyMap<string, () => Promise<Agent>> = new Map(REGISTRY.map(([name, load]) => [name, load]));
+
+/** Loads the package of an agent. Rejects with `HookError` `unsupported` if the name is unknown. */
+export async function loadAgent(name: string): Promise<Agent> {
+  const agent = await AGENTS.get(name)?.();
+  if (agent === undefined) throw new HookError('unsupported', `unknown agent ${JSON.stringify(name)}. Known are ${[...AGENTS.keys()].join(', ')}`);
+  return agent;
+}
+
+/** Returns what aepkit cannot see of an agent, as sentences for people. */
+export function limitsOf({ missing, partly }: Coverage): string[] {
+  return [...new Set([...Object.values(missing), ...Object.values(partly)])];
+}

@@ -1,28 +1,22 @@
 import { homedir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 
+import type { InstalledHook } from '@aepkit/emitter/hooks';
+
 import { HookError } from './errors.js';
 import type { ParsedHookCommand } from './hook-command.js';
 import { PROGRAM_NAME } from './hook-folder.js';
-import type { InstalledHook } from './hook-settings.js';
 
 /** Beginning of every plugin file of aepkit. */
 const MARK = '// Reports to aepkit';
 
-/** Options of {@link pluginText}. */
-export interface PluginOptions {
-  readonly agent: string;
-  /** Folder that `writeHookFolder` has written. */
-  readonly folder: string;
-  /** See `HookSettings`. */
-  readonly emptyPlugin: string;
-}
-
 /**
  * Returns the file that an agent loads as a plugin. It only loads the real one from the hook folder, which upgrades renew. A path in the home
  * folder is relative, so that the file of a project works on every machine.
+ *
+ * @param emptyPlugin see `HookSettings`
  */
-export function pluginText({ agent, folder, emptyPlugin }: PluginOptions): string {
+export function pluginText(agent: string, folder: string, emptyPlugin: string): string {
   const plugin = join(folder, `${agent}.mjs`);
   const inHome = relative(homedir(), plugin).replaceAll('\\', '/');
   return `${MARK} what this agent does. To remove this file, run: aep hooks uninstall ${agent}

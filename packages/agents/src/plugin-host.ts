@@ -6,6 +6,7 @@ import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
 import { type PluginHost, SessionCalls } from '@aepkit/emitter/hooks';
+import { systemTimers, within } from '@aepkit/envelope/internal';
 
 /** Silence after which the hook command may end, in milliseconds. The next call starts a new one. */
 const IDLE_MS = 60_000;
@@ -48,11 +49,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
       listeners.add(onLine);
       return () => void listeners.delete(onLine);
     },
-    async flush() {
-      let timer: NodeJS.Timeout | undefined;
-      await Promise.race([written, new Promise((resolve) => (timer = setTimeout(resolve, MAX_FLUSH_MS)))]);
-      clearTimeout(timer);
-    },
+    flush: () => within(systemTimers, MAX_FLUSH_MS, written).then(ignore),
   };
 }
 

@@ -3,6 +3,7 @@ import { access, chown, readFile, readlink, realpath, rm, rmdir, stat } from 'no
 import { dirname, resolve } from 'node:path';
 
 import { errorCode, makeFolder, replaceFile } from '@aepkit/spool/files';
+import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
 import { HookError } from './errors.js';
 
@@ -76,4 +77,13 @@ export async function removeFolders(file: string, outermost: string): Promise<vo
   for (let folder = dirname(file); folder.length >= outermost.length; folder = dirname(folder)) {
     if (!(await rmdir(folder).then(() => true, () => false))) return;
   }
+}
+
+/** Returns a change as a unified diff. Empty if there is none. */
+export function textDiff({ file, before, after }: SettingsChange & { readonly file: string }): string {
+  if (before === after) return '';
+  return createTwoFilesPatch(before === undefined ? '/dev/null' : file, after === undefined ? '/dev/null' : file, before ?? '', after ?? '', undefined, undefined, {
+    context: 3,
+    headerOptions: FILE_HEADERS_ONLY,
+  });
 }

@@ -3,11 +3,9 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
 import zlib from 'node:zlib';
 
-import { ShortenedLine } from './shortened-line.js';
+import { PartialLine } from './partial-line.js';
 
 const CHUNK_BYTES = 262_144;
-/** Lines up to this size are read as they are. In longer ones, long strings are cut. */
-const MAX_WHOLE_BYTES = 1_048_576;
 const NEWLINE = 0x0a;
 
 /** Some lines of a transcript. */
@@ -64,31 +62,4 @@ async function* chunksOf(file: FileHandle, from: number): AsyncGenerator<Buffer>
 function unpacked(file: FileHandle): AsyncIterable<Buffer> {
   // Errors reach the loop that reads the result.
   return pipeline(file.createReadStream(), zlib.createZstdDecompress(), () => undefined);
-}
-
-/** Collects a line that spans chunks. All lines use the same memory: otherwise a large file leaves garbage faster than it is freed. */
-class PartialLine {
-  bytes = 0;
-  #buffer: Buffer | undefined;
-  #shortened: ShortenedLine | undefined;
-
-  add(part: Buffer): void {
-    if (part.length === 0) return;
-    this.#buffer ??= Buffer.allocUnsafe(MAX_WHOLE_BYTES);
-    if (this.bytes + part.length > MAX_WHOLE_BYTES && this.#shortened === undefined) {
-      this.#shortened = new ShortenedLine();
-      this.#shortened.add(this.#buffer.subarray(0, this.bytes));
-    }
-    if (this.#shortened === undefined) part.copy(this.#buffer, this.bytes);
-    else this.#shortened.add(part);
-    this.bytes += part.length;
-  }
-
-  /** Returns the line, and starts the next one. */
-  take(): string {
-    const text = this.#shortened?.text() ?? this.#buffer?.toString('utf8', 0, this.bytes) ?? '';
-    this.#shortened = undefined;
-    this.bytes = 0;
-    return text;
-  }
 }

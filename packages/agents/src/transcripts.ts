@@ -1,10 +1,9 @@
-import type { Dirent, Stats } from 'node:fs';
 import { lstat, readdir, realpath } from 'node:fs/promises';
 import { basename, join, parse, relative, sep } from 'node:path';
 
 import type { HelperFiles, TranscriptFormat } from '@aepkit/emitter/hooks';
 
-import { agentFolder, inHome } from './agent-folder.js';
+import { agentFolder, inHome } from './installed-agent.js';
 import { AGENTS, REGISTRY } from './list.js';
 import { readTranscript, type TranscriptLines } from './transcript-lines.js';
 import { documentsBeside, rowsOf } from './transcript-stores.js';
@@ -34,15 +33,13 @@ export interface Transcript {
  * Links are not followed: they could lead out of the agent's folder.
  */
 export async function findTranscripts(agent: string): Promise<readonly Transcript[]> {
-  const format = await TRANSCRIPT_FORMATS.get(agent)?.();
+  const { format, roots } = await storeOf(agent);
   const found: Transcript[] = [];
-  for (const root of format === undefined ? [] : await rootsOf(agent, format)) {
-    for await (const paths of filesBelow(root)) {
-      const transcripts = await Promise.all(paths.filter((path) => format?.files.test(nameIn(root, path))).map((path) => describe(agent, path)));
-      for (const transcript of transcripts) if (transcript !== undefined) found.push(...(await sessionsIn(transcript, format)));
-      // The folders beside a database have copies of whole projects.
-      if (format?.database !== undefined) break;
-    }
+  for (const root of roots) {
+    // The folders beside a database have copies of whole projects.
+    const paths = await filesIn(root, { recursive: format?.database === undefined });
+    const files = await Promise.all(paths.filter((path) => format?.files.test(nameIn(root, path))).map((path) => describe(agent, path)));
+    for (const file of files) if (file !== undefined) found.push(...(await sessionsIn(file, format)));
   }
   return found.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
 }
@@ -59,59 +56,43 @@ export async function* transcriptLines({ agent, path, session, bytes }: Transcri
 
 /** Returns the transcript of a session, if it exists and its format has a `followedFile`. */
 export async function followedTranscript(agent: string, session: string): Promise<Transcript | undefined> {
-  const format = await TRANSCRIPT_FORMATS.get(agent)?.();
-  if (format?.followedFile === undefined) return undefined;
-  const [root] = await rootsOf(agent, format);
-  return root === undefined ? undefined : await transcriptAt(agent, join(root, format.followedFile(session)));
+  const { format, roots: [root] } = await storeOf(agent);
+  return root === undefined || format?.followedFile === undefined ? undefined : await transcriptAt(agent, join(root, format.followedFile(session)));
 }
 
 /** Returns the transcript with a path that a hook call has named. Undefined unless it is a file inside the agent's own folder. */
 export async function transcriptAt(agent: string, path: string): Promise<Transcript | undefined> {
-  const format = await TRANSCRIPT_FORMATS.get(agent)?.();
-  if (format === undefined) return undefined;
-  const roots = await rootsOf(agent, format);
+  const { format, roots } = await storeOf(agent);
   // Any sender can name the path. To resolve `\\host\share`, Windows would sign in to that host as this user.
   if (/^[\\/][\\/?]/.test(path) && !roots.some((root) => parse(root).root === parse(path).root)) return undefined;
   const file = await realpath(path).catch(() => undefined);
   if (file === undefined) return undefined;
-  const isInside = roots.some((root) => file.startsWith(root + sep) && format.files.test(nameIn(root, file)));
+  const isInside = roots.some((root) => file.startsWith(root + sep) && format?.files.test(nameIn(root, file)));
   return isInside ? await describe(agent, file) : undefined;
 }
 
 /** Returns the transcripts of the helpers of a session, at the place that its reader names. It looks only inside the agent's own folder. */
 export async function helperTranscripts({ agent, path }: Transcript, { folder, ids = [''] }: HelperFiles): Promise<readonly Transcript[]> {
-  const format = await TRANSCRIPT_FORMATS.get(agent)?.();
   const start = join(path, '..', folder);
-  if (format === undefined || !(await rootsOf(agent, format)).some((root) => (start + sep).startsWith(root + sep))) return [];
-  const found: Transcript[] = [];
-  for await (const files of filesBelow(start)) {
-    const named = files.filter((file) => ids.some((id) => basename(file).includes(id)));
-    const transcripts = await Promise.all(named.map((file) => transcriptAt(agent, file)));
-    found.push(...transcripts.filter((transcript) => transcript !== undefined));
-  }
-  return found;
+  if (!(await storeOf(agent)).roots.some((root) => (start + sep).startsWith(root + sep))) return [];
+  const named = (await filesIn(start, { recursive: true })).filter((file) => ids.some((id) => basename(file).includes(id)));
+  return (await Promise.all(named.map((file) => transcriptAt(agent, file)))).filter((transcript) => transcript !== undefined);
 }
 
-async function rootsOf(agent: string, { folders }: TranscriptFormat): Promise<readonly string[]> {
+/** Returns the format of an agent's transcripts, and those of its folders that exist, without links. */
+async function storeOf(agent: string): Promise<{ readonly format?: TranscriptFormat; readonly roots: readonly string[] }> {
+  const format = await TRANSCRIPT_FORMATS.get(agent)?.();
   const settings = (await AGENTS.get(agent)?.())?.hookSettings;
-  if (settings === undefined) return [];
-  const paths = folders.map((folder) => (folder.startsWith('~/') ? inHome(folder.slice(2)) : join(agentFolder(settings), folder)));
-  const roots = paths.map((path) => realpath(path).catch(() => undefined));
-  return (await Promise.all(roots)).filter((root) => root !== undefined);
+  if (format === undefined || settings === undefined) return { roots: [] };
+  const paths = format.folders.map((folder) => (folder.startsWith('~/') ? inHome(folder.slice(2)) : join(agentFolder(settings), folder)));
+  return { format, roots: (await Promise.all(paths.map((path) => realpath(path).catch(() => [])))).flat() };
 }
 
 async function sessionsIn(file: Transcript, format: TranscriptFormat | undefined): Promise<readonly Transcript[]> {
   if (format?.database === undefined) return [file];
-  const sessions: Transcript[] = [];
-  try {
-    for await (const { id, bytes, modifiedAt } of rowsOf(file.path, format.database.sessions)) {
-      sessions.push({ ...file, session: String(id), bytes: Number(bytes), modifiedAt: Number(modifiedAt) });
-    }
-    return sessions;
-  } catch {
-    // The import then counts the file as unreadable.
-    return [file];
-  }
+  const rows = await Array.fromAsync(rowsOf(file.path, format.database.sessions)).catch(() => undefined);
+  // Without rows, the import counts the file as unreadable.
+  return rows?.map(({ id, bytes, modifiedAt }) => ({ ...file, session: String(id), bytes: Number(bytes), modifiedAt: Number(modifiedAt) })) ?? [file];
 }
 
 function nameIn(root: string, path: string): string {
@@ -119,18 +100,14 @@ function nameIn(root: string, path: string): string {
 }
 
 async function describe(agent: string, path: string): Promise<Transcript | undefined> {
-  const stats: Stats | undefined = await lstat(path).catch(() => undefined);
+  const stats = await lstat(path).catch(() => undefined);
   return stats?.isFile() === true ? { agent, path, bytes: stats.size, modifiedAt: Math.floor(stats.mtimeMs) } : undefined;
 }
 
-/** Returns the files below a folder, folder by folder. */
-async function* filesBelow(root: string): AsyncGenerator<readonly string[]> {
-  const folders = [root];
-  for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
-    const entries: readonly Dirent[] = await readdir(folder, { withFileTypes: true }).catch(() => []);
-    const inside = folder;
-    const pathsOf = (chosen: readonly Dirent[]): string[] => chosen.map(({ name }) => join(inside, name));
-    folders.push(...pathsOf(entries.filter((entry) => entry.isDirectory())));
-    yield pathsOf(entries.filter((entry) => entry.isFile()));
-  }
+/** Returns the files in a folder. The `recursive` of `readdir` would give up at the first folder that it cannot read. */
+async function filesIn(folder: string, { recursive }: { readonly recursive: boolean }): Promise<string[]> {
+  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
+  const files = [entries.filter((entry) => entry.isFile()).map(({ name }) => join(folder, name))];
+  for (const entry of entries) if (recursive && entry.isDirectory()) files.push(await filesIn(join(folder, entry.name), { recursive }));
+  return files.flat();
 }

@@ -4,8 +4,8 @@ import { dirname } from 'node:path';
 import { launchNode } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import { agentFolder, inHome } from '../src/agent-folder.js';
 import { hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
+import { agentFolder, inHome } from '../src/installed-agent.js';
 import { documentsBeside, rowsOf } from '../src/transcript-stores.js';
 import { agents, emptyHome } from './recorded.js';
 

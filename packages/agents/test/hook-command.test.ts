@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { hookCommand, parseHookCommand } from '../src/hook-command.js';
-import { nodePath } from '../src/node-path.js';
+import { nodePath } from '../src/hook-folder.js';
 
 const linux = { platform: 'linux' as const, env: {}, execPath: '/usr/bin/node' };
 const windows = { platform: 'win32' as const, env: {}, execPath: 'C:\\node\\node.exe' };

@@ -1,8 +1,8 @@
+import type { HookSettings } from '@aepkit/emitter/hooks';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { addHooks, findHooks, readSettingsText, removeHooks, type WantedHook } from '../src/hook-entries.js';
-import type { HookSettings } from '../src/hook-settings.js';
 
 const settings: HookSettings = { title: 'Claude Code', file: 'x', timeoutUnitMs: 1000 };
 const AEP = '/usr/bin/node /opt/aep.js hook claude-code || exit 0';

@@ -288,10 +288,10 @@ describe('hookStatus', () => {
 
   it.each<[string, object, string]>([
     ['claude-code', { disableAllHooks: true }, 'turned off'],
-    ['gemini-cli', { hooksConfig: { enabled: false } }, 'turned off in Gemini CLI'],
-    ['gemini-cli', { hooksConfig: { enabled: true, disabled: ['aepkit'] } }, 'turned off in Gemini CLI'],
-    ['gemini-cli', { hooks: { disabled: ['aepkit'] } }, 'turned off in Gemini CLI'],
-    ['gemini-cli', { tools: { enableHooks: false } }, 'turned off in Gemini CLI'],
+    ['gemini-cli', { hooksConfig: { enabled: false } }, 'hooks are turned off'],
+    ['gemini-cli', { hooksConfig: { enabled: true, disabled: ['aepkit'] } }, 'hooks are turned off'],
+    ['gemini-cli', { hooks: { disabled: ['aepkit'] } }, 'hooks are turned off'],
+    ['gemini-cli', { tools: { enableHooks: false } }, 'hooks are turned off'],
     ['codex', { version: 1 }, 'does not know "version"'],
   ])('finds the switch that keeps hooks of %s from running: %j', async (agent, settings, message) => {
     await using _dir = await home();

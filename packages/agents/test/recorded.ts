@@ -5,8 +5,8 @@ import type { AepEvent, Capture } from '@aepkit/envelope';
 import { copyTranscripts, readRecording, type RecordedLine, tempDir, type TempDir } from '@aepkit/testkit';
 import { onTestFinished, vi } from 'vitest';
 
-import { agentFolder, inHome } from '../src/agent-folder.js';
 import { type Agent, AGENTS } from '../src/index.js';
+import { agentFolder, inHome } from '../src/installed-agent.js';
 import { findTranscripts, TRANSCRIPT_FORMATS, transcriptLines } from '../src/transcripts.js';
 
 /** An agent with the hook calls that were recorded from it. */

@@ -6,7 +6,7 @@ import { tempDir } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 
-import { ShortenedLine } from '../src/shortened-line.js';
+import { PartialLine } from '../src/partial-line.js';
 import { findTranscripts, readTranscript, transcriptAt } from '../src/transcripts.js';
 
 afterEach(() => {
@@ -77,18 +77,25 @@ it('cuts long strings in long lines, and keeps everything else', async () => {
   expect(long.text.startsWith(read.text.slice(0, -2)) && read.text.length > 50_000).toBe(true);
 });
 
-it('a long line stays JSON wherever it is split', () => {
-  const texts = fc.array(fc.string({ unit: fc.constantFrom('"', '\\', 'u', 'a', '\u0001', 'ä', '😀', '/') }), { maxLength: 8 });
+it('a long line stays JSON wherever it is split and cut', () => {
+  const ends = fc.string({ unit: fc.constantFrom('"', '\\', 'u', 'a', '\u0001', 'ä', '😀', '/'), minLength: 8 });
+  const line = new PartialLine();
+  const start = Buffer.from(`["${'x'.repeat(750_000)}","${'x'.repeat(299_990)}`);
   fc.assert(
-    fc.property(texts, fc.integer({ min: 1, max: 7 }), fc.integer({ min: 1, max: 20 }), (value, size, maxString) => {
-      const bytes = Buffer.from(JSON.stringify(value));
-      const line = new ShortenedLine(maxString);
-      for (let at = 0; at < bytes.length; at += size) line.add(bytes.subarray(at, at + size));
-      const read = JSON.parse(line.text()) as string[];
-      expect(read.length).toBe(value.length);
+    fc.property(ends, fc.integer({ min: 1, max: 7 }), (end, size) => {
+      line.add(start);
+      const rest = Buffer.from(JSON.stringify([end, end]).slice(2));
+      for (let at = 0; at < rest.length; at += size) line.add(rest.subarray(at, at + size));
+      const [first = '', cut = '', whole] = JSON.parse(line.take()) as string[];
       // A character that was cut is replaced.
-      for (const [index, text] of read.entries()) expect(value[index]?.startsWith(text.replace(/(?:\ufffd|[\ud800-\udbff])+$/, ''))).toBe(true);
+      expect([first.length, end.startsWith(cut.slice(299_990).replace(/\ufffd+$/, '')), whole]).toEqual([300_000, true, end]);
     }),
-    { numRuns: 500 },
+    { numRuns: 40 },
   );
+});
+
+it('a line that is too long even with cut strings is left out, and the next one is read', async () => {
+  await using dir = await tempDir();
+  writeFileSync(dir.file('a.jsonl'), `[${'1,'.repeat(4_300_000)}1]\n{}\n`);
+  expect((await linesOf(dir.file('a.jsonl'))).lines).toEqual(['', '{}']);
 });

@@ -7,11 +7,11 @@ export { parsePayload } from './hooks/parse-payload.js';
 export { permissionPrompt, permissionRequest } from './hooks/permission-request.js';
 export { callKey, isCallKey } from './hooks/call-key.js';
 export { questionAnswers, questionFields, questionReplies, schemaFields } from './hooks/forms.js';
-export { branchEvent, usageEvent } from './hooks/transcript.js';
+export { branchEvent, transcriptStep, usageEvent } from './hooks/transcript.js';
 export { objects, own, textOf } from './members.js';
-export { commonSpec, commonTool, permissionAnswer } from './hooks/common-hooks.js';
+export { commonHooks, commonSpec, commonTool, hookOutput, permissionAnswer, permissionOutput } from './hooks/common-hooks.js';
 export { SessionCalls } from './hooks/session-calls.js';
-export { countOf, messageText, sessionReader } from './hooks/session-reader.js';
+export { countOf, firstText, messageText, sessionReader, timeOf } from './hooks/session-reader.js';
 
 export type { AdapterDefinition, AdapterSpec, HookMapping, QuestionHook } from './hooks/define-adapter.js';
 export type { CommonHook, CommonSpec } from './hooks/common-hooks.js';
@@ -23,3 +23,4 @@ export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from '.
 export type { HookCall } from './hooks/hook-call.js';
 export type { HookRecord } from './hooks/hook-record.js';
 export type { AnswerTokens, HelperFiles, TranscriptFormat, TranscriptReader, TranscriptStep } from './hooks/transcript.js';
+export type { AgentPlace, Coverage, HookSettings, HookSituation, InstalledHook, StrictVersions, Subject } from './hooks/agent-info.js';

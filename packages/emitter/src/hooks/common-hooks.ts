@@ -1,4 +1,5 @@
 import type { AdapterSpec, HookMapping } from './define-adapter.js';
+import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
 import { usageEvent } from './transcript.js';
@@ -15,7 +16,7 @@ export interface CommonSpec extends AdapterSpec {
   readonly hooks: Readonly<Record<CommonHook, HookMapping>>;
 }
 
-/** Returns the table for the calls of `SessionCalls`. Pass it to `defineAdapter`, or take the rows that fit the hooks of your agent. */
+/** Returns the table for the calls of `SessionCalls`. Pass it to `defineAdapter`, or take the rows that fit with {@link commonHooks}. */
 export function commonSpec(agent: string): CommonSpec {
   return {
     agent,
@@ -54,6 +55,22 @@ export function commonSpec(agent: string): CommonSpec {
     helper: (call) => call.identifier('agent_id'),
     time: (call) => call.count('time'),
   };
+}
+
+/** Returns rows of {@link commonSpec}, for the table of an agent whose hooks have the same names and members. */
+export function commonHooks(agent: string, ...names: readonly CommonHook[]): AdapterSpec['hooks'] {
+  const { hooks } = commonSpec(agent);
+  return Object.fromEntries(names.map((name) => [name, hooks[name]]));
+}
+
+/** Returns what a hook prints to answer a question, in the form that Claude Code has introduced. */
+export function hookOutput(call: HookCall, members: object): string {
+  return JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, ...members } });
+}
+
+/** Returns the {@link hookOutput} for a permission prompt. Agents accept a message only with `deny`. */
+export function permissionOutput(call: HookCall, { behavior, message = '' }: Decision): string {
+  return hookOutput(call, { decision: behavior === 'deny' && message !== '' ? { behavior, message } : { behavior } });
 }
 
 /** Returns the tool call of a common hook. Throws `AdapterError` `invalid-payload` if it has no name. */

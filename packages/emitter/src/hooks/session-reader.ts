@@ -21,21 +21,17 @@ export interface SessionHeader {
 }
 
 /** Reports what a line of a transcript means. Returns false if its form is unknown. */
-export type LineReader = (line: JsonValue) => boolean;
+export type LineReader = (calls: SessionCalls, line: JsonValue, header: SessionHeader) => boolean;
 
 /**
  * Creates the reader of a transcript with one session. Its steps bring their Events, so the adapter does not need the common hooks.
  *
- * @param open creates the reader of the lines, which also gets the first one
+ * @param readLine gets every line, also the first one
  */
-export function sessionReader(
-  agent: string,
-  headerOf: (line: JsonValue) => SessionHeader,
-  open: (calls: SessionCalls, header: SessionHeader) => LineReader,
-): TranscriptReader {
+export function sessionReader(agent: string, headerOf: (line: JsonValue) => SessionHeader, readLine: LineReader): TranscriptReader {
   const { hooks } = commonSpec(agent);
   const steps: TranscriptStep[] = [];
-  let known: { readonly calls: SessionCalls; readonly read: LineReader; readonly header: SessionHeader } | undefined;
+  let known: { readonly calls: SessionCalls; readonly header: SessionHeader } | undefined;
 
   const add = (step: TranscriptStep): void => {
     const call = hookCall(step.payload, { session: (payload) => payload.session_id, hook: (payload) => payload.hook_event_name });
@@ -47,7 +43,7 @@ export function sessionReader(
     if (header.session === undefined || !(header.time > 0)) return undefined;
     const calls = new SessionCalls(header.session, add);
     calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
-    return { calls, header, read: open(calls, header) };
+    return { calls, header };
   };
 
   return {
@@ -58,7 +54,7 @@ export function sessionReader(
       try {
         const line = parsePayload(text) as JsonValue;
         known ??= start(headerOf(line));
-        return known?.read(line) === true ? steps.splice(0) : undefined;
+        return known !== undefined && readLine(known.calls, line, known.header) ? steps.splice(0) : undefined;
       } catch {
         return undefined;
       }
@@ -81,4 +77,14 @@ export function messageText(content: unknown): string | undefined {
   const parts = objects(content).filter((part) => (part.type ?? 'text') === 'text' && part.thought !== true);
   const text = typeof content === 'string' ? content : parts.flatMap((part) => textOf(part, 'text') ?? []).join('\n');
   return text === '' ? undefined : text;
+}
+
+/** Returns the first of these own members that is a string and not empty. */
+export function firstText(value: unknown, ...names: readonly string[]): string | undefined {
+  return names.map((name) => textOf(value, name)).find((text) => text !== undefined && text !== '');
+}
+
+/** Returns the time in an own member, in milliseconds since 1970. NaN if it has none. */
+export function timeOf(value: unknown, name = 'timestamp'): number {
+  return Date.parse(textOf(value, name) ?? '');
 }

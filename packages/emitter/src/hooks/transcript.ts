@@ -1,4 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
 import { MAX_IDENTIFIER_LENGTH } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
@@ -71,6 +72,11 @@ export interface TranscriptStep {
   readonly payload: JsonObject;
   /** Events in place of those that the table has for this hook. For what no hook reports; see {@link usageEvent}. */
   readonly events?: readonly HookEvent[];
+}
+
+/** Creates a {@link TranscriptStep}. Members of the payload that are undefined are left out. */
+export function transcriptStep(id: string, time: number, payload: object, event?: HookEvent): TranscriptStep {
+  return defined({ id, time, payload: defined(payload) as JsonObject, events: event && [event] });
 }
 
 /** Tokens of one answer of a model. */

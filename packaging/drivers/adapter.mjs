@@ -1,4 +1,4 @@
-// Runs where the package is installed alone: see packaging/README.md.
+// The `alone.mjs` of every adapter. Runs where the package is installed alone: see packaging/README.md.
 export const expected = ['session.started', 'session.ended'];
 
 export function run({ programs: [{ onHook }] }) {

@@ -37,10 +37,10 @@ export interface HookSettings {
   readonly strictVersions?: StrictVersions;
   /** Returns the files that can turn hooks off, the strongest last. A path with `/` at the end is a folder of JSON files. Default: the settings file. */
   readonly switchFiles?: (place: AgentPlace) => readonly string[];
-  /** Setting that turns all hooks off if it is true in the strongest of these files that has it. */
-  readonly offSwitch?: string;
-  /** Returns the reasons why the agent does not run the installed hooks, for people. */
-  readonly problems?: (settings: HookSituation) => readonly string[];
+  /** Settings that turn all hooks off, with the value that does it: `{ 'hooks.enabled': false }`. The strongest file that has the setting counts. */
+  readonly offSwitches?: Readonly<Record<string, boolean>>;
+  /** Returns further reasons why the agent does not run the installed hooks, for people. */
+  readonly problems?: (situation: HookSituation) => readonly string[];
 }
 
 /** Versions that ignore the whole settings file because of an unknown hook. */
@@ -63,18 +63,12 @@ export interface AgentPlace {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** A file that can turn hooks off. */
-export interface SwitchFile {
-  readonly file: string;
-  readonly settings: Readonly<Record<string, unknown>>;
-}
-
 /** Facts that decide whether installed hooks run. */
 export interface HookSituation {
   /** Content of the settings file. */
   readonly settings: Readonly<Record<string, unknown>>;
-  /** Those of {@link HookSettings.switchFiles} that exist. */
-  readonly switches: readonly SwitchFile[];
+  /** Returns the values that a setting such as `hooks.enabled` has in the {@link HookSettings.switchFiles}, the strongest last. Further names are older ones. */
+  readonly valuesOf: (...names: readonly string[]) => readonly { readonly file: string; readonly value: unknown }[];
   /** Names that the settings file has, with and without links. */
   readonly files: readonly string[];
   /** The installed hooks. */
@@ -87,11 +81,24 @@ export interface InstalledHook {
   readonly event: string;
   readonly command: string;
   /** In the unit of the agent. */
-  readonly timeout?: number;
+  readonly timeout?: number | undefined;
   /** Limits the hook to some calls. */
-  readonly matcher?: string;
+  readonly matcher?: string | undefined;
   /** Place in the list of the hook. */
   readonly group: number;
   /** Place in the group. */
   readonly handler: number;
+}
+
+/** A kind of information that aepkit can have of an agent. `answers`: you can answer its permission prompts in aepkit. */
+export type Subject = 'turns' | 'calls' | 'outcomes' | 'helpers' | 'tokens' | 'permissions' | 'answers' | 'past';
+
+/** Limits of what aepkit sees of an agent. Its package exports one as `coverage`. Subjects that it does not name are seen in full. */
+export interface Coverage {
+  /** Version of the agent that the recordings are from. */
+  readonly recordedVersion: string;
+  /** Subjects that are seen with a limit, each with sentences for people. */
+  readonly partly: Readonly<Partial<Record<Subject, string>>>;
+  /** Subjects that are not seen, each with sentences for people. */
+  readonly missing: Readonly<Partial<Record<Subject, string>>>;
 }
