@@ -24,7 +24,9 @@ export async function bundleHook() {
     entryPoints: ['src/run-hook.ts'],
     outdir: 'dist',
     bundle: true,
-    format: 'esm',
+    // `import` would load all of Node's modules at the start, each with its lazy parts, such as Web Crypto. `require` loads only what a call uses.
+    format: 'cjs',
+    banner: { js: "const require = process.getBuiltinModule ?? (await import('node:module')).createRequire(import.meta.url);" },
     target: 'node20',
     // The Node builds of some packages load `node:crypto`, which is slow.
     platform: 'neutral',

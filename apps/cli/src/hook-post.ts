@@ -1,26 +1,15 @@
 import { connect, isIP, type Socket } from 'node:net';
 
+import { loadAgent } from '@aepkit/agents';
 import { hookProof, isSameProof, PROOF_HEADER } from '@aepkit/collector/hook-proof';
+import type { Decision } from '@aepkit/emitter/hooks';
 
-import { createCallKey, type HookTarget } from './hook-target.js';
+import { createCallKey, type HookCall, type HookTarget } from './hook-target.js';
 
-/** A request to the route for hooks. */
-export interface HookRequest {
+/** A request to the route for hooks. A new call also has its key, and may wait for an answer. */
+export interface HookRequest extends Partial<Pick<HookCall, 'key' | 'holdMs' | 'onPending'>> {
   readonly type: 'application/json' | 'application/x-ndjson';
-  /** The key of the call. */
-  readonly key?: string;
   readonly body: Uint8Array;
-  /** How long a permission prompt may wait for its answer, in milliseconds. Default 0: not at all. */
-  readonly holdMs?: number;
-  /** Called when the prompt starts to wait. Default: from then on, this process ends with its parent. */
-  readonly onPending?: (() => void) | undefined;
-}
-
-/** The answer of an endpoint. */
-export interface HookAnswer {
-  readonly status: number;
-  /** The answer to a permission prompt, or the beginning of an error. Otherwise empty. */
-  readonly said: string;
 }
 
 /** Maximum size of the head of an answer in bytes. */
@@ -35,18 +24,44 @@ const PARENT = process.ppid;
 /** How often a hook command that waits for an answer checks that its parent runs, in milliseconds. */
 const PARENT_CHECK_MS = 500;
 
-/** Returns whether the endpoint would reject the call again. With another token it might take it. */
-export function isFinal({ status }: HookAnswer): boolean {
-  return status >= 400 && status < 500 && ![401, 403, 408, 425, 429].includes(status);
+/** Reports a problem on standard error, if `AEP_HOOK_DEBUG=1`. */
+export function report(problem: unknown): void {
+  const text = problem instanceof Error ? problem.message : String(problem);
+  // The answer of a stranger must not control the terminal.
+  if (process.env.AEP_HOOK_DEBUG === '1') process.stderr.write(`aep hook: ${text.replace(/[\p{Cc}\p{Cf}]/gu, ' ')}\n`);
 }
 
-/** Returns whether the endpoint has taken the call. */
-export function isTaken({ status }: Pick<HookAnswer, 'status'>): boolean {
-  return status >= 200 && status < 300;
+/** Result of sending a call. The collector would reject a `rejected` one again. It may accept a `failed` one later, or with another token. */
+export type Sent = 'taken' | 'too-large' | 'rejected' | 'failed';
+
+/** Sends a new call, and prints the answer to its question, if there is one. Never rejects. */
+export async function sendCall(call: HookCall, request: HookRequest): Promise<Sent> {
+  try {
+    const answer = await postHook(call.target, { ...call, ...request }, call.target.timeoutMs);
+    if (answer !== '') await printReply(call, JSON.parse(answer) as HeldAnswer);
+    return 'taken';
+  } catch (error) {
+    report(error);
+    const { status = 0 } = error as { readonly status?: number };
+    if (status === 413) return 'too-large';
+    return status >= 400 && status < 500 && ![401, 403, 408, 425, 429].includes(status) ? 'rejected' : 'failed';
+  }
+}
+
+/** Response to a question that has waited. */
+type HeldAnswer = Partial<Readonly<{ held: string; decision: Decision }>>;
+
+async function printReply({ agent, payload }: HookCall, { held, decision }: HeldAnswer): Promise<void> {
+  // Anything else must not count as an answer.
+  if (held !== 'answered' || decision === undefined || !['allow', 'deny'].includes(decision.behavior)) return report(`no answer: ${held}`);
+  const text = (await loadAgent(agent)).adapter.reply(await payload(), decision);
+  await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
 }
 
 /**
- * Posts to the route for hooks. Rejects if there is no answer within `timeoutMs`, connecting included. If the collector says in that time
+ * Posts to the route for hooks. Returns the answer to a question that has waited, or else an empty string. The error for a rejected request has its `status`.
+ *
+ * Rejects if there is no answer within `timeoutMs`, connecting included. If the collector says in that time
  * that a permission prompt waits for its answer, `holdMs` counts from then on.
  *
  * Nothing is sent before the other side has proved that it is the collector: by its certificate, or on plain HTTP by the secret that both know.
@@ -54,7 +69,7 @@ export function isTaken({ status }: Pick<HookAnswer, 'status'>): boolean {
  *
  * HTTP is written by hand, since an agent waits for this process before each tool call, and `node:http` takes as long to load as Node to start.
  */
-export async function postHook(target: HookTarget, request: HookRequest, timeoutMs: number): Promise<HookAnswer> {
+export async function postHook(target: HookTarget, request: HookRequest, timeoutMs: number): Promise<string> {
   const { url } = target;
   const { holdMs = 0 } = request;
   const head = requestHead(target, request);
@@ -82,7 +97,8 @@ export async function postHook(target: HookTarget, request: HookRequest, timeout
       else request.onPending();
     }
     const { status } = answer;
-    return { status, said: await answers.body(held ? MAX_HELD_ANSWER_BYTES : isTaken(answer) ? 0 : MAX_ERROR_BYTES) };
+    if (status < 300) return await answers.body(held ? MAX_HELD_ANSWER_BYTES : 0);
+    throw Object.assign(new Error(`${url.host} answered ${status}: ${await answers.body(MAX_ERROR_BYTES)}`), { status });
   } finally {
     clearTimeout(timer);
     clearInterval(parentCheck);

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import type { CaptureSettings } from '@aepkit/collector/capture-options';
 import { type CommandSettings, readCommandSettings } from '@aepkit/collector/command-settings';
 import { hookKeyFile } from '@aepkit/collector/hook-proof';
-import { hookFolder } from '@aepkit/config/folders';
+import { hookFolder, spoolFolder } from '@aepkit/config/folders';
 import { type OwnerToken, readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { isLoopback, spoolRoot, targetName } from '@aepkit/spool/place';
+import { isLoopback, targetName } from '@aepkit/spool/place';
 
 /** Default for `AEP_HOOK_TIMEOUT_MS` with a collector on this machine. */
 const DEFAULT_HOOK_TIMEOUT_MS = 250;
@@ -49,34 +49,32 @@ export interface HookTarget {
 export interface HookCall {
   readonly agent: string;
   readonly target: HookTarget;
-  readonly body: Buffer;
   /** Returns the parsed body, the same value each time. Rejects with `AdapterError` if it is not JSON. */
   readonly payload: () => Promise<unknown>;
   /** ULID of the call. */
   readonly key: string;
   /** How long a question of the agent waits for an answer in aepkit, in milliseconds. 0: not at all. */
   readonly holdMs: number;
-  /** Called when the question starts to wait. */
+  /** Called when the question starts to wait. Default: from then on, this process ends with its parent. */
   readonly onPending: (() => void) | undefined;
-  /** Reports a problem on standard error, if `AEP_HOOK_DEBUG=1`. */
-  readonly report: (problem: unknown) => Promise<void>;
 }
 
 /** Reads the environment of a hook and finds the collector. Rejects if `AEP_URL` is not a URL. */
-export async function hookTarget(agent: string, env: Environment): Promise<HookTarget> {
-  const { AEP_URL: url = '' } = env;
+export async function hookTarget(agent: string, variables: Environment): Promise<HookTarget> {
+  // An empty variable counts as unset.
+  const env = withoutEmpty(variables);
+  const { AEP_URL: url, AEP_TOKEN: token } = env;
   // Without a URL, the collector is the one of the data folder.
-  const folder = url === '' ? hookFolder(env.AEP_DATA) : undefined;
-  const base = new URL(url === '' ? 'http://127.0.0.1:8787' : url);
+  const folder = url === undefined ? hookFolder(env.AEP_DATA) : undefined;
+  const base = new URL(url ?? 'http://127.0.0.1:8787');
   if (!base.pathname.endsWith('/')) base.pathname += '/';
   const local = isLoopback(base.hostname);
-  const here = { platform: process.platform, home: homedir() };
-  const root = spoolRoot({ ...here, env });
-  const token = env.AEP_TOKEN === '' ? undefined : env.AEP_TOKEN;
+  const here = { platform: process.platform, home: homedir(), env };
+  const root = spoolFolder(here);
   const socket = folder !== undefined && existsSync(join(folder, 'socket')) ? { socket: join(folder, 'socket') } : undefined;
   // Calls that wait have the same content as others. Another machine gets what the environment allows.
   const chosen: CommandSettings = local ? readCommandSettings(hookFolder(env.AEP_DATA)) : { env: {} };
-  const own = socket ?? (local ? await readOwnerToken(hookKeyFile(base, { ...here, env })) : undefined);
+  const own = socket ?? (local ? await readOwnerToken(hookKeyFile(base, here)) : undefined);
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
@@ -85,30 +83,30 @@ export async function hookTarget(agent: string, env: Environment): Promise<HookT
     collector: own ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
     start: chosen.start,
-    spool: root === undefined ? undefined : folder !== undefined && (env.AEP_SPOOL ?? '') === '' ? join(folder, 'spool') : join(root, 'hooks', targetName(base)),
+    spool: root === undefined ? undefined : folder !== undefined && env.AEP_SPOOL === undefined ? join(folder, 'spool') : join(root, 'hooks', targetName(base)),
     spoolBytes: within(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
-    capture: captureOf({ ...chosen.env, ...given(env) }),
-    readHere: READ_HERE.some((name) => (env[name] ?? '') !== '') || !['', 'default', 'redacted', 'full'].includes(env.AEP_CAPTURE ?? ''),
+    capture: captureOf({ ...withoutEmpty(chosen.env), ...env }),
+    readHere: READ_HERE.some((name) => name in env) || !['', 'default', 'redacted', 'full'].includes(env.AEP_CAPTURE ?? ''),
   };
 }
 
+/** Capture settings that the collector cannot apply for the hook command. */
 const READ_HERE = ['AEP_CAPTURE_CATEGORY', 'AEP_REDACT_ENV', 'AEP_REDACT_FILE', 'AEP_REDACT_PREFIX', 'AEP_REDACT_HOME'];
 
-/** An empty variable counts as unset. */
-function given(env: Environment): Environment {
+function withoutEmpty(env: Environment): Environment {
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== ''));
 }
 
 /** Reads the same variables as the collector, but without `@aepkit/config`: the agent waits for this process. */
 function captureOf(env: Environment): CaptureSettings {
   return {
-    capture: env.AEP_CAPTURE === undefined || env.AEP_CAPTURE === '' ? 'default' : env.AEP_CAPTURE,
-    categories: list(env.AEP_CAPTURE_CATEGORY),
-    secretVariables: list(env.AEP_REDACT_ENV),
-    secretFile: env.AEP_REDACT_FILE === '' ? undefined : env.AEP_REDACT_FILE,
-    tokenPrefixes: list(env.AEP_REDACT_PREFIX),
-    homes: [homedir(), ...list(env.AEP_REDACT_HOME)],
-    pii: !['false', '0', 'no', 'off'].includes((env.AEP_REDACT_PII ?? '').toLowerCase()),
+    capture: env.AEP_CAPTURE ?? 'default',
+    'capture-category': list(env.AEP_CAPTURE_CATEGORY),
+    'redact-env': list(env.AEP_REDACT_ENV),
+    'redact-file': env.AEP_REDACT_FILE,
+    'redact-prefix': list(env.AEP_REDACT_PREFIX),
+    'redact-home': list(env.AEP_REDACT_HOME),
+    'redact-pii': !['false', '0', 'no', 'off'].includes((env.AEP_REDACT_PII ?? '').toLowerCase()),
   };
 }
 

@@ -1,7 +1,8 @@
-import { AGENTS } from '@aepkit/agents';
+import { AGENTS, loadAgent } from '@aepkit/agents';
+import { ignoreErrors } from '@aepkit/envelope/internal';
 
 import { passLines } from './hook-lines.js';
-import { HOLD_SLACK_MS, isFinal, isTaken, notRunning, postHook } from './hook-post.js';
+import { HOLD_SLACK_MS, notRunning, report, sendCall } from './hook-post.js';
 import { createCallKey, type HookCall, hookTarget } from './hook-target.js';
 
 /** Maximum size of a hook call in bytes. The rest of a larger one is ignored. */
@@ -16,7 +17,6 @@ const MAX_FINAL_SILENCE_MS = 50;
 const MAX_DISK_MS = 5000;
 /** A plugin does not block its agent, so its questions wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
-const TOO_LARGE = 413;
 
 /**
  * Runs `aep hook AGENT [--hold SECONDS [--hold-helpers SECONDS]]`: sends a hook call from standard input to the collector, or puts it into the spool.
@@ -31,73 +31,55 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
   else await takeCall(agent, options);
 }
 
-/** @param line the call. Default: all of standard input */
+/** Passes on one call: a line, or else all of standard input. Never rejects. */
 async function takeCall(agent: string, options: readonly string[], line?: Buffer, onPending?: () => void): Promise<void> {
-  const report = async (problem: unknown): Promise<void> => {
-    if (process.env.AEP_HOOK_DEBUG !== '1') return;
-    const { escapeText } = await import('./terminal.js');
-    process.stderr.write(`aep hook: ${escapeText(problem instanceof Error ? problem.message : String(problem))}\n`);
-  };
   try {
     // First, whatever else is wrong: an agent that cannot write its call reports a broken hook.
     const body = line ?? (await readInput(process.stdin));
     if (!AGENTS.has(agent)) throw new Error(`the agent must be one of ${[...AGENTS.keys()].join(', ')}`);
     let parsed: Promise<unknown> | undefined;
     const payload = (): Promise<unknown> => (parsed ??= import('./hook-record.js').then(({ parsePayload }) => parsePayload(body)));
-    const holdMs = options.length === 0 ? 0 : await holdTimeMs({ agent, payload, report }, options);
+    const holdMs = options.length === 0 ? 0 : await holdTimeMs(agent, payload, options);
     const target = await hookTarget(agent, process.env);
     // A disk that hangs must not hang the agent, and `process.exit` waits for the threads that wait for it.
     const giveUp = setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2 * target.timeoutMs + MAX_DISK_MS + (holdMs === 0 ? 0 : holdMs + HOLD_SLACK_MS));
-    try {
-      // The launcher has sent this call already, and the collector may have taken it. By the key it stores the call once.
-      const sent = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
-      const call = { agent, target, body, payload, key: sent ?? createCallKey(), holdMs, onPending, report };
-      await (sent === undefined ? pass(call) : (await import('./hook-record.js')).passRecord(call, false));
-    } finally {
-      clearTimeout(giveUp);
-    }
+    // The launcher has sent this call already, and the collector may have taken it. By the key it stores the call once.
+    const sentKey = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
+    const call = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending };
+    await pass(call, body, sentKey !== undefined).finally(() => clearTimeout(giveUp));
   } catch (error) {
-    await report(error).catch(() => undefined);
+    report(error);
   }
 }
 
 /** Returns how long a call may wait for an answer. A call with a problem does not wait, but is still passed on. */
-async function holdTimeMs({ agent, payload, report }: Pick<HookCall, 'agent' | 'payload' | 'report'>, options: readonly string[]): Promise<number> {
+async function holdTimeMs(agent: string, payload: HookCall['payload'], options: readonly string[]): Promise<number> {
   try {
     const [, seconds, helperSeconds = 0] = /^--hold[ =](\d{1,4})(?: --hold-helpers (\d{1,4}))?$/.exec(options.join(' ')) ?? [];
     if (seconds === undefined) throw new Error('the options are --hold SECONDS and then --hold-helpers SECONDS, each at most 9999');
-    const { adapter, hookSettings } = (await AGENTS.get(agent)?.()) ?? {};
+    const { adapter, hookSettings } = await loadAgent(agent);
     // Without a person at its terminal, the agent continues without an answer, and must not wait for one.
-    if (hookSettings?.isAttended?.(process.env) === false) return 0;
-    const terminal = adapter?.question(await payload());
+    if (hookSettings.isAttended?.(process.env) === false) return 0;
+    const terminal = adapter.question(await payload());
     return terminal === undefined ? 0 : 1000 * Number(terminal === 'either' ? helperSeconds : seconds);
   } catch (error) {
-    await report(error);
+    report(error);
     return 0;
   }
 }
 
-async function pass(call: HookCall): Promise<void> {
-  const { target, body, key, holdMs, report } = call;
-  let reachable = target.collector !== undefined || target.url.protocol === 'https:';
-  if (!reachable) await report(notRunning(target.url));
+async function pass(call: HookCall, body: Buffer, wasSent: boolean): Promise<void> {
+  const { target } = call;
+  let reachable = !wasSent && (target.collector !== undefined || target.url.protocol === 'https:');
+  if (!reachable && !wasSent) report(notRunning(target.url));
   // Only the user's own collector gets a payload as it came. It reduces the payload to its capture level.
-  if (target.own && !target.readHere) {
-    try {
-      const answer = await postHook(target, { type: 'application/json', key, body, holdMs, onPending: call.onPending }, target.timeoutMs);
-      if (isTaken(answer)) {
-        if (answer.said !== '') await (await import('./hook-record.js')).printReply(call, answer.said);
-        return;
-      }
-      await report(`${target.url.host} answered ${answer.status}: ${answer.said}`);
-      // The record of a payload that is too large is small.
-      reachable = answer.status === TOO_LARGE;
-      if (isFinal(answer) && !reachable) return;
-    } catch (error) {
-      await report(error);
-      reachable = false;
-    }
+  if (reachable && target.own && !target.readHere) {
+    const sent = await sendCall(call, { type: 'application/json', body });
+    if (sent === 'taken' || sent === 'rejected') return;
+    // The record of a payload that is too large is small.
+    reachable = sent === 'too-large';
   }
+  // The adapters take longer to load than all the rest.
   const { passRecord } = await import('./hook-record.js');
   await passRecord(call, reachable);
 }
@@ -108,14 +90,7 @@ async function readInput(input: NodeJS.ReadStream): Promise<Buffer> {
   let size = 0;
   let silence: NodeJS.Timeout | undefined;
   await new Promise<void>((resolve) => {
-    const isWhole = (): boolean => {
-      try {
-        JSON.parse(Buffer.concat(chunks).toString());
-        return true;
-      } catch {
-        return false;
-      }
-    };
+    const isWhole = (): boolean => ignoreErrors<unknown>(() => JSON.parse(Buffer.concat(chunks).toString())) !== undefined;
     silence = setTimeout(resolve, MAX_SILENCE_MS);
     setTimeout(resolve, MAX_INPUT_MS).unref();
     input.on('data', (chunk: Buffer) => {

@@ -1,4 +1,4 @@
 // Entry of `aep hook`. The build bundles it into one file, and installed hooks run a copy of that file.
 import { runHook } from './hook.js';
 
-await runHook(process.argv.slice(3));
+void runHook(process.argv.slice(3));

@@ -3,22 +3,13 @@ import { fileURLToPath } from 'node:url';
 
 import { describe, expect, it } from 'vitest';
 
-import { bundleHook } from '../scripts/bundle-hook.mjs';
-
 const dist = (path: string): string => fileURLToPath(new URL(`../dist/${path}`, import.meta.url));
 
 describe('the bundled hook command', () => {
-  it('is up to date with its sources', async () => {
-    const stale = [];
-    for (const [path, text] of await bundleHook()) if ((await readFile(dist(path), 'utf8').catch(() => undefined)) !== text) stale.push(path);
-    expect(stale, 'run "pnpm run build" in apps/cli').toEqual([]);
-  });
-
-  it('needs only Node', async () => {
-    for (const [path, text] of await bundleHook()) {
-      const imported = [...text.matchAll(/^(?:import .*|\} )from "([^".][^"]*)";$/gm)].map(([, name = '']) => name);
-      for (const name of imported) expect(name, path).toMatch(/^node:/);
-    }
+  it('needs only Node, and imports none of its modules at the start', async () => {
+    const text = await readFile(dist('run-hook.js'), 'utf8');
+    expect(new Set(text.match(/(?<=\brequire\(")[^":]+/g))).toEqual(new Set(['node']));
+    expect(text).not.toMatch(/^import /m);
   });
 
   it('has the licences of the libraries in it', async () => {

@@ -1,14 +1,15 @@
 import type { Socket } from 'node:net';
 
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
-import { createSender, type Sender } from '@aepkit/control';
 import { ownerTokenFile } from '@aepkit/collector/data-folder';
+import { createSender, type Sender } from '@aepkit/control';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import type { AepEvent } from '@aepkit/envelope';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { launch, type Launched, launchNode, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
+import { spoolFor, storedEvents, storyOf } from './hook-support.js';
 import { type Aep, aepIn, cleanEnv, fakeCollector, startCollector } from './support.js';
 
 const CALL = { prompt_id: 'p', tool_name: 'Bash', tool_input: { command: 'rm -rf build' } };
@@ -114,7 +115,7 @@ const mine = (events: readonly AepEvent[]) => events.filter(({ type }) => /^(att
 describe('a permission prompt that waits for an answer', { timeout: 60_000 }, () => {
   let shared: Bench;
   beforeAll(async () => {
-    shared = await bench(['--hold', 'codex=2']);
+    shared = await bench(['--hold', 'qwen-code=1']);
   });
   afterAll(() => shared[Symbol.asyncDispose]());
 
@@ -169,7 +170,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
 
   it('expires without output of the hook, so that the agent asks in its terminal', async () => {
     const { desk, hook } = shared;
-    const { code, stdout, stderr } = await hook('codex', asks('late')).exit;
+    const { code, stdout, stderr } = await hook('qwen-code', asks('late')).exit;
     expect([code, stdout, stderr]).toEqual([0, '', '']);
     const request = await requestOf(desk, 'late');
     expect(await desk.event(({ type, session }) => type === 'attention.timeout' && session === 'late')).toMatchObject({ subject: request.id, cause: request.id });
@@ -234,9 +235,9 @@ describe('a collector that stops', { timeout: 60_000 }, () => {
     await fixture.collector.process.stop(signal);
     expect(await held.exit).toMatchObject({ code: 0, stdout: '', stderr: '' });
     if (signal === 'SIGTERM') return;
-    const again = await startCollector(fixture.aep, ['--data', fixture.home.file('data')]);
-    const tail = await fixture.aep.run(['tail', '--json', '--no-follow', '--url', again.url]);
-    expect(tail.stdout.split('\n').filter((line) => line.includes('attention.requested'))).toEqual([expect.stringContaining(request.id)]);
+    const again = await startCollector(fixture.aep, ['--data', fixture.home.file('data'), '--port', new URL(fixture.collector.url).port]);
+    expect(await storyOf(again.url, 's', spoolFor(fixture.home.path, again.url))).toEqual(['0 attention.requested']);
+    expect(await storedEvents(again.url, 's')).toMatchObject([{ id: request.id }]);
     await again.process.stop();
   });
 });

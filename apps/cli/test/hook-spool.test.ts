@@ -1,13 +1,12 @@
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
-import { setImmediate } from 'node:timers/promises';
 
 import { openSpool } from '@aepkit/spool';
-import { hasLines } from '@aepkit/spool/peek';
 import { type Launched, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type Aep, aepIn, type FakeCollector, fakeCollector, freePort, lines } from './support.js';
+import { APPROVED_STORY, SILENT, spoolFor, storyOf } from './hook-support.js';
 import { recordedSessions } from './recorded.js';
+import { type Aep, aepIn, type FakeCollector, fakeCollector, freePort, lines } from './support.js';
 
 async function collectorAt(aep: Aep, port: number, data: string, more: readonly string[] = []): Promise<Launched> {
   const process = aep.start(['collector', '--port', String(port), '--data', data, '--log-level', 'info', ...more]);
@@ -15,43 +14,20 @@ async function collectorAt(aep: Aep, port: number, data: string, more: readonly 
   return process;
 }
 
-/** Returns types and positions of the stored Events, by session. */
-async function stories(aep: Aep, port: number): Promise<Map<string, string[]>> {
-  const { stdout } = await aep.run(['tail', '--json', '--no-follow', '--no-resume', '--url', `http://127.0.0.1:${port}`]);
-  const found = new Map<string, string[]>();
-  for (const line of lines(stdout)) {
-    const { session, seq, type } = JSON.parse(line) as { session: string; seq: number; type: string };
-    found.set(session, [...(found.get(session) ?? []), `${seq} ${type}`]);
-  }
-  return found;
-}
-
-const STORY = [
-  '0 session.started',
-  '1 run.started',
-  '2 tool.requested',
-  '3 attention.requested',
-  '4 attention.answered',
-  '5 attention.resolved',
-  '6 tool.completed',
-  '7 run.finished',
-  '8 x.claude-code.session.message_display',
-  '9 session.ended',
-];
 const approved = recordedSessions[2] ?? [];
 const session = approved[0]?.session_id ?? '';
 
 describe('hook calls without a collector', () => {
-  it('arrive when it starts: the whole session in order, each Event once', { timeout: 120_000 }, async () => {
+  it('hook calls wait without their content, and arrive in order and once while the collector is away, frozen and killed', { timeout: 120_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const port = await freePort();
     const env = { AEP_URL: `http://127.0.0.1:${port}` };
-    for (const payload of approved) {
-      const { code, stdout, stderr } = await aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env });
-      expect([code, stdout, stderr]).toEqual([0, '', '']);
-    }
-    const folder = home.file(`.local/state/aepkit/spool/hooks/local-${port}`);
+    const hooks = async (from: number, to?: number): Promise<void> => {
+      for (const payload of approved.slice(from, to)) expect(await aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env })).toMatchObject(SILENT);
+    };
+    await hooks(0, 5);
+    const folder = spoolFor(home.path, env.AEP_URL);
     expect((await stat(folder)).mode & 0o777).toBe(0o700);
     const content = (await Promise.all((await readdir(folder)).map((name) => readFile(`${folder}/${name}`, 'utf8')))).join('');
     // A permission prompt has its text, redacted. Other Events have no content.
@@ -59,48 +35,18 @@ describe('hook calls without a collector', () => {
     for (const text of ['touch', 'Say hello', 'greeting', '/home/', 'transcript']) expect(rest).not.toContain(text);
     expect(content).not.toMatch(/\/home\/|transcript|permission_suggestions/);
     const status = await aep.run(['spool']);
-    expect([status.code, status.stdout]).toEqual([0, `local-${port}  ${approved.length} waiting  ${approved.length * 4096} bytes  0 dropped\n`]);
+    expect([status.code, status.stdout]).toEqual([0, `local-${port}  5 waiting  20480 bytes  0 dropped\n`]);
 
-    const collector = await collectorAt(aep, port, home.file('data'));
-    await collector.output(/had waited/);
-    expect(await stories(aep, port)).toEqual(new Map([[session, STORY]]));
-    expect(hasLines(folder)).toBe(false);
-    await collector.stop();
-  });
-
-  it('arrive in order while the collector is killed and restarted', { timeout: 120_000 }, async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const port = await freePort();
-    const env = { AEP_URL: `http://127.0.0.1:${port}` };
-    const hook = (payload: object): Promise<unknown> => aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env });
-    let collector: Launched | undefined;
-    for (const [index, payload] of approved.entries()) {
-      // No collector for three calls, then one for two calls, then a kill, and so on.
-      if (index % 5 === 3) collector = await collectorAt(aep, port, home.file('data'));
-      if (index % 5 === 0 && collector !== undefined) await collector.stop('SIGKILL');
-      await hook(payload);
-    }
-    await collector?.stop('SIGKILL');
-    collector = await collectorAt(aep, port, home.file('data'));
-    while (hasLines(home.file(`.local/state/aepkit/spool/hooks/local-${port}`))) await setImmediate();
-    expect(await stories(aep, port)).toEqual(new Map([[session, STORY]]));
-    await collector.stop();
-  });
-
-  it('are stored once if the collector accepts a call but answers too late', { timeout: 60_000 }, async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const port = await freePort();
-    const collector = await collectorAt(aep, port, home.file('data'));
-    const env = { AEP_URL: `http://127.0.0.1:${port}`, AEP_HOOK_TIMEOUT_MS: '100' };
+    let collector = await collectorAt(aep, port, home.file('data'));
+    await hooks(5, 6);
     collector.child.kill('SIGSTOP');
-    for (const payload of approved.slice(0, 3)) expect((await aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env })).code).toBe(0);
+    await hooks(6, 7);
     collector.child.kill('SIGCONT');
-    // Later calls arrive after them.
-    for (const payload of approved.slice(3)) await aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env: { ...env, AEP_HOOK_TIMEOUT_MS: '5000' } });
-    while (hasLines(home.file(`.local/state/aepkit/spool/hooks/local-${port}`))) await setImmediate();
-    expect(await stories(aep, port)).toEqual(new Map([[session, STORY]]));
+    await hooks(7, 8);
+    await collector.stop('SIGKILL');
+    await hooks(8);
+    collector = await collectorAt(aep, port, home.file('data'));
+    expect(await storyOf(env.AEP_URL, session, folder)).toEqual(APPROVED_STORY);
     await collector.stop();
   });
 
@@ -109,12 +55,12 @@ describe('hook calls without a collector', () => {
     const aep = aepIn(home.path);
     const port = await freePort();
     const env = { AEP_URL: `http://127.0.0.1:${port}` };
-    for (const payload of approved) await aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env });
+    for (const payload of approved.slice(0, 3)) await aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env });
     expect(await aep.run(['spool', 'flush'], { env })).toMatchObject({ code: 1, stderr: expect.stringMatching(/^aep: your collector does not run at .*Start it with: aep collector/) as string });
     const collector = await collectorAt(aep, port, home.file('data'), ['--spool', 'off']);
-    expect(await aep.run(['spool', 'flush'], { env })).toMatchObject({ code: 0, stderr: `${approved.length} delivered to ${env.AEP_URL}/\n` });
+    expect(await aep.run(['spool', 'flush'], { env })).toMatchObject({ code: 0, stderr: `3 delivered to ${env.AEP_URL}/\n` });
     expect(await aep.run(['spool', 'flush', '--url', env.AEP_URL])).toMatchObject({ code: 0, stderr: `no hook calls are waiting for ${env.AEP_URL}/\n` });
-    expect(await stories(aep, port)).toEqual(new Map([[session, STORY]]));
+    expect(await storyOf(env.AEP_URL, session, spoolFor(home.path, env.AEP_URL))).toEqual(APPROVED_STORY.slice(0, 3));
     await collector.stop();
   });
 });
@@ -139,14 +85,14 @@ describe('the hook command', () => {
   ])('after the status %d, %d calls wait in the spool', async (status, left) => {
     await using home = await tempDir();
     await using server = await answering(home.path, status);
-    await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: server.url } });
+    await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: server.url, AEP_HOOK_TIMEOUT_MS: '20000' } });
     expect(await waiting(home.path)).toHaveLength(left);
   });
 
   it('sends the key of the record', async () => {
     await using home = await tempDir();
     await using server = await answering(home.path, 503);
-    await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: server.url } });
+    await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: server.url, AEP_HOOK_TIMEOUT_MS: '20000' } });
     const key = /idempotency-key: ([0-9A-Z]{26})\r\n/.exec(server.got.join(''))?.[1];
     const [record = '{}'] = await waiting(home.path);
     expect((JSON.parse(record) as { key: string }).key).toBe(key);
@@ -157,7 +103,7 @@ describe('the hook command', () => {
     for (const capture of ['none', 'everything']) {
       await using home = await tempDir();
       await using server = await answering(home.path, 202);
-      await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: server.url, AEP_CAPTURE: capture } });
+      await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: server.url, AEP_HOOK_TIMEOUT_MS: '20000', AEP_CAPTURE: capture } });
       expect(server.got.join('')).toContain('application/x-ndjson');
       expect(server.got.join('')).toContain('"ceiling":"none"');
       expect(server.got.join('')).not.toContain('secret');

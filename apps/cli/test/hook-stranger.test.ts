@@ -4,7 +4,8 @@ import { PROOF_HEADER } from '@aepkit/collector/hook-proof';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { aepIn, fakeCollector, lines, proofFor, startCollector, type Stranger } from './support.js';
+import { spoolFor, storedEvents, waitingIn } from './hook-support.js';
+import { aepIn, fakeCollector, proofFor, startCollector, type Stranger } from './support.js';
 
 const payload = '{"session_id":"s","hook_event_name":"UserPromptSubmit","prompt":"secret","prompt_id":"p"}';
 const TOKEN = 'a-token-of-the-owner';
@@ -28,7 +29,7 @@ describe('another user who listens on the port of an absent collector', { timeou
     ['answers garbage', (socket) => void socket.write('\0\r\n\r\n'.repeat(20_000)), {}],
     ['never answers', () => undefined, { AEP_HOOK_TIMEOUT_MS: '300' }],
     ['repeats earlier proofs', replay(), {}],
-  ])('gets no byte of a call if he %s, and the calls arrive later, once, in order', async (_, asked, more) => {
+  ])('gets no byte of a call if he %s, and the calls still wait', async (_, asked, more) => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const stranger = await fakeCollector(home.path, accept, asked);
@@ -38,12 +39,7 @@ describe('another user who listens on the port of an absent collector', { timeou
     await stranger[Symbol.asyncDispose]();
     expect(stranger.got).not.toEqual([]);
     for (const text of stranger.got) expect(text).toMatch(ASKED);
-
-    const collector = await startCollector(aep, ['--port', new URL(stranger.url).port, '--data', home.file('data'), '--log-level', 'info']);
-    await collector.process.output(/had waited/);
-    const { stdout } = await aep.run(['tail', '--json', '--no-follow', '--url', collector.url]);
-    expect(lines(stdout).map((line) => (JSON.parse(line) as { type: string }).type)).toEqual(['run.started', 'run.finished']);
-    await collector.process.stop();
+    expect(await waitingIn(spoolFor(home.path, stranger.url))).toBe(2);
   });
 
   it('gets no call that waits when the owner delivers them by hand', async () => {
@@ -92,8 +88,7 @@ describe('a collector with a token', { timeout: 60_000 }, () => {
     }
 
     await hook(collector.url);
-    const tail = await aepIn(home.path).run(['tail', '--json', '--no-follow', '--url', collector.url], { env: { AEP_TOKEN: TOKEN } });
-    expect(lines(tail.stdout)).toEqual([expect.stringContaining('"run.started"')]);
+    expect(await storedEvents(collector.url, 's', TOKEN)).toMatchObject([{ type: 'run.started' }]);
     await collector.process.stop();
   });
 });

@@ -84,20 +84,13 @@ describe('aep hooks', () => {
     expect(await readdir(home.path)).toEqual([]);
   });
 
-  it('install says which settings the agent and the collector need as well', async () => {
+  it('install explains AEP_URL if it is set, and how to answer Codex in aepkit unless that was chosen', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const first = await aep.run(['hooks', 'install', 'claude-code', '--hold', '601'], { env: { AEP_URL: 'http://127.0.0.1:9000' } });
-    expect(first.stderr).toContain('set AEP_URL=http://127.0.0.1:9000 also where you start Claude Code: hooks get their environment from the agent\n');
-    expect((await aep.run(['hooks', 'install', 'claude-code', '--hold', '600'])).stderr).not.toContain('AEP_URL');
-  });
-
-  it('install explains how to answer Codex in aepkit, unless that was chosen', async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    expect((await aep.run(['hooks', 'install', 'codex'])).stderr).toContain('aep hooks install codex --hold 60');
-    expect((await aep.run(['hooks', 'install', 'codex', '--hold', '60'])).stderr).not.toContain('--hold');
-    expect((await aep.run(['hooks', 'install', 'claude-code'])).stderr).not.toContain('--hold');
+    const { stderr } = await aep.run(['hooks', 'install', 'codex'], { env: { AEP_URL: 'http://127.0.0.1:9000' } });
+    expect(stderr).toContain('set AEP_URL=http://127.0.0.1:9000 also where you start Codex: hooks get their environment from the agent\n');
+    expect(stderr).toContain('aep hooks install codex --hold 60');
+    expect((await aep.run(['hooks', 'install', 'codex', '--hold', '60'])).stderr).not.toMatch(/--hold|AEP_URL/);
   });
 
   it('status shows the hooks, their command and their problems, and whether a collector answers', async () => {
@@ -105,7 +98,7 @@ describe('aep hooks', () => {
     const aep = aepIn(home.path);
     const none = await aep.run(['hooks', 'status', 'claude-code'], { env: { AEP_URL: 'http://127.0.0.1:9' } });
     expect(none).toMatchObject({ code: 1, stdout: expect.stringMatching(/not installed[^]*does not answer/) as string });
-    await aep.run(['hooks', 'install', 'claude-code', '--hold', '30']);
+    expect((await aep.run(['hooks', 'install', 'claude-code'])).stderr).not.toContain('--hold');
     const server = createServer((_request, response) => response.end('{"role":"relay"}'));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const { code, stdout } = await aep.run(['hooks', 'status', 'claude-code'], { env: { AEP_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}` } });

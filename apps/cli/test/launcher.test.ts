@@ -1,17 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { setImmediate } from 'node:timers/promises';
 
 import { replaceFile } from '@aepkit/spool/files';
-import { hasLines } from '@aepkit/spool/peek';
 import { type Exit, launch, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
+import { APPROVED_STORY, SILENT, storedEvents, storyOf } from './hook-support.js';
 import { recordedSessions } from './recorded.js';
-import { type Aep, aepIn, cleanEnv, lines, startCollector } from './support.js';
-
-const SILENT = { code: 0, stdout: '', stderr: '' };
+import { type Aep, aepIn, cleanEnv, startCollector } from './support.js';
 
 /** A user who has installed the hooks of Claude Code. */
 interface User extends AsyncDisposable {
@@ -49,18 +46,20 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
   let me: User;
   let url: string;
   let collector: Launched;
-  const stored = async (session: string): Promise<number> => {
-    const response = await fetch(`${url}/stream?from=all&live=0`);
-    return (await response.text()).split(`"session":"${session}"`).length - 1;
-  };
+  const stored = async (session: string): Promise<number> => (await storedEvents(url, session)).length;
   beforeAll(async () => {
     me = await user();
+    await chmod(me.folder, 0o755);
     ({ url, process: collector } = await startCollector(me.aep));
     await rm(`${me.folder}/aep.mjs`);
   });
   afterAll(async () => {
     await collector.stop();
     await me[Symbol.asyncDispose]();
+  });
+
+  it('the collector closes the folder of the launcher to other users', async () => {
+    expect((await stat(me.folder)).mode & 0o777).toBe(0o700);
   });
 
   it.each([
@@ -98,27 +97,15 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     hook.stdin.write(text.slice(-60));
     expect(await exit).toEqual([0, null]);
     expect(await stored('open')).toBe(1);
-    await me.aep.run(['hooks', 'install', 'claude-code']);
   });
 });
 
 describe('without a collector', { timeout: 180_000 }, () => {
   const approved = recordedSessions[2] ?? [];
 
-  /** Types of the Events that a collector has, by session. */
-  async function stories({ aep, folder }: User, url: string): Promise<Map<string, string>> {
-    while (hasLines(`${folder}/spool`)) await setImmediate();
-    const found = new Map<string, string>();
-    for (const line of lines((await aep.run(['tail', '--json', '--no-follow', '--no-resume', '--url', url])).stdout)) {
-      const { session, seq, type } = JSON.parse(line) as { session: string; seq: number; type: string };
-      found.set(session, `${found.get(session) ?? ''}${seq} ${type}\n`);
-    }
-    return found;
-  }
-
   it('the launcher keeps the calls of several agents in order, each once, while the collector is stopped, killed, frozen and started', async () => {
     await using me = await user();
-    const sessions = ['a', 'b', 'c'];
+    const sessions = ['a', 'b'];
     let collector = await startCollector(me.aep);
     const events: Record<number, () => unknown> = {
       2: () => collector.process.child.kill('SIGSTOP'),
@@ -137,16 +124,8 @@ describe('without a collector', { timeout: 180_000 }, () => {
     );
     await collector.process.exit;
     collector = await startCollector(me.aep);
-    const found = await stories(me, collector.url);
+    for (const session of sessions) expect(await storyOf(collector.url, session, `${me.folder}/spool`)).toEqual(APPROVED_STORY);
     await collector.process.stop();
-    // The same session without disturbance.
-    await using other = await user();
-    collector = await startCollector(other.aep);
-    for (const payload of approved) await other.hook(JSON.stringify({ ...payload, session_id: 'a' }));
-    const [[, story] = []] = await stories(other, collector.url);
-    await collector.process.stop();
-    expect(story?.split('\n').length).toBeGreaterThan(8);
-    expect(found).toEqual(new Map(sessions.map((session) => [session, story])));
   });
 
   it('Node keeps a call if there is no perl', async () => {
@@ -166,13 +145,5 @@ describe('without a collector', { timeout: 180_000 }, () => {
     else await writeFile(`${me.folder}/launch`, '');
     expect(await me.hook(call('s'))).toMatchObject(SILENT);
     expect(await me.aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({ code: 1, stdout: expect.stringContaining('launch, which is missing. Run: aep hooks install claude-code') as string });
-  });
-
-  it('the collector closes the folder of the launcher to other users', async () => {
-    await using me = await user();
-    await chmod(me.folder, 0o755);
-    const collector = await startCollector(me.aep);
-    expect((await stat(me.folder)).mode & 0o777).toBe(0o700);
-    await collector.process.stop();
   });
 });

@@ -1,4 +1,3 @@
-import type { ServerResponse } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
@@ -6,38 +5,27 @@ import { AGENTS } from '@aepkit/agents';
 import { countLostCalls } from '@aepkit/agents/hooks';
 import type { CollectorValues } from '@aepkit/config';
 import { hookFolder } from '@aepkit/config/folders';
-import { AdapterError, type HookAdapter } from '@aepkit/emitter/hooks';
-import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
-import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
+import type { HookAdapter } from '@aepkit/emitter/hooks';
+import { RouteError } from '@aepkit/endpoint';
 import type { History } from '@aepkit/history';
-import type { Context } from 'hono';
 
 import { agentsRoute } from './api/agents-route.js';
 import type { ApiPlugin } from './api/api.js';
 import { transcriptRoutes } from './api/transcript-routes.js';
-import { type ApprovalResult, createApprovals, type PendingApproval } from './hooks/approvals.js';
+import { createApprovals } from './hooks/approvals.js';
 import { type CommandSettings, writeCommandSettings } from './hooks/command-settings.js';
 import { createHookIngest } from './hooks/ingest.js';
 import { createHookKeys } from './hooks/keys.js';
-import { createLargeCalls, type LargeCall, type ReadCall } from './hooks/large-calls.js';
+import { LargeCalls } from './hooks/large-calls.js';
 import { PROOF_HEADER } from './hooks/proof.js';
-import { type HookBody, hookReader } from './hooks/read-body.js';
-import { approvalTimes, captureOf, captureSettings, captureVariables } from './hooks/settings.js';
-import { type HookSocket, hookFolders, openHookSocket } from './hooks/socket.js';
-import { createSpools, spoolFolders } from './hooks/spools.js';
+import { hookRoute } from './hooks/route.js';
+import { approvalTimes, captureOf, captureVariables } from './hooks/settings.js';
+import { type CloseSocket, hookFolders, openHookSocket } from './hooks/socket.js';
+import { HookSpools, spoolFolders } from './hooks/spools.js';
 import type { LiveSettings } from './live-settings.js';
 import { followTurns } from './transcripts/followed-turns.js';
 import { createImports } from './transcripts/import-job.js';
 import { createLiveTokens } from './transcripts/live-tokens.js';
-
-/** Header of a call whose hook command can wait for an answer: for how long, in milliseconds. */
-const HOLD_HEADER = 'aep-hold';
-
-/** Result of one hook call. */
-interface Taken {
-  readonly events: readonly WireEvent[];
-  readonly pending?: PendingApproval;
-}
 
 /**
  * Loads the adapters and checks the settings of hook calls. The result creates the plug-in: `POST /hooks/{agent}`, calls that waited in spools,
@@ -72,26 +60,28 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       });
       const lastCalls = new Map<string, number>();
       const refused = new Map<string, number>();
-      const onRejected = (agent: string): void => void refused.set(agent, (refused.get(agent) ?? 0) + 1);
+      const onRejected = (agent: string): void => {
+        if (adapters.has(agent)) refused.set(agent, (refused.get(agent) ?? 0) + 1);
+      };
       const hookIngest = createHookIngest({ adapters, history, hub, onRejected, onStored: ({ agent }) => void lastCalls.set(agent, Date.now()) });
       const onLost = (count: number, reason: string): void => {
         countLostCalls(hookFolder(values.data), count, reason);
       };
-      const spools = createSpools({ hookIngest, log, onLost });
+      const spools = new HookSpools({ hookIngest, log, onLost });
       const createAdapter = (agent: string): HookAdapter | undefined => definitions.find((definition) => definition.agent === agent)?.create({ ...options, namedRuns: true });
       const transcripts = { createAdapter, hookIngest, history, ahead: () => spools.ahead() };
       const imports = createImports(values.data, transcripts, log);
       const liveTokens = followTurns(createLiveTokens(transcripts, log), transcripts, log);
       agentsRoute({
         of(agent) {
-          const { capture, categories } = captureSettings(settings.current());
+          const { capture, 'capture-category': categories } = settings.current();
           return { lastCallAt: lastCalls.get(agent) ?? null, refused: refused.get(agent) ?? 0, holdMs: times.get(agent) ?? 0, capture, categories };
         },
         waiting: () => spools.waiting(),
       })(endpoint);
       transcriptRoutes(imports, settings)(endpoint);
       const approvals = createApprovals({ hub, hookIngest, times, instance: id, log });
-      const largeCalls = createLargeCalls();
+      const largeCalls = new LargeCalls();
       const keys = createHookKeys({ tokens: () => endpoint.access.tokenHashes(), publicUrls: values['public-url'] });
 
       route('/hooks/:agent', ['GET'], 'open', (c) => {
@@ -100,55 +90,19 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         return new Response(null, { status: 204, headers: { [PROOF_HEADER]: proof, 'cache-control': 'no-store' } });
       });
 
-      const readBody = hookReader({ maxBodyBytes: values['max-body-bytes'], maxRecords: values['max-batch'] });
-      const take: RouteHandler = async (c, principal) => {
-        const adapter = adapters.get(c.req.param('agent') ?? '');
-        if (adapter === undefined) throw new RouteError(404, 'unknown-agent', 'this agent is unknown. GET /api/agents lists the agents');
-        const waitMs = Number(c.req.header(HOLD_HEADER) ?? 0);
-        const readCall = async (body: Exclude<HookBody, { readonly records: unknown }>, options: LargeCall['options']): Promise<ReadCall> => {
-          if ('largePayload' in body) return await largeCalls.read({ agent: adapter.agent, bytes: body.largePayload, options, settings: captureSettings(settings.current()) });
-          return { record: adapter.read(body.payload, options), transcript: (body.payload as { readonly transcript_path?: unknown }).transcript_path };
-        };
-        const takeBody = async (body: HookBody): Promise<Taken | Response> => {
-          const isRead = 'records' in body;
-          if (isRead && !(waitMs > 0 && body.records.length === 1)) {
-            const { events, known, rejected } = await hookIngest.takeAll(body.records, { principal, via: 'adapter' });
-            return json({ accepted: events.length, known, refused: rejected.map(({ index, error }) => ({ line: index + 1, error: error.code, detail: error.message })) }, 202);
-          }
-          await spools.ahead();
-          const mayWait = !('payload' in body) || adapter.question(body.payload) !== undefined;
-          const deadline = mayWait ? approvals.deadline(adapter.agent, waitMs) : undefined;
-          // Such a record says already that its request can be answered here.
-          if (isRead && deadline === undefined) throw new RouteError(412, 'not-held', `this call cannot wait here; send it without ${HOLD_HEADER}`);
-          const options = { key: c.req.header('idempotency-key'), ceiling: ceilingOf(c), held: deadline !== undefined, expiresAt: deadline };
-          const { record, transcript } = isRead ? { record: hookIngest.parse(body.records[0]), transcript: undefined } : await readCall(body, options);
-          const result = deadline === undefined ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) } : await approvals.take(record, deadline, principal);
-          if (!isRead) liveTokens.hookCalled(record, transcript, result.events);
-          return result;
-        };
-        // Releases the memory of the body before the request waits.
-        const taken = await readBody(c, takeBody).catch((error: unknown) => {
-          // If the body broke off, the hook command keeps the call in its spool.
-          const isBroken = error instanceof RouteError && error.status === 400 && error.members.code !== 'body-aborted';
-          if (error instanceof AdapterError || isBroken) {
-            onRejected(adapter.agent);
-            onLost(1, `a call of ${adapter.agent} was unreadable`);
-            log.warn({ agent: adapter.agent, reason: error.message }, 'a hook call is lost: it cannot be read');
-          }
-          throw error;
-        });
-        if (taken instanceof Response) return taken;
-        const accepted = taken.events.length;
-        return taken.pending === undefined ? json({ accepted }, 202) : json({ accepted, ...(await resultOf(c, taken.pending)) }, 200);
+      const onUnreadable = (agent: string, reason: string): void => {
+        onRejected(agent);
+        onLost(1, `a call of ${agent} was unreadable`);
+        log.warn({ agent, reason }, 'a hook call is lost: it cannot be read');
       };
+      const take = hookRoute({ settings, adapters, hookIngest, spools, approvals, largeCalls, liveTokens, onUnreadable });
       route('/hooks/:agent', ['POST'], 'emit', take);
-      let sockets: readonly (HookSocket | undefined)[] = [];
+      let sockets: readonly (CloseSocket | undefined)[] = [];
 
       return {
         async start(url) {
           folders = hookFolders(values.data, url);
-          const own = values.spool === 'off' ? [] : folders.map((folder) => join(folder, 'spool'));
-          spools.start([...own, ...spoolFolders({ spool: values.spool, url, publicUrls: values['public-url'] })]);
+          if (values.spool !== 'off') void spools.watch([...folders.map((folder) => join(folder, 'spool')), ...spoolFolders(url, values)]);
           // Last: a call that comes before the spools are known would overtake those that wait in them.
           sockets = await Promise.all(folders.map((folder) => openHookSocket(folder, take, log)));
           await informCommands(settings.current()).catch((error: unknown) => {
@@ -160,7 +114,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         },
         async close() {
           // First: later calls wait in the spool.
-          const closed = Promise.all(sockets.map(async (socket) => socket?.close()));
+          const closed = Promise.all(sockets.map(async (close) => close?.()));
           // Agents that wait then ask in their own terminal.
           approvals.close();
           await Promise.all([imports.stop(), liveTokens.close()]);
@@ -170,23 +124,4 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         },
       };
     };
-}
-
-/** Waits for the answer to a permission prompt, or until the hook command is gone. */
-async function resultOf(c: Context, pending: PendingApproval): Promise<ApprovalResult> {
-  const { signal } = c.req.raw;
-  const abandon = (): void => {
-    pending.abandon();
-  };
-  if (signal.aborted) abandon();
-  else signal.addEventListener('abort', abandon, { once: true });
-  // The hook command ends unless this interim response tells it that waiting is worth it (RFC 9110 §15.2).
-  (c.env as { readonly outgoing?: ServerResponse }).outgoing?.writeProcessing();
-  return await pending.result;
-}
-
-/** Returns the highest capture level that a hook command allows. An unknown level counts as `none`, so that a mistake never shows more. */
-function ceilingOf(c: Context): Capture | undefined {
-  const text = c.req.header('aep-capture');
-  return text === undefined ? undefined : (CAPTURES.find((capture) => capture === text) ?? 'none');
 }

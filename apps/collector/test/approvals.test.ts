@@ -442,18 +442,6 @@ describe('a log that fails', () => {
       expect(await answer()).toEqual({ held: 'expired' });
     });
   });
-
-  it('leaves nothing behind of a call that could not be stored', async () => {
-    await bench(
-      async (fixture) => {
-        fixture.failing = true;
-        await expect(fixture.hold()).rejects.toThrow();
-        fixture.failing = false;
-        expect((await fixture.hold()).pending).toBeDefined();
-      },
-      { maxPending: 1 },
-    );
-  });
 });
 
 describe('a call does not wait', () => {
@@ -469,17 +457,18 @@ describe('a call does not wait', () => {
     });
   });
 
-  it('if too many others do; each answer makes room', async () => {
-    await bench(
-      async (fixture) => {
-        const { request } = await fixture.hold();
-        expect((await fixture.hold(asks({ session_id: 't' }))).request?.data?.respond_via).toEqual(['oob']);
-        await fixture.answer(request!, { option: 'allow' });
-        await settle();
-        expect((await fixture.hold(asks({ session_id: 'u' }))).pending).toBeDefined();
-      },
-      { maxPending: 1 },
-    );
+  it('at most 64 calls wait. An answer makes room, and a call that could not be stored takes none', async () => {
+    await bench(async (fixture) => {
+      const { request } = await fixture.hold();
+      await Promise.all(Array.from({ length: 63 }, (_, index) => fixture.hold(asks({ session_id: `other-${index}` }))));
+      expect((await fixture.hold(asks({ session_id: 't' }))).request?.data?.respond_via).toEqual(['oob']);
+      await fixture.answer(request!, { option: 'allow' });
+      await settle();
+      fixture.failing = true;
+      await expect(fixture.hold(asks({ session_id: 'u' }))).rejects.toThrow();
+      fixture.failing = false;
+      expect((await fixture.hold(asks({ session_id: 'u' }))).pending).toBeDefined();
+    });
   });
 
   it('if it was stored before', async () => {

@@ -1,40 +1,42 @@
 import { writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
-import { captureOptions, type CaptureSettings, CaptureSettingError } from '../src/hooks/capture-options.js';
+import { captureOptions, type CaptureSettings } from '../src/hooks/capture-options.js';
 import { startCollector } from '../src/index.js';
 
-const PLAIN: CaptureSettings = { capture: 'default', categories: [], secretVariables: [], secretFile: undefined, tokenPrefixes: [], homes: [], pii: true };
+const PLAIN: CaptureSettings = { capture: 'default', 'capture-category': [], 'redact-env': [], 'redact-file': undefined, 'redact-prefix': [], 'redact-home': [], 'redact-pii': true };
 
 describe('settings of capture', () => {
   it('leave the ceilings to the adapter where nothing is said [B-185]', () => {
-    expect(captureOptions(PLAIN, {})).toMatchObject({ ceiling: undefined, ceilings: {} });
+    expect(captureOptions(PLAIN)).toMatchObject({ ceiling: undefined, ceilings: {} });
   });
 
   it('capture settings set the level of all Events and of categories [B-187]', () => {
-    expect(captureOptions({ ...PLAIN, capture: 'redacted', categories: ['tool=none', 'x-y=full'] }, {})).toMatchObject({ ceiling: 'redacted', ceilings: { tool: 'none', 'x-y': 'full' } });
+    expect(captureOptions({ ...PLAIN, capture: 'redacted', 'capture-category': ['tool=none', 'x-y=full'] })).toMatchObject({ ceiling: 'redacted', ceilings: { tool: 'none', 'x-y': 'full' } });
   });
 
   it('capture settings remove the values of variables and of a file, and your own tokens [B-199]', async () => {
     await using dir = await tempDir();
     const file = `${dir.path}/secrets`;
     await writeFile(file, 'from the file\r\n\nanother one\n');
-    const { redactor } = captureOptions({ ...PLAIN, secretVariables: ['DB', 'MISSING'], secretFile: file, tokenPrefixes: ['acme_'] }, { DB: 'the value', OTHER: 'plain text' });
+    vi.stubEnv('DB', 'the value').stubEnv('OTHER', 'plain text');
+    const { redactor } = captureOptions({ ...PLAIN, 'redact-env': ['DB', 'MISSING'], 'redact-file': file, 'redact-prefix': ['acme_'] });
+    vi.unstubAllEnvs();
     expect(redactor?.text('the value, from the file, another one, acme_0123456789abcdef0123, plain text')).toBe('[REDACTED:secret], [REDACTED:secret], [REDACTED:secret], [REDACTED:secret], plain text');
   });
 
   it('switch personal data and name homes [B-200, B-201, B-202]', () => {
-    const { redactor } = captureOptions({ ...PLAIN, homes: ['/srv/me'], pii: false }, {});
+    const { redactor } = captureOptions({ ...PLAIN, 'redact-home': ['/srv/me'], 'redact-pii': false });
     expect(redactor?.text('/srv/me/x ada@example.org')).toBe('~/x ada@example.org');
-    expect(captureOptions(PLAIN, {}).redactor?.text('ada@example.org')).toBe('[REDACTED:pii]');
+    expect(captureOptions(PLAIN).redactor?.text('ada@example.org')).toBe('[REDACTED:pii]');
   });
 
-  it.each<Partial<CaptureSettings>>([{ capture: 'all' }, { categories: ['tool'] }, { categories: ['tool=all'] }, { categories: ['=none'] }, { secretFile: '/nowhere/at/all' }, { tokenPrefixes: ['x'] }, { homes: ['/x'.repeat(10_000)] }])(
-    'that make no sense are refused, without a word of what they hold: %#',
+  it.each<Partial<CaptureSettings>>([{ capture: 'all' }, { 'capture-category': ['tool'] }, { 'capture-category': ['tool=all'] }, { 'capture-category': ['=none'] }, { 'redact-file': '/nowhere/at/all' }, { 'redact-prefix': ['x'] }, { 'redact-home': ['/x'.repeat(10_000)] }])(
+    'invalid capture settings are rejected: %#',
     (settings) => {
-      expect(() => captureOptions({ ...PLAIN, ...settings }, {})).toThrow(CaptureSettingError);
+      expect(() => captureOptions({ ...PLAIN, ...settings })).toThrow(/must|category=level|ENOENT/);
     },
   );
 });

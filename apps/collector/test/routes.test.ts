@@ -124,8 +124,8 @@ it('collector stores hook calls and records only up to its capture level [B-185]
 it('the list of agents has the state of their hook calls', async () => {
   const send = (body: string, type: string) => fetch(`${collector.url}/hooks/codex`, { method: 'POST', body, headers: { 'content-type': `application/${type}` } });
   const state = async () => {
-    const { agents, waiting } = (await (await fetch(`${collector.url}/api/agents`)).json()) as { agents: { agent: string; hooks: object }[]; waiting: number };
-    return { waiting, ...agents.find(({ agent }) => agent === 'codex')?.hooks };
+    const { agents } = (await (await fetch(`${collector.url}/api/agents`)).json()) as { agents: { agent: string; hooks: object }[] };
+    return agents.find(({ agent }) => agent === 'codex')?.hooks;
   };
   await send('{}', 'json');
   await send('{"agent":"codex"}', 'x-ndjson');

@@ -3,14 +3,14 @@ import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
-import { openSpool } from '@aepkit/spool';
-import { hasLines } from '@aepkit/spool/peek';
+import type { EndpointLog } from '@aepkit/endpoint';
+import { hasLines, openSpool } from '@aepkit/spool';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import type { EndpointLog } from '@aepkit/endpoint';
 import type { RecordsTaken } from '../src/hooks/ingest.js';
-import { createSpools, spoolFolders } from '../src/hooks/spools.js';
+import { HookSpools, spoolFolders } from '../src/hooks/spools.js';
+import { startCollector } from '../src/index.js';
 import { hookSpool, keptBy, linesOf, recordsOf, storiesIn, storyOf } from './spool-support.js';
 import { launchCollector } from './support.js';
 
@@ -42,8 +42,8 @@ describe('hook calls that wait', () => {
     const got: unknown[] = [];
     const { log } = logOf();
     const takeAll = (records: readonly unknown[]): Promise<RecordsTaken> => (got.push(...records), Promise.resolve(TAKEN));
-    const early = createSpools({ hookIngest: { takeAll }, log, pollMs: 5 });
-    early.start([path]);
+    const early = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
+    void early.watch([path]);
     await early.ahead();
     expect(hasLines(path)).toBe(false);
     const spool = await openSpool({ path });
@@ -51,8 +51,8 @@ describe('hook calls that wait', () => {
     await until(() => got.length === 2);
     await early.close();
     await spool.append([{ text: '3' }]);
-    const late = createSpools({ hookIngest: { takeAll }, log, pollMs: 1e6 });
-    late.start([path]);
+    const late = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
+    void late.watch([path]);
     await late.ahead();
     expect(got).toEqual([1, 2, 3]);
     await late.close();
@@ -66,9 +66,9 @@ describe('hook calls that wait', () => {
     const { log, said } = logOf();
     let tries = 0;
     const takeAll = (): Promise<RecordsTaken> => ((tries += 1) < 4 ? Promise.reject(new Error('the disk is full')) : Promise.resolve(TAKEN));
-    const spools = createSpools({ hookIngest: { takeAll }, log, pollMs: 2 });
-    spools.start([path]);
-    await until(() => tries === 4);
+    const spools = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
+    void spools.watch([path]);
+    for (const _try of [2, 3, 4]) await spools.ahead();
     await spools.close();
     expect([await spool.isEmpty(), said.map(([message]) => message)]).toEqual([true, ['cannot take hook calls from the spool; trying again', 'stored hook calls that had waited']]);
   });
@@ -83,8 +83,8 @@ describe('hook calls that wait', () => {
     const { log, said } = logOf();
     const got: unknown[] = [];
     const rejected = { ...TAKEN, rejected: [{ index: 0, error: Object.assign(new Error('$: must be an object'), { code: 'invalid-record' }) as never }] };
-    const spools = createSpools({ hookIngest: { takeAll: (records) => (got.push(...records), Promise.resolve(rejected)) }, log });
-    spools.start([path]);
+    const spools = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll: (records) => (got.push(...records), Promise.resolve(rejected)) }, log });
+    void spools.watch([path]);
     await spools.ahead();
     await spools.close();
     expect([got, await spool.stats()]).toEqual([[undefined, 2], { lines: 0, bytes: 0, dropped: 0 }]);
@@ -97,14 +97,14 @@ describe('hook calls that wait', () => {
     await using dir = await tempDir();
     const path = dir.file('s');
     const spool = await openSpool({ path });
-    await spool.append([{ text: '1' }]);
+    await spool.append([{ text: '1' }], 'codex');
     const held = Promise.withResolvers<undefined>();
     const begun = Promise.withResolvers<undefined>();
     const other = spool.drain(() => (begun.resolve(undefined), held.promise));
     await begun.promise;
-    const spools = createSpools({ hookIngest: { takeAll: () => Promise.reject(new Error('never')) }, log: logOf().log });
-    spools.start([path]);
-    expect(await spools.waiting()).toBe(1);
+    const spools = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll: () => Promise.reject(new Error('never')) }, log: logOf().log });
+    void spools.watch([path]);
+    expect(await spools.waiting()).toEqual(new Map([['codex', 1]]));
     const order: number[] = [];
     const direct = [1, 2].map((call) => spools.ahead().then(() => order.push(call)));
     await direct[0];
@@ -118,9 +118,8 @@ describe('hook calls that wait', () => {
 
 describe('the folders', () => {
   it('are those of all names the collector has', () => {
-    expect(spoolFolders({ spool: '/s', url: 'http://127.0.0.1:8787', publicUrls: ['https://events.example/aep'] })).toEqual(['/s/hooks/local-8787', '/s/hooks/https-events.example-443_2faep']);
-    expect(spoolFolders({ spool: '/s', url: 'https://192.0.2.7:8787', publicUrls: [] })).toEqual(['/s/hooks/local-8787', '/s/hooks/https-192.0.2.7-8787']);
-    expect(spoolFolders({ spool: 'off', url: 'http://127.0.0.1:8787', publicUrls: [] })).toEqual([]);
+    expect(spoolFolders('http://127.0.0.1:8787', { spool: '/s', 'public-url': ['https://events.example/aep'] })).toEqual(['/s/hooks/local-8787', '/s/hooks/https-events.example-443_2faep']);
+    expect(spoolFolders('https://192.0.2.7:8787', { spool: '/s', 'public-url': [] })).toEqual(['/s/hooks/local-8787', '/s/hooks/https-192.0.2.7-8787']);
   });
 });
 
@@ -182,22 +181,34 @@ describe('a collector', () => {
     await collector.process.stop();
   });
 
-  it('a collector stores new calls after those that wait', async () => {
+  it.each(['json', 'x-ndjson'])('a collector stores a new call in %s after those that wait', async (type) => {
     await using dir = await tempDir();
-    const collector = await launchCollector({ data: dir.file('data'), spool: dir.file('spool') });
+    const collector = await startCollector({ port: 0, data: dir.file('data'), spool: dir.file('spool') });
     const records = recordsOf();
-    const spool = await hookSpool(dir.file('spool'), collector.port);
+    const end = records.find(({ hook }) => hook === 'SessionEnd');
+    const spool = await openSpool({ path: dir.file('data/hook/spool') });
     await spool.append(linesOf(records.slice(0, 5)));
     const sent = await fetch(`${collector.url}/hooks/claude-code`, {
       method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ session_id: records[0]?.session, hook_event_name: 'SessionEnd', reason: 'other' }),
+      headers: { 'content-type': `application/${type}`, 'idempotency-key': end?.key ?? '' },
+      body: JSON.stringify(type === 'json' ? { session_id: end?.session, hook_event_name: 'SessionEnd' } : end),
     });
-    expect(sent.status).toBe(202);
     const kept = await keptBy(collector.url);
-    expect(kept.at(-1)?.type).toBe('session.ended');
-    expect(kept.length).toBeGreaterThanOrEqual(5);
-    await collector.process.stop();
+    await collector.close();
+    expect([sent.status, kept[0]?.type, kept.at(-1)?.type]).toEqual([202, 'session.started', 'session.ended']);
+  });
+
+  it('a collector reports for each agent how many of its calls wait', async () => {
+    await using dir = await tempDir();
+    const spool = await openSpool({ path: dir.file('data/hook/spool') });
+    for (const agent of ['codex', 'pi', 'codex']) await spool.append([{ text: '{}' }], agent);
+    // The collector cannot take the calls during this delivery.
+    await spool.drain(async () => {
+      const collector = await startCollector({ port: 0, data: dir.file('data'), spool: dir.file('spool') });
+      const { agents } = (await (await fetch(`${collector.url}/api/agents`)).json()) as { agents: { agent: string; hooks: { waiting: number } }[] };
+      await collector.close();
+      expect(Object.fromEntries(agents.map(({ agent, hooks }) => [agent, hooks.waiting]))).toMatchObject({ 'claude-code': 0, codex: 2, pi: 1 });
+    });
   });
 
   it('serves although its spool is unusable, and leaves that of others alone', async () => {

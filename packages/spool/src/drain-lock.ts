@@ -1,7 +1,10 @@
-import { readFile, readlink } from 'node:fs/promises';
+import { readFile, readlink, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
 import { type Folder, nonce } from './folder.js';
+
+/** Time without a sign of life after which a reader on another machine counts as dead, in milliseconds. */
+const LOCK_TIMEOUT_MS = 60_000;
 
 /** Locks of this process that could not be released. */
 const givenUp = new Set<string>();
@@ -14,19 +17,18 @@ const givenUp = new Set<string>();
  * a dead process can be taken over safely: a slower process finds that the name no longer exists.
  */
 export async function withDrainLock<T>(folder: Folder, task: (lock: string) => Promise<T>): Promise<T | undefined> {
-  const { lockTimeoutMs } = folder.options;
   let [lock] = (await folder.list()).locks;
   if (lock === undefined) {
     // The file was removed, or is being renamed.
     await folder.create('lock-0-free');
     [lock] = (await folder.list()).locks;
   }
-  if (lock === undefined || (lock.subject !== 'free' && !(await isAbandoned(folder, lock.name, lock.subject, lockTimeoutMs)))) return undefined;
+  if (lock === undefined || (lock.subject !== 'free' && !(await isAbandoned(folder, lock.name, lock.subject, LOCK_TIMEOUT_MS)))) return undefined;
   const holder = await holderName();
   const mine = `lock-${lock.number + 1}-${holder}`;
   if (!(await folder.rename(lock.name, mine))) return undefined;
   // Show processes on other machines that this one is alive.
-  const heartbeat = setInterval(() => void folder.touch(mine).catch(() => undefined), Math.min(lockTimeoutMs / 4, 15_000)).unref();
+  const heartbeat = setInterval(() => void folder.touch(mine).catch(() => undefined), LOCK_TIMEOUT_MS / 4).unref();
   try {
     await folder.touch(mine);
     // A process that saw no lock may have created one while ours was being renamed.
@@ -42,11 +44,10 @@ export async function withDrainLock<T>(folder: Folder, task: (lock: string) => P
 
 /** Returns whether the holder of a file is dead. If its process cannot be checked, the age of the file decides. */
 export async function isAbandoned(folder: Folder, name: string, holder: string, maxAgeMs: number): Promise<boolean> {
-  const { fileSystem, now } = folder.options;
   const alive = givenUp.has(holder) ? false : await isAlive(holder);
   if (alive !== undefined) return !alive;
   // A time in the future was written before the clock was set back. It would keep the lock until then.
-  return fileSystem.stat(folder.pathOf(name)).then(({ mtimeMs }) => Math.abs(now() - mtimeMs) > maxAgeMs, () => false);
+  return stat(folder.pathOf(name)).then(({ mtimeMs }) => Math.abs(Date.now() - mtimeMs) > maxAgeMs, () => false);
 }
 
 /**
@@ -85,9 +86,9 @@ async function machineName(): Promise<string> {
 
 /** Returns the start time of a process in ticks since the boot, or undefined if it has ended or the system does not say. */
 async function startOf(pid: number): Promise<string | undefined> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
+  const text = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
   // The second field is the name of the program. It may contain anything, including parentheses.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   // A zombie process does nothing any more.
   return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
 }

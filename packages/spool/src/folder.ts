@@ -1,13 +1,13 @@
+import { readdirSync } from 'node:fs';
+import { chmod, readdir, rename, stat, unlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { SpoolError } from './errors.js';
-import { errorCode, isPrivate } from './files.js';
-import { matchEntry } from './match-entry.js';
-import type { ResolvedSpoolOptions } from './options.js';
+import { errorCode, isPrivate, makeFolder } from './files.js';
 
 /**
  * One append as a file. Its name contains everything that a listing needs, so there is no index that could be wrong.
- * `{seq}-{nonce}-{k|x}-{lines}-{bytes}.lines`. `x` means expendable.
+ * `{seq}-{nonce}-{k|x}-{lines}-{bytes}-{label}.lines`. `x` means expendable, and the label is optional.
  */
 export interface Entry {
   readonly name: string;
@@ -15,17 +15,30 @@ export interface Entry {
   readonly expendable: boolean;
   readonly lines: number;
   readonly bytes: number;
+  readonly label: string;
   /** Number of lines that were delivered before, because a batch may end within an entry. */
   readonly skipped: number;
 }
 
-/** The highest place that fits into a name. */
-export const MAX_SEQ = 9_999_999_999_999;
+const ENTRY_NAME = /^(\d{13})-[0-9a-f]{12}-([kx])-(\d{1,9})-(\d{1,13})(?:-([\w-]+))?\.lines$/;
 
-export function entryName({ seq, expendable, lines, bytes }: Omit<Entry, 'name' | 'skipped'>): string {
-  return `${String(seq).padStart(13, '0')}-${nonce()}-${expendable ? 'x' : 'k'}-${lines}-${bytes}.lines`;
+/** Returns a new name for an entry. Throws {@link SpoolError} `unavailable` if no listing would recognise it: its lines would be lost silently. */
+export function entryName({ seq, expendable, lines, bytes, label }: Omit<Entry, 'name' | 'skipped'>): string {
+  const name = `${String(seq).padStart(13, '0')}-${nonce()}-${expendable ? 'x' : 'k'}-${lines}-${bytes}${label && `-${label}`}.lines`;
+  if (!ENTRY_NAME.test(name)) throw new SpoolError('unavailable', `cannot write ${name}: the label is invalid, or there is no place after the last entry`);
+  return name;
 }
 
+/** Returns whether a folder has lines to deliver, without opening it as a spool. False if there is no folder. */
+export function hasLines(path: string): boolean {
+  try {
+    return readdirSync(path).some((name) => ENTRY_NAME.test(name));
+  } catch {
+    return false;
+  }
+}
+
+/** Size of a block on disk in bytes. */
 export const BLOCK_BYTES = 4096;
 
 /** Returns the disk space for a number of bytes, in whole blocks. */
@@ -62,24 +75,26 @@ export interface Listing {
 
 /** The files of a spool. Several processes change them, so every change expects that a file has just been renamed or removed. */
 export class Folder {
-  readonly options: ResolvedSpoolOptions;
+  readonly path: string;
 
-  constructor(options: ResolvedSpoolOptions) {
-    this.options = options;
+  constructor(path: string) {
+    this.path = path;
   }
 
   /** Creates the folder with a lock, and makes it private. */
   async prepare(): Promise<void> {
-    const { path, fileSystem } = this.options;
-    await fileSystem.mkdir(path).catch((cause: unknown) => {
+    const { path } = this;
+    try {
+      makeFolder(path);
+    } catch (cause) {
       throw errorCode(cause) === 'EEXIST' || errorCode(cause) === 'ENOTDIR' ? new SpoolError('not-a-spool', `${path} is not a folder`, { cause }) : cause;
-    });
-    const { uid, mode } = await fileSystem.stat(path);
+    }
+    const { uid, mode } = await stat(path);
     const { locks, counters, hasOtherFiles } = await this.list();
     if (locks.length === 0 && hasOtherFiles) throw new SpoolError('not-a-spool', `${path} contains other files`);
     const user = process.getuid?.();
     if (user !== undefined && uid !== user) throw new SpoolError('not-a-spool', `${path} belongs to another user`);
-    if (!isPrivate({ uid, mode })) await fileSystem.chmod(path, 0o700);
+    if (!isPrivate({ uid, mode })) await chmod(path, 0o700);
     // Create the counter now, so that it also works when the disk is full.
     if (counters.length === 0) await this.create(`dropped-0-${nonce()}`);
     if (locks.length === 0) await this.create('lock-0-free');
@@ -87,11 +102,11 @@ export class Folder {
 
   async list(): Promise<Listing> {
     // Equal places belong to appends at the same time. Their order does not matter, as long as it stays the same.
-    const names = (await this.options.fileSystem.readdir(this.options.path)).toSorted();
+    const names = (await readdir(this.path)).toSorted();
     const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
-    const entries = names.map(matchEntry).filter((match) => match !== null).map(([name, seq, kind, lines, bytes]) => {
+    const entries = names.map((name) => ENTRY_NAME.exec(name)).filter((match) => match !== null).map(([name, seq, kind, lines, bytes, label = '']) => {
       const skipped = skips.find(({ subject }) => subject === name)?.number ?? 0;
-      return { name, seq: Number(seq), expendable: kind === 'x', lines: Number(lines), bytes: Number(bytes), skipped };
+      return { name, seq: Number(seq), expendable: kind === 'x', lines: Number(lines), bytes: Number(bytes), label, skipped };
     });
     const counters = stateFiles(names, /^dropped-(\d{1,15})-([0-9a-f]{12})$/);
     const locks = stateFiles(names, /^lock-(\d{1,15})-(.+)$/);
@@ -101,28 +116,27 @@ export class Folder {
   }
 
   pathOf(name: string): string {
-    return join(this.options.path, name);
+    return join(this.path, name);
   }
 
   /** Creates an empty file, unless it exists. */
   async create(name: string): Promise<void> {
-    await succeeds(this.options.fileSystem.open(this.pathOf(name), 'wx', 0o600).then((file) => file.close()), 'EEXIST');
+    await succeeds(writeFile(this.pathOf(name), '', { flag: 'wx', mode: 0o600 }), 'EEXIST');
   }
 
   /** Returns false if another process was faster. Only one can win. */
   rename(from: string, to: string): Promise<boolean> {
-    return succeeds(this.options.fileSystem.rename(this.pathOf(from), this.pathOf(to)));
+    return succeeds(rename(this.pathOf(from), this.pathOf(to)));
   }
 
   /** Returns false if another process was faster. */
   remove(name: string): Promise<boolean> {
-    return succeeds(this.options.fileSystem.unlink(this.pathOf(name)));
+    return succeeds(unlink(this.pathOf(name)));
   }
 
   /** Sets the time of a file to now. */
   touch(name: string): Promise<boolean> {
-    const seconds = this.options.now() / 1000;
-    return succeeds(this.options.fileSystem.utimes(this.pathOf(name), seconds, seconds));
+    return succeeds(utimes(this.pathOf(name), new Date(), new Date()));
   }
 
   /** Adds to the number of dropped lines. A negative number corrects the count for lines that were delivered after all. */
@@ -167,4 +181,11 @@ export function totalOf(entries: readonly Entry[]): { readonly lines: number; re
     lines: entries.reduce((sum, { lines, skipped }) => sum + Math.max(0, lines - skipped), 0),
     bytes: entries.reduce((sum, { bytes }) => sum + occupied(bytes), 0),
   };
+}
+
+/** Returns the first items, as many as fit into the room together. */
+export function fitting<T>(items: readonly T[], room: number, sizeOf: (item: T) => number): readonly T[] {
+  let total = 0;
+  const end = items.findIndex((item) => (total += sizeOf(item)) > room);
+  return end < 0 ? items : items.slice(0, end);
 }

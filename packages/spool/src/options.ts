@@ -1,5 +1,3 @@
-import { nodeFileSystem, type SpoolFileSystem } from './file-system.js';
-
 /** Options of {@link Spool.drain}. */
 export interface DrainOptions {
   /** Maximum number of lines in a batch. Default 500. */
@@ -59,25 +57,6 @@ export interface SpoolOptions {
   readonly maxLineBytes?: number;
   /** Whether an append waits for the disk, so that its lines survive a power cut. Default false. */
   readonly fsync?: boolean;
-  /**
-   * Time without a sign of life after which a reader on another machine counts as dead, in milliseconds. Default 60,000. On this machine,
-   * the process is checked instead.
-   */
-  readonly lockTimeoutMs?: number;
-  /** Default: that of Node. */
-  readonly fileSystem?: SpoolFileSystem;
-  /** Returns milliseconds since 1970. Default `Date.now`. */
-  readonly now?: () => number;
-}
-
-/** Options with all defaults. */
-export type ResolvedSpoolOptions = Required<SpoolOptions>;
-
-export function resolveOptions(options: SpoolOptions): ResolvedSpoolOptions {
-  const { path, maxBytes = 67_108_864, maxLineBytes = 1_048_576, lockTimeoutMs = 60_000, fsync = false, fileSystem = nodeFileSystem, now = Date.now } = options;
-  if (path === '') throw new RangeError('path must not be empty');
-  checkLimits({ maxBytes, maxLineBytes, lockTimeoutMs });
-  return { path, maxBytes, maxLineBytes, lockTimeoutMs, fsync, fileSystem, now };
 }
 
 /** Throws RangeError unless each value is at least 1. */

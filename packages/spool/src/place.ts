@@ -1,28 +1,3 @@
-import { join } from 'node:path';
-
-/** Properties of the system that decide where spools are. */
-export interface Environment {
-  readonly platform: NodeJS.Platform;
-  readonly env: Readonly<Record<string, string | undefined>>;
-  /** Home folder of the user. */
-  readonly home: string;
-}
-
-/**
- * Returns the folder with the spools of a user, in the usual place of the platform for program state.
- *
- * `AEP_SPOOL` sets another folder. With `off`, the result is undefined.
- */
-export function spoolRoot({ platform, env, home }: Environment): string | undefined {
-  const given = env.AEP_SPOOL;
-  if (given === 'off') return undefined;
-  if (given !== undefined && given !== '') return given;
-  if (platform === 'win32') return join(env.LOCALAPPDATA ?? join(home, 'AppData', 'Local'), 'aepkit', 'spool');
-  if (platform === 'darwin') return join(home, 'Library', 'Application Support', 'aepkit', 'spool');
-  const state = env.XDG_STATE_HOME;
-  return join(state?.startsWith('/') === true ? state : join(home, '.local', 'state'), 'aepkit', 'spool');
-}
-
 /**
  * Returns the name of the spool for an endpoint. All URLs of this machine with the same port have the same name, such as `local-8787`.
  * Other names contain scheme, host, port and path. Credentials and queries are left out.

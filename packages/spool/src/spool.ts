@@ -1,23 +1,23 @@
-import { appendLines, encodeLines } from './append-lines.js';
+import { appendLines } from './append-lines.js';
 import { drainLines } from './drain-lines.js';
 import { holderName, withDrainLock } from './drain-lock.js';
 import { failure, SpoolError } from './errors.js';
 import { errorCode } from './files.js';
 import { Folder, totalOf } from './folder.js';
-import { type AppendOutcome, checkLimits, type DrainOptions, type DrainOutcome, resolveOptions, type SpoolLine, type SpoolOptions, type SpoolStats } from './options.js';
+import { type AppendOutcome, checkLimits, type DrainOptions, type DrainOutcome, type SpoolLine, type SpoolOptions, type SpoolStats } from './options.js';
 
 /** Stores lines in a folder. Several processes can append, and one at a time can read. */
 export class Spool {
   readonly #folder: Folder;
-  readonly #holder: string;
+  readonly #options: Required<SpoolOptions> & { readonly holder: string };
   #isClosed = false;
   /** Appends of one process run in the order of the calls. */
   #appends: Promise<unknown> = Promise.resolve();
   #draining: Promise<DrainOutcome | undefined> | undefined;
 
-  constructor(folder: Folder, holder: string) {
+  constructor(folder: Folder, options: Required<SpoolOptions>, holder: string) {
     this.#folder = folder;
-    this.#holder = holder;
+    this.#options = { ...options, holder };
   }
 
   /**
@@ -26,11 +26,12 @@ export class Spool {
    *
    * If there is no room, the oldest expendable lines are dropped for lines that are not expendable. Lines without room are dropped and counted.
    *
+   * @param label name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`. Default: none
    * @throws {@link SpoolError} `line-too-long` or `invalid-line`, and no line is stored; `no-space`, `unavailable` or `closed`, and the first lines may
    * be stored.
    */
-  append(lines: readonly SpoolLine[]): Promise<AppendOutcome> {
-    const outcome = this.#appends.then(() => this.#use(() => this.#append(lines)));
+  append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
+    const outcome = this.#appends.then(() => this.#use(() => this.#append(lines, label)));
     this.#appends = outcome.catch(() => undefined);
     return outcome;
   }
@@ -70,32 +71,37 @@ export class Spool {
     return { ...totalOf(entries), dropped: counters.reduce((sum, { number }) => sum + number, 0) };
   }
 
+  /** Returns how many lines wait with each label. It reads no line. Lines without a label count for the empty string. */
+  async linesByLabel(): Promise<ReadonlyMap<string, number>> {
+    const { entries } = await this.#use(() => this.#folder.list());
+    return new Map(Array.from(Map.groupBy(entries, ({ label }) => label), ([label, group]) => [label, totalOf(group).lines]));
+  }
+
   /** Returns the number of dropped lines and resets it to 0. */
   takeDropped(): Promise<number> {
     return this.#use(() => this.#folder.takeDropped());
   }
 
-  /** Ends a running drain after its current delivery. */
+  /** Ends a running drain after its current delivery. A spool keeps no file open, so others need not be closed. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled([this.#appends, this.#draining]);
   }
 
-  async #append(lines: readonly SpoolLine[]): Promise<AppendOutcome> {
-    const encoded = encodeLines(lines, this.#folder.options.maxLineBytes);
+  async #append(lines: readonly SpoolLine[], label: string): Promise<AppendOutcome> {
     try {
-      return await appendLines(this.#folder, this.#holder, encoded);
+      return await appendLines(this.#folder, lines, { ...this.#options, label });
     } catch (error) {
       if (errorCode(error) !== 'ENOENT') throw error;
       // The folder was removed.
       await this.#folder.prepare();
-      return appendLines(this.#folder, this.#holder, encoded);
+      return appendLines(this.#folder, lines, { ...this.#options, label });
     }
   }
 
   /** Runs a task if the spool is open, and wraps errors of the file system. */
   async #use<T>(task: () => Promise<T>): Promise<T> {
-    const { path } = this.#folder.options;
+    const { path } = this.#folder;
     if (this.#isClosed) throw new SpoolError('closed', `the spool ${path} is closed`);
     return task().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${path}`, error)));
   }
@@ -113,8 +119,10 @@ export class Spool {
  * await spool.drain(async (lines) => { await send(lines); });
  * ```
  */
-export async function openSpool(options: SpoolOptions): Promise<Spool> {
-  const folder = new Folder(resolveOptions(options));
-  await folder.prepare().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${options.path}`, error)));
-  return new Spool(folder, await holderName());
+export async function openSpool({ path, maxBytes = 67_108_864, maxLineBytes = 1_048_576, fsync = false }: SpoolOptions): Promise<Spool> {
+  if (path === '') throw new RangeError('path must not be empty');
+  checkLimits({ maxBytes, maxLineBytes });
+  const folder = new Folder(path);
+  await folder.prepare().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${path}`, error)));
+  return new Spool(folder, { path, maxBytes, maxLineBytes, fsync }, await holderName());
 }

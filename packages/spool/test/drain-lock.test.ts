@@ -1,18 +1,19 @@
-import { readdir, rename, unlink } from 'node:fs/promises';
+import { readdir, rename, unlink, utimes } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { nodeFileSystem, openSpool, type SpoolOptions } from '../src/index.js';
-import { lines } from './support.js';
+import { openSpool } from '../src/index.js';
+import { lines, replaceFileSystem } from './support.js';
 
 /** Whether a drain succeeds while this process has the lock. */
-async function drainsWith(holder: string, options: Partial<SpoolOptions> = {}): Promise<boolean> {
+async function drainsWith(holder: string, ageS = 0): Promise<boolean> {
   await using dir = await tempDir();
   const path = dir.file('s');
-  const spool = await openSpool({ path, ...options });
+  const spool = await openSpool({ path });
   await spool.append(lines('1'));
   await rename(`${path}/lock-0-free`, `${path}/lock-1-${holder}`);
+  await utimes(`${path}/lock-1-${holder}`, 0, Date.now() / 1000 - ageS);
   return !(await spool.drain(() => Promise.resolve())).busy;
 }
 
@@ -28,7 +29,7 @@ async function ownHolder(): Promise<string> {
 }
 
 it('spool does not take the lock of a process that is alive', async () => {
-  expect(await drainsWith(await ownHolder(), { now: () => Date.now() + 1e9 })).toBe(false);
+  expect(await drainsWith(await ownHolder(), 1e6)).toBe(false);
 });
 
 it('spool takes the lock of a dead process, even if another one has its id', async () => {
@@ -40,13 +41,12 @@ it('spool takes the lock of a dead process, even if another one has its id', asy
 it('spool takes the lock of another machine after some time without a sign of life', async () => {
   const other = 'another-machine.1.unknown.aaaaaaaaaaaa';
   expect(await drainsWith(other)).toBe(false);
-  expect(await drainsWith(other, { now: () => Date.now() + 61_000 })).toBe(true);
-  expect(await drainsWith(other, { now: () => Date.now() + 61_000, lockTimeoutMs: Infinity })).toBe(false);
+  expect(await drainsWith(other, 61)).toBe(true);
 });
 
 it('spool takes a lock with a time in the future', async () => {
   const other = 'another-machine.1.unknown.aaaaaaaaaaaa';
-  expect(await drainsWith(other, { now: () => Date.now() - 61_000 })).toBe(true);
+  expect(await drainsWith(other, -600)).toBe(true);
 });
 
 it('spool creates the lock again if it was removed', async () => {
@@ -77,12 +77,11 @@ it('spool ends a drain that has lost its lock', async () => {
 it('spool gets its lock back if it could not be released, or if taking it failed', async () => {
   await using dir = await tempDir();
   let failing: 'rename' | 'utimes' | undefined;
-  const fileSystem = {
-    ...nodeFileSystem,
-    rename: (from: string, to: string) => (failing === 'rename' && to.endsWith('-free') ? Promise.reject(new Error('EIO')) : nodeFileSystem.rename(from, to)),
-    utimes: (path: string, atime: number, mtime: number) => (failing === 'utimes' ? Promise.reject(new Error('EIO')) : nodeFileSystem.utimes(path, atime, mtime)),
-  };
-  const spool = await openSpool({ path: dir.file('s'), fileSystem });
+  using _faulty = replaceFileSystem((name, args, real) => {
+    const fails = name === failing && (name === 'utimes' || String(args[1]).endsWith('-free'));
+    return fails ? Promise.reject(new Error('EIO')) : real(...args);
+  });
+  const spool = await openSpool({ path: dir.file('s') });
   await spool.append(lines('1'));
   failing = 'utimes';
   await expect(spool.drain(() => Promise.resolve())).rejects.toMatchObject({ code: 'unavailable' });

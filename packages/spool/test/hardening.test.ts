@@ -4,8 +4,7 @@ import { chown, mkdir, readdir, readFile, symlink, truncate, writeFile } from 'n
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { openSpool } from '../src/index.js';
-import { hasLines } from '../src/peek.js';
+import { hasLines, openSpool } from '../src/index.js';
 import { drainAll, lines } from './support.js';
 
 it.each([['a\nb'], ['a\rb'], ['']])('spool rejects %j as a line', async (text) => {
@@ -22,7 +21,7 @@ it('spool rejects a line that is too long in bytes', async () => {
   expect(await spool.append(lines('äö'))).toEqual({ kept: 1, dropped: 0 });
 });
 
-it.each([{ maxBytes: 0 }, { maxLineBytes: 0 }, { lockTimeoutMs: NaN }, { path: '' }])('spool rejects the options %j', async (options) => {
+it.each([{ maxBytes: 0 }, { maxLineBytes: 0 }, { maxBytes: NaN }, { path: '' }])('spool rejects the options %j', async (options) => {
   await using dir = await tempDir();
   await expect(openSpool({ path: dir.file('s'), ...options })).rejects.toThrow(RangeError);
 });

@@ -5,9 +5,8 @@ import { tempDir } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { nodeFileSystem, openSpool, type Spool, type SpoolFileSystem } from '../src/index.js';
-import { hasLines } from '../src/peek.js';
-import { drainAll, dyingFileSystem, expendable, lines } from './support.js';
+import { hasLines, openSpool, type Spool } from '../src/index.js';
+import { drainAll, expendable, lines, replaceFileSystem } from './support.js';
 
 describe('append and drain', () => {
   it('spool returns lines in their order, also after it was opened again', async () => {
@@ -22,6 +21,17 @@ describe('append and drain', () => {
     expect(hasLines(path)).toBe(true);
     expect(await drainAll(second)).toEqual(['1', '2', '3', '4', '5']);
     expect([await first.isEmpty(), hasLines(path), await drainAll(first)]).toEqual([true, false, []]);
+  });
+
+  it('spool counts the waiting lines of each label, and rejects a label that leads out of its folder', async () => {
+    await using dir = await tempDir();
+    const spool = await openSpool({ path: dir.file('s'), fsync: true });
+    for (const label of ['claude-code', 'pi', undefined, 'claude-code']) await spool.append(lines('häß', '2'), label);
+    const stop = new AbortController();
+    await spool.drain(() => (stop.abort(), Promise.resolve()), { maxLines: 1, signal: stop.signal });
+    await expect(spool.append(lines('x'), '/../../x')).rejects.toMatchObject({ code: 'unavailable' });
+    expect(Object.fromEntries(await spool.linesByLabel())).toEqual({ 'claude-code': 3, pi: 2, '': 2 });
+    expect(await drainAll(spool)).toEqual(['2', 'häß', '2', 'häß', '2', 'häß', '2']);
   });
 
   it('spool keeps the order of calls that were not awaited', async () => {
@@ -189,34 +199,16 @@ describe('the folder', () => {
 });
 
 describe('faults', () => {
-  const failing = (write: () => Promise<never>): SpoolFileSystem => ({
-    ...nodeFileSystem,
-    open: async (path, flags, mode) => {
-      const file = await nodeFileSystem.open(path, flags, mode);
-      return path.includes('tmp-') ? { write, sync: () => file.sync(), close: () => file.close() } : file;
-    },
-  });
-
   it('spool reports a full disk and leaves no part of the line', async () => {
     await using dir = await tempDir();
-    const fileSystem = failing(() => Promise.reject(Object.assign(new Error('ENOSPC: no space'), { code: 'ENOSPC' })));
-    const spool = await openSpool({ path: dir.file('s'), fileSystem });
+    const spool = await openSpool({ path: dir.file('s') });
+    using _full = replaceFileSystem(async (name, args, real) => {
+      if (name !== 'writeFile') return await real(...args);
+      await real(args[0], 'half');
+      throw Object.assign(new Error('ENOSPC: no space'), { code: 'ENOSPC' });
+    });
     await expect(spool.append(lines('1'))).rejects.toMatchObject({ code: 'no-space' });
     expect((await readdir(dir.file('s'))).filter((name) => /^tmp-|lines$/.test(name))).toEqual([]);
-  });
-
-  it('spool continues after an incomplete write', async () => {
-    await using dir = await tempDir();
-    const fileSystem: SpoolFileSystem = {
-      ...nodeFileSystem,
-      open: async (path, flags, mode) => {
-        const file = await nodeFileSystem.open(path, flags, mode);
-        return { write: ((bytes: Uint8Array, at: number) => file.write(bytes, at, 1)) as typeof file.write, sync: () => file.sync(), close: () => file.close() };
-      },
-    };
-    const spool = await openSpool({ path: dir.file('s'), fileSystem, fsync: true });
-    await spool.append(lines('häß', '2'));
-    expect(await drainAll(spool)).toEqual(['häß', '2']);
   });
 
   it('spool returns the complete lines of a damaged file, and counts the others', async () => {
@@ -236,12 +228,18 @@ describe('faults', () => {
     for (let at = 1; ; at += 1) {
       await using dir = await tempDir();
       const path = dir.file('s');
-      const { fileSystem, died } = dyingFileSystem(at, done);
+      let steps = 0;
       const acknowledged: string[] = [];
       const delivered: string[] = [];
       let inDelivery: readonly string[] = [];
       const mortal = async (): Promise<void> => {
-        const spool = await openSpool({ path, fileSystem });
+        using _dying = replaceFileSystem(async (name, args, real) => {
+          if ((steps += 1) < at) return await real(...args);
+          if (steps === at && done && name !== 'open') await real(...args);
+          else if (steps === at && name === 'writeFile') await real(args[0], (args[1] as string).slice(0, 1));
+          throw new Error('dead');
+        });
+        const spool = await openSpool({ path });
         for (const texts of [['1', '2', '3'], ['4'], ['5', '6']]) {
           await spool.append(lines(...texts));
           acknowledged.push(...texts);
@@ -267,7 +265,9 @@ describe('faults', () => {
       expect(rest).toEqual(all.slice(from, from + rest.length));
       expect([...acknowledged].every((text) => rest.includes(text) || delivered.includes(text) || inDelivery.includes(text))).toBe(true);
       expect(rest.filter((text) => delivered.includes(text))).toEqual([]);
-      if (!died()) return;
+      if (steps >= at) continue;
+      expect(steps).toBeGreaterThan(20);
+      return;
     }
   });
 });

@@ -1,20 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { spoolRoot, targetName } from '../src/place.js';
-
-describe('the folder of spools', () => {
-  it.each([
-    ['linux', {}, '/home/me/.local/state/aepkit/spool'],
-    ['linux', { XDG_STATE_HOME: '/state' }, '/state/aepkit/spool'],
-    ['linux', { XDG_STATE_HOME: 'relative' }, '/home/me/.local/state/aepkit/spool'],
-    ['darwin', {}, '/home/me/Library/Application Support/aepkit/spool'],
-    ['linux', { AEP_SPOOL: '/mine' }, '/mine'],
-    ['linux', { AEP_SPOOL: '' }, '/home/me/.local/state/aepkit/spool'],
-    ['linux', { AEP_SPOOL: 'off' }, undefined],
-  ] as const)('the folder of spools on %s with %j is %s', (platform, env, folder) => {
-    expect(spoolRoot({ platform, env, home: '/home/me' })).toBe(folder);
-  });
-});
+import { targetName } from '../src/place.js';
 
 describe('the name of a target', () => {
   it.each([

@@ -1,8 +1,10 @@
+import { promises } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 import { build } from 'esbuild';
 
-import { nodeFileSystem, type Spool, type SpoolFileSystem, type SpoolLine } from '../src/index.js';
+import type { Spool, SpoolLine } from '../src/index.js';
 
 export function lines(...texts: string[]): SpoolLine[] {
   return texts.map((text) => ({ text }));
@@ -20,44 +22,18 @@ export async function drainAll(spool: Spool, options: Parameters<Spool['drain']>
   return out;
 }
 
-/** A file system on which a process dies. The operation with this number fails or succeeds, and no later one happens. */
-export function dyingFileSystem(at: number, done: boolean): { fileSystem: SpoolFileSystem; died: () => boolean } {
-  let count = 0;
-  let dead = false;
-  const mortal = <A extends unknown[], R>(operation: (...args: A) => Promise<R>) => async (...args: A): Promise<R> => {
-    if (dead) throw new Error('dead');
-    count += 1;
-    if (count < at) return await operation(...args);
-    dead = true;
-    const result = done ? await operation(...args).catch(() => undefined) : undefined;
-    // A process that dies closes its files.
-    if (typeof result === 'object' && result !== null && 'close' in result) await (result.close as () => Promise<void>)();
-    throw new Error('dead');
-  };
-  const base = nodeFileSystem;
+type Operation = (...args: unknown[]) => Promise<unknown>;
+
+/** Runs `replacement` in place of each operation of `node:fs/promises` that a spool uses, until the result is disposed. */
+export function replaceFileSystem(replacement: (name: string, args: unknown[], real: Operation) => Promise<unknown>): Disposable {
+  const names = ['chmod', 'open', 'readdir', 'rename', 'stat', 'unlink', 'utimes', 'writeFile'] as const;
+  const real = { ...promises };
+  for (const name of names) Object.assign(promises, { [name]: (...args: unknown[]) => replacement(name, args, real[name] as Operation) });
+  syncBuiltinESMExports();
   return {
-    died: () => dead,
-    fileSystem: {
-      chmod: mortal(base.chmod),
-      mkdir: mortal(base.mkdir),
-      readdir: mortal(base.readdir),
-      readFile: mortal(base.readFile),
-      rename: mortal(base.rename),
-      stat: mortal(base.stat),
-      unlink: mortal(base.unlink),
-      utimes: mortal(base.utimes),
-      open: mortal(async (path, flags, mode) => {
-        const file = await base.open(path, flags, mode);
-        return {
-          write: mortal(async (buffer: Uint8Array, from: number, length: number) => {
-            // It may die after writing a part.
-            if (count >= at) return await file.write(buffer, from, Math.ceil(length / 2));
-            return await file.write(buffer, from, length);
-          }) as typeof file.write,
-          sync: mortal(() => file.sync()),
-          close: () => file.close(),
-        };
-      }),
+    [Symbol.dispose]() {
+      for (const name of names) Object.assign(promises, { [name]: real[name] });
+      syncBuiltinESMExports();
     },
   };
 }

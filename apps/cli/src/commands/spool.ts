@@ -3,8 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { hookFolder, spoolFolder } from '@aepkit/config/folders';
-import { openSpool, SpoolError, type SpoolStats } from '@aepkit/spool';
-import { hasLines } from '@aepkit/spool/peek';
+import { hasLines, openSpool, SpoolError, type SpoolStats } from '@aepkit/spool';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from '../command.js';
@@ -52,7 +51,8 @@ async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void>
       say(escapeText(`aep: ${error.message}`));
     });
     if (stats === undefined) continue;
-    await print(json === true ? JSON.stringify({ target, ...stats }) : line(target, stats));
+    const line = `${escapeText(target)}  ${stats.lines} waiting  ${stats.bytes} bytes  ${stats.dropped} dropped`;
+    await print(json === true ? JSON.stringify({ target, ...stats }) : line);
   }
   if (spools.length === 0) say('no hook calls are waiting');
 }
@@ -68,16 +68,7 @@ export async function findSpools(data: string): Promise<readonly (readonly [targ
 
 /** Returns how many calls wait in a spool. Throws SpoolError. */
 export async function statsOf(path: string): Promise<SpoolStats> {
-  const spool = await openSpool({ path });
-  try {
-    return await spool.stats();
-  } finally {
-    await spool.close();
-  }
-}
-
-function line(target: string, { lines, bytes, dropped }: SpoolStats): string {
-  return `${escapeText(target)}  ${lines} waiting  ${bytes} bytes  ${dropped} dropped`;
+  return (await openSpool({ path })).stats();
 }
 
 /** Delivers the calls that wait for one collector. */
@@ -90,13 +81,9 @@ async function flushSpool(options: { readonly url?: string }): Promise<void> {
     return;
   }
   const spool = await openSpool({ path: target.spool });
-  try {
-    const { delivered, busy } = await deliverSpool(spool, target, { timeoutMs: FLUSH_TIMEOUT_MS }).catch((error: unknown) => {
-      throw error instanceof Error && 'syscall' in error ? new CliError(notReached(url, error.message)) : error;
-    });
-    if (busy) throw new CliError(`another process is delivering ${basename(target.spool)}`);
-    say(`${delivered} delivered to ${escapeText(url)}`);
-  } finally {
-    await spool.close();
-  }
+  const { delivered, busy } = await deliverSpool(spool, { ...target, timeoutMs: FLUSH_TIMEOUT_MS }).catch((error: unknown) => {
+    throw error instanceof Error && 'syscall' in error ? new CliError(notReached(url, error.message)) : error;
+  });
+  if (busy) throw new CliError(`another process is delivering ${basename(target.spool)}. To see what is left, run: aep spool`);
+  say(`${delivered} delivered to ${escapeText(url)}`);
 }

@@ -3,13 +3,14 @@ import { AGENTS, limitsOf } from '@aepkit/agents';
 import type { ApiPlugin } from './api.js';
 import { boolean, list, number, numberOrNull, object, optional, string } from './schema.js';
 
-const HOOKS = { lastCallAt: numberOrNull, refused: number, holdMs: number, capture: string, categories: list(string) };
+const HOOKS = { lastCallAt: numberOrNull, refused: number, waiting: optional(number), holdMs: number, capture: string, categories: list(string) };
 const AGENT = object({ agent: string, title: string, limits: list(string), needsHold: boolean, hooks: optional(object(HOOKS)) });
 
 /** State of the hook calls of a collector. `docs/api.md` explains the members. */
 export interface HookState {
   of(agent: string): { lastCallAt: number | null; refused: number; holdMs: number; capture: string; categories: readonly string[] };
-  waiting(): Promise<number | undefined>;
+  /** Returns how many calls of each agent wait on disk. Rejects if a spool is unreadable. */
+  waiting(): Promise<ReadonlyMap<string, number>>;
 }
 
 /**
@@ -20,12 +21,14 @@ export interface HookState {
 export function agentsRoute(state?: HookState): ApiPlugin {
   return ({ api }) => {
     const summary = 'the agents that aepkit knows: their names for people, what aepkit cannot see of them, and the state of their hook calls';
-    api('GET /api/agents', { summary, scope: 'observe', answer: object({ agents: list(AGENT), waiting: optional(number) }) }, async () => {
+    api('GET /api/agents', { summary, scope: 'observe', answer: object({ agents: list(AGENT) }) }, async () => {
+      const waiting = await state?.waiting().catch(() => undefined);
       const agents = await Promise.all([...AGENTS].map(async ([agent, load]) => {
         const { hookSettings, adapter, coverage } = await load();
-        return { agent, title: hookSettings.title, limits: limitsOf(coverage), needsHold: adapter.questions.PermissionRequest === 'afterwards', hooks: state?.of(agent) };
+        const hooks = state && { ...state.of(agent), waiting: waiting && (waiting.get(agent) ?? 0) };
+        return { agent, title: hookSettings.title, limits: limitsOf(coverage), needsHold: adapter.questions.PermissionRequest === 'afterwards', hooks };
       }));
-      return { agents, waiting: await state?.waiting() };
+      return { agents };
     });
     return undefined;
   };

@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
-import type { Decision, HookAdapter, HookRecord } from '@aepkit/emitter/hooks';
 import { checkAnswer, DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
+import type { Decision, EventDraft, HookAdapter, HookRecord } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, BoundedMap, type Timers } from '@aepkit/envelope/internal';
@@ -26,8 +26,6 @@ export interface ApprovalsParts {
   /** Identity of this collector, for the roster. */
   readonly instance: string;
   readonly log: EndpointLog;
-  /** Default {@link MAX_PENDING_APPROVALS}. */
-  readonly maxPending?: number;
   /** Returns milliseconds since 1970. Default `Date.now`. */
   readonly now?: () => number;
   /** Default: timers that do not keep the process running. */
@@ -45,7 +43,7 @@ export interface PendingApproval {
   /** Never rejects. */
   readonly result: Promise<ApprovalResult>;
   /** Its hook command is gone: the person has answered in the terminal, or the agent asks there now. */
-  abandon(): void;
+  readonly abandon: () => void;
 }
 
 /**
@@ -72,7 +70,7 @@ interface Pending {
 }
 
 /** Creates {@link Approvals}. */
-export function createApprovals({ hub, hookIngest, times, instance, log, maxPending = MAX_PENDING_APPROVALS, now = Date.now, timers = backgroundTimers }: ApprovalsParts): Approvals {
+export function createApprovals({ hub, hookIngest, times, instance, log, now = Date.now, timers = backgroundTimers }: ApprovalsParts): Approvals {
   /** By id of the request. */
   const open = new Map<string, Pending>();
   const acks = new BoundedMap<WireEvent>(MAX_ANSWERED_COMMANDS);
@@ -100,17 +98,17 @@ export function createApprovals({ hub, hookIngest, times, instance, log, maxPend
   };
 
   /** Returns the prompt that a command answers, and how; or why the command is rejected. */
-  const decide = (agent: string, { subject, session, data }: AepEvent): Answer | Rejection => {
+  const decide = (agent: string, { subject, session, data }: AepEvent): Answer | string => {
     const pending = open.get(subject ?? '');
-    if (pending?.agent !== agent || pending.request.session !== session || pending.isAnswered) return { reason: 'invalid', detail: 'the agent does not wait for this answer. Answer in its terminal' };
+    if (pending?.agent !== agent || pending.request.session !== session || pending.isAnswered) return 'the agent does not wait for this answer. Answer in its terminal';
     // At the level `none` the request has no data.
     const request = pending.request.data === undefined ? { data: { kind: 'permission', options: OPTIONS } } : pending.request;
     const verdict = checkAnswer(request, data?.answer, { refusing: 'deny' });
-    if (verdict.type === 'invalid') return { reason: 'invalid', detail: verdict.detail };
+    if (verdict.type === 'invalid') return verdict.detail;
     const { option, text, values } = verdict.answer;
     if (values !== undefined) return { pending, decision: { behavior: 'allow', values }, answer: { values } };
     // Only this very word allows anything.
-    if (option !== 'allow' && option !== 'deny') return { reason: 'invalid', detail: 'this option cannot be carried out here' };
+    if (option !== 'allow' && option !== 'deny') return 'this option cannot be carried out here';
     const decision: Decision = { behavior: option, ...(option === 'deny' && text !== undefined ? { message: text } : {}) };
     return { pending, decision, answer: { option, ...(text === undefined ? {} : { text }) } };
   };
@@ -127,13 +125,17 @@ export function createApprovals({ hub, hookIngest, times, instance, log, maxPend
           const known = acks.get(key);
           if (known !== undefined) return [known];
           const verdict = decide(agent, command);
-          const ack = ackOf(adapter, command, verdict);
+          const draft = typeof verdict === 'string' ? { type: 'control.rejected', data: { reason: 'invalid', detail: verdict } } : { type: 'control.accepted' };
+          const ack = adapter.createEvent(session, { ...draft, cause: command.id });
           acks.set(key, ack);
           made.isNew = true;
-          if ('reason' in verdict) return [ack];
+          if (typeof verdict === 'string') return [ack];
           made.answer = verdict;
           verdict.pending.isAnswered = true;
-          return [ack, ...outcomeOf(adapter, command, verdict, now())];
+          const { request } = verdict.pending;
+          const latency_ms = Math.max(0, Math.round(now() - Date.parse(request.time)));
+          const answer = { cause: command.id, data: { answer: verdict.answer, by: command.agent, via: 'control' } };
+          return [ack, ...answered(adapter, request, answer, { latency_ms })];
         },
         ADAPTER,
       );
@@ -188,7 +190,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log, maxPend
   return {
     deadline(agent, waitMs) {
       const limit = times.get(agent);
-      return closed || limit === undefined || !(waitMs >= 1) || open.size + taking >= maxPending ? undefined : now() + Math.min(limit, waitMs);
+      return closed || limit === undefined || !(waitMs >= 1) || open.size + taking >= MAX_PENDING_APPROVALS ? undefined : now() + Math.min(limit, waitMs);
     },
 
     async take(record, deadline, principal) {
@@ -208,7 +210,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log, maxPend
         // Without a deadline the terminal asks as well, and the agent ends the hook when the person answers there.
         const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
         const abandon = (): void => {
-          giveUp(pending, 'released', isInTerminal ? answeredInTerminal : askInTerminal);
+          giveUp(pending, 'released', isInTerminal ? answered : askInTerminal);
         };
         return { events, pending: { result, abandon } };
       } finally {
@@ -222,11 +224,6 @@ export function createApprovals({ hub, hookIngest, times, instance, log, maxPend
       for (const connection of connections) connection.close();
     },
   };
-}
-
-interface Rejection {
-  readonly reason: 'invalid' | 'refused';
-  readonly detail: string;
 }
 
 interface Answer {
@@ -244,23 +241,6 @@ export function isAnswerable({ event: { type, data } }: WireEvent): boolean {
   return type === 'attention.requested' && (data === undefined || (Array.isArray(data.respond_via) && data.respond_via.includes('control')));
 }
 
-function ackOf(adapter: HookAdapter, { id, session = '' }: AepEvent, verdict: Answer | Rejection): WireEvent {
-  if (!('reason' in verdict)) return adapter.createEvent(session, { type: 'control.accepted', cause: id });
-  return adapter.createEvent(session, { type: 'control.rejected', cause: id, data: { ...verdict } });
-}
-
-function outcomeOf(adapter: HookAdapter, { id, session = '', agent }: AepEvent, { pending: { request }, answer }: Answer, now: number): readonly WireEvent[] {
-  const closing = { subject: request.id, run: request.run };
-  const answered = adapter.createEvent(session, {
-    type: 'attention.answered',
-    ...closing,
-    cause: id,
-    data: { answer, by: agent, via: 'control' },
-  });
-  const latency_ms = Math.max(0, Math.round(now - Date.parse(request.time)));
-  return [answered, adapter.createEvent(session, { type: 'attention.resolved', ...closing, cause: answered.event.id, data: { resolution: 'answered', latency_ms } })];
-}
-
 /** The agent asks in its terminal now, so there is a new request, which says so. */
 function askInTerminal(adapter: HookAdapter, { id, session = '', subject, run, cause, data }: AepEvent): readonly WireEvent[] {
   const { expires_at: _, ...question } = data ?? {};
@@ -270,7 +250,9 @@ function askInTerminal(adapter: HookAdapter, { id, session = '', subject, run, c
   ];
 }
 
-function answeredInTerminal(adapter: HookAdapter, { id, session = '', run }: AepEvent): readonly WireEvent[] {
-  const answered = adapter.createEvent(session, { type: 'attention.answered', subject: id, run, cause: id, data: { answer: {}, via: 'oob' } });
-  return [answered, adapter.createEvent(session, { type: 'attention.resolved', subject: id, run, cause: answered.event.id, data: { resolution: 'answered' } })];
+/** Returns the Events that close a request with an answer. By default, the person has answered in the terminal. */
+function answered(adapter: HookAdapter, { id, session = '', run }: AepEvent, answer?: Partial<EventDraft>, resolved?: JsonObject): readonly WireEvent[] {
+  const first = adapter.createEvent(session, { type: 'attention.answered', subject: id, run, cause: id, data: { answer: {}, via: 'oob' }, ...answer });
+  const data = { resolution: 'answered', ...resolved };
+  return [first, adapter.createEvent(session, { type: 'attention.resolved', subject: id, run, cause: first.event.id, data })];
 }

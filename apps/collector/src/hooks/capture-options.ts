@@ -1,77 +1,36 @@
 import { readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 
+import type { CollectorValues } from '@aepkit/config';
 import type { AdapterOptions } from '@aepkit/emitter/hooks';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { createRedactor, type Redactor, type RedactorOptions } from '@aepkit/redaction';
+import { isCapture } from '@aepkit/envelope/internal';
+import { createRedactor } from '@aepkit/redaction';
 
-/** Settings for capture levels and redaction, from the collector or the environment of a hook. */
-export interface CaptureSettings {
-  /** A level, or `default`: names and numbers, with readable questions of agents and folder names. */
-  readonly capture: string;
-  /** `category=level`. */
-  readonly categories: readonly string[];
-  /** Names of environment variables whose values are secret. */
-  readonly secretVariables: readonly string[];
-  /** File with secret values, one per line. */
-  readonly secretFile: string | undefined;
-  /** How tokens of one's own begin. */
-  readonly tokenPrefixes: readonly string[];
-  /** Home folders beside those of the usual form. */
-  readonly homes: readonly string[];
-  /** Whether e-mail addresses and phone numbers are removed. */
-  readonly pii: boolean;
-}
-
-/** Without the folder of a session, people see an id that says nothing. */
-const READABLE: Readonly<Record<string, Capture>> = { session: 'redacted' };
-
-/** A setting of capture that says nothing sensible. */
-export class CaptureSettingError extends Error {
-  override readonly name = 'CaptureSettingError';
-}
+/** Settings for capture levels and redaction, from the collector or the environment of a hook. There, `capture` can be any string. */
+export type CaptureSettings = Pick<CollectorValues, 'capture-category' | (keyof CollectorValues & `redact-${string}`)> & { readonly capture: string };
 
 /**
- * The options of an adapter for these settings (AEP-0003 §9.1, §9.4).
- *
- * @throws CaptureSettingError: what cannot be read must not show more.
+ * Returns the options of an adapter for these settings (AEP-0003 §9.1, §9.4). Throws RangeError for an invalid setting, and the error of the
+ * file system for `redact-file`. Callers must not continue with a default, which could show more.
  */
-export function captureOptions(settings: CaptureSettings, env: Readonly<Record<string, string | undefined>> = process.env): Required<Pick<AdapterOptions, 'ceiling' | 'ceilings' | 'redactor'>> {
-  const { capture, secretVariables, tokenPrefixes, homes, pii } = settings;
-  const values = secretVariables.map((name) => env[name] ?? '').filter((value) => value !== '');
-  const names = [...values, ...fileValues(settings.secretFile)];
-  const redactor = redactorOf({ names, homes, pii, tokenPrefixes });
-  return { ceiling: capture === 'default' ? undefined : level(capture, 'capture'), ceilings: { ...(capture === 'default' ? READABLE : {}), ...ceilingsOf(settings.categories) }, redactor };
-}
-
-function redactorOf(options: RedactorOptions): Redactor {
-  try {
-    return createRedactor(options);
-  } catch (error) {
-    throw new CaptureSettingError(error instanceof Error ? error.message : 'the redaction cannot be set up so');
+export function captureOptions(settings: CaptureSettings): Required<Pick<AdapterOptions, 'ceiling' | 'ceilings' | 'redactor'>> {
+  const { capture, 'redact-file': file } = settings;
+  const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
+  const names = [...settings['redact-env'].map((name) => process.env[name] ?? ''), ...inFile].filter((value) => value !== '');
+  const homes = [homedir(), ...settings['redact-home']];
+  const redactor = createRedactor({ names, homes, pii: settings['redact-pii'], tokenPrefixes: settings['redact-prefix'] });
+  // By default the folder of a session is readable. Without it, people see an id that says nothing.
+  const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};
+  for (const item of settings['capture-category']) {
+    const [, category, level] = /^([a-z0-9][a-z0-9_-]{0,63})=(.+)$/.exec(item) ?? [];
+    if (category === undefined) throw new RangeError('write capture-category as category=level, such as tool=redacted');
+    ceilings[category] = checkLevel(level, `capture-category: ${category}`);
   }
+  return { ceiling: capture === 'default' ? undefined : checkLevel(capture, 'capture'), ceilings, redactor };
 }
 
-function ceilingsOf(categories: readonly string[]): Record<string, Capture> {
-  return Object.fromEntries(
-    categories.map((text) => {
-      const [, category, value] = /^([a-z0-9][a-z0-9_-]{0,63})=(.+)$/.exec(text) ?? [];
-      if (category === undefined || value === undefined) throw new CaptureSettingError('a ceiling of a category is written category=level');
-      return [category, level(value, `capture-category: ${category}`)];
-    }),
-  );
-}
-
-function level(text: string, name: string): Capture {
-  const found = CAPTURES.find((capture) => capture === text);
-  if (found === undefined) throw new CaptureSettingError(`${name} is one of ${CAPTURES.join(', ')}`);
-  return found;
-}
-
-function fileValues(path: string | undefined): string[] {
-  if (path === undefined) return [];
-  try {
-    return readFileSync(path, 'utf8').split(/\r?\n/).filter((line) => line !== '');
-  } catch (error) {
-    throw new CaptureSettingError(`redact-file: ${path} cannot be read: ${(error as NodeJS.ErrnoException).code ?? 'unknown'}`);
-  }
+function checkLevel(level: unknown, setting: string): Capture {
+  if (isCapture(level)) return level;
+  throw new RangeError(`${setting} must be one of ${CAPTURES.join(', ')}`);
 }

@@ -14,23 +14,19 @@ export interface CommandSettings {
   readonly start?: readonly [string, ...string[]];
 }
 
-const NONE: CommandSettings = { env: {} };
+const FILE = 'settings.json';
 
 /** Writes the settings into a hook folder. Rejects with the error of the file system. */
 export async function writeCommandSettings(folder: string, settings: CommandSettings): Promise<void> {
   makeFolder(folder);
-  await replaceFile(fileIn(folder), JSON.stringify(settings));
+  await replaceFile(join(folder, FILE), JSON.stringify(settings));
 }
 
 /** Returns the settings in a hook folder. If there are none, hooks store names and numbers, and do not start the collector. */
 export function readCommandSettings(folder: string): CommandSettings {
   try {
-    return JSON.parse(readFileSync(fileIn(folder), 'utf8')) as CommandSettings;
+    return JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings;
   } catch {
-    return NONE;
+    return { env: {} };
   }
-}
-
-function fileIn(folder: string): string {
-  return join(folder, 'settings.json');
 }

@@ -1,6 +1,6 @@
 import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/emitter/hooks';
 import { EnvelopeError, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap, ownString } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';
 
@@ -21,10 +21,10 @@ export interface RejectedRecord {
 /** Result of a batch of records. */
 export interface RecordsTaken {
   /** The Events that were stored. */
-  readonly events: readonly WireEvent[];
+  events: WireEvent[];
   /** Number of records that had been stored before. */
-  readonly known: number;
-  readonly rejected: readonly RejectedRecord[];
+  known: number;
+  rejected: RejectedRecord[];
 }
 
 /**
@@ -55,10 +55,11 @@ export interface HookIngestParts {
   readonly hub: Pick<Hub, 'ingest'>;
   /** Called for each call that was stored. */
   readonly onStored?: (record: HookRecord) => void;
-  /** Called for each record of a known agent that `takeAll` rejects. */
+  /** Called for each record that `takeAll` rejects. The agent can be any string. */
   readonly onRejected?: (agent: string) => void;
 }
 
+/** A record, and its place in the batch. */
 interface Indexed {
   readonly index: number;
   readonly record: HookRecord;
@@ -66,7 +67,7 @@ interface Indexed {
 
 /** Creates a {@link HookIngest}. */
 export function createHookIngest({ adapters, history, hub, onStored, onRejected }: HookIngestParts): HookIngest {
-  const turns = new Map<string, Promise<unknown>>();
+  const queues = new Map<string, Promise<unknown>>();
   const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
   const owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
 
@@ -76,15 +77,12 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
     return adapter;
   };
 
-  const inTurn = <T>(session: string, take: () => Promise<T>): Promise<T> => {
-    const before = turns.get(session) ?? Promise.resolve();
-    const turn = before.catch(() => undefined).then(take);
-    turns.set(session, turn);
-    const done = (): void => {
-      if (turns.get(session) === turn) turns.delete(session);
-    };
-    turn.then(done, done);
-    return turn;
+  const inOrder = <T>(session: string, take: () => Promise<T>): Promise<T> => {
+    const result = (queues.get(session) ?? Promise.resolve()).then(take, take).finally(() => {
+      if (queues.get(session) === result) queues.delete(session);
+    });
+    queues.set(session, result);
+    return result;
   };
 
   const restore = async (adapter: HookAdapter, session: string): Promise<void> => {
@@ -137,9 +135,9 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
   };
 
   /** Stores calls of one session in one commit. If one of them is rejected, each in its own, so that the others do not suffer. */
-  const storeCalls = async (adapter: HookAdapter, calls: readonly Indexed[], from: Ingress): Promise<Omit<RecordsTaken, 'known'>> => {
+  const storeCalls = async (adapter: HookAdapter, calls: readonly Indexed[], from: Ingress, taken: RecordsTaken): Promise<void> => {
     const [first] = calls;
-    if (first === undefined) return { events: [], rejected: [] };
+    if (first === undefined) return;
     const { session } = first.record;
     try {
       const events = await store(adapter, session, () => calls.flatMap(({ record }) => adapter.place(record)), from);
@@ -147,30 +145,28 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
         if (record.key !== undefined) knownCalls.set(nameOf(record.key, session), true);
         onStored?.(record);
       }
-      return { events, rejected: [] };
+      for (const event of events) taken.events.push(event);
     } catch (error) {
       if (!isFinal(error)) throw error;
-      if (calls.length === 1) return { events: [], rejected: [{ index: first.index, error }] };
-      const events: WireEvent[] = [];
-      const rejected: RejectedRecord[] = [];
-      for (const call of calls) {
-        const taken = await storeCalls(adapter, [call], from);
-        events.push(...taken.events);
-        rejected.push(...taken.rejected);
-      }
-      return { events, rejected };
+      if (calls.length === 1) taken.rejected.push({ index: first.index, error });
+      else for (const call of calls) await storeCalls(adapter, [call], from, taken);
     }
   };
 
-  const takeSession = (calls: readonly [Indexed, ...Indexed[]], from: Ingress): Promise<RecordsTaken> => {
-    const { agent, session } = calls[0].record;
-    const adapter = adapterOf(agent);
-    return inTurn(session, async () => {
-      // Which calls are known depends on the source of the session.
-      await restore(adapter, session);
-      const fresh = await newOnes(adapter, calls);
-      return { ...(await storeCalls(adapter, fresh, from)), known: calls.length - fresh.length };
-    });
+  const takeCalls = async (calls: readonly Indexed[], from: Ingress): Promise<RecordsTaken> => {
+    const taken: RecordsTaken = { events: [], known: 0, rejected: [] };
+    for (const run of runsOf(calls)) {
+      const { agent, session } = run[0].record;
+      const adapter = adapterOf(agent);
+      await inOrder(session, async () => {
+        // Which calls are known depends on the source of the session.
+        await restore(adapter, session);
+        const fresh = await newOnes(adapter, run);
+        taken.known += run.length - fresh.length;
+        await storeCalls(adapter, fresh, from, taken);
+      });
+    }
+    return taken;
   };
 
   const parse = (record: unknown): HookRecord => {
@@ -182,40 +178,31 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
     parse,
 
     async take(record, from) {
-      const { events, rejected } = await takeSession([{ index: 0, record }], from);
+      const { events, rejected } = await takeCalls([{ index: 0, record }], from);
       if (rejected[0] !== undefined) throw rejected[0].error;
       return events;
     },
 
     async takeAll(records, from) {
-      const events: WireEvent[] = [];
-      const rejected: RejectedRecord[] = [];
+      const invalid: RejectedRecord[] = [];
       const calls: Indexed[] = [];
-      let known = 0;
       for (const [index, value] of records.entries()) {
         try {
           calls.push({ index, record: parse(value) });
         } catch (error) {
           if (!isFinal(error)) throw error;
-          rejected.push({ index, error });
+          invalid.push({ index, error });
         }
       }
-      for (const run of runsOf(calls)) {
-        const taken = await takeSession(run, from);
-        events.push(...taken.events);
-        rejected.push(...taken.rejected);
-        known += taken.known;
-      }
-      for (const { index } of rejected) {
-        const { agent = '' } = (records[index] ?? {}) as Partial<HookRecord>;
-        if (adapters.has(agent)) onRejected?.(agent);
-      }
-      return { events, known, rejected: rejected.sort((a, b) => a.index - b.index) };
+      const taken = await takeCalls(calls, from);
+      const rejected = [...invalid, ...taken.rejected].sort((a, b) => a.index - b.index);
+      for (const { index } of rejected) onRejected?.(ownString(records[index], 'agent') ?? '');
+      return { ...taken, rejected };
     },
 
     add({ agent, session }, create, from) {
       const adapter = adapterOf(agent);
-      return inTurn(session, () => store(adapter, session, () => create(adapter), from));
+      return inOrder(session, () => store(adapter, session, () => create(adapter), from));
     },
   };
 }

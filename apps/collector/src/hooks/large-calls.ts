@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 
 import { AdapterError, type AdapterErrorCode, type HookRecord, type ReadOptions } from '@aepkit/emitter/hooks';
+import { serial } from '@aepkit/envelope/internal';
 
 import type { CaptureSettings } from './capture-options.js';
 
@@ -18,59 +20,37 @@ export interface ReadCall {
 export interface LargeCall {
   readonly agent: string;
   readonly bytes: Uint8Array;
-  readonly options: Pick<ReadOptions, 'key' | 'ceiling' | 'held' | 'expiresAt'>;
+  readonly options: ReadOptions;
   readonly settings: CaptureSettings;
 }
 
-/** The thread answers each call in order. */
+/** Answer of the thread: the call, or the parts of an `AdapterError`. */
 export type ThreadAnswer = ReadCall | { readonly code: AdapterErrorCode; readonly path: string; readonly message: string };
-
-/** Reads large calls, so that the others do not wait for them. */
-export interface LargeCalls {
-  /** Rejects with AdapterError `invalid-payload`, and with another error if the thread has died. The next call starts another one. */
-  read(call: LargeCall): Promise<ReadCall>;
-  close(): Promise<void>;
-}
 
 // Sources run only in tests of this package, where a thread cannot load TypeScript.
 const THREAD = new URL(import.meta.url.endsWith('.ts') ? '../../dist/hooks/call-thread.js' : './call-thread.js', import.meta.url);
 
-/** Creates {@link LargeCalls}. The thread starts with the first call. */
-export function createLargeCalls(): LargeCalls {
-  let thread: Worker | undefined;
-  const waiting: PromiseWithResolvers<ReadCall>[] = [];
+/** Reads large calls in a thread, so that the others do not wait for them. The thread starts with the first call. */
+export class LargeCalls {
+  readonly #inOrder = serial();
+  readonly #closing = new AbortController();
+  #thread: Worker | undefined;
 
-  const start = (): Worker => {
-    const started = new Worker(THREAD, { name: 'aepkit hooks' });
-    // The thread does not keep the collector running.
-    started.unref();
-    started.on('message', (answer: ThreadAnswer) => {
-      const call = waiting.shift();
-      if ('record' in answer) call?.resolve(answer);
-      else call?.reject(new AdapterError(answer.code, answer.path, answer.message));
+  /** Rejects with AdapterError `invalid-payload`, and with another error if the thread has died. The next call starts another one. */
+  read(call: LargeCall): Promise<ReadCall> {
+    return this.#inOrder(async () => {
+      const { signal } = this.#closing;
+      signal.throwIfAborted();
+      this.#thread ??= new Worker(THREAD, { name: 'aepkit hooks' }).on('error', () => (this.#thread = undefined));
+      this.#thread.postMessage(call);
+      const [answer] = (await once(this.#thread, 'message', { signal })) as [ThreadAnswer];
+      if ('record' in answer) return answer;
+      throw new AdapterError(answer.code, answer.path, answer.message);
     });
-    const ended = (error: unknown): void => {
-      if (thread !== started) return;
-      thread = undefined;
-      for (const call of waiting.splice(0)) call.reject(error);
-    };
-    started.on('error', ended);
-    started.on('exit', () => {
-      ended(new Error('the thread that reads large hook calls has ended'));
-    });
-    return started;
-  };
+  }
 
-  return {
-    read(call) {
-      const answer = Promise.withResolvers<ReadCall>();
-      waiting.push(answer);
-      thread ??= start();
-      thread.postMessage(call);
-      return answer.promise;
-    },
-    async close() {
-      await thread?.terminate();
-    },
-  };
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#thread?.terminate();
+  }
 }

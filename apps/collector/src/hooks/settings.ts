@@ -1,10 +1,10 @@
-import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 
 import { collectorSettings, type CollectorValues } from '@aepkit/config';
 import { EndpointError } from '@aepkit/endpoint';
+import { errorCode } from '@aepkit/spool/files';
 
-import { captureOptions, CaptureSettingError, type CaptureSettings } from './capture-options.js';
+import { captureOptions } from './capture-options.js';
 
 /** Longest wait that can be set, in seconds, and default. */
 const MAX_WAIT_S = 3600;
@@ -12,28 +12,15 @@ const MAX_WAIT_S = 3600;
 /** Returns the options of adapters. Throws EndpointError `config-unreadable`. */
 export function captureOf(values: CollectorValues): ReturnType<typeof captureOptions> {
   try {
-    return captureOptions(captureSettings(values));
+    return captureOptions(values);
   } catch (error) {
-    if (error instanceof CaptureSettingError) throw new EndpointError('config-unreadable', error.message, { cause: error });
-    throw error;
+    const start = errorCode(error) === undefined ? '' : 'cannot read redact-file: ';
+    throw new EndpointError('config-unreadable', start + (error as Error).message, { cause: error });
   }
 }
 
 /** Settings of capture. They can change while the collector runs. */
 export const CAPTURE_KEYS = ['capture', 'capture-category', 'redact-env', 'redact-file', 'redact-prefix', 'redact-home', 'redact-pii'] as const;
-
-/** Returns the settings of capture alone. */
-export function captureSettings(values: CollectorValues): CaptureSettings {
-  return {
-    capture: values.capture,
-    categories: values['capture-category'],
-    secretVariables: values['redact-env'],
-    secretFile: values['redact-file'],
-    tokenPrefixes: values['redact-prefix'],
-    homes: [homedir(), ...values['redact-home']],
-    pii: values['redact-pii'],
-  };
-}
 
 /** Returns the settings of capture as environment variables say them, for hook commands. */
 export function captureVariables(values: Pick<CollectorValues, (typeof CAPTURE_KEYS)[number]>): Readonly<Record<string, string>> {

@@ -7,6 +7,7 @@ import type { Principal } from '@aepkit/access';
 import { collectorSettings } from '@aepkit/config';
 import { hookFolder } from '@aepkit/config/folders';
 import { type EndpointLog, errorResponse, type RouteHandler } from '@aepkit/endpoint';
+import { systemTimers, within } from '@aepkit/envelope/internal';
 import { makeFolder } from '@aepkit/spool/files';
 import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';
@@ -19,11 +20,8 @@ const MAX_CLOSE_MS = 1000;
 /** Only the owner can enter the folder of the socket, so there is no token, Host or Origin to check. */
 const OWNER: Principal = { name: 'owner', scopes: new Set(['emit'] as const), authenticated: true };
 
-/** A socket on which hook commands reach this collector. */
-export interface HookSocket {
-  /** Stops taking new calls, and settles when those that have begun are answered. */
-  close(): Promise<void>;
-}
+/** Stops taking new calls on a socket, and settles when those that have begun are answered. */
+export type CloseSocket = () => Promise<void>;
 
 /**
  * Returns the hook folders of a collector: that of its data folder, and the default one if it has the default port. That is where people's agents
@@ -40,7 +38,7 @@ export function hookFolders(data: string, url: string): readonly string[] {
  *
  * Returns undefined on Windows, and if the system does not allow it. Then hook commands use the port, or put their calls into the spool.
  */
-export async function openHookSocket(folder: string, handle: RouteHandler, log: EndpointLog): Promise<HookSocket | undefined> {
+export async function openHookSocket(folder: string, handle: RouteHandler, log: EndpointLog): Promise<CloseSocket | undefined> {
   if (process.platform === 'win32') return undefined;
   const app = new Hono();
   app.post('/hooks/:agent', (c) => handle(c, OWNER));
@@ -65,16 +63,8 @@ export async function openHookSocket(folder: string, handle: RouteHandler, log: 
   server.on('error', (error) => {
     log.error({ err: error }, 'the socket for hooks failed');
   });
-  return {
-    async close() {
-      const closed = once(server, 'close');
-      server.close();
-      server.closeIdleConnections();
-      const timer = setTimeout(() => {
-        server.closeAllConnections();
-      }, MAX_CLOSE_MS);
-      await closed;
-      clearTimeout(timer);
-    },
+  return async () => {
+    await within(systemTimers, MAX_CLOSE_MS, once(server.close(), 'close'));
+    server.closeAllConnections();
   };
 }

@@ -1,0 +1,43 @@
+import type { AepEvent } from '@aepkit/envelope';
+import { hasLines, openSpool } from '@aepkit/spool';
+import { vi } from 'vitest';
+
+/** Result of a hook command that the agent does not notice. */
+export const SILENT = { code: 0, stdout: '', stderr: '' };
+
+/** Events of the recorded session in which a call was approved. */
+export const APPROVED_STORY = [
+  '0 session.started',
+  '1 run.started',
+  '2 tool.requested',
+  '3 attention.requested',
+  '4 attention.answered',
+  '5 attention.resolved',
+  '6 tool.completed',
+  '7 run.finished',
+  '8 x.claude-code.session.message_display',
+  '9 session.ended',
+];
+
+/** Returns the Events that a collector has of a session. */
+export async function storedEvents(url: string, session: string, token?: string): Promise<AepEvent[]> {
+  const response = await fetch(`${url}/stream?from=all&live=0`, { headers: token === undefined ? {} : { authorization: `Bearer ${token}` } });
+  const events = [...(await response.text()).matchAll(/^data: ?(.*)$/gm)].map(([, json = '']) => JSON.parse(json) as AepEvent);
+  return events.filter((event) => event.session === session);
+}
+
+/** Returns positions and types of a session's Events, after the collector has emptied a spool. */
+export async function storyOf(url: string, session: string, spool: string): Promise<string[]> {
+  await vi.waitUntil(() => !hasLines(spool), 60_000);
+  return (await storedEvents(url, session)).map(({ seq, type }) => `${seq} ${type}`);
+}
+
+/** Returns the spool of a user for the collector at a URL of this machine. */
+export function spoolFor(home: string, url: string): string {
+  return `${home}/.local/state/aepkit/spool/hooks/local-${new URL(url).port}`;
+}
+
+/** Returns how many calls of Claude Code wait in a spool. */
+export async function waitingIn(path: string): Promise<number> {
+  return (await (await openSpool({ path })).linesByLabel()).get('claude-code') ?? 0;
+}

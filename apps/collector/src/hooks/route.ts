@@ -1,0 +1,123 @@
+import { addAbortListener } from 'node:events';
+import type { ServerResponse } from 'node:http';
+
+import type { Principal } from '@aepkit/access';
+import { bodyReader } from '@aepkit/binding-http/server';
+import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/emitter/hooks';
+import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
+import { ignoreErrors, isCapture, own } from '@aepkit/envelope/internal';
+import type { Context } from 'hono';
+
+import type { LiveSettings } from '../live-settings.js';
+import type { LiveTokens } from '../transcripts/live-tokens.js';
+import type { ApprovalResult, Approvals, PendingApproval } from './approvals.js';
+import type { HookIngest } from './ingest.js';
+import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
+import { type HookSpools, parseLine } from './spools.js';
+
+/** Media type of records, one per line: calls that a hook command has reduced to their capture level. */
+const RECORDS_TYPE = 'application/x-ndjson';
+/** Header of a call whose hook command can wait for an answer: for how long, in milliseconds. */
+const HOLD_HEADER = 'aep-hold';
+/** Header with the key of a new call. Deliveries from a spool do not have it. */
+const KEY_HEADER = 'idempotency-key';
+
+/** Parts of {@link hookRoute}. */
+export interface HookRouteParts {
+  readonly settings: LiveSettings;
+  readonly adapters: ReadonlyMap<string, HookAdapter>;
+  readonly hookIngest: HookIngest;
+  readonly spools: HookSpools;
+  readonly approvals: Approvals;
+  readonly largeCalls: LargeCalls;
+  readonly liveTokens: LiveTokens;
+  /** Called for a call that is lost, because it cannot be read. */
+  readonly onUnreadable: (agent: string, reason: string) => void;
+}
+
+/** Stores the body of a request. Returns its Events, or the whole response. */
+type TakeBody = (c: Context, adapter: HookAdapter, bytes: Uint8Array, principal: Principal) => Promise<Awaited<ReturnType<Approvals['take']>> | Response>;
+
+/** Creates the handler of `POST /hooks/{agent}`. */
+export function hookRoute({ settings, adapters, hookIngest, spools, approvals, largeCalls, liveTokens, onUnreadable }: HookRouteParts): RouteHandler {
+  const { 'max-body-bytes': maxBodyBytes, 'max-batch': maxRecords } = settings.current();
+  const bodies = bodyReader({ maxBodyBytes });
+
+  const takePayload: TakeBody = async (c, adapter, bytes, principal) => {
+    const isLarge = bytes.length > LARGE_CALL_BYTES;
+    const payload = isLarge ? undefined : decoded(() => parsePayload(bytes));
+    await spools.ahead();
+    const mayWait = isLarge || adapter.question(payload) !== undefined;
+    const deadline = mayWait ? approvals.deadline(adapter.agent, Number(c.req.header(HOLD_HEADER))) : undefined;
+    const level = c.req.header('aep-capture');
+    // An unknown level counts as `none`, so that a mistake never shows more.
+    const ceiling = level === undefined || isCapture(level) ? level : 'none';
+    const options = { key: c.req.header(KEY_HEADER), ceiling, held: deadline !== undefined, expiresAt: deadline };
+    const { record, transcript } = isLarge
+      ? await largeCalls.read({ agent: adapter.agent, bytes, options, settings: settings.current() })
+      : { record: adapter.read(payload, options), transcript: own(payload, 'transcript_path') };
+    const taken = deadline === undefined ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) } : await approvals.take(record, deadline, principal);
+    liveTokens.hookCalled(record, transcript, taken.events);
+    return taken;
+  };
+
+  const takeRecords: TakeBody = async (c, { agent }, bytes, principal) => {
+    const lines = decoded(() => new TextDecoder('utf-8', { fatal: true }).decode(bytes)).split('\n');
+    if (lines.at(-1) === '') lines.pop();
+    if (lines.length > maxRecords) throw new RouteError(413, 'too-large', `a request has at most ${maxRecords} records`);
+    const records = lines.map(parseLine);
+    if (c.req.header(KEY_HEADER) !== undefined) await spools.ahead();
+    const waitMs = Number(c.req.header(HOLD_HEADER));
+    if (waitMs > 0 && records.length === 1) {
+      const deadline = approvals.deadline(agent, waitMs);
+      // Such a record says already that its request can be answered here.
+      if (deadline === undefined) throw new RouteError(412, 'not-held', `this call cannot wait here; send it without ${HOLD_HEADER}`);
+      return approvals.take(hookIngest.parse(records[0]), deadline, principal);
+    }
+    const { events, known, rejected } = await hookIngest.takeAll(records, { principal, via: 'adapter' });
+    const refused = rejected.map(({ index, error }) => ({ line: index + 1, error: error.code, detail: error.message }));
+    return json({ accepted: events.length, known, refused }, 202);
+  };
+
+  return async (c, principal) => {
+    const adapter = adapters.get(c.req.param('agent') ?? '');
+    if (adapter === undefined) throw new RouteError(404, 'unknown-agent', 'this agent is unknown. GET /api/agents lists the agents');
+    const type = c.req.header('content-type')?.split(';', 1)[0]?.trim().toLowerCase();
+    // Browsers let any page send text and forms, but not these two types.
+    if (type !== RECORDS_TYPE && type !== 'application/json') {
+      throw new RouteError(415, 'unsupported-media-type', `the body is a hook payload in application/json, or records in ${RECORDS_TYPE}`, { connection: 'close' });
+    }
+    const takeBody = type === RECORDS_TYPE ? takeRecords : takePayload;
+    let storing: ReturnType<TakeBody> | undefined;
+    // This releases the memory of the body before the request waits for an answer.
+    const taken = await bodies.take(c, (bytes) => (storing = takeBody(c, adapter, bytes, principal))).catch((error: unknown) => {
+      // If the body broke off, the hook command keeps the call in its spool.
+      const isBroken = error instanceof RouteError && error.status === 400 && error.members.code !== 'body-aborted';
+      if (isBroken || error instanceof AdapterError) onUnreadable(adapter.agent, error.message);
+      throw storing === undefined && error instanceof RouteError ? bodyError(error) : error;
+    });
+    if (taken instanceof Response) return taken;
+    const accepted = taken.events.length;
+    return taken.pending === undefined ? json({ accepted }, 202) : json({ accepted, ...(await resultOf(c, taken.pending)) }, 200);
+  };
+}
+
+function decoded<T>(decode: () => T): T {
+  const value = ignoreErrors(decode);
+  if (value === undefined) throw new RouteError(400, 'invalid-payload', 'the body is not JSON in UTF-8');
+  return value;
+}
+
+/** Returns the error for a body that was not read to its end. The connection does not wait for the rest. */
+function bodyError({ status, code, message, headers, members }: RouteError): RouteError {
+  const closing = { connection: 'close', ...headers, ...(status === 503 ? { 'retry-after': '1' } : {}) };
+  return new RouteError(status, code === 'invalid-event' ? 'invalid-payload' : code, message, closing, members.code === 'body-aborted' ? members : {});
+}
+
+/** Waits for the answer to a permission prompt, or until the hook command is gone. */
+function resultOf(c: Context, { result, abandon }: PendingApproval): Promise<ApprovalResult> {
+  addAbortListener(c.req.raw.signal, abandon);
+  // The hook command ends unless this interim response tells it that waiting is worth it (RFC 9110 §15.2).
+  (c.env as { readonly outgoing?: ServerResponse }).outgoing?.writeProcessing();
+  return result;
+}
