@@ -405,9 +405,6 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
@@ -443,9 +440,6 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
@@ -481,9 +475,6 @@ importers:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../testkit
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0

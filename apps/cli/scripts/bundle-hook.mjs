@@ -17,9 +17,9 @@ const withoutTranscripts = {
   },
 };
 
-/** Path below `dist` to text: the hook command, and the licences of its libraries. */
-export async function bundleHook() {
-  const { outputFiles, metafile } = await build({
+/** Writes the hook command, and the licences of its libraries. */
+async function bundleHook() {
+  const { metafile } = await build({
     absWorkingDir: ROOT,
     entryPoints: ['src/run-hook.ts'],
     outdir: 'dist',
@@ -33,9 +33,10 @@ export async function bundleHook() {
     external: ['node:*'],
     plugins: [withoutTranscripts],
     metafile: true,
-    write: false,
   });
-  return new Map([['run-hook.js', outputFiles[0].text], ['run-hook.licenses.txt', licences(Object.keys(metafile.inputs))]]);
+  await writeFile(join(ROOT, 'dist/run-hook.licenses.txt'), licences(Object.keys(metafile.inputs)));
+  // It would lead into the sources of the entry alone.
+  await rm(join(ROOT, 'dist/run-hook.js.map'), { force: true });
 }
 
 /** Returns the licences of the libraries among the inputs of a bundle. */
@@ -48,8 +49,4 @@ export function licences(inputs) {
   }).join('\n----\n\n');
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  for (const [path, text] of await bundleHook()) await writeFile(join(ROOT, 'dist', path), text);
-  // It would lead into the sources of the entry alone.
-  await rm(join(ROOT, 'dist/run-hook.js.map'), { force: true });
-}
+if (process.argv[1] === fileURLToPath(import.meta.url)) await bundleHook();

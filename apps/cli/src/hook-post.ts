@@ -53,7 +53,10 @@ type HeldAnswer = Partial<Readonly<{ held: string; decision: Decision }>>;
 
 async function printReply({ agent, payload }: HookCall, { held, decision }: HeldAnswer): Promise<void> {
   // Anything else must not count as an answer.
-  if (held !== 'answered' || decision === undefined || !['allow', 'deny'].includes(decision.behavior)) return report(`no answer: ${held}`);
+  if (held !== 'answered' || decision === undefined || !['allow', 'deny'].includes(decision.behavior)) {
+    report(`no answer: ${held}`);
+    return;
+  }
   const text = (await loadAgent(agent)).adapter.reply(await payload(), decision);
   await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
 }

@@ -84,7 +84,7 @@ function optionsOf({ capture }: HookTarget): Partial<AdapterOptions> {
  *
  * @param deadline time after which no other request starts, in milliseconds since 1970
  */
-export async function deliverSpool(spool: Spool, target: HookTarget, deadline: number = Infinity): Promise<DrainOutcome> {
+export async function deliverSpool(spool: Spool, target: HookTarget, deadline: number): Promise<DrainOutcome> {
   const isLate = (): boolean => deadline - Date.now() < LEAST_MS;
   const drain = (maxLines: number, isDone: () => boolean): Promise<DrainOutcome> => {
     const stop = new AbortController();

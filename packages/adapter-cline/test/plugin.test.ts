@@ -29,6 +29,6 @@ it('a past run without a person is one turn, which submit_and_exit finishes', ()
 });
 
 it('the status names the setting that turns this plugin off, and no other plugin', () => {
-  const problemsWith = (disabled: string) => hookSettings.problems({ files: ['/aepkit.js'], switches: [{ file: 'f', settings: { disabledPlugins: [disabled] } }] });
+  const problemsWith = (disabled: string) => hookSettings.problems?.({ files: ['/aepkit.js'], settings: {}, hooks: [], valuesOf: () => [{ file: 'f', value: [disabled] }] });
   expect([problemsWith('/other.js'), problemsWith('/aepkit.js')]).toEqual([[], ['the plugin is turned off: "disabledPlugins" in f']]);
 });

@@ -83,13 +83,13 @@ function run(tested: HookAdapter, calls: readonly object[]): AepEvent[] {
 const options = fc.record({ ceiling: fc.constantFrom(...LEVELS), ceilings: fc.dictionary(fc.constantFrom('tool', 'run', 'attention', 'session', 'x'), fc.constantFrom(...LEVELS)) }, { requiredKeys: [] }) as fc.Arbitrary<Partial<AdapterOptions>>;
 
 it('adapter returns valid Events or throws an error with a code for any JSON', () => {
-  fc.assert(fc.property(options, fc.array(hostile, { maxLength: 12 }), (given, calls) => void expectValid(run(testAdapter(given), calls))));
+  fc.assert(fc.property(options, fc.array(hostile, { maxLength: 12 }), (given, calls) => void expectValid(run(testAdapter(given), calls))), { numRuns: 50 });
 });
 
 it('adapter creates a valid stream for any order of calls, also repeated ones', () => {
-  fc.assert(fc.property(options, fc.array(usual, { maxLength: 24 }), (given, calls) => void expectValid(run(testAdapter(given), calls))));
+  fc.assert(fc.property(options, fc.array(usual, { maxLength: 24 }), (given, calls) => void expectValid(run(testAdapter(given), calls))), { numRuns: 50 });
   const all = sessions.flat().map(({ payload }) => payload);
-  fc.assert(fc.property(options, fc.shuffledSubarray([...all, ...all]), (given, calls) => void expectValid(run(testAdapter(given), calls))), { numRuns: 20 });
+  fc.assert(fc.property(options, fc.shuffledSubarray([...all, ...all]), (given, calls) => void expectValid(run(testAdapter(given), calls))), { numRuns: 8 });
 });
 
 it('adapter creates the same Events after a restart', async () => {

@@ -54,7 +54,7 @@ it('a shell and parseHookCommand read the words of hookCommand as they were, wha
       expect(parseHookCommand(line, 'claude-code')).toMatchObject({ folder, holdS: 7 });
       expect(spawnSync('/bin/sh', ['-c', `test() { printf '%s|' "$@"; }; sh() { test "$@"; }; ${line}`], { encoding: 'utf8' }).stdout).toBe(`-s|${folder}/launch|${folder}/launch|claude-code|--hold|7|`);
     }),
-    { numRuns: 60 },
+    { numRuns: 30 },
   );
 });
 

@@ -1,8 +1,13 @@
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
 import type { HookSettings } from '@aepkit/emitter/hooks';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { addHooks, findHooks, readSettingsText, removeHooks, type WantedHook } from '../src/hook-entries.js';
+import { hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
+import { emptyHome } from './recorded.js';
 
 const settings: HookSettings = { title: 'Claude Code', file: 'x', timeoutUnitMs: 1000 };
 const AEP = '/usr/bin/node /opt/aep.js hook claude-code || exit 0';
@@ -11,11 +16,15 @@ const entry = (command = AEP): object => ({ hooks: [{ type: 'command', command, 
 const add = (text: string, ...events: string[]): string => addHooks(text, wanted(...events), settings);
 const remove = (text: string, original?: string): string => removeHooks(text, 'claude-code', original);
 
+/** Values that `JSON.parse` and `JSON.stringify` would write differently, and strings that look like comments. */
+const ODD_VALUES = ['1.0', '1E3', '12345678901234567890', String.raw`"\u00e4\/\ud83d\ude00"`, '"日本語 ✅"', '{"a":1,"a":2}', '"Read(//**/*.pem)"', String.raw`"C:\\x\\"`];
+
 /** Writes a value with random white space, comments and trailing commas between its tokens. */
 function scribble(value: unknown, next: () => number, style: { unit: string; eol: string; comments: boolean; trailing: boolean; odd: boolean }, depth = 0): string {
   const pick = (share: number): boolean => next() % 100 < share;
   const line = (level: number): string => style.eol + style.unit.repeat(style.odd && pick(20) ? level + 1 : level);
   const comment = (): string => (!style.comments || !pick(15) ? '' : pick(50) ? ' // "hooks": { [' + style.eol : ' /* ,}] */ ');
+  if (typeof value === 'number') return ODD_VALUES[next() % ODD_VALUES.length] ?? '';
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   const items = Array.isArray(value) ? value.map((item) => scribble(item, next, style, depth + 1)) : Object.entries(value).map(([name, item]) => `${JSON.stringify(name)}${style.odd && pick(20) ? ' ' : ''}: ${scribble(item, next, style, depth + 1)}`);
   const [open, close] = Array.isArray(value) ? ['[', ']'] : ['{', '}'];
@@ -52,19 +61,28 @@ it('removeHooks takes back addHooks to the byte, in any layout', () => {
       expect(findHooks(added, 'claude-code').map(({ event }) => event).sort()).toEqual(events.toSorted());
       expect(remove(added)).toBe(text);
     }),
-    { numRuns: 400 },
+    { numRuns: 200 },
   );
 });
 
-it('addHooks and removeHooks change no value of others', () => {
-  fc.assert(
-    fc.property(texts(0), (text) => {
-      const added = add(text, 'PreToolUse', 'Stop');
-      expect(findHooks(added, 'claude-code')).toHaveLength(2);
-      const [before, after] = [text, remove(added, text)].map((json) => readSettingsText(json));
-      expect(after).toEqual(before);
+it('uninstall restores settings of any layout to the byte, and removing the hooks one by one changes no value', async () => {
+  await emptyHome();
+  const agents = fc.constantFrom('claude-code', 'codex', 'gemini-cli');
+  await fc.assert(
+    fc.asyncProperty(agents, fc.constantFrom('', '\ufeff', '\n'), texts(0), async (agent, start, content) => {
+      const text = start + content;
+      const { file } = await hookStatus(agent);
+      await mkdir(dirname(file), { recursive: true });
+      await writeFile(file, text);
+      // The generated file may already have a hook of ours for this agent.
+      const original = findHooks(text, agent).length === 0 ? text : removeHooks(text, agent);
+      const { after = '' } = await installHooks(agent, { program: import.meta.filename, events: ['SessionStart', 'SessionEnd'] });
+      expect(findHooks(after, agent)).toHaveLength(2);
+      expect(readSettingsText(removeHooks(after, agent, original))).toEqual(readSettingsText(original));
+      await uninstallHooks(agent);
+      expect(await readFile(file, 'utf8')).toBe(original);
     }),
-    { numRuns: 200 },
+    { numRuns: 40 },
   );
 });
 

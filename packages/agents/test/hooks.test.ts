@@ -1,13 +1,12 @@
 import { chmod, lstat, mkdir, readdir, readFile, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import { hookSettings as claudeCode } from '@aepkit/adapter-claude-code';
 import { tempDir, type TempDir } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { type HookStatus, hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
 import { type Agent, AGENTS } from '../src/index.js';
-import { writeRecord } from '../src/install-record.js';
+import { RECORD_FILE, recordFolder, saveIn } from '../src/install-record.js';
 import { replaceSettings } from '../src/settings-file.js';
 import { connect } from './connect.js';
 import { eventsOf } from './example.js';
@@ -102,12 +101,12 @@ describe('installHooks and uninstallHooks', () => {
     const { after = '' } = await installHooks('claude-code', { program });
     const old = after.replace(/test -s \S+ && sh .*? claude-code .*?null"/g, '/usr/bin/node /opt/aep.js hook claude-code || exit 0"');
     await writeFile(file, old);
-    await writeRecord('claude-code', file, hasRecord ? { before: MODEL, after: old } : undefined);
+    await saveIn(recordFolder('claude-code', file), RECORD_FILE, hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '');
     expect(await hookStatus('claude-code')).toMatchObject({ hooks: { length: 20 }, notes: [expect.stringContaining('aep hooks install claude-code'), expect.anything()] });
     await installHooks('claude-code', { program });
     expect([old.includes('launch'), await read(file)]).toEqual([false, after]);
     await writeFile(file, old);
-    await writeRecord('claude-code', file, hasRecord ? { before: MODEL, after: old } : undefined);
+    await saveIn(recordFolder('claude-code', file), RECORD_FILE, hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '');
     await uninstallHooks('claude-code');
     expect(await read(file)).toBe(MODEL);
   });
@@ -360,9 +359,9 @@ describe('hookStatus', () => {
     await installHooks('claude-code', { program });
     expect((await hookStatus('claude-code')).problems).toHaveLength(1);
     expect((await hookStatus('claude-code', { folder: dir.path })).problems).toEqual([]);
-    const file = (name: string, settings: object) => ({ file: name, settings: settings as Readonly<Record<string, unknown>> });
-    const [on, policy] = [file('settings.local.json', { disableAllHooks: false }), file('/etc/claude-code/managed-settings.json', { allowManagedHooksOnly: true })];
-    expect(claudeCode.problems({ switches: [on, policy] })).toEqual(['your organization allows only its own hooks: "allowManagedHooksOnly" in /etc/claude-code/managed-settings.json']);
+    await writeFile(dir.file('.claude/remote-settings.json'), '{"allowManagedHooksOnly":true}');
+    const { problems } = await hookStatus('claude-code', { folder: dir.path });
+    expect(problems).toEqual([`your organization allows only its own hooks: "allowManagedHooksOnly" in ${dir.file('.claude/remote-settings.json')}`]);
   });
 
   it('names programs that are gone, timeouts in a wrong unit, and comments that the agent does not accept', async () => {

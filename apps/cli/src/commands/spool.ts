@@ -81,7 +81,7 @@ async function flushSpool(options: { readonly url?: string }): Promise<void> {
     return;
   }
   const spool = await openSpool({ path: target.spool });
-  const { delivered, busy } = await deliverSpool(spool, { ...target, timeoutMs: FLUSH_TIMEOUT_MS }).catch((error: unknown) => {
+  const { delivered, busy } = await deliverSpool(spool, { ...target, timeoutMs: FLUSH_TIMEOUT_MS }, Infinity).catch((error: unknown) => {
     throw error instanceof Error && 'syscall' in error ? new CliError(notReached(url, error.message)) : error;
   });
   if (busy) throw new CliError(`another process is delivering ${basename(target.spool)}. To see what is left, run: aep spool`);

@@ -1,2 +1,0 @@
-/** Path below `dist` to text. */
-export declare function bundleHook(): Promise<Map<string, string>>;
