@@ -1,17 +1,12 @@
-import { rename, unlink, writeFile } from 'node:fs/promises';
-
 import { SpoolError } from './errors.js';
-import { syncFolder } from './files.js';
+import { replaceFile, syncFolder } from './files.js';
 import { BLOCK_BYTES, entryName, fitting, type Folder, occupied, totalOf } from './folder.js';
-import type { AppendOutcome, SpoolLine, SpoolOptions } from './options.js';
+import type { AppendOutcome, SpoolLine } from './options.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */
 const ENTRY_BYTES = 262_144;
 /** Maximum number of lines in a file. */
 const ENTRY_LINES = 1000;
-
-/** Options of {@link appendLines}. `holder` is the name of this process. */
-type AppendOptions = Required<SpoolOptions> & { readonly holder: string; readonly label: string };
 
 /**
  * Appends lines. Each run of lines of one kind is written to a draft and gets its place in the queue by one `rename`. So a process that dies leaves
@@ -20,8 +15,8 @@ type AppendOptions = Required<SpoolOptions> & { readonly holder: string; readonl
  * The place is one after the highest existing one. An append that ended before this one started is in the folder or has been delivered. Appends at
  * the same time may get the same number. Any order is right for those.
  */
-export async function appendLines(folder: Folder, lines: readonly SpoolLine[], options: AppendOptions): Promise<AppendOutcome> {
-  const { maxBytes, maxLineBytes, label } = options;
+export async function appendLines(folder: Folder, lines: readonly SpoolLine[], label: string): Promise<AppendOutcome> {
+  const { maxBytes, maxLineBytes, fsync } = folder.options;
   for (const { text } of lines) {
     // A line must not be empty or contain a line break, because it would be read as none or as two.
     if (typeof text !== 'string' || text === '' || /[\n\r]/.test(text)) throw new SpoolError('invalid-line', 'a line must be a string that is not empty and has no line breaks');
@@ -48,25 +43,14 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], o
         freeBytes += occupied(oldest.bytes);
         if (await folder.remove(oldest.name)) outcome.dropped += totalOf([oldest]).lines;
       }
-      await writeEntry(folder, name, content, options);
+      await replaceFile(folder.pathOf(name), content, { sync: fsync });
+      if (fsync) await syncFolder(folder.options.path);
       outcome.kept += kept.length;
     }
   } finally {
     await folder.countDropped(outcome.dropped);
   }
   return outcome;
-}
-
-async function writeEntry(folder: Folder, name: string, content: Buffer, { holder, fsync }: AppendOptions): Promise<void> {
-  const draft = folder.pathOf(`tmp-${holder}`);
-  try {
-    await writeFile(draft, content, { mode: 0o600, flush: fsync });
-    await rename(draft, folder.pathOf(name));
-  } catch (error) {
-    await unlink(draft).catch(() => undefined);
-    throw error;
-  }
-  if (fsync) await syncFolder(folder.path);
 }
 
 /** Splits lines into runs for one file each. The lines of a run are all expendable, or none is. */

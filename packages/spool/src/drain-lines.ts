@@ -2,14 +2,13 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 
-import { isAbandoned } from './drain-lock.js';
 import { errorCode } from './files.js';
 import { type Entry, fitting, type Folder, type Listing, nonce } from './folder.js';
 import type { DrainOptions, DrainOutcome } from './options.js';
 
 /** Number of files that are read in parallel. Each one mostly waits for a thread, not for the disk. */
 const PARALLEL = 16;
-/** Age after which a draft is removed if its process cannot be checked, in milliseconds. */
+/** Age after which the writer of a draft counts as dead, in milliseconds. */
 const ABANDONED_MS = 86_400_000;
 /** Maximum length of a string in Node, in bytes of ASCII. */
 const MAX_STRING_BYTES = 536_870_888;
@@ -93,7 +92,7 @@ async function clean(folder: Folder, { entries, skips, drafts }: Listing): Promi
   for (const { name, subject, number } of skips) {
     if (entries.find((entry) => entry.name === subject)?.skipped !== number) await folder.remove(name);
   }
-  for (const name of drafts) if (await isAbandoned(folder, name, name.slice('tmp-'.length), ABANDONED_MS)) await folder.remove(name);
+  for (const name of drafts) if (await folder.isOlder(name, ABANDONED_MS)) await folder.remove(name);
 }
 
 async function inParallel<T, R>(items: readonly T[], run: (item: T) => Promise<R>): Promise<R[]> {

@@ -1,4 +1,4 @@
-import { readFile, readlink, stat } from 'node:fs/promises';
+import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
 import { type Folder, nonce } from './folder.js';
@@ -23,7 +23,10 @@ export async function withDrainLock<T>(folder: Folder, task: (lock: string) => P
     await folder.create('lock-0-free');
     [lock] = (await folder.list()).locks;
   }
-  if (lock === undefined || (lock.subject !== 'free' && !(await isAbandoned(folder, lock.name, lock.subject, LOCK_TIMEOUT_MS)))) return undefined;
+  if (lock === undefined) return undefined;
+  const isReleased = lock.subject === 'free' || givenUp.has(lock.subject);
+  // If its process cannot be checked, the age of the lock decides.
+  if (!isReleased && ((await isAlive(lock.subject)) ?? !(await folder.isOlder(lock.name, LOCK_TIMEOUT_MS)))) return undefined;
   const holder = await holderName();
   const mine = `lock-${lock.number + 1}-${holder}`;
   if (!(await folder.rename(lock.name, mine))) return undefined;
@@ -42,19 +45,11 @@ export async function withDrainLock<T>(folder: Folder, task: (lock: string) => P
   }
 }
 
-/** Returns whether the holder of a file is dead. If its process cannot be checked, the age of the file decides. */
-export async function isAbandoned(folder: Folder, name: string, holder: string, maxAgeMs: number): Promise<boolean> {
-  const alive = givenUp.has(holder) ? false : await isAlive(holder);
-  if (alive !== undefined) return !alive;
-  // A time in the future was written before the clock was set back. It would keep the lock until then.
-  return stat(folder.pathOf(name)).then(({ mtimeMs }) => Math.abs(Date.now() - mtimeMs) > maxAgeMs, () => false);
-}
-
 /**
  * Returns a name that no other process has, on any machine and at any time: machine and boot, process id, start time and random digits.
  * Process ids alone are used again.
  */
-export async function holderName(): Promise<string> {
+async function holderName(): Promise<string> {
   const [machine, start] = await Promise.all([machineName(), startOf(process.pid)]);
   return `${machine}.${process.pid}.${start ?? 'unknown'}.${nonce()}`;
 }

@@ -1,9 +1,10 @@
 import { readdirSync } from 'node:fs';
-import { chmod, readdir, rename, stat, unlink, utimes, writeFile } from 'node:fs/promises';
+import { chmod, open, readdir, rename, stat, unlink, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { SpoolError } from './errors.js';
 import { errorCode, isPrivate, makeFolder } from './files.js';
+import type { SpoolOptions } from './options.js';
 
 /**
  * One append as a file. Its name contains everything that a listing needs, so there is no index that could be wrong.
@@ -68,22 +69,22 @@ export interface Listing {
   readonly counters: readonly StateFile[];
   /** `lock-{generation}-{holder or free}`, newest first. Only that one counts. Processes that saw none may have created others. */
   readonly locks: readonly StateFile[];
-  /** `tmp-{holder}`: entries that are being written. */
+  /** Entries that are being written. Earlier versions named them `tmp-…`. */
   readonly drafts: readonly string[];
   readonly hasOtherFiles: boolean;
 }
 
 /** The files of a spool. Several processes change them, so every change expects that a file has just been renamed or removed. */
 export class Folder {
-  readonly path: string;
+  readonly options: Required<SpoolOptions>;
 
-  constructor(path: string) {
-    this.path = path;
+  constructor(options: Required<SpoolOptions>) {
+    this.options = options;
   }
 
   /** Creates the folder with a lock, and makes it private. */
   async prepare(): Promise<void> {
-    const { path } = this;
+    const { path } = this.options;
     try {
       makeFolder(path);
     } catch (cause) {
@@ -102,7 +103,7 @@ export class Folder {
 
   async list(): Promise<Listing> {
     // Equal places belong to appends at the same time. Their order does not matter, as long as it stays the same.
-    const names = (await readdir(this.path)).toSorted();
+    const names = (await readdir(this.options.path)).toSorted();
     const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
     const entries = names.map((name) => ENTRY_NAME.exec(name)).filter((match) => match !== null).map(([name, seq, kind, lines, bytes, label = '']) => {
       const skipped = skips.find(({ subject }) => subject === name)?.number ?? 0;
@@ -110,18 +111,18 @@ export class Folder {
     });
     const counters = stateFiles(names, /^dropped-(\d{1,15})-([0-9a-f]{12})$/);
     const locks = stateFiles(names, /^lock-(\d{1,15})-(.+)$/);
-    const drafts = names.filter((name) => name.startsWith('tmp-'));
+    const drafts = names.filter((name) => /^tmp-|\.lines\..+\.tmp$/.test(name));
     const known = entries.length + skips.length + counters.length + locks.length + drafts.length;
     return { entries, skips, counters, locks, drafts, hasOtherFiles: known < names.length };
   }
 
   pathOf(name: string): string {
-    return join(this.path, name);
+    return join(this.options.path, name);
   }
 
   /** Creates an empty file, unless it exists. */
   async create(name: string): Promise<void> {
-    await succeeds(writeFile(this.pathOf(name), '', { flag: 'wx', mode: 0o600 }), 'EEXIST');
+    await succeeds(open(this.pathOf(name), 'wx', 0o600).then((file) => file.close()), 'EEXIST');
   }
 
   /** Returns false if another process was faster. Only one can win. */
@@ -137,6 +138,11 @@ export class Folder {
   /** Sets the time of a file to now. */
   touch(name: string): Promise<boolean> {
     return succeeds(utimes(this.pathOf(name), new Date(), new Date()));
+  }
+
+  /** Returns whether a file exists and is older than `ms` milliseconds. A time in the future counts as well: the clock was set back. */
+  isOlder(name: string, ms: number): Promise<boolean> {
+    return stat(this.pathOf(name)).then(({ mtimeMs }) => Math.abs(Date.now() - mtimeMs) > ms, () => false);
   }
 
   /** Adds to the number of dropped lines. A negative number corrects the count for lines that were delivered after all. */

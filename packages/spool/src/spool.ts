@@ -1,6 +1,6 @@
 import { appendLines } from './append-lines.js';
 import { drainLines } from './drain-lines.js';
-import { holderName, withDrainLock } from './drain-lock.js';
+import { withDrainLock } from './drain-lock.js';
 import { failure, SpoolError } from './errors.js';
 import { errorCode } from './files.js';
 import { Folder, totalOf } from './folder.js';
@@ -9,15 +9,13 @@ import { type AppendOutcome, checkLimits, type DrainOptions, type DrainOutcome, 
 /** Stores lines in a folder. Several processes can append, and one at a time can read. */
 export class Spool {
   readonly #folder: Folder;
-  readonly #options: Required<SpoolOptions> & { readonly holder: string };
   #isClosed = false;
   /** Appends of one process run in the order of the calls. */
   #appends: Promise<unknown> = Promise.resolve();
   #draining: Promise<DrainOutcome | undefined> | undefined;
 
-  constructor(folder: Folder, options: Required<SpoolOptions>, holder: string) {
+  constructor(folder: Folder) {
     this.#folder = folder;
-    this.#options = { ...options, holder };
   }
 
   /**
@@ -90,18 +88,18 @@ export class Spool {
 
   async #append(lines: readonly SpoolLine[], label: string): Promise<AppendOutcome> {
     try {
-      return await appendLines(this.#folder, lines, { ...this.#options, label });
+      return await appendLines(this.#folder, lines, label);
     } catch (error) {
       if (errorCode(error) !== 'ENOENT') throw error;
       // The folder was removed.
       await this.#folder.prepare();
-      return appendLines(this.#folder, lines, { ...this.#options, label });
+      return appendLines(this.#folder, lines, label);
     }
   }
 
   /** Runs a task if the spool is open, and wraps errors of the file system. */
   async #use<T>(task: () => Promise<T>): Promise<T> {
-    const { path } = this.#folder;
+    const { path } = this.#folder.options;
     if (this.#isClosed) throw new SpoolError('closed', `the spool ${path} is closed`);
     return task().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${path}`, error)));
   }
@@ -122,7 +120,7 @@ export class Spool {
 export async function openSpool({ path, maxBytes = 67_108_864, maxLineBytes = 1_048_576, fsync = false }: SpoolOptions): Promise<Spool> {
   if (path === '') throw new RangeError('path must not be empty');
   checkLimits({ maxBytes, maxLineBytes });
-  const folder = new Folder(path);
+  const folder = new Folder({ path, maxBytes, maxLineBytes, fsync });
   await folder.prepare().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${path}`, error)));
-  return new Spool(folder, { path, maxBytes, maxLineBytes, fsync }, await holderName());
+  return new Spool(folder);
 }

@@ -1,4 +1,4 @@
-import { chmod, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, type FileHandle, mkdir, readdir, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { tempDir } from '@aepkit/testkit';
@@ -203,12 +203,19 @@ describe('faults', () => {
     await using dir = await tempDir();
     const spool = await openSpool({ path: dir.file('s') });
     using _full = replaceFileSystem(async (name, args, real) => {
-      if (name !== 'writeFile') return await real(...args);
-      await real(args[0], 'half');
-      throw Object.assign(new Error('ENOSPC: no space'), { code: 'ENOSPC' });
+      const writeFile = () => Promise.reject(Object.assign(new Error('ENOSPC: no space'), { code: 'ENOSPC' }));
+      return name === 'open' ? Object.assign((await real(...args)) as object, { writeFile }) : await real(...args);
     });
     await expect(spool.append(lines('1'))).rejects.toMatchObject({ code: 'no-space' });
-    expect((await readdir(dir.file('s'))).filter((name) => /^tmp-|lines$/.test(name))).toEqual([]);
+    expect((await readdir(dir.file('s'))).filter((name) => name.includes('.lines'))).toEqual([]);
+  });
+
+  it('a drain removes a draft that is a day old, and leaves a new one', async () => {
+    await using dir = await tempDir();
+    const spool = await openSpool({ path: dir.path });
+    for (const name of ['old', 'new']) await writeFile(dir.file(`1.lines.${name}.tmp`), 'half');
+    await utimes(dir.file('1.lines.old.tmp'), 1, 1);
+    expect([await drainAll(spool), (await readdir(dir.path)).filter((name) => name.endsWith('.tmp'))]).toEqual([[], ['1.lines.new.tmp']]);
   });
 
   it('spool returns the complete lines of a damaged file, and counts the others', async () => {
@@ -235,8 +242,9 @@ describe('faults', () => {
       const mortal = async (): Promise<void> => {
         using _dying = replaceFileSystem(async (name, args, real) => {
           if ((steps += 1) < at) return await real(...args);
-          if (steps === at && done && name !== 'open') await real(...args);
-          else if (steps === at && name === 'writeFile') await real(args[0], (args[1] as string).slice(0, 1));
+          const result = steps === at && done ? await real(...args) : undefined;
+          // A process that dies closes its files.
+          if (name === 'open') await (result as FileHandle | undefined)?.close();
           throw new Error('dead');
         });
         const spool = await openSpool({ path });

@@ -26,7 +26,7 @@ type Operation = (...args: unknown[]) => Promise<unknown>;
 
 /** Runs `replacement` in place of each operation of `node:fs/promises` that a spool uses, until the result is disposed. */
 export function replaceFileSystem(replacement: (name: string, args: unknown[], real: Operation) => Promise<unknown>): Disposable {
-  const names = ['chmod', 'open', 'readdir', 'rename', 'stat', 'unlink', 'utimes', 'writeFile'] as const;
+  const names = ['chmod', 'open', 'readdir', 'rename', 'rm', 'stat', 'unlink', 'utimes'] as const;
   const real = { ...promises };
   for (const name of names) Object.assign(promises, { [name]: (...args: unknown[]) => replacement(name, args, real[name] as Operation) });
   syncBuiltinESMExports();
