@@ -50,7 +50,9 @@ export async function derive(query: Query, worker: string, head: Head): Promise<
   if (state === undefined) return false;
   const step = new Step(query);
   await step.readAgain(state.derived);
-  const derived = await step.read(state.derived, Math.max(state.derived, head.pos));
+  // With a LIMIT instead, PostgreSQL may sort all later Events.
+  const upTo = Math.min(head.pos, state.derived + STEP_EVENTS);
+  const derived = await step.read(state.derived, Math.max(state.derived, upTo));
   await query(SAVE, state.revision, head.tag, derived, ...step.changes());
   return true;
 }
@@ -69,7 +71,7 @@ class Step {
   /** Reads the next Events of the log, and returns the offset that it has reached. */
   async read(after: number, upTo: number): Promise<number> {
     const sql = `SELECT pos, session, kind, time, json FROM events WHERE pos > $1 AND pos <= $2
-      AND NOT EXISTS (SELECT FROM deleted WHERE session = events.session) ORDER BY pos LIMIT ${STEP_EVENTS}`;
+      AND NOT EXISTS (SELECT FROM deleted WHERE session = events.session) ORDER BY pos`;
     const rows = await this.#query<{ pos: number; session: number; kind: number; time: number; json: string }>(page(sql), after, upTo);
     await this.#load('session = ANY ($1)', rows.filter(({ kind, session }) => kind === 0 && !this.#sessions.has(session)).map(({ session }) => session));
     for (const { pos, session, kind, time, json } of rows) {

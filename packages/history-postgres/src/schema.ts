@@ -60,13 +60,20 @@ const TABLES = `
 /** A function keeps its plans. They must use indexes, even if they were made while the tables were empty. */
 const FUNCTION = 'LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan';
 
-/** Commits a group, by the rules of `Writer` in `@aepkit/history`. */
-const APPEND = `
-  CREATE FUNCTION aep_append(
+const INSERT_PENDING = 'INSERT INTO events SELECT * FROM unnest(pending); pending := NULL;';
+
+/**
+ * Commits a group, by the rules of `Writer` in `@aepkit/history`. Returns the tags of this commit and of the one before it.
+ *
+ * One INSERT for all Events is much faster than one for each. So rows wait in `pending`, until the end or until a decision has to read them.
+ */
+const COMMIT = `
+  CREATE FUNCTION aep_commit(
     buffer bigint, id_keys uuid[], source_keys uuid[], name_keys uuid[], sources text[], names text[], agents text[],
-    epochs bigint[], seqs bigint[], times bigint[], types text[], jsons text[], OUT admissions text[], OUT commit_tag uuid
+    epochs bigint[], seqs bigint[], times bigint[], types text[], jsons text[], OUT admissions text[], OUT commit_tag uuid, OUT previous_tag uuid
   ) ${FUNCTION} AS $$
-  DECLARE h head; e record; s sessions; anchor record; sums record; checked uuid; deleted_at bigint; part text; stored int := 0; total int := cardinality(jsons);
+  DECLARE h head; e record; s sessions; anchor record; sums record; checked uuid; deleted_at bigint; part text;
+    pending events[]; stored int := 0; total int := cardinality(jsons);
   BEGIN
     SELECT * INTO h FROM head FOR UPDATE;
     WHILE h.pos + total > h.room LOOP
@@ -77,20 +84,22 @@ const APPEND = `
       INSERT INTO partitions VALUES (part, h.room + 1, h.room + h.partition_size);
       h.room := h.room + h.partition_size;
     END LOOP;
-    FOR e IN SELECT *, h.pos + n AS pos, NULL::bigint AS session, NULL::int AS kind
-      FROM unnest(id_keys, source_keys, name_keys, sources, names, agents, epochs, seqs, times, types, jsons)
-      WITH ORDINALITY AS given (id_key, source_key, name_key, source, name, agent, epoch, seq, time, type, json, n)
+    FOR e IN SELECT *, h.pos + n AS pos, NULL::bigint AS session, NULL::int AS kind, n > min(n) OVER (PARTITION BY id_key, source_key)
+        OR (SELECT true FROM events WHERE id_key = given.id_key AND source_key = given.source_key LIMIT 1) AS is_duplicate
+      FROM unnest(id_keys, source_keys, name_keys, sources, names, epochs, seqs, times, types)
+      WITH ORDINALITY AS given (id_key, source_key, name_key, source, name, epoch, seq, time, type, n) ORDER BY n
     LOOP
       admissions[e.n] := 'duplicate';
       IF e.name_key IS DISTINCT FROM checked THEN
         SELECT max(time), e.name_key INTO deleted_at, checked FROM deleted WHERE name_key = e.name_key;
       END IF;
       CONTINUE WHEN e.time <= deleted_at;
-      IF EXISTS (SELECT FROM events WHERE id_key = e.id_key AND source_key = e.source_key) THEN
-        INSERT INTO repeats VALUES (e.pos, e.name_key, e.json);
+      IF e.is_duplicate THEN
+        INSERT INTO repeats VALUES (e.pos, e.name_key, jsons[e.n]);
         CONTINUE;
       END IF;
       IF e.name IS NOT NULL AND e.seq IS NULL THEN
+        ${INSERT_PENDING}
         SELECT top.* INTO anchor FROM sessions AS owner, LATERAL (
           SELECT session, epoch, seq FROM events WHERE session = owner.session AND kind = 0 ORDER BY epoch DESC, seq DESC LIMIT 1
         ) AS top WHERE name_key = e.name_key ORDER BY epoch DESC, seq DESC, top.session LIMIT 1;
@@ -105,20 +114,21 @@ const APPEND = `
         END IF;
         IF s.session IS NULL THEN
           INSERT INTO sessions (name_key, name, source, agent, first_pos, start_known)
-          VALUES (e.name_key, e.name, e.source, e.agent, e.pos, (deleted_at IS NULL AND (e.type = 'session.started' OR (e.epoch, e.seq) = (0, 0))) IS TRUE)
+          VALUES (e.name_key, e.name, e.source, agents[e.n], e.pos, (deleted_at IS NULL AND (e.type = 'session.started' OR (e.epoch, e.seq) = (0, 0))) IS TRUE)
           RETURNING * INTO s;
         END IF;
         e.session := s.session;
       END IF;
       admissions[e.n] := CASE WHEN e.kind < 2 THEN 'admitted' ELSE 'unbuffered' END;
       IF e.kind = 0 AND s.events + stored >= buffer THEN
+        ${INSERT_PENDING}
         PERFORM FROM events WHERE session = e.session AND kind = 0 AND (epoch, seq) > (e.epoch, e.seq) OFFSET buffer - 1 LIMIT 1;
         IF FOUND THEN admissions[e.n] := 'late'; END IF;
       END IF;
-      INSERT INTO events
-      VALUES (e.pos, e.id_key, e.source_key, e.session, coalesce(e.epoch, 0), coalesce(e.seq, 0), e.time, e.kind, admissions[e.n], e.type, e.json);
       stored := stored + 1;
+      pending[stored] := ROW(e.pos, e.id_key, e.source_key, e.session, coalesce(e.epoch, 0), coalesce(e.seq, 0), e.time, e.kind, admissions[e.n], e.type, jsons[e.n])::events;
     END LOOP;
+    ${INSERT_PENDING}
     FOR sums IN
       WITH added AS MATERIALIZED (SELECT pos, session, kind, time, type, octet_length(json) AS size FROM events WHERE pos > h.pos)
       SELECT session, count(*), sum(size) AS size, min(time), max(time), max(pos) AS pos, (array_agg(type ORDER BY pos DESC))[1] AS type,
@@ -129,6 +139,7 @@ const APPEND = `
       WHERE session = sums.session;
     END LOOP;
     UPDATE head SET pos = pos + total, events = events + stored, room = h.room;
+    SELECT tag INTO previous_tag FROM commits WHERE pos = h.pos;
     INSERT INTO commits VALUES (h.pos + total) RETURNING tag INTO commit_tag;
   END $$;
 `;
@@ -193,7 +204,7 @@ const COMMANDS = `
 `;
 
 /** To change the schema, add an entry. Collectors of the version before keep running. If they could not, the entry also raises `aep_version.oldest`. */
-export const MIGRATIONS: readonly string[] = [TABLES + APPEND + DELETE, COMMANDS];
+export const MIGRATIONS: readonly string[] = [TABLES + DELETE, COMMANDS, COMMIT];
 
 /** Creates or upgrades the tables. Several processes may do it at the same time. Rejects with HistoryError `newer-schema` or `unavailable`. */
 export async function migrate(query: Query, migrations: readonly string[] = MIGRATIONS): Promise<void> {

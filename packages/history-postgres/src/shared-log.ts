@@ -25,6 +25,12 @@ interface Waiting extends PromiseWithResolvers<readonly Admission[]> {
   readonly events: readonly WireEvent[];
 }
 
+interface Commit {
+  readonly admissions: readonly Admission[];
+  readonly commit_tag: string;
+  readonly previous_tag: string;
+}
+
 type FeedRow = Head & { readonly intact: boolean; readonly at: number; readonly admission: Admission; readonly json: string | null };
 
 /** One statement, so that Events and head belong to the same state of the same server. */
@@ -37,7 +43,7 @@ const FEED = `
     ORDER BY at LIMIT ${GROUP_EVENTS}`)}) AS feed ON true ORDER BY at`;
 
 /**
- * A log that several processes write. Each one reads all commits from the database, its own as well, so all have one order.
+ * A log that several processes write. Each one emits all commits in the order of the database.
  *
  * It emits `commit` with Events, `change` for a new revision, and `reset` if the database has lost commits that this process has seen.
  */
@@ -95,8 +101,8 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     if (group.length === 0) return;
     const events = group.flatMap((batch) => batch.events);
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
-    const sql = 'SELECT * FROM aep_append($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, string_to_array($12, chr(30)))';
-    const commit = () => this.#query<{ admissions: Admission[]; commit_tag: string }>(sql, this.#buffer, ...columnsOf(events));
+    const sql = 'SELECT * FROM aep_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, string_to_array($12, chr(30)))';
+    const commit = () => this.#query<Commit>(sql, this.#buffer, ...columnsOf(events));
     const [result] = (await this.beforeCommit().then(commit).catch(fail)) ?? [];
     if (result === undefined) return;
     this.notify();
@@ -104,9 +110,21 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     this.counts.appended += events.length;
     // The next group does not wait for this read.
     this.#reads(async () => {
-      if (!(await this.#read(result.commit_tag))) throw new HistoryError('unavailable', 'the database has lost its last commits. Send the Events again');
-      for (const batch of group) batch.resolve(result.admissions.splice(0, batch.events.length));
+      await this.#emitOwn(events, result);
+      const admissions = [...result.admissions];
+      for (const batch of group) batch.resolve(admissions.splice(0, batch.events.length));
     }).catch(fail);
+  }
+
+  /** If a commit directly follows what was emitted, it need not be read. But only the database knows which duplicates belong to deleted sessions. */
+  async #emitOwn(events: readonly WireEvent[], { admissions, commit_tag, previous_tag }: Commit): Promise<void> {
+    if (previous_tag === this.head.tag && this.offset === this.head.pos && !admissions.includes('duplicate')) {
+      this.offset += events.length;
+      this.head = { ...this.head, pos: this.offset, tag: commit_tag };
+      this.emit('commit', { events, admissions, offset: this.offset });
+    } else if (!(await this.#read(commit_tag))) {
+      throw new HistoryError('unavailable', 'the database has lost its last commits. Send the Events again');
+    }
   }
 
   #takeGroup(): readonly Waiting[] {

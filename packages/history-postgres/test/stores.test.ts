@@ -67,7 +67,7 @@ it('a process notices that the database has lost a commit, even if its offset wa
 
 it('a command reaches the target of another process unchanged, and only after it is stored', async () => {
   let isFull = false;
-  const log: Query = (sql, ...values) => (isFull && sql.includes('aep_append') ? Promise.reject(new Error('full')) : query(sql, ...values));
+  const log: Query = (sql, ...values) => (isFull && sql.includes('aep_commit') ? Promise.reject(new Error('full')) : query(sql, ...values));
   const open = async () => {
     const history = await historyOn({ read: query, log, listen: () => undefined, close: () => Promise.resolve() }, { url: '' });
     onTestFinished(() => history.close());
