@@ -2,36 +2,30 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { Access, type AdmitOptions, parseTokenFile, type Principal, type RequestInfo, type Scope, singleToken, type TokenEntry } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
-import { RouteError } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/envelope/internal';
 import { errorCode, readPrivateFile } from '@aepkit/spool/files';
 
 import { EndpointError, reason } from './errors.js';
+import { httpError } from './http-statuses.js';
 import { RateLimits, type Watermarks } from './limits.js';
 
-/** Options of {@link EndpointAccess}. */
-export interface EndpointAccessOptions {
-  /** Settings in force. */
-  readonly values: EndpointValues;
-  readonly tokens: readonly TokenEntry[];
-  readonly watermarks: Watermarks;
-  /** Key with all rights, that of the owner included. */
-  readonly ownerKey?: string | undefined;
-}
+const ADMITTED = Symbol('admitted');
 
-interface Admitted {
-  readonly request: RequestInfo;
-  readonly options: AdmitOptions | undefined;
-  readonly principal: Principal;
+/** A request of Node remembers how it was admitted. A WeakMap would slow down every garbage collection. */
+interface Incoming {
+  [ADMITTED]?: { readonly request: RequestInfo; readonly options: AdmitOptions | undefined; principal: Principal };
 }
 
 /** The access rules of an endpoint. All routes and bindings ask them, so rate limits and revocation need no code there. */
 export class EndpointAccess extends Access {
   readonly rates: RateLimits;
   readonly #watermarks: Watermarks;
-  readonly #admitted = new WeakMap<object, Admitted>();
 
-  /** @throws AccessConfigError */
-  constructor({ values, tokens, watermarks, ownerKey }: EndpointAccessOptions) {
+  /**
+   * @param ownerKey key with all rights, that of the owner included
+   * @throws AccessConfigError
+   */
+  constructor(values: EndpointValues, tokens: readonly TokenEntry[], ownerKey: string | undefined, watermarks: Watermarks) {
     super({
       host: values.host,
       // Error messages name the port, but 0 only asks for a free one.
@@ -55,7 +49,7 @@ export class EndpointAccess extends Access {
   override authenticate(request: RequestInfo, options?: AdmitOptions): Principal {
     const principal = super.authenticate(request, options);
     this.rates.countRequest(principal);
-    if (request.incoming !== undefined) this.#admitted.set(request.incoming, { request, options, principal });
+    if (request.incoming !== undefined) (request.incoming as Incoming)[ADMITTED] = { request, options, principal };
     return principal;
   }
 
@@ -63,24 +57,21 @@ export class EndpointAccess extends Access {
   override admit(request: RequestInfo, scope: Scope, options?: AdmitOptions): Principal {
     const principal = super.admit(request, scope, options);
     const { problem } = this.#watermarks;
-    if (scope === 'emit' && problem !== undefined) throw new RouteError(503, 'overloaded', problem, { 'retry-after': '1' });
+    if (scope === 'emit' && problem !== undefined) throw httpError('overloaded', problem, { 'retry-after': '1' });
     return principal;
   }
 
   /** Returns whether the caller of an open request no longer has the rights with which it was admitted. */
   isRevoked(incoming: object): boolean {
-    const admitted = this.#admitted.get(incoming);
+    const admitted = (incoming as Incoming)[ADMITTED];
     if (admitted === undefined) return false;
     const { request, options, principal } = admitted;
     // Saves the comparison with all tokens.
     if (principal === this.principalOf(principal.tokenId ?? '')) return false;
-    try {
-      const now = super.authenticate(request, options);
-      this.#admitted.set(incoming, { ...admitted, principal: now });
-      return !isDeepStrictEqual([now.tokenId, now.scopes, now.only], [principal.tokenId, principal.scopes, principal.only]);
-    } catch {
-      return true;
-    }
+    const now = ignoreErrors(() => super.authenticate(request, options));
+    if (now === undefined) return true;
+    admitted.principal = now;
+    return !isDeepStrictEqual([now.tokenId, now.scopes, now.only], [principal.tokenId, principal.scopes, principal.only]);
   }
 }
 

@@ -9,8 +9,6 @@ import type { EndpointLog } from './endpoint-log.js';
 import type { Watermarks } from './limits.js';
 import { type Chain, stateChain } from './upstream/chain.js';
 
-/** Path of the WebSocket. */
-export const SOCKET_PATH = '/socket';
 /** How long a failed commit makes the endpoint not ready, in milliseconds. A load balancer sends nothing that could show the recovery. */
 const FAILED_MS = 10_000;
 
@@ -19,20 +17,23 @@ export interface EndpointEvents extends EventLog {
   readonly createRouter?: (options: RouterOptions) => Commands;
 }
 
+/** Parts of an endpoint that most others need. */
+export interface EndpointParts {
+  /** Settings in force. A reload changes this object. */
+  readonly values: EndpointValues;
+  readonly access: EndpointAccess;
+  readonly watermarks: Watermarks;
+  readonly log: EndpointLog;
+}
+
 /** Options of {@link EndpointHub}. */
-export interface EndpointHubOptions {
+export interface EndpointHubOptions extends EndpointParts {
   /** This endpoint and those that it reads from, at any moment. */
   readonly chain: Chain;
   readonly role: 'collector' | 'relay';
   readonly events: EndpointEvents;
-  readonly access: EndpointAccess;
   /** Whether there can be tokens. Without authentication, no command is routed (AEP-0004 §4.1). */
   readonly authenticates: boolean;
-  readonly watermarks: Watermarks;
-  readonly values: EndpointValues;
-  readonly log: EndpointLog;
-  /** Called with the HTTP status of a rejected WebSocket. */
-  readonly onRejected: (status: number) => void;
 }
 
 /** The hub of an endpoint, with its rate limits and watermarks. Commands are routed over its WebSocket. */
@@ -45,12 +46,12 @@ export class EndpointHub extends Hub {
   own = { connections: 0, subscriptions: 0 };
   /** Called with the time from accepting a batch to its commit. */
   onStored: ((seconds: number) => void) | undefined;
-  readonly #access: EndpointAccess;
-  readonly #watermarks: Watermarks;
-  readonly #log: EndpointLog;
+  /** Number of error responses, by HTTP status. */
+  readonly rejections: Record<number, number> = { 400: 0, 401: 0, 403: 0, 413: 0, 429: 0, 500: 0, 503: 0 };
+  readonly #parts: EndpointParts;
   #failedAt = -Infinity;
 
-  constructor({ chain, role, events, access, authenticates, watermarks, values, log, onRejected }: EndpointHubOptions) {
+  constructor({ chain, role, events, access, authenticates, watermarks, values, log }: EndpointHubOptions) {
     // On a shared log, a local router would not know all claims (AEP-0004 §4.5).
     const create = events.sync === undefined ? createRouter : events.createRouter;
     const commands = create?.({
@@ -74,15 +75,13 @@ export class EndpointHub extends Hub {
         log.error({ incident: type, connection, err: error }, 'a consumer could not be served');
       },
     });
-    this.#access = access;
-    this.#watermarks = watermarks;
-    this.#log = log;
+    this.#parts = { values, access, watermarks, log };
     this.socket = webSocketBinding({
       hub: this,
       access,
       maxEventBytes: values['max-event-bytes'],
       onRejection: (refusal) => {
-        onRejected(refusal.status);
+        this.countRejection(refusal.status);
         log.debug({ refusal }, 'a WebSocket was rejected');
       },
       onIncident: ({ connection, error }) => {
@@ -95,15 +94,20 @@ export class EndpointHub extends Hub {
   get problem(): string | undefined {
     if (this.state !== 'running') return `the endpoint is ${this.state}`;
     const hasFailed = performance.now() - this.#failedAt < FAILED_MS;
-    return this.#watermarks.problem ?? (hasFailed ? 'Events could not be stored. Check the disk and the log' : undefined);
+    return this.#parts.watermarks.problem ?? (hasFailed ? 'Events could not be stored. Check the disk and the log' : undefined);
+  }
+
+  /** Counts an error response. */
+  countRejection(status: number): void {
+    this.rejections[status] = (this.rejections[status] ?? 0) + 1;
   }
 
   override ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     try {
-      const { problem } = this.#watermarks;
+      const { problem } = this.#parts.watermarks;
       // Links retry after `overloaded`, so they would never end.
       if (problem !== undefined) throw new HubError(this.state === 'stopping' ? 'closing' : 'overloaded', problem);
-      this.#access.rates.countEvents(events.length, from);
+      this.#parts.access.rates.countEvents(events.length, from);
       const started = performance.now();
       const receipt = super.ingest(events, from);
       receipt.then(
@@ -111,7 +115,7 @@ export class EndpointHub extends Hub {
         (error: unknown) => {
           this.rejectedEvents += events.length;
           if (error instanceof HubError && error.code === 'command-refused') return;
-          if (this.problem === undefined) this.#log.error({ err: error }, 'cannot store Events');
+          if (this.problem === undefined) this.#parts.log.error({ err: error }, 'cannot store Events');
           this.#failedAt = performance.now();
         },
       );

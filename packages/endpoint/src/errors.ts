@@ -31,6 +31,15 @@ export class EndpointError extends Error {
   }
 }
 
+/** Runs a step of the start. If it fails, rejects with an EndpointError that has this code, and the problem before the reason. */
+export async function explained<T>(code: EndpointErrorCode, problem: string, step: () => T | Promise<T>): Promise<T> {
+  try {
+    return await step();
+  } catch (error) {
+    throw new EndpointError(code, `${problem}: ${reason(error)}`, { cause: error });
+  }
+}
+
 /** Returns the message of an error. */
 export function reason(error: unknown): string {
   return error instanceof Error ? error.message : String(error);

@@ -2,10 +2,11 @@ import { readFile, statfs } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 
 import { MAX_TOKENS, type Principal } from '@aepkit/access';
-import { BoundedMap, RouteError } from '@aepkit/envelope/internal';
+import { BoundedMap, type RouteError } from '@aepkit/envelope/internal';
 import { HubError, type Ingress } from '@aepkit/hub';
 
 import type { EndpointLog } from './endpoint-log.js';
+import { httpError } from './http-statuses.js';
 
 /** After a pause, a token can use the allowance of this many seconds in one burst. */
 const BURST_SECONDS = 10;
@@ -22,12 +23,10 @@ const COLLECT_MS = 10_000;
 export class RateLimits {
   readonly #buckets = new BoundedMap<{ readonly left: number; readonly at: number }>(MAX_TOKENS);
   readonly #rateOf: (tokenId: string) => number;
-  readonly #now: () => number;
 
   /** @param rateOf returns the allowance per second, or 0 for no limit */
-  constructor(rateOf: (tokenId: string) => number, now = (): number => performance.now()) {
+  constructor(rateOf: (tokenId: string) => number) {
     this.#rateOf = rateOf;
-    this.#now = now;
   }
 
   /** @throws RouteError `rate-limited` */
@@ -48,7 +47,7 @@ export class RateLimits {
     if (tokenId === undefined) return 0;
     const rate = this.#rateOf(tokenId);
     if (rate === 0) return 0;
-    const at = this.#now();
+    const at = performance.now();
     const before = this.#buckets.get(tokenId) ?? { left: Infinity, at };
     const left = Math.min(rate * BURST_SECONDS, before.left + (rate * (at - before.at)) / 1000);
     if (left < needed) return Math.ceil((1 - left) / rate);
@@ -58,7 +57,7 @@ export class RateLimits {
 }
 
 function rateLimited(seconds: number): RouteError {
-  return new RouteError(429, 'rate-limited', `this token has exceeded its rate limit. Try again in ${seconds} s`, { 'retry-after': String(seconds) });
+  return httpError('rate-limited', `this token has exceeded its rate limit. Try again in ${seconds} s`, { 'retry-after': String(seconds) });
 }
 
 /** Settings of {@link Watermarks}. */

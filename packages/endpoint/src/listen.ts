@@ -1,15 +1,17 @@
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 
-import { rejectUpgrade } from '@aepkit/binding-ws/server';
-import { RouteError } from '@aepkit/envelope/internal';
+import { rejectUpgrade, type WebSocketBinding } from '@aepkit/binding-ws/server';
+import { errorCode } from '@aepkit/spool/files';
 import { getRequestListener, RequestError } from '@hono/node-server';
 import type { Hono } from 'hono';
 
-import { EndpointError } from './errors.js';
-import { json } from './routes.js';
+import { EndpointError, reason } from './errors.js';
+import { httpError, parserError } from './http-statuses.js';
+import { json, SOCKET_PATH } from './routes.js';
 import type { TlsPair } from './tls.js';
 
 /** Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so that their error messages name these. */
@@ -21,13 +23,14 @@ export interface ListenOptions {
   readonly host: string;
   readonly port: number;
   readonly tls?: TlsPair | undefined;
-  readonly sockets?: UpgradeHandlers;
+  /** Serves the WebSockets on `/socket`. */
+  readonly socket: Pick<WebSocketBinding, 'handleUpgrade'>;
   /** Called with unexpected errors. The server continues. */
-  readonly onError?: (error: unknown) => void;
+  readonly onError: (error: unknown) => void;
   /** Called with the status of each error response of the app. */
-  readonly onRejected?: (status: number) => void;
+  readonly onRejected: (status: number) => void;
   /** Called when a browser asks for the script of a service worker, which is then removed. If it rejects, so is the request. */
-  readonly onForeignWorker?: (request: IncomingMessage) => Promise<void>;
+  readonly onForeignWorker: (request: IncomingMessage) => Promise<void>;
 }
 
 /** A server that listens. */
@@ -45,7 +48,7 @@ export interface Listening {
 }
 
 /** Starts a server. @throws {@link EndpointError} `address-unusable` */
-export async function listen({ app, host, port, tls, sockets = {}, onError = () => undefined, onRejected, onForeignWorker = () => Promise.resolve() }: ListenOptions): Promise<Listening> {
+export async function listen({ app, host, port, tls, socket: binding, onError, onRejected, onForeignWorker }: ListenOptions): Promise<Listening> {
   const respond = getRequestListener(app.fetch, {
     overrideGlobalObjects: false,
     errorHandler: (error) => {
@@ -59,7 +62,7 @@ export async function listen({ app, host, port, tls, sockets = {}, onError = () 
     // The app rejects a missing Host header like a wrong one.
     requireHostHeader: false,
     // Since Node 24.9.
-    shouldUpgradeCallback: (request: IncomingMessage) => upgradeHandler(request, sockets) !== undefined,
+    shouldUpgradeCallback: isWebSocket,
   };
   const secure = tls && createTlsServer({ ...options, ...tls });
   const server = secure ?? createServer(options);
@@ -69,20 +72,13 @@ export async function listen({ app, host, port, tls, sockets = {}, onError = () 
     else onForeignWorker(request).then(() => removeWorker(response), () => response.writeHead(403).end());
   });
   rejectBrokenRequests(server, pending);
-  const upgraded = handleUpgrades(server, sockets);
-  await new Promise<void>((resolve, reject) => {
-    const failed = (error: NodeJS.ErrnoException): void => {
-      const detail = error.code === 'EADDRINUSE' ? 'the port is in use; choose another with --port' : error.message;
-      reject(new EndpointError('address-unusable', `cannot listen on ${host} port ${port}: ${detail}`, { cause: error }));
-    };
-    server.once('error', failed);
-    server.listen(port, host, () => {
-      server.off('error', failed);
-      // The process must survive a connection that fails, for example if no file descriptor is left.
-      server.on('error', onError);
-      resolve();
-    });
+  const upgraded = handleUpgrades(server, binding);
+  await once(server.listen(port, host), 'listening').catch((error: unknown) => {
+    const detail = errorCode(error) === 'EADDRINUSE' ? 'the port is in use; choose another with --port' : reason(error);
+    throw new EndpointError('address-unusable', `cannot listen on ${host} port ${port}: ${detail}`, { cause: error });
   });
+  // The process must survive a connection that fails, for example if no file descriptor is left.
+  server.on('error', onError);
   const address = server.address() as AddressInfo;
   const hostname = address.family === 'IPv6' ? `[${address.address}]` : address.address;
   return {
@@ -90,17 +86,12 @@ export async function listen({ app, host, port, tls, sockets = {}, onError = () 
     url: `${tls === undefined ? 'http' : 'https'}://${hostname}:${address.port}`,
     requests: () => [...upgraded, ...[...pending.values()].flatMap((responses) => [...responses].map(({ req }) => req))],
     setTls: (pair) => secure?.setSecureContext(pair),
-    drain: () =>
-      new Promise((resolve) => {
-        // A response that ends now leaves its connection idle, and Node would keep it for seconds.
-        const timer = setInterval(() => {
-          server.closeIdleConnections();
-        }, 20);
-        server.close(() => {
-          clearInterval(timer);
-          resolve();
-        });
-      }),
+    async drain() {
+      // A response that ends now leaves its connection idle, and Node would keep it for seconds.
+      const timer = setInterval(() => server.closeIdleConnections(), 20);
+      await new Promise((resolve) => server.close(resolve));
+      clearInterval(timer);
+    },
     destroy: () => {
       server.closeAllConnections();
       for (const { socket } of upgraded) socket.destroy();
@@ -108,46 +99,29 @@ export async function listen({ app, host, port, tls, sockets = {}, onError = () 
   };
 }
 
-/** Serves WebSockets on one path. */
-export interface UpgradeHandler {
-  handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
-}
-
-/** Handlers by path, such as `/socket`. */
-export type UpgradeHandlers = Readonly<Record<string, UpgradeHandler>>;
-
-/** Returns the handler that a request asks for. Other upgrades are ordinary requests: `curl --http2` asks for one each time. */
-function upgradeHandler({ url = '', headers }: IncomingMessage, handlers: UpgradeHandlers): UpgradeHandler | undefined {
+/** Other upgrades are ordinary requests: `curl --http2` asks for one each time. */
+function isWebSocket({ url = '', headers }: IncomingMessage): boolean {
   const protocols = (headers.upgrade ?? '').split(',').map((name) => name.trim().toLowerCase());
-  const path = url.split(/[?#]/, 1)[0] ?? '';
-  return protocols.includes('websocket') && Object.hasOwn(handlers, path) ? handlers[path] : undefined;
+  return protocols.includes('websocket') && url.split(/[?#]/, 1)[0] === SOCKET_PATH;
 }
 
-/** Passes upgrades to their handler. Returns those that are open, because the server no longer knows them. */
-function handleUpgrades(server: Server, handlers: UpgradeHandlers): ReadonlySet<IncomingMessage> {
+/** Passes upgrades to the binding. Returns those that are open, because the server no longer knows them. */
+function handleUpgrades(server: Server, binding: ListenOptions['socket']): ReadonlySet<IncomingMessage> {
   const open = new Set<IncomingMessage>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-    const handler = upgradeHandler(request, handlers);
     // Node has removed its own listener.
     socket.on('error', () => socket.destroy());
-    if (handler === undefined) {
+    if (!isWebSocket(request)) {
       // Before Node 24.9, such a request cannot be answered like an ordinary one.
-      rejectUpgrade(socket, new RouteError(400, 'invalid-request', 'there is nothing to upgrade to here; send the request without Upgrade'));
+      rejectUpgrade(socket, httpError('invalid-request', 'there is nothing to upgrade to here; send the request without Upgrade'));
       return;
     }
     open.add(request);
     socket.once('close', () => open.delete(request));
-    handler.handleUpgrade(request, socket, head);
+    binding.handleUpgrade(request, socket, head);
   });
   return open;
 }
-
-/** Status, code and message by the code of Node's parser. */
-const REJECTIONS: Readonly<Record<string, readonly [number, string, string]>> = {
-  HPE_HEADER_OVERFLOW: [431, 'too-large', 'request line and headers are too long'],
-  HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, 'too-large', 'the extensions of a chunk are too long'],
-  ERR_HTTP_REQUEST_TIMEOUT: [408, 'timeout', 'the request took too long'],
-};
 
 type PendingResponses = ReadonlyMap<Duplex, ReadonlySet<ServerResponse>>;
 
@@ -158,9 +132,9 @@ function trackResponses(server: Server, onRejected: ListenOptions['onRejected'])
     if (!pending.has(socket)) socket.once('close', () => pending.delete(socket));
     const responses = pending.get(socket) ?? new Set();
     pending.set(socket, responses.add(response));
-    response.once('close', () => {
+    response.on('close', () => {
       responses.delete(response);
-      if (response.statusCode >= 400) onRejected?.(response.statusCode);
+      if (response.statusCode >= 400) onRejected(response.statusCode);
     });
   });
   return pending;
@@ -172,12 +146,12 @@ function rejectBrokenRequests(server: Server, pending: PendingResponses): void {
     // If a response has begun, the bytes of another one would become part of it.
     const hasBegun = [...(pending.get(socket) ?? [])].some(({ headersSent }) => headersSent);
     if (hasBegun || !socket.writable || error.code === 'ECONNRESET') socket.destroy();
-    else rejectUpgrade(socket, new RouteError(...(REJECTIONS[error.code ?? ''] ?? ([400, 'invalid-request', 'the request is not well-formed HTTP'] as const))));
+    else rejectUpgrade(socket, parserError(error));
   });
   server.on('connect', (_request: IncomingMessage, socket: Duplex) => {
     // Node has removed its own listener.
     socket.on('error', () => socket.destroy());
-    rejectUpgrade(socket, new RouteError(405, 'method-not-allowed', 'this is not a proxy', { Allow: 'GET, HEAD, POST' }));
+    rejectUpgrade(socket, httpError('method-not-allowed', 'this is not a proxy', { Allow: 'GET, HEAD, POST' }));
   });
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
     response.writeHead(417, { 'content-type': 'application/json', 'cache-control': 'no-store', connection: 'close' });

@@ -8,8 +8,6 @@ import type { LinkState } from './upstream/link.js';
 export interface MetricSources {
   readonly hub: EndpointHub;
   readonly watermarks: Watermarks;
-  /** Number of error responses, by HTTP status. */
-  readonly rejections: Readonly<Record<number, number>>;
   readonly upstreams: () => ReadonlyMap<string, LinkState>;
   readonly storeBytes: (() => Promise<number>) | undefined;
 }
@@ -20,7 +18,7 @@ type Row = readonly [name: string, help: string, value: number | Readonly<Record
 const STORE_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
 
 /** No label has a value that a caller can choose, so the number of series is bounded. */
-async function readRows({ hub, watermarks, rejections, upstreams, storeBytes }: MetricSources): Promise<readonly Row[]> {
+async function readRows({ hub, watermarks, upstreams, storeBytes }: MetricSources): Promise<readonly Row[]> {
   const stats = hub.stats();
   const outcomes = { stored: stats.admitted, duplicate: stats.duplicates, late: stats.late, unbuffered: stats.unbuffered, rejected: hub.rejectedEvents };
   const links = { connecting: 0, open: 0, rejected: 0 };
@@ -30,7 +28,7 @@ async function readRows({ hub, watermarks, rejections, upstreams, storeBytes }: 
   return [
     ['aep_ready', '1 if new Events are accepted, otherwise 0.', Number(hub.problem === undefined)],
     ['aep_ingested_events_total', 'Valid Events that arrived. Each attempt counts.', outcomes, 'outcome'],
-    ['aep_rejected_requests_total', 'Error responses.', { 400: 0, 401: 0, 403: 0, 413: 0, 429: 0, 500: 0, 503: 0, ...rejections }, 'status'],
+    ['aep_rejected_requests_total', 'Error responses.', hub.rejections, 'status'],
     ['aep_delivered_events_total', 'Events sent to consumers, replays included.', stats.delivered],
     ['aep_dropped_events_total', 'Events that a connected consumer did not get.', { 'slow-consumer': stats.dropped }, 'reason'],
     ['aep_closed_connections_total', 'Streams and WebSockets that ended.', stats.closed, 'reason'],

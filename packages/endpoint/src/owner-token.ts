@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { ignoreErrors } from '@aepkit/envelope/internal';
 import { errorCode, readPrivateFile, replaceFile } from '@aepkit/spool/files';
 
 /** Token of the owner of a running endpoint. */
@@ -12,14 +13,6 @@ export interface OwnerToken {
   readonly token: string;
   /** Process of the endpoint. */
   readonly pid: number;
-}
-
-/** Options of {@link readOwnerToken}. */
-export interface ReadOwnerTokenOptions {
-  /** Address of the endpoint. Default: any. */
-  readonly url?: string | URL;
-  /** Returns whether a process runs. Default: asks the system. */
-  readonly isAlive?: (pid: number) => boolean;
 }
 
 const MAX_BYTES = 4096;
@@ -58,7 +51,7 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
 
 /**
  * Reads the file for a client of the owner. Returns `undefined` if there is none, if other users can read it, if its process has ended, or if it
- * belongs to another endpoint.
+ * belongs to another `url`.
  *
  * Use the `url` of the result, because `localhost` may lead to a different program.
  *
@@ -66,24 +59,19 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
  * const owner = await readOwnerToken(ownerTokenFile(folder), { url: 'http://localhost:8787' });
  * if (owner) await fetch(new URL('/api/sessions', owner.url), { headers: { authorization: `Bearer ${owner.token}` } });
  */
-export async function readOwnerToken(file: string, { url, isAlive = isRunning }: ReadOwnerTokenOptions = {}): Promise<OwnerToken | undefined> {
+export async function readOwnerToken(file: string, { url }: { readonly url?: string | URL } = {}): Promise<OwnerToken | undefined> {
   const owner = parse(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
-  if (owner === undefined || !isAlive(owner.pid)) return undefined;
+  // The signal also fails for a process of another user. Then the endpoint has ended, too.
+  if (owner === undefined || !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
   return url === undefined || isSameEndpoint(url, owner.url) ? owner : undefined;
 }
 
 function parse(text: string): OwnerToken | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value !== 'object' || value === null) return undefined;
-    const { url, token, pid } = value as Partial<Record<keyof OwnerToken, unknown>>;
-    if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol)) return undefined;
-    if (typeof token !== 'string' || !/^[\w-]{43}$/.test(token)) return undefined;
-    if (typeof pid !== 'number' || !Number.isSafeInteger(pid) || pid < 1) return undefined;
-    return { url, token, pid };
-  } catch {
-    return undefined;
-  }
+  const { url, token, pid } = ignoreErrors(() => JSON.parse(text) as Record<string, unknown> | null) ?? {};
+  if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol)) return undefined;
+  if (typeof token !== 'string' || !/^[\w-]{43}$/.test(token)) return undefined;
+  if (typeof pid !== 'number' || !Number.isSafeInteger(pid) || pid < 1) return undefined;
+  return { url, token, pid };
 }
 
 function isSameEndpoint(wanted: string | URL, actual: string): boolean {
@@ -92,14 +80,4 @@ function isSameEndpoint(wanted: string | URL, actual: string): boolean {
   const meant = new URL(wanted);
   if (meant.hostname === 'localhost' && /^(?:127(?:\.\d+){3}|\[::1\])$/.test(mine.hostname)) meant.hostname = mine.hostname;
   return meant.origin === mine.origin;
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    // EPERM: the process belongs to another user, so the endpoint has ended.
-    return !['ESRCH', 'EPERM'].includes(errorCode(error) ?? '');
-  }
 }

@@ -1,20 +1,20 @@
 import { createRequire } from 'node:module';
 
 import { type Access, AccessError, type Principal, type RequestInfo, requestInfo, type Scope } from '@aepkit/access';
-import { EnvelopeError } from '@aepkit/envelope';
-import { RouteError } from '@aepkit/envelope/internal';
-import { HubError } from '@aepkit/hub';
 import type { HttpBindings } from '@hono/node-server';
 import { type Context, Hono } from 'hono';
+
+import { type ErrorReader, errorResponse, httpError } from './http-statuses.js';
 
 /** Version of aepkit: its packages are released together. */
 export const VERSION: string = (createRequire(import.meta.url)('../package.json') as { version: string }).version;
 
+/** Path of the WebSocket. */
+export const SOCKET_PATH = '/socket';
+
 /** Options of {@link endpointRoutes}. */
 export interface EndpointRoutesOptions {
   readonly access: Access;
-  /** Path of the WebSocket. Ordinary requests there get 426. */
-  readonly socket: string;
   /** Called by `GET /healthz`; rejects if the endpoint cannot work. */
   readonly check?: (() => Promise<unknown>) | undefined;
   /** Called by `GET /readyz`. Returns why the endpoint accepts no Events now. */
@@ -46,20 +46,18 @@ export interface EndpointRoutes {
   readonly route: Route;
 }
 
-interface Handler {
-  readonly scope: Scope | 'open';
-  readonly handle: RouteHandler;
-}
+/** Checks the caller, and answers. */
+type Handler = (c: Context) => Response | Promise<Response>;
 
 /** Creates the app of an endpoint with the routes that every endpoint has. */
-export function endpointRoutes({ access, socket, check, problem, readError, onError }: EndpointRoutesOptions): EndpointRoutes {
+export function endpointRoutes({ access, check, problem, readError, onError }: EndpointRoutesOptions): EndpointRoutes {
   const started = performance.now();
   const app = new Hono();
-  const failed = (c: Context, error: unknown): Response => {
+  app.onError((error, c) => {
     const response = errorResponse(c, error, readError);
     if (response.status === 500) onError(error);
     return response;
-  };
+  });
   const admit = (c: Context, scope: Scope | 'open'): Principal => {
     if (scope === 'open') {
       access.checkOrigin(infoOf(c));
@@ -73,23 +71,18 @@ export function endpointRoutes({ access, socket, check, problem, readError, onEr
   const route: Route = (path, methods, scope, handle) => {
     const known = paths.get(path);
     const handlers = known ?? new Map<string, Handler>();
-    for (const method of methods) handlers.set(method, { scope, handle });
+    for (const method of methods) handlers.set(method, (c) => handle(c, admit(c, scope)));
     if (known !== undefined) return;
     paths.set(path, handlers);
     app.all(path, async (c) => {
-      try {
-        const found = handlers.get(c.req.method);
-        if (found !== undefined) return await found.handle(c, admit(c, found.scope));
-        access.checkOrigin(infoOf(c));
-        const allowed = [...handlers.keys()].join(', ');
-        throw new RouteError(405, 'method-not-allowed', `the methods here are ${allowed}`, { allow: allowed });
-      } catch (error) {
-        return failed(c, error);
-      }
+      const handler = handlers.get(c.req.method);
+      if (handler !== undefined) return await handler(c);
+      access.checkOrigin(infoOf(c));
+      const allowed = [...handlers.keys()].join(', ');
+      throw httpError('method-not-allowed', `the methods here are ${allowed}`, { allow: allowed });
     });
   };
-  app.onError((error, c) => failed(c, error));
-  app.notFound((c) => errorResponse(c, new RouteError(404, 'not-found', 'nothing is served under this path')));
+  app.notFound((c) => errorResponse(c, httpError('not-found', 'nothing is served under this path')));
   route('/healthz', ['GET', 'HEAD'], 'open', async () => {
     await check?.();
     return json({ status: 'ok', version: VERSION, uptime_ms: Math.round(performance.now() - started) }, 200);
@@ -97,12 +90,12 @@ export function endpointRoutes({ access, socket, check, problem, readError, onEr
   route('/livez', ['GET', 'HEAD'], 'open', () => json({ status: 'ok' }, 200));
   route('/readyz', ['GET', 'HEAD'], 'open', async () => {
     const detail = problem?.() ?? (await check?.().then(() => undefined, () => 'Events cannot be read. Check the disk and the log'));
-    if (detail !== undefined) throw new RouteError(503, 'not-ready', detail, { 'retry-after': '1' });
+    if (detail !== undefined) throw httpError('not-ready', detail, { 'retry-after': '1' });
     return json({ status: 'ok' }, 200);
   });
-  route(socket, ['GET'], 'open', () => {
+  route(SOCKET_PATH, ['GET'], 'open', () => {
     // Without an Upgrade header (O-11). HTTP/2 forbids it, and a client behind a proxy would lose the response.
-    throw new RouteError(426, 'upgrade-required', 'a WebSocket is served here');
+    throw httpError('upgrade-required', 'a WebSocket is served here');
   });
   return { app, route };
 }
@@ -118,24 +111,3 @@ const NOBODY: Principal = { name: 'anonymous', scopes: new Set(), authenticated:
 export function json(body: object, status: number): Response {
   return new Response(JSON.stringify(body), { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store' } });
 }
-
-/** Returns the response to an error of a plug-in, or `undefined` if it does not know the error. */
-export type ErrorReader = (error: unknown) => RouteError | undefined;
-
-/** Returns the response to an error. An unknown error becomes a 500 without details. */
-export function errorResponse(c: Context, error: unknown, read?: ErrorReader): Response {
-  const { status, code, message, headers, members } = routeError(error) ?? read?.(error) ?? new RouteError(500, 'internal-error', 'the endpoint failed; its log says why');
-  const text = c.req.method === 'HEAD' ? null : JSON.stringify({ error: code, detail: message, ...members });
-  return new Response(text, { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers } });
-}
-
-const routeError: ErrorReader = (error) => {
-  if (error instanceof RouteError) return error;
-  if (error instanceof AccessError) {
-    const headers: Record<string, string> = error.wwwAuthenticate === undefined ? {} : { 'www-authenticate': error.wwwAuthenticate };
-    return new RouteError(error.status, error.status === 401 ? 'unauthorized' : error.code, error.message, headers, { code: error.code });
-  }
-  if (error instanceof EnvelopeError) return new RouteError(error.status, error.code, error.message, {}, { path: error.path });
-  if (error instanceof HubError) return new RouteError(error.status, error.code, error.message, error.status === 503 ? { 'retry-after': '1' } : {});
-  return undefined;
-};

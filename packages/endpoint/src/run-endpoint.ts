@@ -2,7 +2,6 @@ import { isatty } from 'node:tty';
 import { isDeepStrictEqual } from 'node:util';
 
 import { describeSettings, loadSettings, type Resolved, type Settings, type SettingSources, type Values } from '@aepkit/config';
-import { pino } from 'pino';
 
 import type { EndpointLog } from './endpoint-log.js';
 import { reason } from './errors.js';
@@ -35,6 +34,8 @@ export async function runEndpoint<T extends Settings, E extends Endpoint>({ name
     const { 'log-level': level = 'info' } = values as { readonly 'log-level'?: string };
     return isGreeted && origins['log-level'] === 'default' ? 'warn' : level;
   };
+  // Programs that only read a history import this package, too.
+  const { pino } = await import('pino');
   const log = pino({ level: levelOf(resolved), base: null }, pino.destination({ dest: 2, sync: true }));
   const say = (text: string): void => void process.stderr.write(`${name} ${text}\n`);
   for (const warning of resolved.warnings) say(`warning: ${warning}`);
@@ -55,9 +56,9 @@ export async function runEndpoint<T extends Settings, E extends Endpoint>({ name
   const endpoint = await starting;
   if (isGreeted) process.stderr.write(await greet(endpoint));
   else say(await summaryOf(endpoint, describe));
-  await signal(() => {
-    say('stopping');
-  });
+  await stopSignal();
+  say('stopping');
+  void stopSignal().then(() => process.exit(130));
   try {
     await endpoint.close();
     return 0;
@@ -84,16 +85,7 @@ function onReloadSignal(reload: () => Promise<void>): void {
   });
 }
 
-/** Settles at the first signal. */
-function signal(stopping: () => void): Promise<void> {
-  return new Promise((resolve) => {
-    let asked = false;
-    const stop = (): void => {
-      if (asked) process.exit(130);
-      asked = true;
-      stopping();
-      resolve();
-    };
-    process.on('SIGINT', stop).on('SIGTERM', stop);
-  });
+/** Resolves at the next SIGINT or SIGTERM. */
+function stopSignal(): Promise<unknown> {
+  return new Promise((resolve) => process.on('SIGINT', resolve).on('SIGTERM', resolve));
 }

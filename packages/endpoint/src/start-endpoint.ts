@@ -9,22 +9,24 @@ import type { Hub, HubStats } from '@aepkit/hub';
 import type { Hono } from 'hono';
 
 import { EndpointAccess, parseTokens, readTokenFile } from './endpoint-access.js';
-import { type EndpointEvents, EndpointHub, SOCKET_PATH } from './endpoint-hub.js';
+import { type EndpointEvents, EndpointHub } from './endpoint-hub.js';
 import { type EndpointLog, SILENT_LOG } from './endpoint-log.js';
-import { EndpointError, reason } from './errors.js';
+import { explained } from './errors.js';
+import type { ErrorReader } from './http-statuses.js';
 import { Watermarks, type WatermarkValues } from './limits.js';
 import { listen, type Listening } from './listen.js';
 import type { MetricSources } from './metrics.js';
 import { createOwnerToken, localUrl, removeOwnerToken, writeOwnerToken } from './owner-token.js';
-import { endpointRoutes, type ErrorReader, json, type Route, type RouteHandler } from './routes.js';
+import { endpointRoutes, json, type Route, type RouteHandler, SOCKET_PATH } from './routes.js';
 import { loadTls } from './tls.js';
-import { Upkeep } from './upkeep.js';
+import { createUpkeep } from './upkeep.js';
 import { OwnChain } from './upstream/chain.js';
 import { Link, type LinkState } from './upstream/link.js';
 import { loadUpstreams } from './upstream/load-upstreams.js';
 
 /** Minimum number of sessions whose position a link remembers. */
 const MIN_SESSIONS = 10_000;
+const UPKEEP_MS = 1000;
 
 /** Settings that {@link Endpoint.reload} applies. */
 export const RELOADED_KEYS = ['token', 'rate-limit', 'max-memory-mb', 'min-free-mb'] as const;
@@ -125,19 +127,15 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   const tokenText = await readTokenFile(tokenFile, values['token-file'] === undefined);
   const ownerKey = ownerTokenFile === undefined ? undefined : createOwnerToken();
   const watermarks = new Watermarks(values, log);
-  const access = new EndpointAccess({ values, tokens: parseTokens(tokenText, values.token), watermarks, ownerKey });
+  const access = new EndpointAccess(values, parseTokens(tokenText, values.token), ownerKey, watermarks);
+  const parts = { values, access, watermarks, log };
   const store = await options.open();
   const { id, events, check } = store;
   const started: Lifecycle[] = [];
   let serving: EndpointHub | undefined;
   let listening: Listening | undefined;
-  let upkeep: Upkeep | undefined;
   let links: readonly Link[] = [];
   const linkStates = (): ReadonlyMap<string, LinkState> => new Map(links.map((link) => [link.url, link.state]));
-  const rejections: Record<number, number> = {};
-  const onRejected = (status: number): void => {
-    rejections[status] = (rejections[status] ?? 0) + 1;
-  };
   const onError = (error: unknown): void => log.error({ err: error }, 'a request failed');
   const onForeignWorker = async (request: IncomingMessage): Promise<void> => {
     access.checkOrigin(requestInfo(request));
@@ -145,13 +143,8 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
     if (!isLocal(requestInfo(request))) return;
     for (const plugin of started) await plugin.foreignWorker?.();
   };
-  const reload: Endpoint['reload'] = async (changed = {}) => {
-    for (const key of RELOADED_KEYS) if (key in changed) Object.assign(values, { [key]: changed[key] });
-    await upkeep?.run();
-  };
   const end = async (): Promise<void> => {
     if (serving !== undefined) serving.state = 'stopping';
-    upkeep?.close();
     await Promise.all(links.map((link) => link.close()));
     for (const plugin of started.toReversed()) await plugin.close?.();
     const drained = listening?.drain();
@@ -167,20 +160,24 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
     const chain = new OwnChain(id);
     await watermarks.measure();
     const authenticates = (values.token ?? tokenFile ?? ownerKey) !== undefined;
-    const hub = (serving = new EndpointHub({ chain, role, events, access, authenticates, watermarks, values, log, onRejected }));
-    const { app, route } = endpointRoutes({ access, socket: SOCKET_PATH, check, problem: () => hub.problem, readError: options.readError, onError });
+    const hub = (serving = new EndpointHub({ ...parts, chain, role, events, authenticates }));
+    const { app, route } = endpointRoutes({ access, check, problem: () => hub.problem, readError: options.readError, onError });
     // A replay has to contain what another collector on the same log has just acknowledged.
     if (events.sync !== undefined) app.use('/stream', async (_c, next) => events.sync?.().then(next));
     const http = addBindings({ app, hub, access, log }, values);
-    route('/metrics', ['GET'], 'metrics', lazyMetrics({ hub, watermarks, rejections, upstreams: linkStates, storeBytes: store.bytes }));
-    route('/reload', ['POST'], 'owner', async () => {
-      await reload();
-      return json({ problems: upkeep?.problems() ?? [] }, 200);
-    });
+    route('/metrics', ['GET'], 'metrics', lazyMetrics({ hub, watermarks, upstreams: linkStates, storeBytes: store.bytes }));
+    route('/reload', ['POST'], 'owner', async () => json({ problems: await upkeep() }, 200));
     const plugins = (store.plugins ?? []).map((plugin) => plugin({ id, hub, access, log, route, app, http }));
     hub.own = hub.stats();
-    listening = await listen({ app, host: values.host, port: values.port, tls, sockets: { [SOCKET_PATH]: hub.socket }, onError, onRejected, onForeignWorker });
-    upkeep = new Upkeep({ values, tokenFile, tokenText, tls, access, watermarks, listening, log });
+    const onRejected = (status: number): void => hub.countRejection(status);
+    listening = await listen({ app, host: values.host, port: values.port, tls, socket: hub.socket, onError, onRejected, onForeignWorker });
+    const upkeep = createUpkeep({ ...parts, tokenFile, tokenText, tls, listening });
+    const timer = setInterval(() => void upkeep(), UPKEEP_MS).unref();
+    started.push({ close: () => clearInterval(timer) });
+    const reload: Endpoint['reload'] = async (changed = {}) => {
+      for (const key of RELOADED_KEYS) if (key in changed) Object.assign(values, { [key]: changed[key] });
+      await upkeep();
+    };
     const { url, port } = listening;
     for (const plugin of [ownerTokenKeeper(ownerTokenFile, ownerKey), ...plugins]) {
       if (plugin === undefined) continue;
@@ -227,14 +224,9 @@ function lazyMetrics(sources: MetricSources): RouteHandler {
 /** Keeps the owner's token in a file while the endpoint runs, where the owner's other programs find it. */
 function ownerTokenKeeper(file: string | undefined, token: string | undefined): Lifecycle | undefined {
   if (file === undefined || token === undefined) return undefined;
+  const problem = `cannot write the token of the owner to ${file}`;
   return {
-    async start(url) {
-      try {
-        await writeOwnerToken(file, { url: localUrl(url), token, pid: process.pid });
-      } catch (error) {
-        throw new EndpointError('owner-token-unusable', `cannot write the token of the owner to ${file}: ${reason(error)}`, { cause: error });
-      }
-    },
+    start: (url) => explained('owner-token-unusable', problem, () => writeOwnerToken(file, { url: localUrl(url), token, pid: process.pid })),
     close: () => removeOwnerToken(file, token),
   };
 }

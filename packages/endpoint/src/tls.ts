@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 
-import { EndpointError, reason } from './errors.js';
+import { EndpointError, explained } from './errors.js';
 
 /** Certificate chain and private key, in PEM. */
 export interface TlsPair {
@@ -16,27 +16,19 @@ export async function loadTls(cert: string | undefined, key: string | undefined,
   if (cert === undefined || key === undefined) throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
   const pair = { cert: await readPem('tls-cert', cert), key: await readPem('tls-key', key) };
   if (pair.cert === known?.cert && pair.key === known.key) return known;
-  const leaf = usable('tls-cert', cert, () => new X509Certificate(pair.cert));
-  const secret = usable('tls-key', key, () => createPrivateKey(pair.key));
+  const leaf = await usable('tls-cert', cert, () => new X509Certificate(pair.cert));
+  const secret = await usable('tls-key', key, () => createPrivateKey(pair.key));
   if (!leaf.checkPrivateKey(secret)) throw new EndpointError('tls-unusable', `the key in ${key} does not belong to the certificate in ${cert}`);
   // Finds other problems, such as a broken chain or a short key.
-  usable('tls-cert', cert, () => createSecureContext(pair));
+  await usable('tls-cert', cert, () => createSecureContext(pair));
   return pair;
 }
 
-async function readPem(setting: string, path: string): Promise<string> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (error) {
-    throw new EndpointError('tls-unusable', `cannot read ${setting}: ${reason(error)}`, { cause: error });
-  }
+function readPem(setting: string, path: string): Promise<string> {
+  return explained('tls-unusable', `cannot read ${setting}`, () => readFile(path, 'utf8'));
 }
 
 /** The messages of OpenSSL do not name the file. */
-function usable<T>(setting: string, path: string, use: () => T): T {
-  try {
-    return use();
-  } catch (error) {
-    throw new EndpointError('tls-unusable', `${setting} ${path} is not usable as PEM: ${reason(error)}`, { cause: error });
-  }
+function usable<T>(setting: string, path: string, use: () => T): Promise<T> {
+  return explained('tls-unusable', `${setting} ${path} is not usable as PEM`, use);
 }

@@ -3,10 +3,11 @@ import type { Duplex } from 'node:stream';
 
 import { rawClient } from '@aepkit/testkit';
 import { Hono } from 'hono';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { listen } from '../src/listen.js';
 
+const OPTIONS = { host: '127.0.0.1', port: 0, socket: { handleUpgrade: vi.fn() }, onError: vi.fn(), onRejected: vi.fn(), onForeignWorker: vi.fn() };
 const app = new Hono();
 app.get('/page', (c) => c.text('page'));
 app.get('/socket', (c) => c.text('plain'));
@@ -21,7 +22,7 @@ async function serving() {
       socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
     },
   };
-  const listening = await listen({ app, host: '127.0.0.1', port: 0, sockets: { '/socket': handler } });
+  const listening = await listen({ ...OPTIONS, app, socket: handler });
   const talk = async (head: string, until: RegExp) => {
     const client = await rawClient(listening.port);
     client.write(head);
@@ -93,7 +94,7 @@ it('a closing server closes a connection as soon as its response is complete', a
     });
     return new Response(body, { headers: { 'content-length': '2' } });
   });
-  const listening = await listen({ app: slow, host: '127.0.0.1', port: 0 });
+  const listening = await listen({ ...OPTIONS, app: slow });
   const client = await rawClient(listening.port);
   client.write('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n');
   await client.until(/ok$/);

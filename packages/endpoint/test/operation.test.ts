@@ -18,7 +18,8 @@ async function untilRejected(metrics: () => Promise<Response>): Promise<void> {
 
 it('a token can use ten seconds of its rate in one burst, and succeeds again after Retry-After', () => {
   let now = 0;
-  const rates = new RateLimits(() => 2, () => now);
+  using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
+  const rates = new RateLimits(() => 2);
   const principal: Principal = { name: 'ci', tokenId: 'ci', scopes: new Set(), authenticated: true };
   const request = (): void => rates.countRequest(principal);
   const retryAfter = (seconds: string) => expect.objectContaining({ headers: { 'retry-after': seconds } }) as Error;

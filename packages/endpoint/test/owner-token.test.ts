@@ -90,13 +90,11 @@ describe('a client of the owner', () => {
     },
   );
 
-  it('readOwnerToken returns nothing if the endpoint has ended, its pid belongs to another user, or there is no file', async () => {
+  it('readOwnerToken returns nothing if the endpoint has ended, or there is no file', async () => {
     await using dir = await tempDir();
     const file = dir.file('owner-token');
     await writeOwnerToken(file, owner({ pid: 4_190_000 }));
     expect(await readOwnerToken(file)).toBeUndefined();
-    expect(await readOwnerToken(file, { isAlive: () => true })).toBeDefined();
-    expect(await readOwnerToken(file, { isAlive: () => false })).toBeUndefined();
     expect(await readOwnerToken(dir.file('none'))).toBeUndefined();
     expect(await readOwnerToken(dir.file('none', 'at all'))).toBeUndefined();
     expect(await readOwnerToken(dir.path)).toBeUndefined();
@@ -123,7 +121,7 @@ describe('a client of the owner', () => {
   ])('readOwnerToken returns nothing for a file with other content (%#)', async (text) => {
     await using dir = await tempDir();
     await writeFile(dir.file('owner-token'), text, { mode: 0o600 });
-    expect(await readOwnerToken(dir.file('owner-token'), { isAlive: () => true })).toBeUndefined();
+    expect(await readOwnerToken(dir.file('owner-token'))).toBeUndefined();
   });
 
   it('createOwnerToken returns a token that cannot be guessed', () => {

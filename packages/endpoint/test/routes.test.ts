@@ -11,7 +11,6 @@ class OwnError extends Error {}
 function routes(onError: (error: unknown) => void = () => undefined) {
   const made = endpointRoutes({
     access: new Access({ host: '127.0.0.1' }),
-    socket: '/socket',
     readError: (error) => (error instanceof OwnError ? new RouteError(418, 'teapot', error.message) : undefined),
     onError,
   });

@@ -1,5 +1,5 @@
 // Small helpers for the packages of this project. This entry may change in any release.
-export { Fifo, serial, Wakeup, withDeadline, within } from './internal/async.js';
+export { coalesced, Fifo, serial, Wakeup, withDeadline, within } from './internal/async.js';
 export { BoundedMap } from './internal/bounded-map.js';
 export { bearer, endpointUrl, isWireEvent } from './internal/client.js';
 export { isStatusError, queryParameters, RouteError } from './internal/errors.js';

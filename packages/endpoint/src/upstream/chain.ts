@@ -15,27 +15,15 @@ export interface Chain {
 /** The chain of this endpoint. It changes with its links. */
 export class OwnChain implements Chain {
   readonly id: string;
-  readonly #upstreams = new Map<string, Chain>();
+  /** Chains of the upstreams, by their URLs. */
+  readonly upstreams: Map<string, Chain> = new Map<string, Chain>();
 
   constructor(id: string) {
     this.id = id;
   }
 
   get from(): readonly string[] {
-    return [...new Set([...this.#upstreams.values()].flatMap(({ id, from }) => [id, ...from]))].slice(0, MAX_CHAIN);
-  }
-
-  set(url: string, chain: Chain): void {
-    this.#upstreams.set(url, chain);
-  }
-
-  delete(url: string): void {
-    this.#upstreams.delete(url);
-  }
-
-  /** Returns whether this endpoint would get its own Events if it read from another one. */
-  wouldLoop({ id, from }: Chain): boolean {
-    return id === this.id || from.includes(this.id);
+    return [...new Set([...this.upstreams.values()].flatMap(({ id, from }) => [id, ...from]))].slice(0, MAX_CHAIN);
   }
 }
 

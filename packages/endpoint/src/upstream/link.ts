@@ -1,33 +1,35 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import type { Discovery } from '@aepkit/binding-http/client';
 import type { SavedPosition } from '@aepkit/binding-sse/client';
 import { backoffMs, delay, systemTimers } from '@aepkit/envelope/internal';
 import type { Hub } from '@aepkit/hub';
 
 import type { EndpointLog } from '../endpoint-log.js';
-import { reason } from '../errors.js';
-import { type OwnChain, readChain } from './chain.js';
-import { type InspectOptions, inspectUpstream, LoopWatch, type LoopWatchOptions, UpstreamRejected } from './inspect-upstream.js';
+import { EndpointError, reason } from '../errors.js';
+import type { OwnChain } from './chain.js';
 import { LinkIngest } from './link-ingest.js';
-import { type Upstream, withOwnerToken } from './load-upstreams.js';
-import { openUpstream, RETRY_MS, type UpstreamItem, type UpstreamStream } from './upstream-stream.js';
+import { unusable, type Upstream, withOwnerToken } from './load-upstreams.js';
+import { inspectUpstream, openUpstream, type OpenUpstreamOptions, RETRY_MS, type UpstreamItem } from './open-upstream.js';
 
 /** Gaps of one connection that are logged one by one. An upstream can report any number. */
 const MAX_LOGGED_GAPS = 20;
+/** Shortest and longest time between two checks for a loop, in milliseconds. */
+const RECHECK_SOON_MS = 500;
+const RECHECK_MS = 10_000;
+/** This many redelivered Events are a sign of a loop. */
+const SUSPICIOUS_EVENTS = 64;
+const BACKOFF = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs, random: Math.random };
 
 /** State of a link. `rejected`: the upstream rejects this endpoint, or cannot be read as it is. */
 export type LinkState = 'connecting' | 'open' | 'rejected';
 
 /** Options of {@link Link}. */
-export interface LinkOptions extends Pick<InspectOptions, 'discover'>, Pick<LoopWatchOptions, 'recheckMs' | 'now'> {
+export interface LinkOptions extends Pick<OpenUpstreamOptions, 'positions' | 'maxSessions'> {
   readonly upstream: Upstream;
   readonly hub: Pick<Hub, 'ingest' | 'missed'>;
   readonly chain: OwnChain;
   readonly log: EndpointLog;
-  /** How far each session is stored here already. Default: nothing is. */
-  readonly positions?: readonly SavedPosition[];
-  /** Maximum number of sessions whose position is remembered. The Events of others arrive again after a break. */
-  readonly maxSessions: number;
-  /** Replaced in tests. */
-  readonly open?: typeof openUpstream;
 }
 
 /**
@@ -36,26 +38,23 @@ export interface LinkOptions extends Pick<InspectOptions, 'discover'>, Pick<Loop
  */
 export class Link {
   readonly url: string;
+  state: LinkState = 'connecting';
   readonly #options: LinkOptions;
   readonly #ingest: LinkIngest;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   #positions: readonly SavedPosition[];
-  #state: LinkState = 'connecting';
   /** Each attempt meets the same problem, so it is logged once. */
   #reported: string | undefined;
+  /** Counted since the stream last opened, and `redelivered` since the last check for a loop. */
+  #counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
 
   constructor(options: LinkOptions) {
-    const { upstream, hub, log, positions = [] } = options;
-    this.url = upstream.url;
+    this.url = options.upstream.url;
     this.#options = options;
-    this.#positions = positions;
-    this.#ingest = new LinkIngest({ hub, log, upstream: upstream.url });
+    this.#positions = options.positions;
+    this.#ingest = new LinkIngest(options.hub, (error) => this.#log('error', 'cannot store an Event from the upstream', { err: error }));
     this.#running = this.#run();
-  }
-
-  get state(): LinkState {
-    return this.#state;
   }
 
   async close(): Promise<void> {
@@ -64,116 +63,101 @@ export class Link {
   }
 
   async #run(): Promise<void> {
-    const { signal } = this.#stop;
-    const backoff = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs, random: Math.random };
-    let failures = 0;
-    do failures = (await this.#connect()) ? 0 : failures + 1;
-    while (await delay(systemTimers, backoffMs(failures, backoff), signal));
-    this.#options.chain.delete(this.url);
+    do await this.#connect().catch((error: unknown) => this.#failed(error));
+    while (await delay(systemTimers, backoffMs(this.#counts.attempts++, BACKOFF), this.#stop.signal));
+    this.#options.chain.upstreams.delete(this.url);
     await this.#ingest.flush();
   }
 
-  /** Reads until the stream ends. Returns whether it was open. */
-  async #connect(): Promise<boolean> {
-    const { chain, discover, maxSessions, open = openUpstream } = this.#options;
-    const { signal } = this.#stop;
-    let stream: UpstreamStream | undefined;
-    let wasOpen = false;
+  /** Reads until the stream ends, or until a check rejects the upstream. */
+  async #connect(): Promise<void> {
+    const { chain, maxSessions } = this.#options;
+    const upstream = await withOwnerToken(this.#options.upstream);
+    const inspect = (): Promise<Discovery> => inspectUpstream(upstream, chain, this.#stop.signal);
+    const check = (): Promise<unknown> => inspect().catch((error: unknown) => {
+      // If the upstream does not answer, its stream reports that.
+      if (error instanceof EndpointError) throw error;
+    });
+    const stream = openUpstream(await inspect(), { token: upstream.token, id: chain.id, positions: this.#positions, maxSessions });
+    const ended = new AbortController();
+    const reading = this.#read(stream.items, upstream, check);
     try {
-      const upstream = await withOwnerToken(this.#options.upstream);
-      const inspect = { upstream, chain, signal, ...(discover === undefined ? {} : { discover }) };
-      const found = await inspectUpstream(inspect);
-      stream = open({ upstream, found, id: chain.id, positions: this.#positions, maxSessions });
-      await this.#read(stream, upstream.token !== undefined, async () => readChain((await inspectUpstream(inspect)).capabilities), () => (wasOpen = true));
-      this.#state = 'connecting';
-    } catch (error) {
-      if (!signal.aborted) this.#failed(error);
+      await Promise.race([reading, this.#watchForLoop(check, AbortSignal.any([this.#stop.signal, ended.signal]))]);
+    } finally {
+      ended.abort();
+      await Promise.allSettled([stream.close(), reading]);
+      this.state = 'connecting';
+      // A stream that did not open has no positions.
+      const positions = stream.items.positions();
+      if (positions.length > 0) this.#positions = positions;
     }
-    // A stream that did not open has no positions.
-    const positions = stream?.positions() ?? [];
-    if (positions.length > 0) this.#positions = positions;
-    return wasOpen;
+  }
+
+  /** A link between two other endpoints can create a loop at any time, and then redelivered Events would travel for ever. */
+  async #watchForLoop(check: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
+    const { upstreams } = this.#options.chain;
+    let pauseMs = 0;
+    let checkedAt = 0;
+    while (await delay(systemTimers, RECHECK_SOON_MS, signal)) {
+      if (performance.now() < checkedAt + pauseMs && this.#counts.redelivered < SUSPICIOUS_EVENTS) continue;
+      this.#counts.redelivered = 0;
+      checkedAt = performance.now();
+      const before = upstreams.get(this.url);
+      await check();
+      // After one chain has changed, the endpoints that read it change theirs.
+      pauseMs = isDeepStrictEqual(before, upstreams.get(this.url)) ? Math.min(2 * pauseMs + RECHECK_SOON_MS, RECHECK_MS) : 0;
+    }
+  }
+
+  async #read(items: AsyncIterable<UpstreamItem>, upstream: Upstream, check: () => Promise<unknown>): Promise<void> {
+    for await (const item of items) {
+      if (item.type === 'event') {
+        if (item.redelivered === true) this.#counts.redelivered += 1;
+        await this.#ingest.add(item.event);
+      } else if (item.type === 'open') {
+        // Before the first Event: another process may have taken the place of the one that was inspected.
+        await check();
+        this.#opened(upstream);
+      } else if (item.type === 'gap') {
+        await this.#gap(item);
+      } else if (item.type === 'closed') {
+        this.state = 'connecting';
+        this.#log('warn', 'lost the connection to the upstream; trying again', { reason: [item.reason, item.detail].filter(Boolean).join(': ') });
+      } else if (item.type === 'refused') {
+        throw unusable(`it rejects the connection: ${item.code}: ${item.detail}`.slice(0, 300));
+      } else if (item.type === 'invalid' && this.#counts.invalid++ === 0) {
+        this.#log('warn', 'the upstream sent something that is not an Event', { code: item.code });
+      }
+    }
+  }
+
+  #opened({ token }: Upstream): void {
+    this.state = 'open';
+    this.#reported = undefined;
+    this.#counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
+    this.#log('info', 'reading from upstream');
+    if (token !== undefined) return;
+    this.#log('warn', 'there is no token for this upstream, so it may send names and numbers only. For content, set upstream-token-file to a file with one of its tokens');
+  }
+
+  async #gap({ reason: cause, session, earliest }: Extract<UpstreamItem, { type: 'gap' }>): Promise<void> {
+    const count = ++this.#counts.gaps;
+    if (count <= MAX_LOGGED_GAPS) this.#log('warn', 'Events are missing, because the upstream has dropped them', { reason: cause, session: session?.slice(0, 200), earliest });
+    if (count === MAX_LOGGED_GAPS) this.#log('warn', 'further gaps of this connection are not logged');
+    if (session === undefined || earliest === undefined) return;
+    await this.#ingest.flush();
+    this.#options.hub.missed({ session, epoch: earliest.epoch, seq: earliest.seq });
   }
 
   #failed(error: unknown): void {
-    const { log } = this.#options;
-    const info = { upstream: this.url, reason: reason(error) };
-    this.#state = error instanceof UpstreamRejected ? 'rejected' : 'connecting';
-    if (this.#reported === info.reason) return;
-    this.#reported = info.reason;
-    if (this.#state === 'rejected') log.error(info, 'cannot read from this upstream; trying again');
-    else log.warn(info, 'the upstream does not answer; trying again');
+    this.state = error instanceof EndpointError ? 'rejected' : 'connecting';
+    if (this.#stop.signal.aborted || this.#reported === reason(error)) return;
+    this.#reported = reason(error);
+    if (this.state === 'rejected') this.#log('error', 'cannot read from this upstream; trying again', { reason: this.#reported });
+    else this.#log('warn', 'the upstream does not answer; trying again', { reason: this.#reported });
   }
 
-  async #read(stream: UpstreamStream, hasToken: boolean, inspect: () => Promise<unknown>, opened: () => void): Promise<void> {
-    const { log, recheckMs, now } = this.#options;
-    const { signal } = this.#stop;
-    const upstream = this.url;
-    const close = (): void => void stream.close();
-    const rejections: UpstreamRejected[] = [];
-    const watch = new LoopWatch({
-      inspect,
-      recheckMs,
-      now,
-      onRejected: (error) => {
-        rejections.push(error);
-        close();
-      },
-    });
-    let gaps = 0;
-    let sawInvalid = false;
-    signal.addEventListener('abort', close);
-    if (signal.aborted) close();
-    try {
-      for await (const item of stream) {
-        switch (item.type) {
-          case 'event':
-            if (item.redelivered === true) watch.redelivered();
-            await this.#ingest.add(item.event);
-            break;
-          case 'open':
-            // Before the first Event: another process may have taken the place of the one that was inspected.
-            await watch.check();
-            if (rejections.length > 0) break;
-            gaps = 0;
-            opened();
-            this.#state = 'open';
-            this.#reported = undefined;
-            log.info({ upstream }, 'reading from upstream');
-            if (!hasToken) log.warn({ upstream }, 'there is no token for this upstream, so it may send names and numbers only. For content, set upstream-token-file to a file with one of its tokens');
-            break;
-          case 'gap':
-            await this.#gap(item, ++gaps);
-            break;
-          case 'closed':
-            this.#state = 'connecting';
-            log.warn({ upstream, reason: [item.reason, item.detail].filter((part) => part !== undefined).join(': ') }, 'lost the connection to the upstream; trying again');
-            break;
-          case 'refused':
-            throw new UpstreamRejected(`it rejects the connection: ${item.code}: ${item.detail}`.slice(0, 300));
-          case 'invalid':
-            if (!sawInvalid) log.warn({ upstream, code: item.code }, 'the upstream sent something that is not an Event');
-            sawInvalid = true;
-            break;
-          case 'exhausted':
-            // The gap that follows says more.
-            break;
-        }
-        if (rejections[0] !== undefined) throw rejections[0];
-      }
-      if (rejections[0] !== undefined) throw rejections[0];
-    } finally {
-      watch.stop();
-      signal.removeEventListener('abort', close);
-      await stream.close();
-    }
-  }
-
-  async #gap({ reason: cause, session, earliest }: Extract<UpstreamItem, { type: 'gap' }>, count: number): Promise<void> {
-    const { log } = this.#options;
-    const upstream = this.url;
-    if (count <= MAX_LOGGED_GAPS) log.warn({ upstream, reason: cause, session: session?.slice(0, 200), earliest }, 'Events are missing, because the upstream has dropped them');
-    if (count === MAX_LOGGED_GAPS) log.warn({ upstream }, 'further gaps of this connection are not logged');
-    if (session !== undefined && earliest !== undefined) await this.#ingest.missed({ session, epoch: earliest.epoch, seq: earliest.seq });
+  #log(level: keyof EndpointLog, message: string, info: object = {}): void {
+    this.#options.log[level]({ upstream: this.url, ...info }, message);
   }
 }

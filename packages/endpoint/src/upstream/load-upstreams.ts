@@ -36,15 +36,13 @@ export async function loadUpstreams(values: UpstreamValues): Promise<readonly Up
     tokens.set(upstream, token);
   };
   const file = values['upstream-token-file'];
-  if (file !== undefined) {
-    for (const [index, line] of (await readTokenFile(file)).split(/\r?\n/).entries()) {
-      const [first = '', second, ...others] = line.trim().split(/[ \t]+/);
-      const place = `line ${index + 1} of ${file}`;
-      if (first === '' || first.startsWith('#')) continue;
-      if (others.length > 0) throw unusable(`${place} must be a token, or "URL token"`);
-      if (second === undefined) assign(place, first);
-      else assign(place, second, first);
-    }
+  for (const [index, line] of (await readTokenFile(file)).split(/\r?\n/).entries()) {
+    const [first = '', second, ...others] = line.trim().split(/[ \t]+/);
+    const place = `line ${index + 1} of ${file}`;
+    if (first === '' || first.startsWith('#')) continue;
+    if (others.length > 0) throw unusable(`${place} must be a token, or "URL token"`);
+    if (second === undefined) assign(place, first);
+    else assign(place, second, first);
   }
   if (values['upstream-token'] !== undefined) assign('upstream-token', values['upstream-token']);
   return urls.map((url) => ({ url, token: tokens.get(url) }));
@@ -71,12 +69,10 @@ function baseUrl(text: string): string {
   if (url.username !== '' || url.password !== '') throw unusable('put the token for the upstream into upstream-token-file, not into the URL');
   // AEP-0003 §8.1 requires TLS between machines. On this machine, the address may be the near end of a tunnel.
   if (url.protocol === 'http:' && !isLoopbackHost(url.hostname)) throw unusable(`${url.host} is another machine: use https`);
-  url.hash = '';
-  url.search = '';
-  if (!url.pathname.endsWith('/')) url.pathname += '/';
-  return url.href;
+  return url.origin + url.pathname.replace(/\/?$/, '/');
 }
 
-function unusable(message: string): EndpointError {
+/** Returns the error for an upstream that cannot be read as it is. */
+export function unusable(message: string): EndpointError {
   return new EndpointError('upstream-unusable', message);
 }

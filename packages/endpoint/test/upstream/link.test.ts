@@ -1,92 +1,71 @@
+import { PassThrough } from 'node:stream';
+
 import { buildSession, turn, watchLog } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
-import { CHAIN_MEMBER, OwnChain } from '../../src/upstream/chain.js';
-import { Link, type LinkOptions } from '../../src/upstream/link.js';
-import type { UpstreamItem } from '../../src/upstream/upstream-stream.js';
+import { OwnChain, stateChain } from '../../src/upstream/chain.js';
+import { Link } from '../../src/upstream/link.js';
+import * as upstreams from '../../src/upstream/open-upstream.js';
 
-describe('a link', () => {
-  const upstream = { url: 'http://127.0.0.1:1/', token: undefined };
-  const found = (from: readonly string[]) => ({ url: '', versions: ['0.1'], endpoints: {}, document: {}, capabilities: { experimental: { [CHAIN_MEMBER]: { id: 'up', from } } } });
+type UpstreamItem = upstreams.UpstreamItem;
 
-  /** A link to an upstream that reads from this endpoint as soon as `state.loop` is set. */
-  function linked(options: Partial<LinkOptions>) {
-    const watch = watchLog();
-    const state = { loop: false, looks: 0 };
-    const items: UpstreamItem[] = [{ type: 'open', resume: 'all' }];
-    let wake: () => void = () => undefined;
-    let over = false;
-    const own = new OwnChain('me');
-    const link = new Link({
-      upstream,
-      hub: { ingest: (events) => Promise.resolve({ admissions: events.map(() => 'duplicate' as const) }), missed: () => undefined },
-      chain: own,
-      maxSessions: 10,
-      log: watch.log,
-      discover: () => {
-        state.looks++;
-        return Promise.resolve(found(state.loop ? ['me'] : ['other']));
-      },
-      open: () => ({
-        async *[Symbol.asyncIterator]() {
-          while (!over) {
-            const item = items.shift();
-            if (item !== undefined) yield item;
-            else await new Promise<void>((resolve) => (wake = resolve));
-          }
-        },
-        positions: () => [],
-        close: () => {
-          over = true;
-          wake();
-          return Promise.resolve();
-        },
-      }),
-      ...options,
-    });
-    const give = (...more: UpstreamItem[]): void => {
-      items.push(...more);
-      wake();
-    };
-    return { link, own, state, give, ...watch };
+afterEach(() => void vi.restoreAllMocks());
+
+/** Lets the upstream state that it reads from this endpoint. */
+function upstreamReadsFrom(id: string): void {
+  const capabilities = { experimental: stateChain({ id: 'up', from: [id] }) };
+  vi.spyOn(globalThis, 'fetch').mockImplementation(() => Promise.resolve(Response.json({ aep: ['0.1'], endpoints: {}, capabilities })));
+}
+
+/** Opens a link of the endpoint `me`. The test gives it items, and moves its clock. */
+async function openLink() {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  const items = Object.assign(new PassThrough({ objectMode: true }), { positions: () => [] });
+  vi.spyOn(upstreams, 'openUpstream').mockReturnValue({ items, close: () => void items.end() });
+  upstreamReadsFrom('other');
+  const watch = watchLog();
+  const chain = new OwnChain('me');
+  const hub = { ingest: vi.fn(), missed: vi.fn() };
+  const link = new Link({ upstream: { url: 'http://127.0.0.1:1/', token: 'token' }, hub, chain, positions: [], maxSessions: 10, log: watch.log });
+  onTestFinished(() => link.close().finally(() => vi.useRealTimers()));
+  const give = (...more: UpstreamItem[]): void => more.forEach((item) => items.write(item));
+  give({ type: 'open', resume: 'all' });
+  await watch.until(/^reading from upstream/);
+  return { link, hub, chain, give, ...watch };
+}
+
+const redelivered = (count: number) => buildSession(count).map((event): UpstreamItem => ({ type: 'event', event, replaces: false, redelivered: true }));
+
+it('a link closes within ten seconds when another link has created a loop', async () => {
+  const { chain, until } = await openLink();
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(chain.from).toEqual(['up', 'other']);
+  upstreamReadsFrom('me');
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(await until(/^cannot read from this upstream/)).toMatchObject({ reason: expect.stringMatching(/loop/) as string });
+  expect(chain.from).toEqual([]);
+});
+
+it('a link looks for a loop early if many Events arrive again, but not for each of them', async () => {
+  const { give } = await openLink();
+  await vi.advanceTimersByTimeAsync(15_000);
+  vi.mocked(fetch).mockClear();
+  for (const [events, checks] of [[10, 0], [200, 1]] as const) {
+    give(...redelivered(events));
+    await turn();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(fetch).toHaveBeenCalledTimes(checks);
   }
+});
 
-  it('a link closes when another link has created a loop', async () => {
-    const { link, own, state, until } = linked({ recheckMs: 1 });
-    await until(/^reading from upstream/);
-    expect(own.from).toEqual(['up', 'other']);
-    state.loop = true;
-    expect(await until(/^cannot read from this upstream/)).toMatchObject({ reason: expect.stringMatching(/loop/) as string });
-    expect(own.from).toEqual([]);
-    await link.close();
-  });
-
-  it('a link looks for a loop early if many Events arrive again, but not for each of them', async () => {
-    let now = 0;
-    const { link, state, give, until } = linked({ recheckMs: 1_000_000, now: () => now });
-    await until(/^reading from upstream/);
-    const { looks } = state;
-    state.loop = true;
-    const again = buildSession(200).map((event): UpstreamItem => ({ type: 'event', event, replaces: false, redelivered: true }));
-    give(...again.slice(0, 100));
-    await turn();
-    expect(state.looks).toBe(looks);
-    now += 2_000;
-    give(...again.slice(100));
-    await until(/^cannot read from this upstream/);
-    expect(state.looks).toBe(looks + 1);
-    await link.close();
-  });
-
-  it('a link logs a limited number of gaps', async () => {
-    const { link, give, messages, until } = linked({ recheckMs: 1_000_000 });
-    await until(/^reading from upstream/);
-    give(...Array.from({ length: 100 }, (_, i): UpstreamItem => ({ type: 'gap', reason: 'exhausted', session: `${String(i)}${'x'.repeat(1_000)}`, earliest: { epoch: 0, seq: 1 } })));
-    await until(/are not logged/);
-    await turn();
-    const told = messages.filter(([text]) => text.startsWith('Events are missing'));
-    expect(told).toHaveLength(20);
-    expect(JSON.stringify(told[0]).length).toBeLessThan(500);
-    await link.close();
-  });
+it('a link reports each gap after the Events before it, and logs a limited number of them', async () => {
+  const { link, hub, give, messages } = await openLink();
+  const gap: UpstreamItem = { type: 'gap', reason: 'exhausted', session: 'x'.repeat(1000), earliest: { epoch: 0, seq: 9 } };
+  give(...redelivered(2), ...Array.from({ length: 30 }, () => gap));
+  await link.close();
+  expect(hub.ingest).toHaveBeenCalledBefore(hub.missed);
+  expect(hub.missed).toHaveBeenCalledTimes(30);
+  const logged = messages.filter(([text]) => text.startsWith('Events are missing'));
+  expect(logged).toHaveLength(20);
+  expect(JSON.stringify(logged[0]).length).toBeLessThan(500);
 });

@@ -53,6 +53,20 @@ export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
   };
 }
 
+/**
+ * Returns a function that runs a task after its current run has ended. Callers share a run that has not started yet.
+ *
+ * @param inOrder result of {@link serial}, if other tasks must not run at the same time either
+ */
+export function coalesced<T>(task: () => Promise<T>, inOrder: ReturnType<typeof serial> = serial()): () => Promise<T> {
+  let next: Promise<T> | undefined;
+  const start = (): Promise<T> => {
+    next = undefined;
+    return task();
+  };
+  return () => (next ??= inOrder(start));
+}
+
 /** Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal aborts. */
 export function within<T>(timers: Timers, ms: number, promise: Promise<T>, signal?: AbortSignal): Promise<T | undefined> {
   return withDeadline(timers, ms, signal, (deadline) => new Promise((resolve, reject) => {

@@ -1,0 +1,58 @@
+// To add an HTTP status, add a row to STATUSES and throw `httpError(code, message)`. A binding or a plug-in throws its own
+// `new RouteError(status, code, message)`. Errors of hub, access and envelope bring their status, from the `errors.ts` of their package.
+import { AccessError } from '@aepkit/access';
+import { EnvelopeError } from '@aepkit/envelope';
+import { RouteError } from '@aepkit/envelope/internal';
+import { HubError } from '@aepkit/hub';
+import type { Context } from 'hono';
+
+/** HTTP status of each error that the server itself answers with. */
+const STATUSES = {
+  'invalid-request': 400,
+  'not-found': 404,
+  'method-not-allowed': 405,
+  'upgrade-required': 426,
+  'rate-limited': 429,
+  'internal-error': 500,
+  'not-ready': 503,
+  overloaded: 503,
+} as const;
+
+/** Status, code and message by the code of Node's parser. */
+const PARSER_ERRORS: Readonly<Record<string, readonly [number, string, string]>> = {
+  HPE_HEADER_OVERFLOW: [431, 'too-large', 'request line and headers are too long'],
+  HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, 'too-large', 'the extensions of a chunk are too long'],
+  ERR_HTTP_REQUEST_TIMEOUT: [408, 'timeout', 'the request took too long'],
+};
+
+/** Returns an error with the status of its code. The client sees the message. */
+export function httpError(code: keyof typeof STATUSES, message: string, headers?: RouteError['headers']): RouteError {
+  return new RouteError(STATUSES[code], code, message, headers);
+}
+
+/** Returns the error for a request that Node cannot parse. */
+export function parserError({ code = '' }: NodeJS.ErrnoException): RouteError {
+  const known = PARSER_ERRORS[code];
+  return known === undefined ? httpError('invalid-request', 'the request is not well-formed HTTP') : new RouteError(...known);
+}
+
+/** Returns the response to an error of a plug-in, or `undefined` if it does not know the error. */
+export type ErrorReader = (error: unknown) => RouteError | undefined;
+
+/** Returns the response to an error. An unknown error becomes a 500 without details. */
+export function errorResponse(c: Context, error: unknown, read?: ErrorReader): Response {
+  const { status, code, message, headers, members } = routeError(error) ?? read?.(error) ?? httpError('internal-error', 'the endpoint failed; its log says why');
+  const text = c.req.method === 'HEAD' ? null : JSON.stringify({ error: code, detail: message, ...members });
+  return new Response(text, { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers } });
+}
+
+const routeError: ErrorReader = (error) => {
+  if (error instanceof RouteError) return error;
+  if (error instanceof AccessError) {
+    const headers: Record<string, string> = error.wwwAuthenticate === undefined ? {} : { 'www-authenticate': error.wwwAuthenticate };
+    return new RouteError(error.status, error.status === 401 ? 'unauthorized' : error.code, error.message, headers, { code: error.code });
+  }
+  if (error instanceof EnvelopeError) return new RouteError(error.status, error.code, error.message, {}, { path: error.path });
+  if (error instanceof HubError) return new RouteError(error.status, error.code, error.message, error.status === 503 ? { 'retry-after': '1' } : {});
+  return undefined;
+};

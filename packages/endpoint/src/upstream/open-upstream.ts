@@ -1,0 +1,78 @@
+import { discover, DiscoverError, type Discovery } from '@aepkit/binding-http/client';
+import { type PositionStore, type SavedPosition, SseConsumer, type SseItem } from '@aepkit/binding-sse/client';
+import { connectSocket, type SocketItem } from '@aepkit/binding-ws/client';
+import { SUPPORTED_VERSIONS } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
+
+import { type OwnChain, readChain } from './chain.js';
+import { unusable, type Upstream } from './load-upstreams.js';
+
+/**
+ * Reads the discovery document of an upstream and checks that this endpoint can read from it.
+ *
+ * Adds the chain of the upstream to ours before any Event is read. If two endpoints inspect each other at the same moment, at least one of them
+ * then sees the loop at its next check.
+ *
+ * @throws EndpointError `upstream-unusable`, DiscoverError
+ */
+export async function inspectUpstream({ url, token }: Upstream, chain: OwnChain, signal: AbortSignal): Promise<Discovery> {
+  const found = await discover(new URL('events', url), defined({ signal, token })).catch((error: unknown) => {
+    throw error instanceof DiscoverError && error.code === 'unauthorized' ? unusable(`it does not accept the token (${error.message})`) : error;
+  });
+  const theirs = readChain(found.capabilities);
+  if (theirs === 'invalid') throw unusable('it does not say clearly which endpoints it reads from, so the link could create a loop');
+  if (theirs !== undefined && [theirs.id, ...theirs.from].includes(chain.id)) {
+    chain.upstreams.delete(url);
+    throw unusable(theirs.id === chain.id ? 'it is this program itself' : 'the link would create a loop: that endpoint already reads from this one');
+  }
+  if (!found.versions.some((version) => SUPPORTED_VERSIONS.includes(version))) {
+    throw unusable(`it speaks AEP ${found.versions.join(', ')}, and this program AEP ${SUPPORTED_VERSIONS.join(', ')}`);
+  }
+  const { socket, stream } = found.endpoints;
+  const elsewhere = [socket, stream].find((each) => each !== undefined && new URL(each.replace(/^ws/, 'http')).origin !== new URL(url).origin);
+  // The token is for the host that the user named.
+  if (elsewhere !== undefined) throw unusable(`it sends clients to another address, ${new URL(elsewhere).origin}; use that as the upstream`);
+  if (theirs !== undefined) chain.upstreams.set(url, theirs);
+  return found;
+}
+
+/** Shortest and longest wait before the next attempt to connect, in milliseconds. */
+export const RETRY_MS = { minBackoffMs: 250, maxBackoffMs: 15_000 } as const;
+
+/** A message from an upstream, whichever binding brings it. */
+export type UpstreamItem = SseItem | SocketItem;
+
+/** The Events of an upstream. It reconnects after each break. */
+export interface UpstreamStream {
+  /** Its `positions` returns how far each session was read. */
+  readonly items: AsyncIterable<UpstreamItem> & { positions(): readonly SavedPosition[] };
+  readonly close: () => Promise<void> | void;
+}
+
+/** Options of {@link openUpstream}. */
+export interface OpenUpstreamOptions {
+  readonly token: string | undefined;
+  /** Identity of this endpoint. */
+  readonly id: string;
+  /** How far each session was read before. */
+  readonly positions: readonly SavedPosition[];
+  /** Maximum number of sessions whose position is remembered. The Events of others arrive again after a break. */
+  readonly maxSessions: number;
+}
+
+/**
+ * Opens the stream of an upstream: its WebSocket if it has one, else SSE. It brings all stored Events, then new ones, and redelivered ones again
+ * (AEP-0003 §5). This endpoint is a consumer there, because an emitter would claim the sessions of other agents (O-54).
+ */
+export function openUpstream({ endpoints }: Discovery, { token, id, positions, maxSessions }: OpenUpstreamOptions): UpstreamStream {
+  const common = defined({ ...RETRY_MS, maxSessions, token });
+  const store: PositionStore = { load: () => positions, save: () => undefined };
+  const wanted = { from: 'all', redeliveries: true, ...(positions.length === 0 ? {} : { positions: store }) } as const;
+  if (endpoints.socket !== undefined) {
+    const client = connectSocket({ ...common, url: endpoints.socket, role: 'consumer', identity: { agent: 'aepkit', instance: id } });
+    return { items: client.subscribe(wanted), close: () => client.close() };
+  }
+  if (endpoints.stream === undefined) throw new Error('it offers neither a WebSocket nor a stream');
+  const consumer = new SseConsumer({ ...common, ...wanted, url: endpoints.stream });
+  return { items: consumer, close: () => consumer.close() };
+}
