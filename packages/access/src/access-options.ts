@@ -46,6 +46,8 @@ export interface AccessOptions {
 /** {@link AccessOptions} with their defaults, without the tokens. */
 export interface ResolvedAccess {
   readonly bound: ParsedHost;
+  /** Address and port, for errors. */
+  readonly place: string;
   readonly proxied: boolean;
   readonly publicHosts: ReadonlySet<string>;
   readonly publicOrigins: ReadonlySet<string>;
@@ -113,6 +115,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const urls = (options.publicUrls ?? []).map((text, index) => publicUrl(text, index, servesOthers));
   return {
     bound,
+    place: `${bound.kind === 'ipv6' ? `[${bound.name}]` : bound.name}${options.port === undefined ? '' : `:${options.port}`}`,
     proxied,
     publicHosts: new Set(urls.map((url) => url.host)),
     publicOrigins: new Set(urls.map((url) => url.origin)),

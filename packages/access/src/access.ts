@@ -3,7 +3,7 @@ import { AccessError } from './errors.js';
 import { originKey } from './host.js';
 import type { Principal, Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
-import { checkHostAndOrigin, headerOf, isLocal, rejectProxied } from './request-rules.js';
+import { checkHostAndOrigin, headerOf, isLocal } from './request-rules.js';
 import { ANONYMOUS, hashToken, isTokenText, parseBearer, type TokenEntry, TokenTable } from './tokens.js';
 
 /** Options of a route. */
@@ -27,7 +27,6 @@ export class Access {
   #access: ResolvedAccess;
   #tokens: TokenTable;
   readonly #ownerHash: string | undefined;
-  readonly #place: string;
   readonly #anonymous: Principal;
   #findToken: (token: string) => Principal | undefined = () => undefined;
 
@@ -36,8 +35,6 @@ export class Access {
     this.#ownerHash = options.ownerKey === undefined ? undefined : hashToken(options.ownerKey, 'ownerKey');
     this.#tokens = new TokenTable(options.tokens ?? [], this.#ownerHash);
     this.#anonymous = Object.freeze({ name: ANONYMOUS, scopes: new Set(this.#access.anonymous), authenticated: false, ceiling: options.anonymousCeiling ?? 'metadata' });
-    const { name, kind } = this.#access.bound;
-    this.#place = `${kind === 'ipv6' ? `[${name}]` : name}${options.port === undefined ? '' : `:${options.port}`}`;
   }
 
   /**
@@ -67,16 +64,6 @@ export class Access {
   /** Returns the hashes of the configured tokens, each as `sha256:` and hex digits. Keep them secret. */
   tokenHashes(): readonly string[] {
     return this.#tokens.hashes;
-  }
-
-  /** Whether every caller needs a token. */
-  get requiresToken(): boolean {
-    return this.#access.servesOthers || (this.#tokens.size > 0 && this.#access.anonymous.length === 0);
-  }
-
-  /** Whether discovery is served without a token (AEP-0003 §3.4). */
-  get publicDiscovery(): boolean {
-    return this.#access.publicDiscovery;
   }
 
   /**
@@ -109,13 +96,12 @@ export class Access {
    * @throws AccessError `host-not-allowed`, `origin-not-allowed`, `proxied-without-token`
    */
   checkOrigin(request: RequestInfo): void {
-    if (!this.#access.servesOthers) rejectProxied(request);
-    checkHostAndOrigin(request, this.#access, this.#place);
+    checkHostAndOrigin(request, this.#access);
   }
 
-  /** Checks a request for the discovery document. It needs a token unless `publicDiscovery` is set. */
+  /** Checks a request for the discovery document. It needs a token unless `publicDiscovery` is set (AEP-0003 §3.4). */
   checkDiscovery(request: RequestInfo): void {
-    if (this.publicDiscovery) this.checkOrigin(request);
+    if (this.#access.publicDiscovery) this.checkOrigin(request);
     else this.authenticate(request);
   }
 
@@ -131,8 +117,8 @@ export class Access {
 
   /** If a token is sent, it is checked, even if the caller does not need one. A wrong token must not count as an anonymous caller. */
   #looksAtTokens(request: RequestInfo): boolean {
-    if (this.requiresToken) return true;
-    return this.#tokens.size > 0 && (headerOf(request, 'authorization') !== undefined || request.queryToken !== undefined);
+    if (this.#tokens.size === 0) return this.#access.servesOthers;
+    return this.#access.anonymous.length === 0 || headerOf(request, 'authorization') !== undefined || request.queryToken !== undefined;
   }
 
   #tokenOf(request: RequestInfo, routeTakesQuery: boolean): string {

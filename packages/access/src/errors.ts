@@ -11,19 +11,12 @@ import { isStatusError, RouteError } from '@aepkit/envelope/internal';
  * - `origin-not-allowed`: a page of another website sent the request (403).
  * - `proxied-without-token`: the request comes from another machine, and some callers need no token (403).
  */
-export type AccessErrorCode =
-  | 'missing-token'
-  | 'invalid-token'
-  | 'query-token-not-allowed'
-  | 'insufficient-scope'
-  | 'host-not-allowed'
-  | 'origin-not-allowed'
-  | 'proxied-without-token';
+export type AccessErrorCode = keyof typeof STATUS;
 
 /** HTTP status of an {@link AccessError}. */
-export type AccessStatus = 401 | 403 | 421;
+export type AccessStatus = (typeof STATUS)[AccessErrorCode];
 
-const STATUS: Readonly<Record<AccessErrorCode, AccessStatus>> = {
+const STATUS = {
   'missing-token': 401,
   'invalid-token': 401,
   'query-token-not-allowed': 401,
@@ -31,7 +24,7 @@ const STATUS: Readonly<Record<AccessErrorCode, AccessStatus>> = {
   'host-not-allowed': 421,
   'origin-not-allowed': 403,
   'proxied-without-token': 403,
-};
+} as const;
 
 /**
  * Thrown when a request is rejected (AEP-0003 §3.2, §8.1). It contains no token and no header value, so you can log it and send it to the client.

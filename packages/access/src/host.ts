@@ -14,19 +14,12 @@ const MAX_HOST_CHARS = 262;
 const PRINTABLE = /^[\x21-\x7e]+$/;
 const AUTHORITY = /^(?:\[([0-9a-f:.]+)\]|([^[\]:]+))(?::([0-9]{1,5}))?$/;
 const NAME = /^[a-z0-9_-]+(?:\.[a-z0-9_-]+)*$/;
+// Some resolvers read `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1` as addresses, others as names.
+const ENDS_IN_NUMBER = /(?:^|\.)(?:[0-9]+|0x[0-9a-f]*)$/;
 
 /** Returns the shortest form of an IPv6 address (RFC 5952). */
 function shortest(address: string): string {
   return new URL(`http://[${address}]`).hostname.slice(1, -1);
-}
-
-function literalOrName(text: string): Omit<ParsedHost, 'port'> | undefined {
-  if (isIPv4(text)) return { name: text, kind: 'ipv4' };
-  if (!NAME.test(text)) return undefined;
-  // Some resolvers read `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1` as addresses, others as names.
-  const last = text.slice(text.lastIndexOf('.') + 1);
-  if (/^(?:[0-9]+|0x[0-9a-f]*)$/.test(last)) return undefined;
-  return { name: text, kind: 'name' };
 }
 
 /**
@@ -35,14 +28,12 @@ function literalOrName(text: string): Omit<ParsedHost, 'port'> | undefined {
  */
 export function parseHost(text: string): ParsedHost | undefined {
   if (text.length > MAX_HOST_CHARS || !PRINTABLE.test(text)) return undefined;
-  const match = AUTHORITY.exec(text.toLowerCase());
-  if (!match) return undefined;
-  const [, address, name, digits] = match;
+  const [, address, name = '', digits] = AUTHORITY.exec(text.toLowerCase()) ?? [];
   const port = digits === undefined ? undefined : Number(digits);
   if (port !== undefined && (port === 0 || port > 65_535)) return undefined;
   if (address !== undefined) return isIPv6(address) ? { name: shortest(address), kind: 'ipv6', port } : undefined;
-  const host = name === undefined ? undefined : literalOrName(name);
-  return host && { ...host, port };
+  if (isIPv4(name)) return { name, kind: 'ipv4', port };
+  return NAME.test(name) && !ENDS_IN_NUMBER.test(name) ? { name, kind: 'name', port } : undefined;
 }
 
 /** Parses an address to bind to: a name, an IPv4 address, or an IPv6 address with or without brackets. A port is not allowed. */
@@ -56,15 +47,9 @@ const MAPPED_LOOPBACK = /^::ffff:7f[0-9a-f]{2}:[0-9a-f]{1,4}$/;
 const UNSPECIFIED: ReadonlySet<string> = new Set(['0.0.0.0', '::', '::ffff:0:0']);
 
 /** Returns whether a host always means this machine. */
-export function isLoopback(host: ParsedHost): boolean {
-  switch (host.kind) {
-    case 'name':
-      return host.name === 'localhost';
-    case 'ipv4':
-      return host.name.startsWith('127.');
-    case 'ipv6':
-      return host.name === '::1' || MAPPED_LOOPBACK.test(host.name);
-  }
+export function isLoopback({ kind, name }: ParsedHost): boolean {
+  if (kind === 'ipv4') return name.startsWith('127.');
+  return name === 'localhost' || name === '::1' || MAPPED_LOOPBACK.test(name);
 }
 
 /** Returns whether an address to bind to means all network interfaces. */
@@ -86,33 +71,17 @@ export function isLoopbackHost(host: string): boolean {
   return parsed !== undefined && isLoopback(parsed);
 }
 
-/** Origin with the scheme `http` or `https`. */
-export interface WebOrigin {
-  readonly scheme: 'http' | 'https';
-  readonly host: ParsedHost;
-  readonly port: number;
-}
-
-const DEFAULT_PORTS = { http: 80, https: 443 } as const;
 const OPAQUE_ORIGIN = /^[a-z][a-z0-9+.-]{0,31}:\/\/[A-Za-z0-9._-]{1,253}$/;
 
-/** Returns the port of a host, or else the default port of the scheme. */
-export function portOf(host: ParsedHost, scheme: 'http' | 'https'): number {
-  return host.port ?? DEFAULT_PORTS[scheme];
+/** Returns the {@link originKey} of a host with the scheme `http` or `https`. */
+export function webOriginKey(scheme: string, { name, port }: ParsedHost): string {
+  return `${scheme}://${name} ${port ?? (scheme === 'https' ? 443 : 80)}`;
 }
 
-/** Parses an `Origin` header with a web scheme. Returns undefined for `null`, paths, several values and other schemes. */
-export function parseWebOrigin(text: string): WebOrigin | undefined {
-  const scheme = text.startsWith('http://') ? 'http' : text.startsWith('https://') ? 'https' : undefined;
-  if (scheme === undefined) return undefined;
-  const host = parseHost(text.slice(scheme.length + 3));
-  return host && { scheme, host, port: portOf(host, scheme) };
-}
-
-/** Returns a string that is equal for equal origins. Undefined if the header is not an origin. */
+/** Returns a string that is equal for equal origins. Undefined for `null`, paths and several values. */
 export function originKey(text: string): string | undefined {
-  const web = parseWebOrigin(text);
-  if (web) return `${web.scheme}://${web.host.name} ${web.port}`;
-  if (/^https?:/i.test(text)) return undefined;
-  return OPAQUE_ORIGIN.test(text) ? text : undefined;
+  if (!/^https?:/i.test(text)) return OPAQUE_ORIGIN.test(text) ? text : undefined;
+  const [, scheme = '', authority = ''] = /^(https?):\/\/(.*)$/.exec(text) ?? [];
+  const host = parseHost(authority);
+  return host && webOriginKey(scheme, host);
 }

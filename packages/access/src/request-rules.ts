@@ -1,10 +1,10 @@
 import type { ResolvedAccess } from './access-options.js';
 import { AccessError } from './errors.js';
-import { isLoopback, isLoopbackHost, isUnspecified, originKey, type ParsedHost, parseHost, parseWebOrigin, portOf } from './host.js';
+import { isLoopback, isLoopbackHost, isUnspecified, originKey, type ParsedHost, parseHost, webOriginKey } from './host.js';
 import type { RequestInfo } from './request-info.js';
 
 /** Headers that only a proxy writes. One of them means that the caller is not on this machine. */
-const PROXY_HEADERS: readonly string[] = Object.freeze([
+const PROXY_HEADERS: ReadonlySet<string> = new Set([
   'forwarded',
   'via',
   'x-forwarded-for',
@@ -26,17 +26,11 @@ const PROXY_HEADERS: readonly string[] = Object.freeze([
 const MAX_CHARS = 512;
 
 const hostOf: (text: string) => ParsedHost | undefined = rememberLast(parseHost);
-const PROXY_NAMES: ReadonlySet<string> = new Set(PROXY_HEADERS);
 const isLocalPeer: (address: string) => boolean = rememberLast(isLoopbackHost);
 
 /** Returns the value of a header. Undefined if the request does not have it. */
 export function headerOf(request: RequestInfo, name: string): string | undefined {
   return request.header(name) ?? undefined;
-}
-
-/** AEP-0003 §8.1: through a proxy, other machines can reach a loopback address, so they need a token. */
-export function rejectProxied(request: RequestInfo): void {
-  if (isProxied(request)) throw new AccessError('proxied-without-token', 'no token is configured, and the request was not made on this machine');
 }
 
 /** Returns whether a request was made on this machine, to a loopback address. A proxy that hides itself still passes on a public `Host`. */
@@ -48,18 +42,14 @@ export function isLocal(request: RequestInfo): boolean {
 function isProxied(request: RequestInfo): boolean {
   const remote = request.remoteAddress;
   if (remote !== undefined && !isLocalPeer(remote)) return true;
-  return request.headerNames?.some((name) => PROXY_NAMES.has(name)) ?? PROXY_HEADERS.some((name) => headerOf(request, name) !== undefined);
+  return request.headerNames?.some((name) => PROXY_HEADERS.has(name)) ?? [...PROXY_HEADERS].some((name) => headerOf(request, name) !== undefined);
 }
 
 /**
  * Returns whether the page comes from this endpoint. Host and port must be equal: another port is another web application.
  */
-function isSameOrigin(origin: string, host: ParsedHost, request: RequestInfo, access: ResolvedAccess): boolean {
-  const web = parseWebOrigin(origin);
-  if (!web) return false;
-  const scheme = request.encrypted ? 'https' : 'http';
-  if (web.scheme !== scheme && !(access.proxied && web.scheme === 'https')) return false;
-  return web.host.name === host.name && web.port === portOf(host, web.scheme);
+function isSameOrigin(key: string | undefined, host: ParsedHost, request: RequestInfo, access: ResolvedAccess): boolean {
+  return key === webOriginKey(request.encrypted ? 'https' : 'http', host) || (access.proxied && key === webOriginKey('https', host));
 }
 
 /** Returns whether this is an address of ours that DNS rebinding cannot imitate. */
@@ -80,11 +70,13 @@ function rejectCrossSite(request: RequestInfo): void {
  * Checks `Host` and `Origin` (AEP-0003 §8.1). A page of another website can reach a local port in two ways. If it does so directly, the browser
  * sends its `Origin`. If its own name resolves to 127.0.0.1, that name is the `Host`.
  */
-export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess, place: string): void {
+export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess): void {
+  // Through a proxy, other machines can reach a loopback address, so they need a token.
+  if (!access.servesOthers && isProxied(request)) throw new AccessError('proxied-without-token', 'no token is configured, and the request was not made on this machine');
   const host = hostOf(headerOf(request, 'host') ?? '');
   const own = host !== undefined && isOwnHost(host, access);
   if (!host || !(own || access.publicHosts.has(host.name))) {
-    throw new AccessError('host-not-allowed', `the Host header names neither loopback, nor ${place}, nor a configured public URL`);
+    throw new AccessError('host-not-allowed', `the Host header names neither loopback, nor ${access.place}, nor a configured public URL`);
   }
   const origin = headerOf(request, 'origin');
   if (origin === undefined) {
@@ -93,7 +85,7 @@ export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess,
   }
   const key = originKey(origin);
   if (key !== undefined && (access.publicOrigins.has(key) || access.allowedOrigins.has(key))) return;
-  if (own && isSameOrigin(origin, host, request, access)) return;
+  if (own && isSameOrigin(key, host, request, access)) return;
   throw new AccessError('origin-not-allowed', 'the Origin header names another site; configured are public URLs and allowed origins');
 }
 

@@ -1,4 +1,4 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 
 import { AccessConfigError, AccessError } from './errors.js';
 import { type Principal, type Restriction, type Scope, SCOPES } from './principal.js';
@@ -45,11 +45,10 @@ export function parseBearer(header: string): string | undefined {
 /**
  * Creates an entry with all scopes for a single token, such as the value of `AEP_TOKEN`. The entry contains only a hash of the token.
  *
- * @param name shown in logs. Default `default`
- * @throws AccessConfigError `invalid-token`, `invalid-name`
+ * @throws AccessConfigError `invalid-token`
  */
-export function singleToken(token: string, name = 'default'): TokenEntry {
-  return checkEntry({ name, token, scopes: SCOPES }, 'token');
+export function singleToken(token: string): TokenEntry {
+  return checkEntry({ name: 'default', token, scopes: SCOPES }, 'token');
 }
 
 const TOKEN_SCOPES: readonly Scope[] = [...SCOPES, 'metrics'];
@@ -60,9 +59,6 @@ const HASHED = /^sha256:([0-9a-f]{64})$/;
 /** Name of a caller without a token. */
 export const ANONYMOUS = 'anonymous';
 
-function sha256(text: string): Buffer {
-  return createHash('sha256').update(text, 'utf8').digest();
-}
 
 /** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
 export function hashToken(token: string, place: string, line?: number): string {
@@ -74,7 +70,7 @@ export function hashToken(token: string, place: string, line?: number): string {
       line,
     );
   }
-  return `sha256:${sha256(token).toString('hex')}`;
+  return `sha256:${hash('sha256', token)}`;
 }
 
 /** Checks an entry. `place` names it in errors. Errors quote no member, because a user may have swapped the columns. */
@@ -107,8 +103,8 @@ interface StoredToken {
   readonly expiresAt: number;
 }
 
-function storedToken(hash: string, principal: Principal, expiresAt = Infinity): StoredToken {
-  return { digest: Buffer.from(hash.slice('sha256:'.length), 'hex'), principal: Object.freeze(principal), expiresAt };
+function storedToken(hashed: string, principal: Principal, expiresAt = Infinity): StoredToken {
+  return { digest: Buffer.from(hashed.slice('sha256:'.length), 'hex'), principal: Object.freeze(principal), expiresAt };
 }
 
 /** Throws if two entries have the same name or token. */
@@ -136,7 +132,7 @@ export class TokenTable {
     checkUnique(checked, (index) => `tokens[${index}]`);
     this.hashes = checked.map(({ token }) => token);
     for (const { name, token, scopes, only, rate, expiresAt } of checked) {
-      const tokenId = `${name}#${sha256(token).toString('hex', 0, 8)}`;
+      const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
       this.#byId.set(tokenId, storedToken(token, { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate }, expiresAt));
     }
     this.#all = [...this.#byId.values()];
@@ -158,7 +154,7 @@ export class TokenTable {
    * right, nor which token it was. Throws AccessError if the token has expired.
    */
   find(token: string): Principal | undefined {
-    const presented = sha256(token);
+    const presented = hash('sha256', token, 'buffer');
     let found = 0;
     let number = 0;
     for (const { digest } of this.#all) {

@@ -13,7 +13,6 @@ describe('with tokens', () => {
   });
 
   it('requires a token also on this machine [B-027, B-171]', () => {
-    expect(guarded.requiresToken).toBe(true);
     expect(verdict(() => guarded.admit(request({ remoteAddress: '127.0.0.1' }), 'emit'))).toBe('missing-token 401');
     expect(verdict(() => guarded.authenticate(request()))).toBe('missing-token 401');
   });
@@ -94,7 +93,6 @@ describe('without tokens', () => {
   const open = access();
 
   it('callers on this machine can emit and observe', () => {
-    expect(open.requiresToken).toBe(false);
     const principal = open.admit(request(), 'emit');
     expect(principal.name).toBe('anonymous');
     expect(principal.authenticated).toBe(false);
@@ -137,14 +135,12 @@ describe('without tokens', () => {
 describe('discovery', () => {
   it('is public by default, under the Host and Origin rules', () => {
     const guarded = access({ tokens: TOKENS });
-    expect(guarded.publicDiscovery).toBe(true);
     expect(verdict(() => guarded.checkDiscovery(request()))).toBe('passes');
     expect(verdict(() => guarded.checkDiscovery(request({ host: 'evil.example' })))).toBe('host-not-allowed 421');
   });
 
   it('can require a token', () => {
     const guarded = access({ tokens: TOKENS, publicDiscovery: false });
-    expect(guarded.publicDiscovery).toBe(false);
     expect(verdict(() => guarded.checkDiscovery(request()))).toBe('missing-token 401');
     expect(verdict(() => guarded.checkDiscovery(request(bearer(EMIT))))).toBe('passes');
     expect(verdict(() => guarded.checkDiscovery(request({ queryToken: EMIT })))).toBe('query-token-not-allowed 401');

@@ -17,7 +17,6 @@ const refused = (options: Partial<AccessOptions>): string => {
 
 describe('the option anonymous with tokens', () => {
   it('grants its scopes to callers without a token, but never control [B-212]', () => {
-    expect(mixed.requiresToken).toBe(false);
     const anybody = mixed.admit(request(), 'observe');
     expect([anybody.name, anybody.authenticated, [...anybody.scopes]]).toEqual(['anonymous', false, ['emit', 'observe']]);
     expect(verdict(() => mixed.admit(request(), 'control'))).toBe('insufficient-scope 403');
@@ -86,7 +85,7 @@ describe('the option anonymous with tokens', () => {
   });
 
   it('can be nothing, with tokens and without', () => {
-    expect(access({ tokens: TOKENS, anonymous: [] }).requiresToken).toBe(true);
+    expect(() => access({ tokens: TOKENS, anonymous: [] }).authenticate(request())).toThrow('a bearer token is needed');
     expect(verdict(() => access({ tokens: TOKENS, anonymous: [] }).authenticate(request()))).toBe('missing-token 401');
     expect(verdict(() => access({ anonymous: [] }).admit(request(), 'observe'))).toBe('insufficient-scope 403');
   });

@@ -76,7 +76,6 @@ describe('a token file', () => {
 describe('a single token', () => {
   it('has all scopes and is stored as a hash', () => {
     expect(singleToken('all-token-0123456789')).toEqual({ name: 'default', token: hashed('all-token-0123456789'), scopes: ['emit', 'observe', 'control'] });
-    expect(singleToken('all-token-0123456789', 'env').name).toBe('env');
   });
 
   it('is rejected if it is too short or invalid', () => {

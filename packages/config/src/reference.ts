@@ -1,5 +1,5 @@
 import type { Resolved } from './resolve.js';
-import type { Setting, Settings } from './setting.js';
+import { rulesOf, type Setting, type Settings } from './setting.js';
 import { settingGroups } from './settings.js';
 
 const INTRODUCTION = `# Settings
@@ -34,18 +34,7 @@ function table(settings: Settings): string {
 
 /** Returns a flag as a usage text shows it, such as `--port <n>`. */
 export function flagUsage(key: string, setting: Setting): string {
-  switch (setting.type) {
-    case 'integer':
-      return `--${key} <n>`;
-    case 'boolean':
-      return setting.default ? `--${key} <true|false>` : `--${key}`;
-    case 'choice':
-      return `--${key} <${setting.values.join('|')}>`;
-    case 'list':
-      return `--${key} <a,b>`;
-    case 'string':
-      return `--${key} <text>`;
-  }
+  return setting.default === false ? `--${key}` : `--${key} <${rulesOf(setting).placeholder}>`;
 }
 
 /** Returns the help text of a flag, with its default. */

@@ -1,7 +1,8 @@
+import { closestMatch } from 'leven';
 import { parse, TomlError } from 'smol-toml';
 
 import { ConfigError, type ConfigOrigin } from './errors.js';
-import type { Setting, Settings, Values } from './setting.js';
+import { rulesOf, type Setting, type Settings, type Values } from './setting.js';
 import { settingGroups } from './settings.js';
 
 /** Where values come from. A flag beats the environment, the environment beats the file, the file beats the default. */
@@ -89,66 +90,15 @@ function placeOf(key: string, file: Sources['file']): string {
 
 /** A file has types of its own. Flags and variables are strings. */
 function readValue(key: string, setting: Setting, given: unknown, origin: ConfigOrigin, file: Sources['file']): unknown {
-  const value = origin === 'file' || typeof given !== 'string' ? given : parseText(setting, given);
-  const expected = problem(setting, value);
-  if (expected === undefined) return value;
+  const { expected, parseText, isValid } = rulesOf(setting);
+  const value = origin === 'file' || typeof given !== 'string' ? given : parseText(given);
+  if (isValid(value)) return value;
   const name = { flag: `--${key}`, environment: setting.env, file: `${key}${placeOf(key, file)}`, default: key }[origin];
   throw new ConfigError('invalid-value', key, origin, `${name} must be ${expected}`);
 }
 
-function parseText({ type }: Setting, text: string): unknown {
-  if (type === 'integer') return /^\d{1,16}$/.test(text) ? Number(text) : text;
-  if (type === 'boolean') return SWITCHES.get(text) ?? text;
-  return type === 'list' ? text.split(',').map((item) => item.trim()) : text;
-}
-
-const SWITCHES = new Map([...['true', '1', 'yes', 'on'].map((word) => [word, true] as const), ...['false', '0', 'no', 'off'].map((word) => [word, false] as const)]);
-
-/** Returns what the value has to be, or `undefined` if it is valid. */
-function problem(setting: Setting, value: unknown): string | undefined {
-  switch (setting.type) {
-    case 'integer':
-      return Number.isSafeInteger(value) && (value as number) >= setting.min && (value as number) <= setting.max ? undefined : `a whole number from ${setting.min} to ${setting.max}`;
-    case 'boolean':
-      return typeof value === 'boolean' ? undefined : 'true or false';
-    case 'choice':
-      return setting.values.some((each) => each === value) ? undefined : `one of ${setting.values.join(', ')}`;
-    case 'list':
-      return Array.isArray(value) && value.every(isText) ? undefined : 'a list of strings that are not empty';
-    case 'string':
-      return isText(value) ? undefined : 'a string that is not empty';
-  }
-}
-
-function isText(value: unknown): boolean {
-  return typeof value === 'string' && value !== '' && !value.includes('\0');
-}
-
 /** Returns the most similar name, if `given` looks like a typing error. */
-export function nearest(given: string, names: readonly string[]): string | undefined {
+function nearest(given: string, names: readonly string[]): string | undefined {
   const wanted = given.slice(0, MAX_LENGTH);
-  let best: string | undefined;
-  let least = Math.max(2, Math.floor(wanted.length / 3)) + 1;
-  for (const name of names) {
-    const distance = edits(wanted, name);
-    if (distance < least) {
-      least = distance;
-      best = name;
-    }
-  }
-  return best;
-}
-
-/** Returns the Levenshtein distance. */
-function edits(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let i = 1; i <= a.length; i += 1) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j += 1) {
-      const swap = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(swap, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
-    }
-    row = next;
-  }
-  return row[b.length] ?? 0;
+  return closestMatch(wanted, names, { maxDistance: Math.max(2, Math.floor(wanted.length / 3)) });
 }

@@ -51,17 +51,50 @@ export type Setting = IntegerSetting | StringSetting | BooleanSetting | ChoiceSe
 /** Rows by key. The key is the name in the file and of the flag. */
 export type Settings = Readonly<Record<string, Setting>>;
 
-type ValueOf<S extends Setting> = S extends IntegerSetting
-  ? number
-  : S extends ChoiceSetting<infer T>
-    ? T
-    : S extends BooleanSetting
-      ? boolean
-      : S extends ListSetting
-        ? readonly string[]
-        : S['default'] extends string
-          ? string
-          : string | undefined;
+interface ValueTypes<S extends Setting> {
+  integer: number;
+  boolean: boolean;
+  list: readonly string[];
+  choice: S extends ChoiceSetting<infer T> ? T : never;
+  string: S['default'] extends string ? string : string | undefined;
+}
 
 /** Values of settings, by key. */
-export type Values<T extends Settings> = { readonly [K in keyof T]: ValueOf<T[K]> };
+export type Values<T extends Settings> = { readonly [K in keyof T]: ValueTypes<T[K]>[T[K]['type']] };
+
+/** Rules for the values of a setting. */
+export interface ValueRules {
+  /** Name of the value in a usage text. */
+  readonly placeholder: string;
+  /** End of the sentence "… must be". */
+  readonly expected: string;
+  /** Reads the string of a flag or a variable. */
+  readonly parseText: (text: string) => unknown;
+  readonly isValid: (value: unknown) => boolean;
+}
+
+const SWITCHES: Readonly<Record<string, boolean>> = { true: true, 1: true, yes: true, on: true, false: false, 0: false, no: false, off: false };
+
+const isText = (value: unknown): boolean => typeof value === 'string' && value !== '' && !value.includes('\0');
+const parseList = (text: string): string[] => text.split(',').map((item) => item.trim());
+
+/** Returns the rules for the type of a setting. */
+export function rulesOf(setting: Setting): ValueRules {
+  switch (setting.type) {
+    case 'integer':
+      return {
+        placeholder: 'n',
+        expected: `a whole number from ${setting.min} to ${setting.max}`,
+        parseText: (text) => (/^\d{1,16}$/.test(text) ? Number(text) : text),
+        isValid: (value) => Number.isSafeInteger(value) && Number(value) >= setting.min && Number(value) <= setting.max,
+      };
+    case 'boolean':
+      return { placeholder: 'true|false', expected: 'true or false', parseText: (text) => SWITCHES[text], isValid: (value) => typeof value === 'boolean' };
+    case 'choice':
+      return { placeholder: setting.values.join('|'), expected: `one of ${setting.values.join(', ')}`, parseText: String, isValid: (value) => setting.values.includes(value as string) };
+    case 'list':
+      return { placeholder: 'a,b', expected: 'a list of strings that are not empty', parseText: parseList, isValid: (value) => Array.isArray(value) && value.every(isText) };
+    case 'string':
+      return { placeholder: 'text', expected: 'a string that is not empty', parseText: String, isValid: isText };
+  }
+}
