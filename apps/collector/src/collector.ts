@@ -161,7 +161,7 @@ async function openDatabase(url: string, values: CollectorValues, log: EndpointL
   const onError = (error: unknown): void => log.error({ err: error }, 'the database does not work. The collector tries again each second');
   try {
     const password = file === undefined ? undefined : (await readPrivateFile(file)).replace(/\r?\n$/, '');
-    const history = await openPostgresHistory({ url, password, buffer, sessions: REPLAYED_SESSIONS, onError });
+    const history = await openPostgresHistory({ url, password, buffer, sessions: REPLAYED_SESSIONS, onError, onWarning: (message) => log.warn({}, message) });
     return { id: history.id, history };
   } catch (error) {
     throw new EndpointError('data-unusable', `cannot use the database: ${(error as Error).message}. Check store and store-password-file`, { cause: error });

@@ -53,6 +53,12 @@ export async function startPostgres() {
     password: PASSWORD,
     /** Makes a copy that gets no later commits, like a standby that lags. */
     copy: (folder: string) => tool('pg_basebackup', `-D ${folder} --checkpoint fast --no-sync`),
+    /** Receives commits as a standby does. Returns a function that ends this. */
+    connectStandby() {
+      const receiving = tool('pg_receivewal', '-D . --no-sync --no-loop');
+      receiving.catch(() => undefined);
+      return () => void receiving.child.kill();
+    },
     /** Kills the server, and starts it again, or a copy in its place. That fails until the old connections have ended. */
     async crash(folder = server.folder) {
       await server.stop('SIGKILL');

@@ -6,7 +6,7 @@ import { get } from 'node:https';
 import { SseConsumer } from '@aepkit/binding-sse/client';
 import type { SocketClient } from '@aepkit/binding-ws/client';
 import { parseEvent } from '@aepkit/envelope';
-import { buildWire, launch, selfSigned, type TempDir, tempDir } from '@aepkit/testkit';
+import { buildWire, launch, selfSigned, type TempDir, tempDir, watchLog } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../src/index.js';
@@ -44,6 +44,17 @@ async function commandsAt(index: number, session: string): Promise<string[]> {
   return data.map((json) => parseEvent(json).event.id);
 }
 
+/** Reads a session until the test ends. Each new connection goes to another collector. */
+function consume(session: string): { readonly seen: readonly unknown[]; readonly urls: readonly string[] } {
+  const urls: string[] = [];
+  const seen: unknown[] = [];
+  const roam = (url: string, init: RequestInit) => fetch(url.replace(replica(0).url, replica(urls.push(url) - 1).url), init);
+  const consumer = new SseConsumer({ url: `${replica(0).url}/stream`, token: TOKEN, from: 'all', filter: JSON.stringify({ session }), fetch: roam });
+  void Array.fromAsync(consumer, (item) => item.type === 'event' && seen.push(item.event.event.seq));
+  onTestFinished(() => consumer.close());
+  return { seen, urls };
+}
+
 async function claimsOf(sender: SocketClient, session: string): Promise<unknown[]> {
   return (await sender.roster()).filter((entry) => entry.session === session);
 }
@@ -63,6 +74,35 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
     await dir.remove();
   }, 60_000);
 
+  it('the API gives the same answers as on SQLite', async () => {
+    const sqlite = await startCollector({ port: 0, data: dir.file('sqlite'), spool: 'off', token: TOKEN, 'shutdown-ms': 0 });
+    onTestFinished(() => sqlite.close());
+    const tool = { name: 'Bash', call_id: 'c' };
+    const steps = [
+      { type: 'run.started', data: {} },
+      { type: 'tool.requested', data: { tool } },
+      { type: 'tool.completed', data: { tool, duration_ms: 600_000 } },
+      { type: 'tool.failed', data: { tool: { name: 'Read' } } },
+      { type: 'attention.requested', data: { kind: 'input' } },
+      { type: 'session.ended', data: {} },
+    ];
+    const body = ndjson(steps.map((step, seq) => buildWire({ ...step, id: `same-${seq}`, session: 'same', seq, run: 'r', time: `2020-01-01T00:00:0${seq}Z` })));
+    for (const { url } of [sqlite, replica(0)]) await post(url, body, headers);
+    const rows = '/api/sessions/1/turns/1/rows';
+    const expected = {
+      [`${rows}?only=asks`]: { total: 1 },
+      [`${rows}?only=slow,failed`]: { total: 2 },
+      [`${rows}?at=same-3`]: { from: 1 },
+      [`${rows}?at=same-4`]: { from: 2 },
+      '/api/find/counts?top=1': { by: { tool: { Bash: 2 } } },
+    };
+    for (const [path, part] of Object.entries(expected)) {
+      const askSqlite = async (): Promise<unknown> => (await fetch(sqlite.url + path, { headers })).json();
+      await expect.poll(askSqlite, PATIENT).toMatchObject(part);
+      await expect.poll(() => ask(1, path), PATIENT).toEqual(await askSqlite());
+    }
+  });
+
   it('a replay is complete right after another collector has answered 202', async () => {
     for (const round of numbers(ROUNDS === 1 ? 15 : 1000)) {
       expect((await post(replica(round).url, eventsOf(`quick-${round}`, [0, 1]), headers)).status).toBe(202);
@@ -73,7 +113,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
   it('each collector answers questions about all sessions, and none takes hooks', async () => {
     await post(replica(0).url, buildWire({ session: 'asked', type: 'run.started', run: 'r', capture: 'redacted', data: { prompt: 'Find the zebra' } }).json, headers);
     await expect.poll(() => ask(1, '/api/find?text=ZEBRA'), PATIENT).toMatchObject({ looked: 1, hits: [{ turn: { number: 1 } }], sessions: [{ session: 'asked' }] });
-    expect(await ask(2, '/api/usage?by=agent&since=0')).toMatchObject({ total: { turns: 1 } });
+    expect(await ask(2, '/api/usage?by=agent&since=1600000000000')).toMatchObject({ total: { turns: 1 } });
     expect(await ask(2, '/api/agents')).toHaveProperty('agents.0.title');
     expect(await ask(2, '/hooks/codex')).toMatchObject({ error: 'not-found' });
   });
@@ -150,13 +190,14 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
     await expect.poll(() => sender.command(command).then(() => agent.executed), PATIENT).toEqual([command.event.id]);
   });
 
-  it('after a failover to a standby that lags, streams end, and an uplink sends the lost Events again', async () => {
+  it('after a failover to a standby that lags, streams end and resume, and an uplink sends the lost Events again', async () => {
     const laptop = await startCollector({ port: 0, data: dir.file('laptop'), spool: 'off', uplink: replica(0).url, 'uplink-token': TOKEN, 'shutdown-ms': 0 });
     onTestFinished(() => laptop.close());
     const send = async (seq: number): Promise<void> => {
       await post(laptop.url, eventsOf('laptop', [seq]));
       await expect.poll(() => storedAt(1, 'laptop'), PATIENT).toEqual(numbers(seq + 1));
     };
+    const { seen } = consume('laptop');
     for (const round of numbers(ROUNDS)) {
       await server.copy(`standby-${round}`);
       await post(replica(2).url, eventsOf('lost', [round]), headers);
@@ -166,15 +207,25 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
       expect(await stream.text()).toContain('unavailable');
       await send(2 * round + 1);
       for (const index of numbers(3)) await expect.poll(() => storedAt(index, 'lost'), PATIENT).toEqual([]);
+      await expect.poll(() => seen, PATIENT).toEqual(numbers(2 * round + 2));
     }
+  });
+
+  it('a collector warns of a standby for which commits do not wait', async () => {
+    onTestFinished(server.connectStandby());
+    const { log, messages } = watchLog();
+    await vi.waitFor(async () => {
+      await (await startCollector({ port: 0, data: dir.file('warned'), store: server.url, 'store-password-file': dir.file('password') }, log)).close();
+      expect(JSON.stringify(messages)).toContain('synchronous_standby_names');
+    }, PATIENT);
   });
 
   it('no acknowledged Event is lost or stored twice if the server or a collector is killed or frozen, or an answer is lost', async () => {
     const acknowledged = new Map(['a', 'b', 'c'].map((session) => [session, 0]));
     const progress = (before = new Map(acknowledged)) => vi.waitUntil(() => [...acknowledged].every(([session, count]) => count > before.get(session)!), PATIENT);
-    const [sending, reading] = [new AbortController(), new AbortController()];
-    onTestFinished(() => [sending, reading].forEach((each) => each.abort()));
-    let [requests, connections, frozen] = [0, 0, -1];
+    const sending = new AbortController();
+    onTestFinished(() => sending.abort());
+    let [requests, frozen] = [0, -1];
     const senders = [...acknowledged.keys()].map(async (session) => {
       for (let seq = 0; !sending.signal.aborted; acknowledged.set(session, (seq += 10))) {
         const body = eventsOf(session, numbers(10, seq));
@@ -186,11 +237,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
         }, PATIENT);
       }
     });
-    // Each new connection of the consumer goes to another collector.
-    const roam = (url: string, init: RequestInit) => fetch(url.replace(replica(0).url, replica(connections++).url), init);
-    const consumer = new SseConsumer({ url: `${replica(0).url}/stream`, token: TOKEN, from: 'all', filter: '{"session":"a"}', fetch: roam, signal: reading.signal });
-    const seen: unknown[] = [];
-    const read = Array.fromAsync(consumer, (item) => item.type === 'event' && seen.push(item.event.event.seq));
+    const { seen, urls } = consume('a');
 
     for (const round of numbers(ROUNDS)) {
       await progress();
@@ -209,14 +256,12 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)('three collectors 
     await Promise.all(senders);
 
     for (const [session, count] of acknowledged) {
-      expect(await storedAt(connections, session)).toEqual(numbers(count));
+      expect(await storedAt(requests, session)).toEqual(numbers(count));
       await expect.poll(() => ask(0, `/api/sessions?id=${session}`), PATIENT).toHaveProperty('sessions', expect.arrayContaining([expect.objectContaining({ session, calls: count })]));
     }
     await expect.poll(() => seen.length, PATIENT).toBe(acknowledged.get('a'));
-    reading.abort();
-    await read;
     expect(seen).toEqual(numbers(seen.length));
-    if (ROUNDS > 1) console.log(acknowledged, `${connections} connections of the consumer`);
+    if (ROUNDS > 1) console.log(acknowledged, `${urls.length} connections of the consumer`);
   });
 
   it('all collectors deliver Events in the same order', async () => {

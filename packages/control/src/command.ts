@@ -1,4 +1,4 @@
-import { type AepEvent, type Capture, captureRank, isCommand, type JsonObject, type JsonValue, type Severity, wireEvent, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, type Capture, captureRank, createId, isCommand, type JsonObject, type JsonValue, type Severity, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { defined, isObject, own } from '@aepkit/envelope/internal';
 import { type FieldSpec, gateData, validatePayload } from '@aepkit/taxonomy';
 
@@ -26,29 +26,26 @@ export interface CommandRequest {
   readonly fields?: readonly FieldSpec[];
 }
 
-/** Properties of the sender. */
-interface DraftContext {
+/** The sender of a command. */
+export interface CommandAuthor {
+  /** URI of the sender. Must stay the same for a retry, because targets recognise duplicates by `source` and `id` (AEP-0004 §2.3). */
   readonly source: string;
+  /** Logical name of the sender, such as `telegram-sink`. */
   readonly agent: string;
-  readonly id: string;
-  readonly time: string;
-  readonly redact: ((text: string) => string) | undefined;
+  /** Removes secrets from text. With it, content is sent at `redacted`, otherwise at `full`. */
+  readonly redact?: (text: string) => string;
+  /** Returns an id that is unique across all senders. Default: a ULID. */
+  readonly createId?: () => string;
 }
 
 /** Creates a command at the level that its content needs. Throws a {@link ControlError}. */
-export function draftCommand(type: string, request: CommandRequest, context: DraftContext): WireEvent {
+export function draftCommand(type: string, request: CommandRequest, author: CommandAuthor): WireEvent {
   if (!isCommand(type)) throw new ControlError('not-a-command', `type: ${JSON.stringify(type.slice(0, 100))} is not a command`);
-  if (type === 'control.attention.respond' && (request.subject === undefined || request.subject === '')) {
-    throw new ControlError('invalid-command', 'subject: expected the id of the request');
-  }
-  if (type === 'control.cancel' && own(request.data, 'scope') === 'run' && request.run === undefined) {
-    throw new ControlError('invalid-command', 'run: required if the scope is run');
-  }
-  const capture = captureFor(type, request, context);
-  const data = request.data === undefined || capture === 'none' ? undefined : capture === 'redacted' ? redacted(type, request, context) : request.data;
+  const capture = captureFor(type, request, author);
+  const data = request.data === undefined || capture === 'none' ? undefined : capture === 'redacted' ? redacted(type, request, author) : request.data;
   const { run, subject, cause, severity, traceparent, session } = request;
-  const { id, time, source, agent } = context;
-  const attributes = { id, type, subject, time, source, agent, session, run, cause, traceparent, severity };
+  const { source, agent, createId: nextId = createId } = author;
+  const attributes = { id: nextId(), type, subject, time: new Date().toISOString(), source, agent, session, run, cause, traceparent, severity };
   const event = defined({ aep: '0.1', ...attributes, capture: capture === 'metadata' ? undefined : capture, data });
   let wire: WireEvent;
   try {
@@ -56,15 +53,12 @@ export function draftCommand(type: string, request: CommandRequest, context: Dra
   } catch (error) {
     throw new ControlError('invalid-command', error instanceof Error ? error.message : 'the command is not a valid Event', { cause: error });
   }
-  const [issue] = validatePayload(wire.event);
-  if (issue !== undefined) throw new ControlError('invalid-command', `${issue.path}: ${issue.message}`);
-  if (wire.event.data === undefined && (type === 'control.attention.respond' || type === 'control.cancel')) {
-    throw new ControlError('invalid-command', 'data: missing');
-  }
+  const issue = checkCommand(wire.event, 'message');
+  if (issue !== undefined) throw new ControlError('invalid-command', issue);
   return wire;
 }
 
-function captureFor(type: string, request: CommandRequest, { redact, agent }: DraftContext): Capture {
+function captureFor(type: string, request: CommandRequest, { redact, agent }: CommandAuthor): Capture {
   const { data, subject, fields } = request;
   const content = data !== undefined && gateData(type, data, 'metadata', { agent, subject, fields }) !== data;
   if (!content) return request.capture ?? 'metadata';
@@ -75,7 +69,7 @@ function captureFor(type: string, request: CommandRequest, { redact, agent }: Dr
 }
 
 /** All strings of a command are free text, except ids of options, fields and choices. */
-function redacted(type: string, { data, fields }: CommandRequest, { redact = (text) => text }: DraftContext): JsonObject | undefined {
+function redacted(type: string, { data, fields }: CommandRequest, { redact = (text) => text }: CommandAuthor): JsonObject | undefined {
   if (data === undefined) return undefined;
   if (type === 'control.cancel') return mapped(data, (name, value) => (name === 'reason' && typeof value === 'string' ? redact(value) : value));
   if (type !== 'control.attention.respond') return data;
@@ -95,11 +89,11 @@ function mapped(object: JsonObject, change: (name: string, value: JsonValue) => 
   return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(name, value)]));
 }
 
-/** Returns the problem of a command's payload, for a nack with the reason `invalid`, or `undefined` (AEP-0004 §5). */
-export function checkCommand(command: AepEvent): string | undefined {
+/** Returns the problem of a command's payload, or `undefined` (AEP-0004 §5). A nack has the `code` of a schema issue, and the author gets its `message`. */
+export function checkCommand(command: AepEvent, wording: 'code' | 'message' = 'code'): string | undefined {
   const { type, data } = command;
   const [issue] = validatePayload(command);
-  if (issue !== undefined) return `${issue.path}: ${issue.code}`;
+  if (issue !== undefined) return `${issue.path}: ${issue[wording]}`;
   if (type === 'control.attention.respond') {
     if (command.subject === undefined || command.subject === '') return 'subject: expected the id of the request';
     const answer = own(data, 'answer');

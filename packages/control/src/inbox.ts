@@ -92,8 +92,6 @@ export interface InboxOptions {
   readonly redact?: (text: string) => string;
   /** Called for each incident. Must not throw. */
   readonly onIncident?: (incident: InboxIncident) => void;
-  /** Returns milliseconds on a scale that never goes back. Default `performance.now`. */
-  readonly now?: () => number;
   /** Default: the timers of the platform. */
   readonly timers?: Timers;
 }
@@ -103,12 +101,8 @@ type AnyDecision = Decision | { readonly type: 'rejected'; readonly reason: 'uns
 
 const BUSY: Rejection = { type: 'rejected', reason: 'busy' };
 
-interface Entry {
-  ack: WireEvent | undefined;
-  /** Time of the decision, on the scale of `now`. */
-  at: number;
-  cancelTimeout: () => void;
-}
+/** An ack, and its time on the scale of `performance.now`. */
+type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
 
 /**
  * Creates the inbox of a target (AEP-0004 §3). There is one decision per `(source, id)`, with one ack. Later copies of the command get the same ack
@@ -129,18 +123,17 @@ export class Inbox {
   /** `capabilities.control` for the `hello` of the target. */
   readonly control: { readonly accepts: readonly string[]; readonly ack_window_ms: number };
   readonly #options: InboxOptions;
-  readonly #now: () => number;
   readonly #entries: BoundedMap<Entry>;
-  #pending = 0;
+  /** For each pending decision, the function that cancels its timeout. */
+  readonly #pending = new Set<() => void>();
   #closed = false;
 
   constructor(options: InboxOptions) {
     const windowMs = checkInteger('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS, 1, MAX_TIMER_MS);
     if (!options.accepts.every((type) => isCommand(type))) throw new TypeError('accepts: must contain only command types');
-    const canEvict = ({ ack, at }: Entry): boolean => ack !== undefined && this.#now() - at >= KEPT_WINDOWS * windowMs;
+    const canEvict = (entry: Entry): boolean => entry !== 'pending' && performance.now() - entry.at >= KEPT_WINDOWS * windowMs;
     this.control = { accepts: [...new Set(options.accepts)], ack_window_ms: windowMs };
     this.#options = options;
-    this.#now = options.now ?? (() => performance.now());
     this.#entries = new BoundedMap(MAX_DECISIONS, { maxSize: MAX_DECISION_LENGTH, canEvict });
   }
 
@@ -153,14 +146,13 @@ export class Inbox {
     const known = this.#entries.get(key);
     // Check known commands first, because a retry may arrive after the session has ended.
     if (known !== undefined) {
-      if (known.ack === undefined) return 'pending';
+      if (known === 'pending') return 'pending';
       this.#emit(event, known.ack);
       return 'repeated';
     }
     if (!this.#options.owns(session)) return 'not-owned';
-    const entry: Entry = { ack: undefined, at: 0, cancelTimeout: () => undefined };
-    if (!this.#entries.set(key, entry, key.length)) return 'overloaded';
-    return this.#decide(key, entry, event);
+    if (!this.#entries.set(key, 'pending', key.length)) return 'overloaded';
+    return this.#decide(key, event);
   }
 
   /**
@@ -169,23 +161,13 @@ export class Inbox {
    */
   forget({ event }: WireEvent): void {
     const key = dedupeKey(event);
-    if (this.#entries.get(key)?.ack !== undefined) this.#entries.delete(key);
-  }
-
-  /** Number of pending decisions. */
-  get pending(): number {
-    return this.#pending;
-  }
-
-  /** Number of remembered decisions, including pending ones. */
-  get remembered(): number {
-    return this.#entries.size;
+    if (this.#entries.get(key) !== 'pending') this.#entries.delete(key);
   }
 
   /** Drops pending decisions without ack or effect, and accepts no more commands. */
   close(): void {
     this.#closed = true;
-    for (const entry of this.#entries.values()) entry.cancelTimeout();
+    for (const cancelTimeout of this.#pending) cancelTimeout();
   }
 
   /** Calls a function of the target. If it throws or rejects, that is an incident. Returns `undefined` if it throws. */
@@ -206,7 +188,7 @@ export class Inbox {
   }
 
   /** Ends a decision with its ack. */
-  #settle(key: string, entry: Entry, command: AepEvent, made: AnyDecision): void {
+  #settle(key: string, command: AepEvent, made: AnyDecision): void {
     const decision = made.type === 'accepted' ? (this.#attempt('decide-failed', command, () => made.confirm?.() ?? made) ?? BUSY) : made;
     const ack = this.#attempt('ack-failed', command, () => this.#options.createAck(this.#draftOf(command, decision)));
     if (ack === undefined) {
@@ -215,9 +197,7 @@ export class Inbox {
       return;
     }
     // Store the ack first, because sending it may lead to another copy of the command.
-    entry.ack = ack;
-    entry.at = this.#now();
-    this.#entries.set(key, entry, key.length + ack.json.length);
+    this.#entries.set(key, { ack, at: performance.now() }, key.length + ack.json.length);
     this.#emit(command, ack);
     if (decision.type === 'accepted') void this.#attempt('execute-failed', command, () => decision.execute?.(ack));
   }
@@ -241,25 +221,21 @@ export class Inbox {
     if (!this.#attempt('decide-failed', command, () => authorize(command))) return { type: 'rejected', reason: 'unauthorized' };
     const issue = checkCommand(command);
     if (issue !== undefined) return { type: 'rejected', reason: 'invalid', detail: issue };
-    return this.#pending >= MAX_PENDING ? BUSY : undefined;
+    return this.#pending.size >= MAX_PENDING ? BUSY : undefined;
   }
 
-  #decide(key: string, entry: Entry, command: AepEvent): Received {
+  #decide(key: string, command: AepEvent): Received {
     const decision = this.#precheck(command) ?? this.#attempt('decide-failed', command, () => this.#options.decide(command)) ?? BUSY;
     if (!(decision instanceof Promise)) {
-      this.#settle(key, entry, command, decision);
+      this.#settle(key, command, decision);
       return 'decided';
     }
-    this.#pending++;
-    let open = true;
     const finish = (found: Decision): void => {
-      if (!open) return;
-      open = false;
-      this.#pending--;
-      entry.cancelTimeout();
-      if (!this.#closed) this.#settle(key, entry, command, found);
+      cancelTimeout();
+      if (this.#pending.delete(cancelTimeout) && !this.#closed) this.#settle(key, command, found);
     };
-    entry.cancelTimeout = after(this.#options.timers ?? systemTimers, Math.floor(this.control.ack_window_ms * 0.8), () => finish(BUSY));
+    const cancelTimeout = after(this.#options.timers ?? systemTimers, Math.floor(this.control.ack_window_ms * 0.8), () => finish(BUSY));
+    this.#pending.add(cancelTimeout);
     decision.then(finish, () => finish(BUSY));
     return 'pending';
   }

@@ -10,5 +10,5 @@ export type { AnswerVerdict, CheckAnswerOptions, EffectiveAnswer } from './check
 export type { CommandRequest } from './command.js';
 export type { ControlErrorCode } from './errors.js';
 export type { AckDraft, Decision, Inbox, InboxIncident, InboxOptions, Received, Rejection } from './inbox.js';
-export type { Claims, PolicyRequest, RejectedCommand, Router, RouterOptions, RouterStats } from './router.js';
+export type { Claims, PolicyRequest, RejectedCommand, Router, RouterOptions } from './router.js';
 export type { Observation, RefusalFrame, Sender, SenderOptions, SendRequest, SentCommand } from './sender.js';

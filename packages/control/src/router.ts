@@ -49,14 +49,6 @@ export interface Claims {
   readonly handed: readonly string[];
 }
 
-/** Current size of a router. */
-export interface RouterStats {
-  readonly connections: number;
-  readonly claims: number;
-  readonly handed: number;
-  readonly refused: number;
-}
-
 /** A connection that has sent its `hello`. */
 interface Peer {
   readonly connection: PeerConnection;
@@ -67,8 +59,6 @@ interface Peer {
   readonly ended: BoundedMap<SeqPosition>;
   /** Commands that were sent to it, by session, source and id, with their order. */
   readonly handed: BoundedMap<number>;
-  /** Session of the last numbered Event. It is claimed already, and most Events belong to the same session as the one before. */
-  last: string | undefined;
 }
 
 /**
@@ -91,7 +81,7 @@ export class Router implements Commands {
   readonly #peers = new Map<string, Peer>();
   /** Connections by the session that they claim. The counterpart of `Peer.claims`. */
   readonly #claimants = new Map<string, Set<Peer>>();
-  readonly #counts = { handed: 0, refused: 0 };
+  #handOvers = 0;
 
   constructor(options: RouterOptions) {
     this.#options = options;
@@ -113,7 +103,7 @@ export class Router implements Commands {
     const peer = this.#add(connection);
     for (const session of sessions) this.#claim(peer, session);
     // If a local connection also got the command, it gets the retry. Otherwise two processes could point at each other.
-    for (const key of handed) peer.handed.set(key, Infinity, key.length);
+    for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
   }
 
   #add(connection: PeerConnection): Peer {
@@ -123,7 +113,6 @@ export class Router implements Commands {
       claims: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH, onEvict: (_, session) => this.#release(peer, session) }),
       ended: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH }),
       handed: new BoundedMap(MAX_HANDED, { maxSize: MAX_LENGTH }),
-      last: undefined,
     };
     this.#peers.set(connection.id, peer);
     return peer;
@@ -140,12 +129,8 @@ export class Router implements Commands {
       if (before !== undefined && comparePositions(now, before) <= 0) return;
       if (peer.claims.delete(session)) this.#release(peer, session);
       peer.ended.set(session, now, session.length);
-      peer.last = undefined;
       this.#options.onChange?.(connection);
-      return;
-    }
-    if (peer.last === session) return;
-    if (!peer.claims.has(session)) {
+    } else if (!peer.claims.has(session)) {
       // Agents resume sessions under their old names. Only `session.started` shows that, because acks also come after the end.
       const end = peer.ended.get(session);
       if (end !== undefined && (type !== 'session.started' || comparePositions(seqPositionOf(event), end) <= 0)) return;
@@ -155,7 +140,6 @@ export class Router implements Commands {
       // The older connections may be half-open ones of the same emitter. Merging or choosing is forbidden (AEP-0004 §4.5).
       this.#probe(others);
     }
-    peer.last = session;
   }
 
   closed(connection: Pick<PeerConnection, 'id'>): void {
@@ -168,7 +152,6 @@ export class Router implements Commands {
   route(command: WireEvent, from: PeerConnection): Handed | Refused {
     const target = this.#decide(command, from);
     const result = 'type' in target ? target : this.#send(command, target);
-    this.#counts[result.type]++;
     if (result.type === 'refused') this.#options.onRejection?.({ ...result, command, from });
     return result;
   }
@@ -179,10 +162,6 @@ export class Router implements Commands {
       const declared = defined({ agent, instance, control: own(capabilities, 'control'), emits: own(capabilities, 'emits') });
       return [...claims.keys()].map((session) => ({ session, ...declared }));
     });
-  }
-
-  stats(): RouterStats {
-    return { connections: this.#peers.size, claims: [...this.#peers.values()].reduce((sum, { claims }) => sum + claims.size, 0), ...this.#counts };
   }
 
   #release(peer: Peer, session: string): void {
@@ -200,12 +179,9 @@ export class Router implements Commands {
 
   /** Finds the connection for a retry after the end of the session. The one that got the first copy still has the ack (AEP-0004 §2.3). */
   #handedTo(key: string): Peer[] {
-    let first: { readonly peer: Peer; readonly at: number } | undefined;
-    for (const peer of this.#peers.values()) {
-      const at = peer.handed.get(key);
-      if (at !== undefined && (first === undefined || at < first.at)) first = { peer, at };
-    }
-    return first === undefined ? [] : [first.peer];
+    const order = ({ handed }: Peer): number => handed.get(key) ?? 0;
+    const receivers = [...this.#peers.values()].filter(({ handed }) => handed.has(key));
+    return receivers.sort((a, b) => order(a) - order(b)).slice(0, 1);
   }
 
   #probe(those: Iterable<Peer>): void {
@@ -246,7 +222,7 @@ export class Router implements Commands {
     const key = handedKey(command.event);
     const known = handed.has(key);
     if (!known) {
-      handed.set(key, this.#counts.handed, key.length);
+      handed.set(key, this.#handOvers++, key.length);
       this.#options.onChange?.(connection);
     }
     // After an error it is unknown whether the command was written. If it were rejected, it could be executed without being stored. So its

@@ -1,29 +1,17 @@
-import { type AepEvent, createId, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { after, BoundedMap, checkDuration, defined, own, ownString, systemTimers, type Timers } from '@aepkit/envelope/internal';
+import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+import { after, BoundedMap, checkDuration, defined, own, ownString, systemTimers } from '@aepkit/envelope/internal';
 import type { FieldSpec } from '@aepkit/taxonomy';
 
 import { type CommandOutcome, createCorrelation, DEFAULT_ACK_WINDOW_MS, isAck, type Link, MAX_COMMANDS, REJECT_REASONS } from './acks.js';
-import { type CommandRequest, draftCommand } from './command.js';
+import { type CommandAuthor, type CommandRequest, draftCommand } from './command.js';
 import { ControlError } from './errors.js';
 
 /** Options of {@link createSender}. */
-export interface SenderOptions {
-  /** URI of the sender. Must stay the same for a retry, because targets recognise duplicates by `source` and `id` (AEP-0004 §2.3). */
-  readonly source: string;
-  /** Logical name of the sender, such as `telegram-sink`. */
-  readonly agent: string;
+export interface SenderOptions extends CommandAuthor {
   /** Time after which a command without an ack counts as `timeout`, in milliseconds. `Infinity`: never. Default {@link DEFAULT_ACK_WINDOW_MS}. */
   readonly ackWindowMs?: number;
-  /** Removes secrets from text. With it, content is sent at `redacted`, otherwise at `full`. */
-  readonly redact?: (text: string) => string;
   /** Called if an ack arrives after the timeout. Must not throw. */
   readonly onLate?: (command: string, outcome: CommandOutcome) => void;
-  /** Returns an id that is unique across all senders. Default: a ULID. */
-  readonly createId?: () => string;
-  /** Milliseconds since 1970. Default `Date.now`. */
-  readonly now?: () => number;
-  /** Default: the timers of the platform. */
-  readonly timers?: Timers;
 }
 
 /** A {@link CommandRequest} with expectations about the ack. */
@@ -104,8 +92,7 @@ export class Sender {
    */
   command(type: string, request: SendRequest): SentCommand {
     this.#checkOpen();
-    const { source, agent, redact, now = Date.now, createId: nextId = createId } = this.#options;
-    const wire = draftCommand(type, request, { source, agent, redact, id: nextId(), time: new Date(now()).toISOString() });
+    const wire = draftCommand(type, request, this.#options);
     const command: TrackedCommand = {
       wire,
       target: request.target,
@@ -159,27 +146,18 @@ export class Sender {
   }
 
   /** Receives an `error` frame. Returns whether it is about a command of this sender. Any code ends the wait (AEP-0004 §4.2). */
-  refused({ cause, code, detail }: RefusalFrame): boolean {
-    const command = typeof cause === 'string' ? this.#commands.get(cause) : undefined;
+  refused(frame: RefusalFrame): boolean {
+    const command = this.#commands.get(ownString(frame, 'cause') ?? '');
     if (command === undefined) return false;
     // An ack of the target is final, whatever happened to a retry.
     if (ackOf(command.state) !== undefined || command.state?.type === 'refused') return true;
-    this.#settle(command, {
-      type: 'refused',
-      code: typeof code === 'string' ? code : 'unknown',
-      ...(typeof detail === 'string' ? { detail } : {}),
-    });
+    this.#settle(command, defined({ type: 'refused', code: ownString(frame, 'code') ?? 'unknown', detail: ownString(frame, 'detail') }));
     return true;
   }
 
   /** Returns the result of a command so far, or `undefined` if there is none or the command is unknown. */
   outcome(id: string): CommandOutcome | undefined {
     return this.#commands.get(id)?.state;
-  }
-
-  /** Number of commands that wait for an ack. */
-  get pending(): number {
-    return [...this.#commands.values()].filter(({ state }) => state === undefined).length;
   }
 
   /** Ends all waiting commands as `timeout`, and accepts no more. */
@@ -197,7 +175,7 @@ export class Sender {
     command.cancelTimeout();
     if (command.state !== undefined) command.result = Promise.withResolvers();
     command.state = undefined;
-    command.cancelTimeout = after(this.#options.timers ?? systemTimers, command.windowMs, () => this.#settle(command, { type: 'timeout' }));
+    command.cancelTimeout = after(systemTimers, command.windowMs, () => this.#settle(command, { type: 'timeout' }));
     return { id: command.wire.event.id, wire: command.wire, outcome: command.result.promise };
   }
 

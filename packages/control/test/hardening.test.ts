@@ -42,7 +42,6 @@ describe('hostile names', () => {
       decide: () => (decided++, { type: 'accepted' }),
       createAck: () => buildWire({ type: 'control.accepted', data: undefined }),
       emit: () => undefined,
-      now: clock.now,
       timers: clock,
     });
     for (const [source, id] of [['aep:ab', 'c'], ['aep:a', 'bc'], ['aep:a', '6:aep:abc'], ['aep:', 'abc']]) inbox.receive(commandOf({ source, id }));
@@ -60,7 +59,7 @@ describe('memory', () => {
       router.seen(target, buildWire({ type: 'session.ended', session: `e${String(i)}`, data: undefined }));
     }
     const last = `s${String(MAX_CLAIMS + 2)}`;
-    expect([router.stats().claims, router.roster()[0]?.session, router.roster().at(-1)?.session]).toEqual([MAX_CLAIMS, 's3', last]);
+    expect([router.roster().length, router.roster()[0]?.session, router.roster().at(-1)?.session]).toEqual([MAX_CLAIMS, 's3', last]);
     expect(router.route(commandOf({ session: 's0' }), desk())).toMatchObject({ code: 'no-route' });
     const commands = Array.from({ length: MAX_HANDED + 1 }, () => commandOf({ session: last }));
     const sender = desk();

@@ -2,7 +2,7 @@ import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { buildWire, manualClock, turn } from '@aepkit/testkit';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { MAX_DECISION_LENGTH, MAX_DECISIONS, MAX_PENDING } from '../src/inbox.js';
 import { type AckDraft, createInbox, type Decision, type InboxIncident, type InboxOptions } from '../src/index.js';
@@ -16,6 +16,7 @@ function testTarget(options: Partial<InboxOptions> = {}) {
   const asked: AepEvent[] = [];
   const executed: string[] = [];
   let seq = 0;
+  vi.spyOn(performance, 'now').mockImplementation(clock.now);
   const createAck = (draft: AckDraft | Record<string, unknown>): WireEvent =>
     wireEvent({ aep: '0.1', id: `t-${String(seq)}`, time: new Date(clock.now()).toISOString(), source: 'aep://test/agent/a1/session/s1', agent: 'a1', seq: seq++, ...draft } as AepEvent);
   const inbox = createInbox({
@@ -28,7 +29,6 @@ function testTarget(options: Partial<InboxOptions> = {}) {
     createAck,
     emit: (ack) => void sent.push(ack),
     onIncident: (incident) => incidents.push(incident),
-    now: clock.now,
     timers: clock,
     ...options,
   });
@@ -38,6 +38,8 @@ function testTarget(options: Partial<InboxOptions> = {}) {
 type TestTarget = ReturnType<typeof testTarget>;
 
 const acks = (sent: readonly WireEvent[]) => sent.map(({ event }) => [event.type, event.cause, event.data?.reason]);
+
+afterEach(() => void vi.restoreAllMocks());
 
 describe('a command', () => {
   it('inbox sends control.accepted with cause and position, then executes the command once [C-007, C-013, C-017, C-016]', () => {
@@ -127,7 +129,7 @@ describe('a command', () => {
   it('inbox neither answers nor executes a command for a session of another target [C-067]', () => {
     const target = testTarget();
     expect(target.inbox.receive(commandOf({ session: 's2' }))).toBe('not-owned');
-    expect([target.sent, target.asked, target.inbox.remembered]).toEqual([[], [], 0]);
+    expect([target.sent, target.asked]).toEqual([[], []]);
   });
 
   it.each([{ type: 'control.accepted', data: undefined }, { type: 'tool.requested' }, { type: 'agent.idle', session: undefined, seq: undefined, data: undefined }])('inbox ignores an Event that is not a command: %j', (overrides) => {
@@ -187,11 +189,11 @@ describe('a second delivery', () => {
     const target = testTarget({ decide: () => (asked++, decision.promise) });
     const command = commandOf();
     expect([1, 2, 3].map(() => target.inbox.receive(command))).toEqual(['pending', 'pending', 'pending']);
-    expect([target.sent, target.inbox.pending]).toEqual([[], 1]);
+    expect([target.sent, target.clock.pending()]).toEqual([[], 1]);
     decision.resolve({ type: 'accepted' });
     await turn();
     expect(target.sent).toHaveLength(1);
-    expect([asked, target.inbox.pending, target.clock.pending()]).toEqual([1, 0, 0]);
+    expect([asked, target.clock.pending()]).toEqual([1, 0]);
   });
 
   it('inbox sends the ack again after the session has ended [C-019]', () => {
@@ -282,7 +284,6 @@ describe('memory', () => {
     expect(target.inbox.receive(one)).toBe('decided');
     expect(target.executed.filter((id) => id === one.event.id)).toHaveLength(2);
     expect(new Set(target.sent.map(({ event }) => event.id)).size).toBe(MAX_DECISIONS + 2);
-    expect(target.inbox.remembered).toBe(MAX_DECISIONS);
   });
 
   it('inbox accepts no command while all its decisions are recent, because dropping one could execute it twice [C-010]', async () => {
@@ -304,7 +305,7 @@ describe('memory', () => {
   it('inbox answers busy if too many decisions are pending', () => {
     const target = testTarget({ decide: () => new Promise(() => undefined) });
     const received = Array.from({ length: MAX_PENDING + 1 }, () => target.inbox.receive(commandOf()));
-    expect([received.indexOf('decided'), target.inbox.pending]).toEqual([MAX_PENDING, MAX_PENDING]);
+    expect([received.indexOf('decided'), target.clock.pending()]).toEqual([MAX_PENDING, MAX_PENDING]);
     expect(acks(target.sent).map(([, , reason]) => reason)).toEqual(['busy']);
   });
 
@@ -314,7 +315,7 @@ describe('memory', () => {
     target.inbox.receive(command);
     target.inbox.forget(command);
     target.inbox.forget(commandOf());
-    expect([target.inbox.receive(command), target.inbox.remembered, target.executed.length]).toEqual(['decided', 1, 2]);
+    expect([target.inbox.receive(command), target.executed.length]).toEqual(['decided', 2]);
     expect(new Set(target.sent.map(({ event }) => event.id)).size).toBe(2);
   });
 

@@ -1,17 +1,17 @@
 import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
-import { type Connection, Hub, memoryLog, type PeerConnection, type Sink } from '@aepkit/hub';
-import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { type Connection, Hub, type PeerConnection, type Sink } from '@aepkit/hub';
 import { StreamValidator } from '@aepkit/taxonomy';
-import { buildWire, turn } from '@aepkit/testkit';
+import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type AckDraft, checkAnswer, createInbox, createRouter, createSender, type Decision, type Inbox, type RouterOptions, type Sender } from '../src/index.js';
+import { type AckDraft, checkAnswer, createInbox, createSender, type Decision, type Inbox, type Sender } from '../src/index.js';
 import { commandOf, CORE, EVERYBODY, NOBODY, requestOf } from './support.js';
+import { placeAt, topology } from './topology.js';
 
 /** An endpoint with a router, as an app connects them. */
-function startRelay(options: RouterOptions = {}) {
-  const router = createRouter(options);
-  const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 100 })), id: 'relay', commands: router });
+async function startRelay() {
+  const { replicas, settle } = await topology.start({});
+  const place = placeAt(replicas.map((replica) => new Hub({ ...replica, id: 'relay' })));
   let count = 0;
 
   const connect = (peer: Partial<PeerConnection>, seen: WireEvent[] = []) => {
@@ -25,6 +25,7 @@ function startRelay(options: RouterOptions = {}) {
       close: () => undefined,
     };
     const full: PeerConnection = { id: `c${String(++count)}`, principal: EVERYBODY, role: 'both', agent: 'a1', capabilities: {}, send: () => true, ...peer };
+    const hub = place(full.role === 'emitter');
     const connection = hub.connect({ sink, principal: full.principal, peer: full });
     return { connection, seen, say: async (...events: WireEvent[]) => await hub.ingest(events, { principal: full.principal, via: 'connection', connection: full }) };
   };
@@ -61,17 +62,20 @@ function startRelay(options: RouterOptions = {}) {
   };
 
   const replay = async (session = 's1'): Promise<WireEvent[]> => {
+    await settle();
     const { connection, seen } = connect({ role: 'consumer' });
     connection.subscribe({ id: 'r', filter: { value: { session } }, from: 'all', live: false });
-    for (let i = 0; i < 6; i++) await turn();
+    for (let i = 0; i < 6; i++) await settle();
     return seen;
   };
 
-  return { hub, router, connect, target, replay };
+  return { hub: place(false), router: replicas[0]!.commands, connect, target, replay, settle };
 }
 
+type Relay = Awaited<ReturnType<typeof startRelay>>;
+
 /** A sender that subscribes to everything. */
-function desk(relay: ReturnType<typeof startRelay>): { sender: Sender; seen: WireEvent[]; connection: Connection; send: (wire: WireEvent) => Promise<unknown> } {
+function desk(relay: Relay): { sender: Sender; seen: WireEvent[]; connection: Connection; send: (wire: WireEvent) => Promise<unknown> } {
   const sender = createSender({ source: 'aep://desk/agent/desk', agent: 'desk', ackWindowMs: Infinity });
   const { connection, seen, say } = relay.connect({ role: 'both', agent: 'desk' });
   connection.subscribe({ id: 'all' });
@@ -82,7 +86,7 @@ const types = (all: readonly WireEvent[]) => all.map(({ event }) => event.type);
 
 describe('the loop of a request', () => {
   it('request, command, ack, answer and end are all stored, linked by subject and cause [C-001, C-044, C-049, C-051, C-057, C-058, C-060]', async () => {
-    const relay = startRelay();
+    const relay = await startRelay();
     const request = requestOf({ kind: 'permission', options: [{ id: 'allow', label: 'Allow' }] }, { seq: 0, source: 'aep://test/agent/a1/session/s1' });
     const target = relay.target((command, emit) => {
       const verdict = checkAnswer(request.event, command.data?.answer);
@@ -102,7 +106,7 @@ describe('the loop of a request', () => {
     await send(wrong.wire);
     const right = sender.respond(request.event, { text: ' Allow ' }, { capture: 'full' });
     await send(right.wire);
-    await turn();
+    await relay.settle();
     const observed = seen.map(({ event }) => sender.observe(event));
     expect(await wrong.outcome).toMatchObject({ type: 'rejected', reason: 'invalid' });
     expect(await right.outcome).toMatchObject({ type: 'accepted' });
@@ -123,7 +127,7 @@ describe('the loop of a request', () => {
   });
 
   it('a retry gets the lost ack again, and subscribers get both copies [C-048, C-019]', async () => {
-    const relay = startRelay();
+    const relay = await startRelay();
     let executed = 0;
     const target = relay.target(() => ({ type: 'accepted', execute: () => { executed++; } }));
     await target.say(buildWire({ seq: 0, source: 'aep://test/agent/a1/session/s1' }));
@@ -131,9 +135,9 @@ describe('the loop of a request', () => {
     const { sender, seen, send } = desk(relay);
     const { wire, id } = sender.command('control.pause', { session: 's1' });
     await send(wire);
-    await turn();
+    await relay.settle();
     await send(sender.retry(id).wire);
-    await turn();
+    await relay.settle();
     const acks = seen.filter(({ event }) => event.type === 'control.accepted').map(({ json }) => json);
     expect([acks.length, new Set(acks).size, executed]).toEqual([2, 1, 1]);
     expect(target.got).toHaveLength(2);
@@ -143,18 +147,18 @@ describe('the loop of a request', () => {
 
 describe('a refused command', () => {
   it.each([
-    ['unauthorized', (relay: ReturnType<typeof startRelay>): Promise<unknown> => relay.connect({ role: 'emitter', capabilities: { control: { accepts: CORE } } }).say(buildWire()), NOBODY],
-    ['no-route', (relay: ReturnType<typeof startRelay>): Promise<unknown> => relay.hub.ingest([buildWire()], { principal: EVERYBODY, via: 'post' }), EVERYBODY],
-    ['unsupported', (relay: ReturnType<typeof startRelay>): Promise<unknown> => relay.connect({ role: 'emitter' }).say(buildWire()), EVERYBODY],
+    ['unauthorized', (relay: Relay): Promise<unknown> => relay.connect({ role: 'emitter', capabilities: { control: { accepts: CORE } } }).say(buildWire()), NOBODY],
+    ['no-route', (relay: Relay): Promise<unknown> => relay.hub.ingest([buildWire()], { principal: EVERYBODY, via: 'post' }), EVERYBODY],
+    ['unsupported', (relay: Relay): Promise<unknown> => relay.connect({ role: 'emitter' }).say(buildWire()), EVERYBODY],
     [
       'ambiguous',
-      async (relay: ReturnType<typeof startRelay>): Promise<void> => {
+      async (relay: Relay): Promise<void> => {
         for (const instance of ['one', 'one']) await relay.connect({ role: 'emitter', instance, capabilities: { control: { accepts: CORE } } }).say(buildWire());
       },
       EVERYBODY,
     ],
   ] as const)('a command that is rejected as %s is in no history and reaches no subscriber, and neither does its rejection [C-035, C-037, C-046]', async (code, prepare, who) => {
-    const relay = startRelay();
+    const relay = await startRelay();
     const watcher = relay.connect({ role: 'consumer' });
     watcher.connection.subscribe({ id: 'all' });
     await prepare(relay);
@@ -166,7 +170,7 @@ describe('a refused command', () => {
   });
 
   it('a command from a link is only stored: it claims no session and is not routed', async () => {
-    const relay = startRelay();
+    const relay = await startRelay();
     await relay.hub.ingest([buildWire(), commandOf()], { principal: EVERYBODY, via: 'link' });
     expect(relay.router.roster()).toEqual([]);
     expect(types(await relay.replay())).toEqual(['tool.requested', 'control.pause']);

@@ -1,7 +1,8 @@
 import { type AepEvent, parseEvent } from '@aepkit/envelope';
-import { buildEvent, manualClock, turn } from '@aepkit/testkit';
+import { systemTimers } from '@aepkit/envelope/internal';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
-import { describe, expect, it } from 'vitest';
+import { buildEvent, manualClock, turn } from '@aepkit/testkit';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { MAX_COMMANDS } from '../src/acks.js';
 import { type CommandOutcome, ControlError, createSender, REJECT_REASONS, type Sender, type SenderOptions, type SendRequest } from '../src/index.js';
@@ -12,8 +13,11 @@ const TARGET = 'aep://test/agent/a1/session/s1';
 
 function testSender(options: Partial<SenderOptions> = {}) {
   const clock = manualClock();
+  vi.spyOn(systemTimers, 'setTimeout').mockImplementation(clock.setTimeout);
+  vi.spyOn(systemTimers, 'clearTimeout').mockImplementation((timer) => clock.clearTimeout(timer as number));
+  onTestFinished(() => void vi.restoreAllMocks());
   let count = 0;
-  const sender = createSender({ source: SOURCE, agent: 'desk', now: clock.now, timers: clock, createId: () => `c-${String(++count)}`, ...options });
+  const sender = createSender({ source: SOURCE, agent: 'desk', createId: () => `c-${String(++count)}`, ...options });
   return { clock, sender };
 }
 
@@ -39,7 +43,7 @@ describe('a command', () => {
       aep: '0.1',
       id: 'c-1',
       type: 'control.cancel',
-      time: '2026-01-01T00:00:00.000Z',
+      time: expect.stringMatching(/^\d{4}-.*Z$/) as string,
       source: SOURCE,
       agent: 'desk',
       session: 's1',
@@ -53,9 +57,9 @@ describe('a command', () => {
   });
 
   it.each(['control.accepted', 'control.restart', 'tool.requested', 'x.acme.tool.go', 'x.acme.control', 'control', ''])('sender rejects the type %j [C-003, C-056]', (type) => {
-    const { sender } = testSender();
+    const { sender, clock } = testSender();
     expect(() => sender.command(type, { session: 's1' })).toThrow(expect.objectContaining({ code: 'not-a-command' }));
-    expect(sender.pending).toBe(0);
+    expect(clock.pending()).toBe(0);
   });
 
   it.each([
@@ -72,7 +76,7 @@ describe('a command', () => {
   ])('sender rejects %s [C-049, C-052, C-004]', (_, type, request) => {
     const { sender, clock } = testSender();
     expect(() => sender.command(type, request as SendRequest)).toThrow(expect.objectContaining({ name: 'ControlError', code: 'invalid-command' }));
-    expect([sender.pending, clock.pending()]).toEqual([0, 0]);
+    expect(clock.pending()).toBe(0);
   });
 
   it('sender creates valid payloads for each type', () => {
@@ -145,7 +149,7 @@ describe('an ack', () => {
     const event = ack(id, { data });
     expect(sender.observe(event)).toEqual({ type: 'ack', command: id, outcome: { type: 'accepted', ack: event }, late: false });
     expect(await now(outcome)).toEqual({ type: 'accepted', ack: event });
-    expect([sender.pending, clock.pending()]).toEqual([0, 0]);
+    expect(clock.pending()).toBe(0);
   });
 
   it.each(REJECT_REASONS)('sender reports the reason %s as an outcome, not as an error [C-012, C-014]', async (reason) => {
@@ -198,7 +202,7 @@ describe('silence', () => {
     await clock.advance(1);
     expect(await now(outcome)).toEqual({ type: 'timeout' });
     expect(sender.outcome(id)).toEqual({ type: 'timeout' });
-    expect([sender.pending, clock.pending()]).toEqual([0, 0]);
+    expect(clock.pending()).toBe(0);
   });
 
   it('sender measures the ack window of the target from the last copy', async () => {
@@ -263,7 +267,7 @@ describe('a retry', () => {
     const again = sender.retry(first.id);
     expect(again.wire).toBe(first.wire);
     expect(await now(again.outcome)).toMatchObject({ type: 'accepted' });
-    expect([sender.pending, clock.pending()]).toEqual([0, 0]);
+    expect(clock.pending()).toBe(0);
   });
 
   it('sender.retry returns an answer that arrived late', async () => {
@@ -286,7 +290,7 @@ describe('an error frame', () => {
     const { id, outcome } = pause(sender);
     expect(sender.refused({ cause: id, code, detail: 'why' })).toBe(true);
     expect(await now(outcome)).toEqual({ type: 'refused', code, detail: 'why' });
-    expect([sender.pending, clock.pending()]).toEqual([0, 0]);
+    expect(clock.pending()).toBe(0);
   });
 
   it.each([{}, { cause: 'other' }, { cause: 7 }, { code: 'no-route' }])('sender ignores the error frame %j', async (frame) => {
@@ -342,14 +346,14 @@ describe('an outcome', () => {
 
 describe('bounds', () => {
   it('sender rejects a command if too many are waiting, and drops answered ones, oldest first', () => {
-    const { sender } = testSender();
+    const { sender, clock } = testSender();
     const [one, two] = [pause(sender), pause(sender)];
     for (let i = 2; i < MAX_COMMANDS; i++) pause(sender);
     expect(() => pause(sender)).toThrow(expect.objectContaining({ code: 'too-many-commands' }));
-    expect(sender.pending).toBe(MAX_COMMANDS);
+    expect(clock.pending()).toBe(MAX_COMMANDS);
     sender.observe(ack(one.id));
     pause(sender);
-    expect([sender.outcome(one.id), sender.pending]).toEqual([undefined, MAX_COMMANDS]);
+    expect([sender.outcome(one.id), clock.pending()]).toEqual([undefined, MAX_COMMANDS]);
     expect(() => sender.retry(one.id)).toThrow(ControlError);
     expect(sender.retry(two.id).wire).toBe(two.wire);
   });
@@ -363,7 +367,7 @@ describe('bounds', () => {
     const { id, outcome } = pause(sender);
     sender.close();
     expect(await now(outcome)).toEqual({ type: 'timeout' });
-    expect([sender.pending, clock.pending()]).toEqual([0, 0]);
+    expect(clock.pending()).toBe(0);
     expect(() => pause(sender)).toThrow(expect.objectContaining({ code: 'closed' }));
     expect(() => sender.retry(id)).toThrow(expect.objectContaining({ code: 'closed' }));
   });

@@ -71,6 +71,17 @@ export function connect(url: URL, password: string | undefined): Database {
   };
 }
 
+/** A user without special rights sees that there are standbys, but not their state. */
+const MAY_LOSE_COMMITS = `SELECT FROM current_setting('synchronous_commit') AS level WHERE level = 'off'
+  OR (level = 'local' OR current_setting('synchronous_standby_names') = '') AND EXISTS (SELECT FROM pg_stat_replication WHERE application_name <> 'pg_basebackup')`;
+
+/** Warns if the server confirms a commit before its disk has it, or before a connected standby has it. */
+export async function checkDurability(query: Query, warn: ((message: string) => void) | undefined): Promise<void> {
+  // A hosted database may hide its standbys.
+  if ((await query(MAY_LOSE_COMMITS).catch(() => [])).length === 0) return;
+  warn?.('PostgreSQL can lose acknowledged Events in a failover or a crash. Set synchronous_commit = on there, and name your standbys in synchronous_standby_names');
+}
+
 /** Returns a name as the tables have it. PostgreSQL cannot store U+0000 or half a character, so names are escaped as in JSON. */
 export function escaped(name: string | undefined): string | null {
   return name === undefined ? null : JSON.stringify(name).slice(1, -1);

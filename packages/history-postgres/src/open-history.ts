@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 
 import type { RouterOptions } from '@aepkit/control';
 import { checkLimit, delay, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 import { DEFAULT_BUFFER_EVENTS, DEFAULT_SESSIONS, type History } from '@aepkit/history';
 import type { Commands } from '@aepkit/hub';
 
-import { connect, type Database, escaped } from './database.js';
+import { checkDurability, connect, type Database, escaped } from './database.js';
 import { derive } from './derive.js';
 import { deleteSessions, mark, prune, setNote, tidy } from './edits.js';
 import { changes, event, events, gaps, rows, sessions, whole } from './queries.js';
@@ -29,6 +29,8 @@ export interface PostgresOptions {
   readonly sessions?: number;
   /** Called once when work in the background begins to fail. It is tried again each second. */
   readonly onError?: (error: unknown) => void;
+  /** Called with advice if the server could lose acknowledged Events. That is checked at the start and every ten minutes. */
+  readonly onWarning?: (message: string) => void;
 }
 
 /** A history that several processes share. `path` is its URL. */
@@ -43,7 +45,6 @@ export interface PostgresHistory extends History {
 
 const POLL_MS = 1000;
 const TIDY_MS = 600_000;
-const CAUGHT_UP_MS = 10;
 /** While commits keep coming, deriving gets one part of the time, and commits get this many. */
 const COMMIT_SHARE = 3;
 
@@ -74,20 +75,22 @@ export async function openPostgresHistory(options: PostgresOptions): Promise<Pos
 
 /** Opens the history in a database. */
 export async function historyOn(db: Database, options: PostgresOptions): Promise<PostgresHistory> {
-  const { buffer = DEFAULT_BUFFER_EVENTS, sessions: replayed = DEFAULT_SESSIONS, onError } = options;
+  const { buffer = DEFAULT_BUFFER_EVENTS, sessions: replayed = DEFAULT_SESSIONS } = options;
   const limits = { buffer: whole(checkLimit('buffer', buffer)), sessions: whole(checkLimit('sessions', replayed)) };
   const { read } = db;
   await migrate(db.log);
   const [head] = await read<{ id: string }>('SELECT id FROM head');
   const log = new SharedLog(db.log, limits.buffer);
   await log.sync();
+  await checkDurability(read, options.onWarning);
   const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
   let router: SharedRouter | undefined;
   const onNotice = (payload: string | undefined): void => {
     if (payload === 'commands') router?.wake();
     else log.sync().catch(() => undefined);
   };
-  const following = follow(db, log, closing.signal, onNotice, onError);
+  const following = follow(db, log, closing.signal, onNotice, options);
   let closed: Promise<void> | undefined;
 
   const announced = async <T>(edit: Promise<T>): Promise<T> => {
@@ -135,7 +138,10 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     async caughtUp() {
       await log.sync();
       const { pos } = log.head;
-      while (log.head.derived < Math.min(pos, log.head.pos) && (await delay(systemTimers, CAUGHT_UP_MS, closing.signal))) await log.sync();
+      while (log.head.derived < Math.min(pos, log.head.pos) && !closing.signal.aborted) {
+        await waitFor(log, 'change', closing.signal);
+        await log.sync();
+      }
     },
     createRouter(routing = {}) {
       if (router !== undefined) throw new TypeError('this history has a router already. Open one history for each hub');
@@ -149,7 +155,7 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
 }
 
 /** Follows the commits of other processes, and derives tables, until the signal comes. */
-async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotice: Parameters<Database['listen']>[0], onError: PostgresOptions['onError']): Promise<void> {
+async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotice: Parameters<Database['listen']>[0], { onError, onWarning }: PostgresOptions): Promise<void> {
   const worker = randomUUID();
   let tidyAt = performance.now() + TIDY_MS;
   let hasFailed = false;
@@ -159,14 +165,14 @@ async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotic
       db.listen(onNotice);
       await log.sync();
       const { head } = log;
-      if (head.derived >= head.pos) await withDeadline(systemTimers, POLL_MS, signal, (deadline) => once(log, 'commit', { signal: deadline }).catch(() => undefined));
+      if (head.derived >= head.pos) await waitFor(log, 'commit', signal);
       else if (await derive(db.log, worker, head)) {
         log.notify();
         if (log.head.pos > head.pos) await delay(systemTimers, Math.min(POLL_MS, COMMIT_SHARE * (performance.now() - start)), signal);
       } else await delay(systemTimers, POLL_MS, signal);
       if (start > tidyAt) {
         tidyAt = start + TIDY_MS;
-        tidy(db.read).catch((error: unknown) => onError?.(error));
+        Promise.all([tidy(db.read), checkDurability(db.read, onWarning)]).catch((error: unknown) => onError?.(error));
       }
       hasFailed = false;
     } catch (error) {
@@ -176,4 +182,9 @@ async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotic
     }
   }
   await db.log("UPDATE state SET lease = '-infinity' WHERE worker = $1", worker).catch(() => undefined);
+}
+
+/** Resolves when the log emits this name, or when it is time to poll. */
+async function waitFor(log: SharedLog, name: 'commit' | 'change', signal: AbortSignal): Promise<void> {
+  await withDeadline(systemTimers, POLL_MS, signal, (deadline) => once(log, name, { signal: deadline }).catch(() => undefined));
 }

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 
 import { epochOf, type WireEvent } from '@aepkit/envelope';
-import { Fifo, serial, timeMs } from '@aepkit/envelope/internal';
+import { coalesced, Fifo, serial, timeMs } from '@aepkit/envelope/internal';
 import { HistoryError } from '@aepkit/history';
 import { LogEvent } from '@aepkit/history/internal';
 import type { Admission, CommittedBatch } from '@aepkit/hub';
@@ -33,6 +33,11 @@ interface Commit {
 
 type FeedRow = Head & { readonly intact: boolean; readonly at: number; readonly admission: Admission; readonly json: string | null };
 
+/** Types of the lists of {@link columnsOf}. Each is sent as one string, which is faster than an array. No value is empty or has the character 30. */
+const COLUMN_TYPES = ['uuid', 'uuid', 'uuid', 'text', 'text', 'text', 'bigint', 'bigint', 'bigint', 'text', 'text'];
+const COMMIT = `SELECT to_json(admissions) AS admissions, commit_tag, previous_tag
+  FROM aep_commit($1, ${COLUMN_TYPES.map((type, index) => `string_to_array($${index + 2}, chr(30), '')::${type}[]`).join(', ')})`;
+
 /** One statement, so that Events and head belong to the same state of the same server. */
 const FEED = `
   SELECT last.pos, tag, revision, CASE WHEN EXISTS (SELECT FROM activities WHERE behind) THEN -1 ELSE derived END AS derived,
@@ -60,7 +65,8 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   readonly #waiting = new Fifo<Waiting>();
   readonly #writes = serial();
   readonly #reads = serial();
-  #nextRead: Promise<void> | undefined;
+  /** Resolves when all that is committed now was emitted. */
+  readonly sync: () => Promise<void> = coalesced(() => this.#read(), this.#reads);
 
   constructor(query: Query, buffer: number) {
     super();
@@ -78,14 +84,6 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     return batch.promise;
   }
 
-  /** Resolves when all that is committed now was emitted. Callers share a read that has not started yet. */
-  sync(): Promise<void> {
-    return (this.#nextRead ??= this.#reads(async () => {
-      this.#nextRead = undefined;
-      await this.#read();
-    }));
-  }
-
   /** Wakes the other processes. Inside a commit, it would take a lock of the whole server. They also poll, so it may fail. */
   notify(): void {
     this.#query('NOTIFY aepkit').catch(() => undefined);
@@ -101,8 +99,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     if (group.length === 0) return;
     const events = group.flatMap((batch) => batch.events);
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
-    const sql = 'SELECT * FROM aep_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, string_to_array($12, chr(30)))';
-    const commit = () => this.#query<Commit>(sql, this.#buffer, ...columnsOf(events));
+    const commit = () => this.#query<Commit>(COMMIT, this.#buffer, ...columnsOf(events).map((values) => values.join('\x1e')));
     const [result] = (await this.beforeCommit().then(commit).catch(fail)) ?? [];
     if (result === undefined) return;
     this.notify();
@@ -122,8 +119,8 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
       this.offset += events.length;
       this.head = { ...this.head, pos: this.offset, tag: commit_tag };
       this.emit('commit', { events, admissions, offset: this.offset });
-    } else if (!(await this.#read(commit_tag))) {
-      throw new HistoryError('unavailable', 'the database has lost its last commits. Send the Events again');
+    } else {
+      await this.#read(commit_tag);
     }
   }
 
@@ -140,8 +137,8 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     return group;
   }
 
-  /** Emits all that is committed now. Returns false if the last known commit is lost, or one of these. */
-  async #read(...tags: readonly string[]): Promise<boolean> {
+  /** Emits all that is committed now. With the tag of a commit, it rejects if the database has lost that one, or the last known one. */
+  async #read(...tags: readonly string[]): Promise<void> {
     let target: number | undefined;
     do {
       const rows = await this.#query<FeedRow>(FEED, this.offset, [this.head.tag, ...tags]);
@@ -153,7 +150,8 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
       this.offset = intact && json !== null ? last.at : pos;
       if (!intact) {
         this.emit('reset');
-        return false;
+        if (tags.length === 0) return;
+        throw new HistoryError('unavailable', 'the database has lost its last commits. Send the Events again');
       }
       if (json !== null) {
         const events = rows.map((row) => new LogEvent(row.json ?? '', row.at));
@@ -162,22 +160,20 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
       if (hasChanged) this.emit('change');
       target ??= pos;
     } while (this.offset < target);
-    return true;
   }
 }
 
-function columnsOf(wires: readonly WireEvent[]): unknown[] {
+function columnsOf(wires: readonly WireEvent[]): unknown[][] {
   const events = wires.map(({ event }) => event);
   return [
     events.map(({ id }) => digestOf(id)),
     ...(['source', 'session'] as const).map((name) => digestsOf(events.map((event) => event[name]))),
     ...(['source', 'session', 'agent'] as const).map((name) => events.map((event) => escaped(event[name]))),
     events.map(epochOf),
-    events.map(({ seq }) => seq ?? null),
+    events.map(({ seq }) => seq),
     events.map(({ time }) => timeMs(time)),
     events.map(({ type }) => type),
-    // JSON text never has this character. In an array, each quote would need an escape.
-    wires.map(({ json }) => json).join('\x1e'),
+    wires.map(({ json }) => json),
   ];
 }
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 
 import { createRouter, type Router, type RouterOptions } from '@aepkit/control';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { ignoreErrors, serial, systemTimers, within } from '@aepkit/envelope/internal';
+import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/envelope/internal';
 import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
 
 import { decodePeer, encodePeer, notify, RECENT, replicaOf, SharedClaims } from './claims.js';
@@ -38,7 +38,7 @@ export class SharedRouter implements Commands {
   readonly #inOrder = serial();
   readonly #heartbeat = setInterval(() => this.wake(), HEARTBEAT_MS);
   #isClosed = false;
-  #nextSync: Promise<void> | undefined;
+  readonly #sync = coalesced(() => this.#exchange(), this.#inOrder);
 
   constructor(query: Query, log: SharedLog, options: RouterOptions) {
     this.#query = query;
@@ -77,7 +77,7 @@ export class SharedRouter implements Commands {
 
   /** Exchanges claims and mail soon. The next heartbeat tries again after an error, and the log reports a database that fails. */
   wake(): void {
-    if (!this.#isClosed && this.#nextSync === undefined) this.#sync().catch(() => undefined);
+    if (!this.#isClosed) this.#sync().catch(() => undefined);
   }
 
   /** Ends the claims of this process. If that fails, they expire. */
@@ -108,17 +108,13 @@ export class SharedRouter implements Commands {
     return answer ?? { type: 'routed', admissions: [] };
   }
 
-  /** Callers share an exchange that has not started yet. */
-  #sync(): Promise<void> {
-    return (this.#nextSync ??= this.#inOrder(async () => {
-      this.#nextSync = undefined;
-      for (const connection of this.#probes) this.#post(replicaOf(connection), { type: 'probe', connection });
-      this.#probes.clear();
-      // Mail comes first, so that a command is decided with claims that are newer than it.
-      const mail = await this.#query<{ json: string }>(TAKE_MAIL, this.#claims.replica);
-      await this.#claims.sync();
-      for (const { json } of mail) this.#receive(JSON.parse(json) as Mail).catch(() => undefined);
-    }));
+  async #exchange(): Promise<void> {
+    for (const connection of this.#probes) this.#post(replicaOf(connection), { type: 'probe', connection });
+    this.#probes.clear();
+    // Mail comes first, so that a command is decided with claims that are newer than it.
+    const mail = await this.#query<{ json: string }>(TAKE_MAIL, this.#claims.replica);
+    await this.#claims.sync();
+    for (const { json } of mail) this.#receive(JSON.parse(json) as Mail).catch(() => undefined);
   }
 
   async #receive(mail: Mail): Promise<void> {

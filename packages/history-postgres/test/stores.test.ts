@@ -8,8 +8,9 @@ import { PGlite } from '@electric-sql/pglite';
 import { pg_trgm } from '@electric-sql/pglite/contrib/pg_trgm';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
+import { topology } from '../../control/test/topology.js';
 import { at, tested, testStore } from '../../history/test/support.js';
-import type { Query } from '../src/database.js';
+import { checkDurability, type Query } from '../src/database.js';
 import { historyOn } from '../src/open-history.js';
 import { migrate, MIGRATIONS } from '../src/schema.js';
 
@@ -43,6 +44,43 @@ describe.each(['model', 'replay-sessions', 'replay-log', 'event-queries', 'sessi
   await import(`../../history/test/${name}.test.ts`);
 });
 
+/** Three histories that are connected only by the database. */
+topology.isShared = true;
+topology.start = async (options) => {
+  await db.exec(EMPTY);
+  const running = new Set<Promise<unknown>>();
+  const tracked: Query = <Row>(sql: string, ...values: readonly unknown[]) => {
+    const rows: Promise<Row[]> = query<Row>(sql, ...values).finally(() => running.delete(rows));
+    running.add(rows);
+    return rows;
+  };
+  const replicas = await Promise.all([0, 1, 2].map(async () => {
+    let onNotice: ((payload: string) => void) | undefined;
+    const close = await db.listen('aepkit', (payload) => onNotice?.(payload));
+    const log = await historyOn({ read: tracked, log: tracked, listen: (listener) => (onNotice = listener), close }, { url: '' });
+    onTestFinished(() => log.close());
+    return { log, commands: log.createRouter(options) };
+  }));
+  const settle = async (): Promise<void> => {
+    do await Promise.allSettled(running).then(() => setImmediate());
+    while (running.size > 0);
+  };
+  return { replicas, settle };
+};
+
+describe.each(['router', 'loop'])('%s, with sender and target at different replicas', async (name) => {
+  await import(`../../control/test/${name}.test.ts`);
+});
+
+it('a history warns if the server confirms commits before it has stored them', async () => {
+  const warn = vi.fn();
+  await checkDurability(query, warn);
+  await query('SET synchronous_commit = off');
+  await checkDurability(query, warn);
+  await query('RESET synchronous_commit');
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('Set synchronous_commit = on'));
+});
+
 it('names and content that PostgreSQL cannot store or index stay apart, and are found', async () => {
   await using store = await testStore();
   const names = ['a', 'a\0b', 'a\\u0000b', "'\"{,}", 'NULL', Array.from({ length: 2000 }, (_, index) => index).join()];
@@ -66,29 +104,25 @@ it('a process notices that the database has lost a commit, even if its offset wa
 });
 
 it('a command reaches the target of another process unchanged, and only after it is stored', async () => {
-  let isFull = false;
-  const log: Query = (sql, ...values) => (isFull && sql.includes('aep_commit') ? Promise.reject(new Error('full')) : query(sql, ...values));
-  const open = async () => {
-    const history = await historyOn({ read: query, log, listen: () => undefined, close: () => Promise.resolve() }, { url: '' });
-    onTestFinished(() => history.close());
-    return { history, router: history.createRouter() };
-  };
-  const [owner, other] = [await open(), await open()];
+  const { replicas } = await topology.start({});
+  const [owner, other] = [replicas[0]!, replicas[1]!];
   const control = { accepts: ['control.cancel'], large: 2n ** 60n + 1n };
   const send = vi.fn(() => true);
   const peer: PeerConnection = { id: 'c', role: 'both', principal: { name: 'p', authenticated: true, scopes: new Set(['control']) }, capabilities: { control }, send };
   const session = 'a\0b';
-  owner.router.hello(peer);
-  owner.router.seen(peer, at(0, { session }));
-  await owner.history.append([at(0, { session })]);
+  owner.commands.hello(peer);
+  owner.commands.seen(peer, at(0, { session }));
+  await owner.log.append([at(0, { session })]);
   const command = parseEvent(JSON.stringify(buildEvent({ type: 'control.cancel', session, seq: undefined }), null, 2));
-  isFull = true;
-  await expect(owner.router.route(command, peer)).rejects.toThrow('full');
+  await query('ALTER TABLE commits ADD CONSTRAINT is_full CHECK (false) NOT VALID');
+  await expect(owner.commands.route(command, peer)).rejects.toThrow('full');
   expect(send).not.toHaveBeenCalled();
-  isFull = false;
-  expect(await other.router.route(command, peer)).toMatchObject({ type: 'routed' });
+  await query('ALTER TABLE commits DROP CONSTRAINT is_full');
+  // A target that has stopped reading cannot undo a stored command.
+  send.mockReturnValue(false);
+  expect(await other.commands.route(command, peer)).toMatchObject({ type: 'routed' });
   await expect.poll(() => send.mock.calls).toEqual([[command]]);
-  expect(other.router.roster()).toEqual([{ session, control }]);
+  expect(other.commands.roster()).toEqual([{ session, control }]);
 });
 
 it('retention drops the partitions that it has emptied', async () => {

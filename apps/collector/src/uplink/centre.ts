@@ -41,16 +41,17 @@ export async function loadUplink(values: CollectorValues): Promise<UplinkSetting
   }
 }
 
-/** The centre has rejected a request. */
+/** The centre has not answered as expected. */
 export class CentreError extends Error {
-  /** Whether the reason is the size or the content of the Events. */
-  readonly isAboutEvents: boolean;
+  override readonly name = 'CentreError';
+  /** `events-rejected`: because of their size or content. `request-rejected`: for another reason. `not-a-collector`: another program has this URL. */
+  readonly code: 'events-rejected' | 'request-rejected' | 'not-a-collector';
   /** Delay that the centre asks for, in milliseconds. */
   readonly retryAfterMs: number;
 
-  constructor(message: string, isAboutEvents: boolean, retryAfterMs: number) {
+  constructor(code: CentreError['code'], message: string, retryAfterMs = 0) {
     super(message);
-    this.isAboutEvents = isAboutEvents;
+    this.code = code;
     this.retryAfterMs = retryAfterMs;
   }
 }
@@ -77,7 +78,7 @@ export class Centre {
   /** Returns the offset in our log up to which the centre has all Events. */
   async offset(): Promise<number> {
     const { offset } = await this.#request(`api/uplinks/${this.#id}`, 200);
-    if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) throw new Error('it is not a collector. Check the URL');
+    if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) throw new CentreError('not-a-collector', 'it is not a collector. Check the URL');
     return offset;
   }
 
@@ -98,9 +99,9 @@ export class Centre {
       const said = typeof answer.detail === 'string' ? answer.detail : response.statusText;
       const detail = (token === undefined ? said : said.replaceAll(token, '[token]')).slice(0, MAX_DETAIL_CHARS);
       // Without an index, the body was damaged in transit.
-      const isAboutEvents = status === 413 || (status === 400 && answer.index !== undefined);
+      const code = status === 413 || (status === 400 && answer.index !== undefined) ? 'events-rejected' : 'request-rejected';
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'), Date.now()) ?? 0;
-      throw new CentreError(`it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`, isAboutEvents, retryAfterMs);
+      throw new CentreError(code, `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`, retryAfterMs);
     });
   }
 }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { EndpointLog } from '@aepkit/endpoint';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { backoffMs, delay, systemTimers, type Timers, Wakeup, within } from '@aepkit/envelope/internal';
+import { backoffMs, delay, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import { gate } from '@aepkit/taxonomy';
 
@@ -39,8 +39,6 @@ export interface SenderParts {
   readonly log: EndpointLog;
   /** Called with Events that the centre has stored. */
   readonly onSent?: (events: readonly WireEvent[]) => void;
-  /** Default: the global timers. */
-  readonly timers?: Timers;
 }
 
 interface Outgoing {
@@ -98,7 +96,7 @@ export class UplinkSender {
   }
 
   async #run(): Promise<void> {
-    const { history, timers = systemTimers } = this.#parts;
+    const { history } = this.#parts;
     const { signal } = this.#closing;
     const commits = new Wakeup();
     const stopListening = history.onCommit(() => commits.wake());
@@ -110,12 +108,12 @@ export class UplinkSender {
         await this.#sendNext();
         this.#succeeded();
         if (this.#read < history.offset()) continue;
-        await within(timers, MAX_WAIT_MS, commits.wait(), signal);
+        await within(systemTimers, MAX_WAIT_MS, commits.wait(), signal);
         isAgreed = this.#read < history.offset();
-        await delay(timers, GATHER_MS, signal);
+        await delay(systemTimers, GATHER_MS, signal);
       } catch (error) {
         isAgreed = false;
-        await delay(timers, this.#failed(error), signal);
+        await delay(systemTimers, this.#failed(error), signal);
       }
     }
     stopListening();
@@ -161,7 +159,7 @@ export class UplinkSender {
       await this.#save(through);
       this.#parts.onSent?.(events);
     } catch (error) {
-      if (!(error instanceof CentreError && error.isAboutEvents)) throw error;
+      if (!(error instanceof CentreError && error.code === 'events-rejected')) throw error;
       if (batch.length > 1) {
         const half = batch.slice(0, Math.floor(batch.length / 2));
         await this.#send(half, (half.at(-1) ?? first).offset);
