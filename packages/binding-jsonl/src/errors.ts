@@ -30,34 +30,30 @@ export type JsonlWriteErrorCode =
   | 'broken-pipe'
   | 'closed';
 
-/** Optional properties of a {@link JsonlWriteError}. */
-export interface JsonlWriteErrorDetails {
-  readonly path?: string | undefined;
-  readonly failed?: readonly number[];
-  readonly cause?: unknown;
+/** Common members of the errors of this package. */
+abstract class JsonlError<Code> extends Error {
+  readonly code: Code;
+  /** Path of the file, if the error concerns one. */
+  readonly path: string | undefined;
+  /** Error code of the system, for example `ENOSPC`. */
+  readonly errno: string | undefined;
+
+  constructor(code: Code, message: string, { path, cause }: { readonly path?: string | undefined; readonly cause?: unknown } = {}) {
+    super(message, cause === undefined ? undefined : { cause });
+    this.code = code;
+    this.path = path;
+    this.errno = errorCode(cause);
+  }
 }
 
 /** Thrown if Events cannot be written. */
-export class JsonlWriteError extends Error {
+export class JsonlWriteError extends JsonlError<JsonlWriteErrorCode> {
   override readonly name = 'JsonlWriteError';
-  readonly code: JsonlWriteErrorCode;
-  /** Path of the file, if the error concerns one. */
-  readonly path: string | undefined;
   /**
    * Indexes, from 0, of the Events that may be missing in the file. All others were written. `undefined` if the call was rejected as a
    * whole. With `sync-failed` these Events are in the file, but may not be on the disk.
    */
   readonly failed: readonly number[] | undefined;
-  /** Error code of the system, for example `ENOSPC`. */
-  readonly errno: string | undefined;
-
-  constructor(code: JsonlWriteErrorCode, message: string, details: JsonlWriteErrorDetails = {}) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause });
-    this.code = code;
-    this.path = details.path;
-    this.failed = details.failed;
-    this.errno = errorCode(details.cause);
-  }
 }
 
 /**
@@ -70,19 +66,8 @@ export class JsonlWriteError extends Error {
 export type JsonlFollowErrorCode = 'not-a-file' | 'unreadable' | 'invalid-position';
 
 /** Thrown if a file cannot be followed. */
-export class JsonlFollowError extends Error {
+export class JsonlFollowError extends JsonlError<JsonlFollowErrorCode> {
   override readonly name = 'JsonlFollowError';
-  readonly code: JsonlFollowErrorCode;
-  readonly path: string | undefined;
-  /** Error code of the system, for example `EACCES`. */
-  readonly errno: string | undefined;
-
-  constructor(code: JsonlFollowErrorCode, message: string, details: { readonly path?: string; readonly cause?: unknown } = {}) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause });
-    this.code = code;
-    this.path = details.path;
-    this.errno = errorCode(details.cause);
-  }
 }
 
 const CODES_BY_ERRNO: readonly (readonly [JsonlWriteErrorCode, readonly string[]])[] = [

@@ -70,13 +70,8 @@ function percent(char: string): string {
 /** Returns the suffix that marks capital letters, or an empty string if there are none. */
 function caseMark(name: string): string {
   const letters = name.replace(/%[0-9a-f]{2}/g, '').replace(/[^A-Za-z]/g, '');
-  let digits = '';
-  for (let at = 0; at < letters.length; at += 4) {
-    let digit = 0;
-    for (let bit = 0; bit < 4; bit += 1) if (/[A-Z]/.test(letters.charAt(at + bit))) digit |= 1 << bit;
-    digits += digit.toString(16);
-  }
-  const mask = digits.replace(/0+$/, '');
+  const digitOf = (four: string): number => Array.from(four).reduce((sum, letter, bit) => (/[A-Z]/.test(letter) ? sum + 2 ** bit : sum), 0);
+  const mask = letters.replace(/.{1,4}/g, (four) => digitOf(four).toString(16)).replace(/0+$/, '');
   return mask === '' ? '' : `${CASE_MARK}${mask}`;
 }
 
@@ -101,7 +96,5 @@ export function rotatedPath(path: string, nowMs: number, suffix: string): string
  * a `.jsonl` nor a compressed file. Matches {@link rotatedPath} and common rotation tools (`log.1`, `log-20260131`).
  */
 export function isRotatedName(name: string, base: string): boolean {
-  if (name.length <= base.length || !name.startsWith(base)) return false;
-  const next = name.charAt(base.length);
-  return (next === '.' || next === '-') && !name.endsWith('.jsonl') && !PACKED.test(name);
+  return (name.startsWith(`${base}.`) || name.startsWith(`${base}-`)) && !name.endsWith(LOG_EXTENSION) && !PACKED.test(name);
 }

@@ -1,10 +1,12 @@
+import type { BigIntStats } from 'node:fs';
+
 import { errorCode } from '@aepkit/spool/files';
 
 import { JsonlFollowError } from './errors.js';
-import { isMissing, pathOption } from './file-system.js';
+import { fileId, pathOption, statPath } from './file-system.js';
 import { type FollowItem, type FollowOptions, type FollowSettings, type JsonlPosition, resolveFollowOptions } from './follow-options.js';
-import { Tail, type TailStart } from './tail.js';
-import { type Changes, compareAge, type Sibling, siblingsOf, type WatchedName, watchedNames, Watcher } from './watcher.js';
+import { type Batches, Tail } from './tail.js';
+import { compareAge, type FoundFile, lastingId, Watcher } from './watcher.js';
 
 /** A followed file. Iterate over it once. */
 export interface JsonlFollower extends AsyncIterable<FollowItem> {
@@ -34,319 +36,233 @@ export function followJsonl(path: string, options: FollowOptions = {}): JsonlFol
   return new Follower(pathOption('path', path), resolveFollowOptions(options));
 }
 
-/** Items of one file, or notes without a file. */
-interface Batch {
-  readonly tail?: Tail;
-  readonly items: readonly FollowItem[];
-}
-
-type Batches<Result = void> = AsyncGenerator<Batch, Result, void>;
-
-interface LateFile {
-  readonly tail: Tail;
-  readonly until: number;
-}
-
 class Follower implements JsonlFollower {
   readonly #path: string;
   readonly #settings: FollowSettings;
-  #started = false;
-  #names: readonly WatchedName[] = [];
+  readonly #watcher: Watcher;
+  #isStarted = false;
+  #isReportedMissing = false;
   #current: Tail | undefined;
   /** The file that becomes the current one after all earlier files were read. */
   #next: Tail | undefined;
-  /** Rotated files, oldest first. */
-  #late: LateFile[] = [];
-  /** Keys of rotated files that need not be read, from the last two scans. One scan can miss a file while it is renamed. */
-  #known: ReadonlySet<string> = new Set();
-  #knownBefore: ReadonlySet<string> = new Set();
-  #absent = false;
+  /** Rotated files, oldest first. A writer that looked up the path just before the rotation still writes late lines into them. */
+  #late: Tail[] = [];
+  /** Ids of the files that the last two scans found. One scan can miss a file while it is renamed. */
+  #scans: ReadonlySet<string>[] = [];
 
   constructor(path: string, settings: FollowSettings) {
     this.#path = path;
     this.#settings = settings;
+    this.#watcher = new Watcher(path, settings);
   }
 
   position(): JsonlPosition | undefined {
-    const late = this.#late.map(({ tail }) => tail.position());
+    const late = this.#late.map((tail) => tail.position());
     // Between two files, continue after the earlier one.
     const own = this.#current?.position() ?? late.pop();
     return own === undefined || late.length === 0 ? own : { ...own, late };
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<FollowItem, void, void> {
-    if (this.#started) throw new TypeError('a follower can be iterated only once');
-    this.#started = true;
-    for await (const { tail, items } of this.#batches()) {
+    if (this.#isStarted) throw new TypeError('a follower can be iterated only once. Create a new one');
+    this.#isStarted = true;
+    const isAborted = (): boolean => this.#settings.signal?.aborted === true;
+    for await (const items of this.#batches()) {
+      // Check before taking an item, because that moves the position.
+      if (isAborted()) return;
       for (const item of items) {
-        if (this.#isAborted()) return;
-        tail?.delivered(item);
         yield item;
+        if (isAborted()) return;
       }
-      tail?.deliveredAll();
     }
   }
 
   async *#batches(): Batches {
-    const watcher = new Watcher(this.#settings);
     try {
-      await this.#watch(watcher);
-      yield* this.#begin();
-      do {
-        const changes = watcher.take();
-        if (changes.polled) await this.#watch(watcher);
-        for (const { directory, error } of watcher.failures()) yield note({ type: 'polling', directory, errno: errorCode(error) });
-        yield* this.#checkFiles(watcher, changes);
-      } while (!this.#settings.once && (await watcher.wait()));
-    } catch (error) {
-      throw this.#failure(error);
+      for await (const reason of this.#watcher.changes()) {
+        if (this.#scans.length === 0) yield* this.#begin();
+        yield this.#watcher.failures.splice(0);
+        yield* this.#readCurrent();
+        for (const tail of this.#late) {
+          const isExpired = performance.now() >= tail.lateUntil;
+          if ((yield* tail.read()) === 'truncated' || isExpired) yield* this.#closeLate(tail);
+        }
+        yield* this.#checkPath(reason === 'poll');
+        if (this.#settings.once === true) return;
+      }
+    } catch (cause) {
+      const errno = errorCode(cause);
+      if (cause instanceof JsonlFollowError || errno === undefined) throw cause;
+      throw new JsonlFollowError('unreadable', `${this.#path}: ${errno}`, { path: this.#path, cause });
     } finally {
-      watcher.close();
-      const open = [this.#current, this.#next, ...this.#late.map(({ tail }) => tail)];
-      await Promise.all(open.map(async (tail) => tail?.close()));
+      await Promise.all(this.#openFiles().map(({ file }) => file.close()));
     }
   }
 
-  /** Opens the file. Lists rotated files first, so that the next scan finds every later rotation. */
+  /** Opens the first file. Lists rotated files before, so that the next scan finds every later rotation. */
   async *#begin(): Batches {
     const { from } = this.#settings;
-    const siblings = await this.#list();
-    if (typeof from === 'object') return yield* this.#resume(from, siblings);
-    this.#current = await this.#open(this.#path, from);
-    if (this.#current !== undefined) yield opened(this.#current);
+    const rotated = await this.#scan();
+    if (typeof from === 'object') return yield* this.#resume(from, rotated);
+    this.#current = (await this.#stat()) && (await Tail.open(this.#path, from, this.#settings));
+    if (this.#current !== undefined) yield this.#current.opened();
   }
 
-  /** Finds the files of a position by their content, even if they were renamed, and yields everything written since. */
-  async *#resume(from: JsonlPosition, siblings: readonly Sibling[]): Batches {
+  /** Finds the files of a position, even if they were renamed, and yields what was written to rotated files since. */
+  async *#resume(from: JsonlPosition, rotated: readonly FoundFile[]): Batches {
+    const stats = await this.#stat();
+    const files = stats === undefined ? rotated : [...rotated, { path: this.#path, stats }];
     for (const position of from.late ?? []) {
-      const tail = await this.#find(position, siblings);
-      if (tail !== undefined) yield* this.#addLate(tail);
+      const tail = await this.#find(position, files);
+      if (tail !== undefined) yield* this.#readRotated(tail);
     }
-    const own = await this.#find(from, siblings);
-    if (own === undefined) {
-      if (from.offset > 0) yield note({ type: 'lost', file: from.file, offset: from.offset });
-      return;
-    }
-    if (own.path === this.#path) {
+    const own = await this.#find(from, files);
+    if (own?.path === this.#path) {
       this.#current = own;
-      yield opened(own);
-      return;
+      yield own.opened();
+    } else if (own !== undefined) {
+      const listed = rotated.find(({ path }) => path === own.path) ?? own;
+      yield* this.#readRotated(own);
+      // If the order is unknown, yield Events twice rather than skip them.
+      yield* this.#switchFile(rotated.filter((file) => compareAge(file, listed) >= 0));
+    } else if (from.offset > 0) {
+      yield [{ type: 'lost', file: from.file, offset: from.offset }];
     }
-    yield* this.#addLate(own);
-    const origin = siblings.find(({ path }) => path === own.path);
-    // If the order is unknown, yield Events twice rather than skip them.
-    for (const sibling of siblings) if (origin !== undefined && compareAge(sibling, origin) >= 0) yield* this.#addMissed(sibling);
-    this.#current = this.#late.pop()?.tail;
   }
 
-  /** Opens the file of a position: first by inode, then by content. */
-  async #find(position: JsonlPosition, siblings: readonly Sibling[]): Promise<Tail | undefined> {
-    const info = await this.#info();
-    const files = info === undefined ? [] : [{ path: this.#path, info }];
-    files.push(...siblings.toReversed());
-    const same = files.filter((file) => file.info.id === position.file);
-    const others = position.offset === 0 ? [] : files.filter((file) => file.info.id !== position.file);
-    for (const file of [...same, ...others]) {
-      if (file.info.size < position.offset || this.#isOpen(file.info.id)) continue;
-      const tail = await this.#open(file.path, position);
+  /** Opens the file that has the content of a position. Tries its inode first, then the newest files. */
+  async #find(position: JsonlPosition, files: readonly FoundFile[]): Promise<Tail | undefined> {
+    const candidates = files.filter((file) => file.stats.size >= position.offset && !this.#isOpen(file)).reverse();
+    const sameInode = candidates.filter(({ stats }) => fileId(stats) === position.file);
+    // At offset 0, every file has the right content.
+    for (const { path } of new Set([...sameInode, ...(position.offset === 0 ? [] : candidates)])) {
+      const tail = await Tail.open(path, position, this.#settings);
       if (tail !== undefined) return tail;
     }
     return undefined;
   }
 
-  async *#checkFiles(watcher: Watcher, { polled, siblingsChanged }: Changes): Batches {
-    if (this.#current !== undefined) yield* this.#drainCurrent(this.#current);
-    if (siblingsChanged) yield* this.#checkLateFiles();
-    while (!this.#isAborted()) {
-      const info = await this.#info();
-      if (info === undefined) {
-        if (polled && !this.#absent) yield note({ type: 'missing', path: this.#path });
-        this.#absent ||= polled;
-        const fresh = siblingsChanged ? await this.#scan() : [];
-        if (fresh.length > 0) yield* this.#switchFile(undefined, fresh);
-        return;
-      }
-      this.#absent = false;
-      if (info.id === this.#current?.id) return;
-      this.#next = this.#takeLate(info.id) ?? (await this.#open(this.#path, 'start'));
-      if (this.#next === undefined) {
-        watcher.again();
-        return;
-      }
-      // The file was moved away and back between the two calls.
-      if (this.#next.id === this.#current?.id) await this.#dropNext();
-      else yield* this.#switchFile(this.#next, await this.#scan());
+  /** Switches files until the current one is the file at the path. */
+  async *#checkPath(isPoll: boolean): Batches {
+    for (let stats = await this.#stat(); stats !== undefined; stats = await this.#stat()) {
+      const id = fileId(stats);
+      this.#isReportedMissing = false;
+      if (id === this.#current?.id) return;
+      // A rotated file can be moved back.
+      this.#next = this.#late.find((tail) => tail.id === id) ?? (await this.#openNew(this.#path));
+      this.#late = this.#late.filter((tail) => tail !== this.#next);
+      if (this.#next !== undefined) yield* this.#switchFile(await this.#scan());
+      // The file has moved since `stat`. Let the caller abort before the next attempt.
+      else yield [];
     }
+    // During a rotation the file is missing for a moment, so only a poll reports that.
+    if (isPoll && !this.#isReportedMissing) yield [{ type: 'missing', path: this.#path }];
+    this.#isReportedMissing ||= isPoll;
+    const rotated = await this.#scan();
+    if (rotated.length > 0) yield* this.#switchFile(rotated);
   }
 
   /**
-   * Switches to the next file. Reads the old file to its end, then the files that were rotated in between. If there is no file at the path,
-   * the latest rotated file becomes the current one.
+   * Reads the current file to its end, then the files that were rotated in between, then the next file. Without a next file, the latest rotated
+   * one becomes the current one.
    */
-  async *#switchFile(next: Tail | undefined, between: readonly Sibling[]): Batches {
-    const previous = this.#current;
-    if (previous !== undefined) {
-      yield* this.#drainCurrent(previous);
-      yield note({ type: 'rotated', file: previous.id, offset: previous.offset });
-      this.#late.push({ tail: previous, until: this.#settings.now() + this.#settings.lateMs });
+  async *#switchFile(between: readonly FoundFile[]): Batches {
+    if (this.#current !== undefined) {
+      yield* this.#readCurrent();
+      yield [{ type: 'rotated', file: this.#current.id, offset: this.#current.offset }];
+      this.#addLate(this.#current);
       this.#current = undefined;
     }
-    for (const sibling of between) yield* this.#addMissed(sibling);
-    this.#current = next ?? this.#late.pop()?.tail;
-    this.#next = undefined;
-    yield* this.#trimLate();
-    if (next === undefined) return;
-    yield opened(next);
-    yield* this.#drainCurrent(next);
-  }
-
-  async *#addMissed({ path, info }: Sibling): Batches {
-    if (this.#isOpen(info.id)) return;
-    const tail = await this.#open(path, 'start');
-    if (tail === undefined) yield note({ type: 'lost', file: info.id, offset: 0 });
-    else if (this.#isOpen(tail.id)) await tail.close();
-    else yield* this.#addLate(tail);
-  }
-
-  async *#addLate(tail: Tail): Batches {
-    this.#late.push({ tail, until: this.#settings.now() + this.#settings.lateMs });
-    yield opened(tail);
-    yield* this.#drain(tail);
-    // Keep one additional file: without a file at the path, the latest one becomes the current file.
-    yield* this.#trimLate(1);
-  }
-
-  /** Checks rotated files for late lines. A writer that looked up the path just before the rotation still writes into the renamed file. */
-  async *#checkLateFiles(): Batches {
-    const now = this.#settings.now();
-    for (const late of [...this.#late]) {
-      const truncated = yield* this.#drain(late.tail);
-      if (truncated || now >= late.until) yield* this.#retire(late);
+    for (const file of between) {
+      if (this.#isOpen(file)) continue;
+      const tail = await this.#openNew(file.path);
+      if (tail === undefined) yield [{ type: 'lost', file: fileId(file.stats), offset: 0 }];
+      else yield* this.#readRotated(tail);
     }
-  }
-
-  async *#trimLate(more = 0): Batches {
-    while (this.#late.length > this.#settings.maxLateFiles + more) {
-      const [oldest] = this.#late;
-      if (oldest === undefined) return;
-      yield* this.#drain(oldest.tail);
-      yield* this.#retire(oldest);
-    }
-  }
-
-  /** Continues to read a rotated file that was moved back. */
-  #takeLate(id: string): Tail | undefined {
-    const back = this.#late.find(({ tail }) => tail.id === id);
-    this.#late = this.#late.filter((late) => late !== back);
-    return back?.tail;
-  }
-
-  async #dropNext(): Promise<void> {
-    await this.#next?.close();
+    const next = this.#next;
+    this.#current = next ?? this.#late.pop();
     this.#next = undefined;
+    yield* this.#limitLate(this.#settings.maxLateFiles);
+    if (next !== undefined) yield next.opened();
+    yield* this.#readCurrent();
   }
 
-  async *#retire(late: LateFile): Batches {
-    this.#late = this.#late.filter((other) => other !== late);
-    await late.tail.close();
-    yield { items: late.tail.rest() };
-  }
-
-  async *#drainCurrent(tail: Tail): Batches {
-    while (yield* this.#drain(tail)) {
-      yield note({ type: 'truncated', file: tail.id, offset: tail.offset });
-      yield* this.#recover(tail.position());
-      tail.restart();
+  async *#readCurrent(): Batches {
+    const tail = this.#current;
+    while (tail !== undefined && (yield* tail.read()) === 'truncated') {
+      yield [{ type: 'truncated', file: tail.id, offset: tail.offset }];
+      yield* this.#readCopy(tail.position());
+      await tail.seek(0);
     }
   }
 
   /** Programs that truncate a log copy it first. The copy contains the lines written after our last read. */
-  async *#recover(boundary: JsonlPosition): Batches {
-    for (const { path, info } of (await this.#scan()).toReversed()) {
-      if (boundary.offset === 0 || info.size <= boundary.offset) continue;
-      const copy = await this.#open(path, boundary);
-      if (copy === undefined) continue;
-      try {
-        yield opened(copy);
-        yield* this.#drain(copy);
-      } finally {
-        await copy.close();
-      }
-      yield { items: copy.rest() };
-      return;
-    }
-  }
-
-  /** Reads to the end of a file. Returns whether the file was truncated. */
-  async *#drain(tail: Tail): Batches<boolean> {
-    while (!this.#isAborted()) {
-      const read = await tail.read();
-      if (read.type !== 'items') return read.type === 'truncated';
-      yield { tail, items: read.items };
-    }
-    return false;
-  }
-
-  /** Returns rotated files that appeared since the last scan, oldest first. */
-  async #scan(): Promise<readonly Sibling[]> {
-    const [last, before] = [this.#known, this.#knownBefore];
-    const siblings = await this.#list();
-    return siblings.filter(({ info }) => !last.has(info.key) && !before.has(info.key) && !this.#isOpen(info.id));
-  }
-
-  async #list(): Promise<readonly Sibling[]> {
-    const siblings = await siblingsOf(this.#names, this.#settings.isRotated, this.#settings.fileSystem);
-    this.#knownBefore = this.#known;
-    const open = [this.#current, this.#next, ...this.#late.map(({ tail }) => tail)];
-    this.#known = new Set([...siblings.map(({ info }) => info.key), ...open.flatMap((tail) => tail?.key ?? [])]);
-    return siblings;
-  }
-
-  async #watch(watcher: Watcher): Promise<void> {
-    const { fileSystem } = this.#settings;
-    this.#names = await watchedNames(this.#path, fileSystem);
-    await watcher.watch(this.#names, async (directory) => (await fileSystem.info(directory))?.id);
-  }
-
-  async #info(): Promise<Sibling['info'] | undefined> {
-    const info = await this.#settings.fileSystem.info(this.#path);
-    if (info?.isFile === false) throw new JsonlFollowError('not-a-file', `${this.#path} is not a regular file`, { path: this.#path });
-    return info;
-  }
-
-  /** Returns `undefined` if the file is missing or is not the file of the position. */
-  async #open(path: string, start: TailStart): Promise<Tail | undefined> {
-    // Reading from a pipe would remove its content, so check the type first.
-    const info = path === this.#path ? await this.#info() : undefined;
-    if (path === this.#path && info === undefined) return undefined;
+  async *#readCopy(position: JsonlPosition): Batches {
+    const copy = await this.#find(position, (await this.#scan()).filter(({ stats }) => stats.size > position.offset));
+    if (copy === undefined) return;
     try {
-      return await Tail.open(path, start, this.#settings);
-    } catch (error) {
-      if (isMissing(error)) return undefined;
-      throw error;
+      yield copy.opened();
+      yield* copy.read();
+      yield copy.rest();
+    } finally {
+      await copy.file.close();
     }
   }
 
-  #isOpen(id: string): boolean {
-    return this.#current?.id === id || this.#next?.id === id || this.#late.some(({ tail }) => tail.id === id);
+  async *#readRotated(tail: Tail): Batches {
+    this.#addLate(tail);
+    yield tail.opened();
+    yield* tail.read();
+    // Keep one more, because the latest rotated file may become the current one.
+    yield* this.#limitLate(this.#settings.maxLateFiles + 1);
   }
 
-  #isAborted(): boolean {
-    return this.#settings.signal?.aborted === true;
+  #addLate(tail: Tail): void {
+    tail.lateUntil = performance.now() + this.#settings.lateMs;
+    this.#late.push(tail);
   }
 
-  #failure(error: unknown): unknown {
-    const errno = errorCode(error);
-    if (error instanceof JsonlFollowError || errno === undefined) return error;
-    return new JsonlFollowError('unreadable', `${this.#path}: ${errno}`, { path: this.#path, cause: error });
+  async *#limitLate(maxFiles: number): Batches {
+    for (const tail of this.#late.slice(0, Math.max(0, this.#late.length - maxFiles))) {
+      yield* tail.read();
+      yield* this.#closeLate(tail);
+    }
   }
-}
 
-function note(item: FollowItem): Batch {
-  return { items: [item] };
-}
+  async *#closeLate(tail: Tail): Batches {
+    this.#late = this.#late.filter((other) => other !== tail);
+    await tail.file.close();
+    yield tail.rest();
+  }
 
-function opened(tail: Tail): Batch {
-  const { offset, line } = tail.position();
-  return note({ type: 'opened', file: tail.id, path: tail.path, offset, line });
+  /** Returns the rotated files that appeared since the last scan, oldest first. */
+  async #scan(): Promise<readonly FoundFile[]> {
+    const rotated = await this.#watcher.rotatedFiles();
+    const appeared = rotated.filter((file) => !this.#isOpen(file) && !this.#scans.some((ids) => ids.has(lastingId(file))));
+    this.#scans = [...this.#scans.slice(-1), new Set([...rotated, ...this.#openFiles()].map(lastingId))];
+    return appeared;
+  }
+
+  /** Call this before opening the path. Reading from a pipe would remove its content. */
+  async #stat(): Promise<BigIntStats | undefined> {
+    const stats = await statPath(this.#path);
+    if (stats?.isFile() === false) throw new JsonlFollowError('not-a-file', `${this.#path} is not a regular file`, { path: this.#path });
+    return stats;
+  }
+
+  /** Opens a file at its start. Returns `undefined` if it was just moved away, or replaced by one that is already open. */
+  async #openNew(path: string): Promise<Tail | undefined> {
+    const tail = await Tail.open(path, 'start', this.#settings);
+    if (tail === undefined || !this.#isOpen(tail)) return tail;
+    await tail.file.close();
+    return undefined;
+  }
+
+  #openFiles(): Tail[] {
+    return [this.#current, this.#next, ...this.#late].filter((tail) => tail !== undefined);
+  }
+
+  #isOpen({ stats }: FoundFile): boolean {
+    return this.#openFiles().some(({ id }) => id === fileId(stats));
+  }
 }

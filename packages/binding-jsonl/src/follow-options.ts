@@ -1,11 +1,9 @@
-import { checkDuration, checkInteger, checkLimit, systemTimers, type Timers } from '@aepkit/envelope/internal';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope';
+import { checkLimit, isObject, resolveLimits } from '@aepkit/envelope/internal';
 
 import { JsonlFollowError } from './errors.js';
-import { isRotatedName } from './file-names.js';
-import { type JsonlFileSystem, nodeFileSystem } from './file-system.js';
 import type { JsonlItem } from './jsonl-item.js';
-import { type JsonlReaderOptions, resolveReaderOptions } from './jsonl-reader.js';
-import { type DirectoryWatch, nodeWatch } from './watcher.js';
+import type { LineReaderOptions } from './line-reader.js';
 
 /** Position in a followed file, as plain JSON. Pass it as `from` to continue there (AEP-0003 §7). */
 export interface JsonlPosition {
@@ -47,7 +45,7 @@ export type FollowNote =
 export type FollowItem = FollowedLine | FollowNote;
 
 /** Options of {@link followJsonl}. */
-export interface FollowOptions extends Omit<JsonlReaderOptions, 'offset' | 'line'> {
+export interface FollowOptions extends LineReaderOptions {
   /**
    * Where to start: at the beginning (`start`, the default), after the last complete line (`end`), or at a stored position. After `end`,
    * lines are counted from there.
@@ -59,8 +57,6 @@ export interface FollowOptions extends Omit<JsonlReaderOptions, 'offset' | 'line
   readonly once?: boolean;
   /** Time between polls in milliseconds. `Infinity` turns polling off. Default: 1 s. */
   readonly pollMs?: number;
-  /** Size of a read in bytes. Default: 64 KiB. */
-  readonly chunkBytes?: number;
   /** How long a rotated file is checked for late lines, in milliseconds. Default: 10 s. */
   readonly lateMs?: number;
   /** Maximum number of rotated files that are checked for late lines. Default: 16. */
@@ -70,56 +66,29 @@ export interface FollowOptions extends Omit<JsonlReaderOptions, 'offset' | 'line
    * `.jsonl` and compressed files.
    */
   readonly isRotated?: (name: string, base: string) => boolean;
-  /** Watches a folder. `false` means polling only. Default: `fs.watch`. */
-  readonly watch?: DirectoryWatch | false;
-  /** Monotonic clock in milliseconds. Default: `performance.now`. */
-  readonly now?: () => number;
-  readonly timers?: Timers;
-  readonly fileSystem?: JsonlFileSystem;
+  /** Whether the system reports changes immediately. `false` means polling only. Default: `true`. */
+  readonly watch?: boolean;
 }
 
 /** {@link FollowOptions} with defaults. */
-export interface FollowSettings extends Required<Omit<FollowOptions, 'signal' | 'watch' | keyof JsonlReaderOptions>> {
-  readonly signal: AbortSignal | undefined;
-  readonly watch: DirectoryWatch | undefined;
-  readonly reader: Required<Omit<JsonlReaderOptions, 'offset' | 'line'>>;
-}
+export type FollowSettings = FollowOptions & Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
 
 /** Adds defaults. Throws RangeError, or {@link JsonlFollowError} `invalid-position`. */
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
-  const { maxLineBytes, maxDepth, maxVersions } = resolveReaderOptions(options);
-  const { pollMs = 1_000, chunkBytes = 65_536, lateMs = 10_000, maxLateFiles = 16 } = options;
-  return {
-    from: checkFrom(options.from ?? 'start'),
-    signal: options.signal,
-    once: options.once ?? false,
-    pollMs: checkDuration('pollMs', pollMs),
-    chunkBytes: checkInteger('chunkBytes', chunkBytes, 1),
-    lateMs: checkLimit('lateMs', lateMs, 0),
-    maxLateFiles: checkLimit('maxLateFiles', maxLateFiles, 0),
-    isRotated: options.isRotated ?? isRotatedName,
-    watch: options.watch === false ? undefined : (options.watch ?? nodeWatch),
-    now: options.now ?? (() => performance.now()),
-    timers: options.timers ?? systemTimers,
-    fileSystem: options.fileSystem ?? nodeFileSystem,
-    reader: { maxLineBytes, maxDepth, maxVersions },
-  };
-}
-
-/** The caller stored the position in a file, so validate it. */
-function checkFrom(from: unknown): 'start' | 'end' | JsonlPosition {
-  if (from === 'start' || from === 'end') return from;
-  const late = isPosition(from) ? (from.late ?? []) : undefined;
-  if (!isPosition(from) || !Array.isArray(late) || !late.every((position) => isPosition(position) && position.late === undefined)) {
+  const { from = 'start', lateMs = 10_000, maxLateFiles = 16 } = options;
+  // The caller has probably read the position from a file.
+  if (from !== 'start' && from !== 'end' && !isPosition(from)) {
     throw new JsonlFollowError('invalid-position', 'from must be start, end, or a position that a follower returned');
   }
-  return from;
+  const limits = resolveLimits(options, { maxLineBytes: DEFAULT_MAX_BYTES, pollMs: 1_000 });
+  return { ...options, ...limits, from, lateMs: checkLimit('lateMs', lateMs, 0), maxLateFiles: checkLimit('maxLateFiles', maxLateFiles, 0) };
 }
 
-function isPosition(value: unknown): value is JsonlPosition {
-  if (typeof value !== 'object' || value === null) return false;
-  const { file, offset, line, check } = value as Readonly<Record<string, unknown>>;
-  return typeof file === 'string' && typeof check === 'string' && isWhole(offset, 0) && isWhole(line, 1);
+function isPosition(value: unknown, isLate = false): boolean {
+  if (!isObject(value)) return false;
+  const { file, offset, line, check, late } = value;
+  const hasValidLate = late === undefined || (!isLate && Array.isArray(late) && late.every((position) => isPosition(position, true)));
+  return typeof file === 'string' && typeof check === 'string' && isWhole(offset, 0) && isWhole(line, 1) && hasValidLate;
 }
 
 function isWhole(value: unknown, least: number): boolean {

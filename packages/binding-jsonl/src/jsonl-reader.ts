@@ -1,43 +1,25 @@
-import type { ParseOptions } from '@aepkit/envelope';
-import { checkInteger, checkLimit, LineBuffer, resolveLimits } from '@aepkit/envelope/internal';
+import { DEFAULT_MAX_BYTES, EnvelopeError, isSupportedVersion, parseEvent } from '@aepkit/envelope';
+import { checkInteger, checkLimit, ignoreErrors, LineBuffer, own } from '@aepkit/envelope/internal';
 
-import { type JsonlBad, type JsonlItem, type JsonlLineRange, type JsonlStats, type JsonlTail, lineParseOptions, readLine } from './jsonl-item.js';
-import { isBlank, splitLines } from './line-reader.js';
+import type { JsonlItem, JsonlLineRange, JsonlStats } from './jsonl-item.js';
+import { isBlank, type LineReaderOptions, splitLines } from './line-reader.js';
 
-/** Limits of a line, with defaults. */
-const LINE_LIMITS = {
-  /** Maximum size of a line in bytes, without its line feed. Default: 1 MiB. */
-  maxLineBytes: 1_048_576,
-  /** Maximum nesting of arrays and objects in an Event. Default: 64. */
-  maxDepth: 64,
-};
-
-/** Options of a reader. `Infinity` turns a limit off. */
-export interface JsonlReaderOptions extends Partial<Readonly<typeof LINE_LIMITS>> {
-  /** Maximum number of unsupported versions that are reported. Lines of further versions are only counted. Default: 16. */
-  readonly maxVersions?: number;
+/** Options of a reader. */
+export interface JsonlReaderOptions extends LineReaderOptions {
   /** Byte offset of the first byte to read. Must be the start of a line. Default: 0. */
   readonly offset?: number;
   /** Number of the line that starts at `offset`. Default: 1. */
   readonly line?: number;
 }
 
-/** {@link JsonlReaderOptions} with defaults. */
-type ReaderSettings = Required<JsonlReaderOptions>;
-
-/** Adds defaults. Throws RangeError. */
-export function resolveReaderOptions(options: JsonlReaderOptions): ReaderSettings {
-  const { maxVersions = 16, offset = 0, line = 1 } = options;
-  return {
-    ...resolveLimits(options, LINE_LIMITS),
-    maxVersions: checkLimit('maxVersions', maxVersions, 0),
-    offset: checkInteger('offset', offset),
-    line: checkInteger('line', line, 1),
-  };
-}
-
+/** Maximum number of unsupported versions that are reported. Lines of further versions are only counted. */
+const MAX_VERSIONS = 16;
+/** Maximum length of a version that is stored and reported. */
+const SHOWN_VERSION = 64;
 const CR = 0x0d;
 const BYTE_ORDER_MARK = 0xfeff;
+
+type CompleteLine = Exclude<JsonlItem, { type: 'note' | 'tail' }>;
 
 /**
  * Reads JSONL (AEP-0003 §3.1) from chunks of any size and returns an item for each complete line.
@@ -55,21 +37,20 @@ const BYTE_ORDER_MARK = 0xfeff;
  * ```
  */
 export class JsonlReader {
-  readonly #settings: ReaderSettings;
-  readonly #parse: ParseOptions;
+  readonly #maxLineBytes: number;
   readonly #pending: LineBuffer;
   readonly #versions = new Set<string>();
   #offset: number;
   #line: number;
   #crlf = false;
-  #counts = { events: 0, bad: 0, blank: 0, skipped: 0 };
+  readonly #counts = { event: 0, bad: 0, blank: 0, 'skipped-version': 0 };
 
-  constructor(options: JsonlReaderOptions = {}) {
-    this.#settings = resolveReaderOptions(options);
-    this.#parse = lineParseOptions(this.#settings.maxLineBytes, this.#settings.maxDepth);
-    this.#pending = new LineBuffer(this.#settings.maxLineBytes);
-    this.#offset = this.#settings.offset;
-    this.#line = this.#settings.line;
+  /** Throws RangeError for invalid options. */
+  constructor({ maxLineBytes = DEFAULT_MAX_BYTES, offset = 0, line = 1 }: JsonlReaderOptions = {}) {
+    this.#maxLineBytes = checkLimit('maxLineBytes', maxLineBytes);
+    this.#pending = new LineBuffer(maxLineBytes);
+    this.#offset = checkInteger('offset', offset);
+    this.#line = checkInteger('line', line, 1);
   }
 
   /** Byte offset after the last complete line. Reading can resume here (AEP-0003 §7). */
@@ -87,10 +68,11 @@ export class JsonlReader {
     // Offsets count bytes, and decoding may have replaced some. So strings are not accepted.
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
     const items: JsonlItem[] = [];
-    splitLines(chunk, this.#pending, this.#settings.maxLineBytes, (size, text) => {
+    splitLines(chunk, this.#pending, this.#maxLineBytes, (size, text) => {
       const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
       const item = text === undefined ? this.#unreadable(size, range) : this.#read(this.#trim(text, range, items), range);
-      if (item !== undefined) items.push(item);
+      this.#counts[item.type] += 1;
+      if (item.type !== 'skipped-version' || this.#isNewVersion(item.version)) items.push(item);
       this.#line += 1;
       this.#offset = range.end;
     });
@@ -98,14 +80,14 @@ export class JsonlReader {
   }
 
   /** Returns the incomplete last line, if there is one. Later bytes can still complete it. */
-  tail(): JsonlTail | undefined {
+  tail(): JsonlItem | undefined {
     if (this.#pending.size === 0) return undefined;
     return { type: 'tail', line: this.#line, start: this.#offset, end: this.#offset + this.#pending.size };
   }
 
   /** Returns how many lines of each kind were read. */
   stats(): JsonlStats {
-    const { events, bad, blank, skipped } = this.#counts;
+    const { event: events, bad, blank, 'skipped-version': skipped } = this.#counts;
     return { lines: events + bad + blank + skipped, events, bad, blank, skipped };
   }
 
@@ -119,26 +101,42 @@ export class JsonlReader {
     return hasMark || hasCr ? text.slice(hasMark ? 1 : 0, hasCr ? -1 : undefined) : text;
   }
 
-  #read(text: string, { line, start, end }: JsonlLineRange): JsonlItem | undefined {
-    const result = isBlank(text) ? ({ type: 'blank' } as const) : readLine(text, this.#parse);
-    if (result.type === 'event') {
-      this.#counts.events += 1;
-      return { type: 'event', event: result.event, line, start, end };
+  #read(text: string, range: JsonlLineRange): CompleteLine {
+    if (isBlank(text)) return { type: 'blank', ...range };
+    try {
+      // The size was checked before. `parseEvent` is faster with its default limit, so keep that if it has no effect.
+      const event = parseEvent(text, this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined);
+      return { type: 'event', event, line: range.line, start: range.start, end: range.end };
+    } catch (error) {
+      if (!(error instanceof EnvelopeError)) throw error;
+      const { code, path, message } = error;
+      const version = otherVersion(text, code);
+      return version === undefined ? { type: 'bad', code, path, message, ...range } : { type: 'skipped-version', version, ...range };
     }
-    this.#counts[result.type === 'version' ? 'skipped' : result.type] += 1;
-    if (result.type !== 'version') return { ...result, line, start, end };
-    // Report each unsupported version once (AEP-0003 §3.1).
-    if (this.#versions.has(result.version) || this.#versions.size >= this.#settings.maxVersions) return undefined;
-    this.#versions.add(result.version);
-    return { type: 'skipped-version', version: result.version, line, start, end };
   }
 
-  #unreadable(size: number, range: JsonlLineRange): JsonlBad {
-    const { maxLineBytes } = this.#settings;
-    this.#counts.bad += 1;
-    if (size > maxLineBytes) return { type: 'bad', code: 'line-too-long', path: '$', message: `$: the line is larger than ${maxLineBytes} bytes`, ...range };
+  /** Each unsupported version is reported once (AEP-0003 §3.1). */
+  #isNewVersion(version: string): boolean {
+    const isNew = !this.#versions.has(version) && this.#versions.size < MAX_VERSIONS;
+    if (isNew) this.#versions.add(version);
+    return isNew;
+  }
+
+  #unreadable(size: number, range: JsonlLineRange): CompleteLine {
+    if (size > this.#maxLineBytes) return { type: 'bad', code: 'line-too-long', path: '$', message: `$: the line is larger than ${this.#maxLineBytes} bytes`, ...range };
     return { type: 'bad', code: 'invalid-utf8', path: '$', message: '$: the bytes are not UTF-8 (AEP-0001 §5)', ...range };
   }
+}
+
+/**
+ * Returns the version if the line belongs to an unsupported one, which is anything but `0.1` (AEP-0003 §3.1, O-09). Such a line may break
+ * our limits on depth and text. A duplicate member is always invalid, because the line could name two versions.
+ */
+function otherVersion(text: string, code: EnvelopeError['code']): string | undefined {
+  if (code !== 'unsupported-version' && code !== 'too-deep' && code !== 'lone-surrogate') return undefined;
+  const aep = own(ignoreErrors((): unknown => JSON.parse(text)), 'aep');
+  if (typeof aep !== 'string' || isSupportedVersion(aep)) return undefined;
+  return aep.length <= SHOWN_VERSION ? aep : `${aep.slice(0, SHOWN_VERSION)}…`;
 }
 
 /** A source of bytes: a Node stream, a web stream, or any iterable. */
@@ -161,7 +159,7 @@ const STEP_BYTES = 65_536;
  */
 export async function* readJsonl(source: ByteSource, options: JsonlReaderOptions = {}): AsyncGenerator<JsonlItem, void, void> {
   const reader = new JsonlReader(options);
-  for await (const chunk of iterate(source)) {
+  for await (const chunk of 'getReader' in source ? chunksOf(source) : source) {
     for (let at = 0; at < chunk.length; at += STEP_BYTES) {
       for (const item of reader.push(chunk.subarray(at, at + STEP_BYTES))) yield item;
     }
@@ -171,18 +169,10 @@ export async function* readJsonl(source: ByteSource, options: JsonlReaderOptions
 }
 
 /** Some browsers cannot iterate over a web stream. */
-function iterate(source: ByteSource): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
-  return Symbol.asyncIterator in source || Symbol.iterator in source ? source : drain(source);
-}
-
-async function* drain(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
   const reader: ReadableStreamDefaultReader<Uint8Array> = stream.getReader();
   try {
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) return;
-      yield value;
-    }
+    for (let read = await reader.read(); !read.done; read = await reader.read()) yield read.value;
   } finally {
     await reader.cancel();
   }

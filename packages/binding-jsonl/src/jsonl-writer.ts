@@ -1,18 +1,17 @@
 import type { AepEvent } from '@aepkit/envelope';
-import { after, checkLimit, serial } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, checkLimit, serial } from '@aepkit/envelope/internal';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { logPath } from './file-names.js';
 import { pathOption } from './file-system.js';
 import { checkRoom, outgoingLines, type Writable } from './jsonl-output.js';
-import { type JsonlWriterStats, LogFile, type QueuedLine } from './log-file.js';
+import { LogFile, type QueuedLine } from './log-file.js';
 import { type JsonlCommonOptions, type JsonlLogOptions, type JsonlWriterOptions, resolveWriterOptions, type WriterSettings } from './writer-options.js';
 
 /** Common part of {@link JsonlWriter} and {@link JsonlLog}: queues calls, and writes their lines to one file or many. */
 abstract class Appender implements AsyncDisposable {
-  protected readonly counts: JsonlWriterStats = { lines: 0, bytes: 0, writes: 0, repairs: 0, rotations: 0 };
   /** Open files by path, least recently used first. */
-  protected readonly files: Map<string, LogFile> = new Map<string, LogFile>();
+  readonly #files = new Map<string, LogFile>();
   protected readonly enqueue: ReturnType<typeof serial> = serial();
   readonly #settings: WriterSettings;
   readonly #maxOpenFiles: number;
@@ -53,19 +52,19 @@ abstract class Appender implements AsyncDisposable {
     const first = lines.find(({ error }) => error !== undefined)?.error;
     if (first === undefined) return;
     const failed = lines.flatMap(({ error }, index) => (error === undefined ? [] : [index]));
-    throw new JsonlWriteError(first.code, first.message, { path: first.path, cause: first.cause, failed });
+    throw Object.assign(new JsonlWriteError(first.code, first.message, first), { failed });
   }
 
   /** Flushes everything appended so far to the disk. Rejects with {@link JsonlWriteError} `sync-failed`. */
   sync(): Promise<void> {
-    return this.enqueue(() => all(Array.from(this.files.values(), (file) => file.sync())));
+    return this.enqueue(() => all(Array.from(this.#files.values(), (file) => file.sync())));
   }
 
   /** Writes everything that is waiting, syncs unless `fsync` is `never`, and closes all files. Rejects with {@link JsonlWriteError} `sync-failed`. */
   close(): Promise<void> {
     this.#closing ??= this.enqueue(() => {
       this.#cancelSync?.();
-      return all(Array.from(this.files.values(), (file) => file.close())).finally(() => this.files.clear());
+      return all(Array.from(this.#files.values(), (file) => file.close())).finally(() => this.#files.clear());
     });
     return this.#closing;
   }
@@ -82,27 +81,28 @@ abstract class Appender implements AsyncDisposable {
 
   /** Returns the file for a path, and makes it the most recently used one. */
   protected use(path: string): LogFile {
-    const file = this.files.get(path) ?? new LogFile(path, this.#settings, this.counts);
-    this.files.delete(path);
-    this.files.set(path, file);
+    const file = this.#files.get(path) ?? new LogFile(path, this.#settings);
+    this.#files.delete(path);
+    this.#files.set(path, file);
     return file;
   }
 
   /** Writes to as many files at the same time as may be open. All calls with Events for a file share a write. */
   async #writeWaiting(): Promise<void> {
-    const { fsync, timers, onError } = this.#settings;
+    const { fsync, onError } = this.#settings;
     const byPath = [...Map.groupBy(this.#waiting.splice(0), ({ path }) => path)];
     while (byPath.length > 0) {
       const writes = byPath.splice(0, this.#maxOpenFiles).map(([path, lines]) => ({ file: this.use(path), lines }));
-      for (const [path, file] of this.files) {
-        if (this.files.size <= this.#maxOpenFiles) break;
-        this.files.delete(path);
+      for (const [path, file] of this.#files) {
+        if (this.#files.size <= this.#maxOpenFiles) break;
+        this.#files.delete(path);
         await file.release();
       }
       await Promise.all(writes.map(({ file, lines }) => file.write(lines)));
     }
     if (typeof fsync !== 'number') return;
-    this.#cancelSync ??= after(timers, fsync, () => {
+    // This timer need not keep the program running, because the system already has the lines.
+    this.#cancelSync ??= after(backgroundTimers, fsync, () => {
       this.#cancelSync = undefined;
       this.sync().catch((error: unknown) => onError(writeError(error)));
     });
@@ -131,11 +131,6 @@ export class JsonlWriter extends Appender {
     this.path = pathOption('path', options.path);
   }
 
-  /** Returns counts since the start. */
-  stats(): JsonlWriterStats {
-    return { ...this.counts };
-  }
-
   /**
    * Renames the file and returns its new path. The next append creates a new file. Returns `undefined` if the file is empty or missing, or
    * if another process has just renamed it. Rejects with {@link JsonlWriteError} `rotate-failed` or `closed`.
@@ -148,12 +143,6 @@ export class JsonlWriter extends Appender {
   protected pathOf(): string {
     return this.path;
   }
-}
-
-/** Counts of a log, summed over its files. */
-export interface JsonlLogStats extends JsonlWriterStats {
-  /** Number of open files. */
-  readonly openFiles: number;
 }
 
 /**
@@ -173,11 +162,6 @@ export class JsonlLog extends Appender {
   constructor(options: JsonlLogOptions) {
     super(options, options.maxOpenFiles ?? 64);
     this.root = pathOption('root', options.root);
-  }
-
-  /** Returns counts since the start, summed over all files. */
-  stats(): JsonlLogStats {
-    return { ...this.counts, openFiles: this.files.size };
   }
 
   protected pathOf(event: AepEvent): string {

@@ -1,25 +1,18 @@
 import { randomBytes } from 'node:crypto';
+import { type FileHandle, open as openFile, rename } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+
+import { makeFolder, orMissing, syncFolder } from '@aepkit/spool/files';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { rotatedPath } from './file-names.js';
-import { type FileEnd, fileEnd, isMissing, type JsonlFile } from './file-system.js';
+import { fileId, LF, readRange, statPath } from './file-system.js';
 import type { WriterSettings } from './writer-options.js';
 
-/** Counts of a writer. */
-export interface JsonlWriterStats {
-  /** Lines written. */
-  lines: number;
-  bytes: number;
-  /** System calls. */
-  writes: number;
-  /** Incomplete lines that were terminated. */
-  repairs: number;
-  /** Rotations by this writer. */
-  rotations: number;
-}
-
-const LF = 0x0a;
+/** Maximum size of a write in bytes. A longer line is written alone. */
+const MAX_BATCH_BYTES = 262_144;
+/** How often a growing file is checked before an incomplete last line counts as final. */
+const MAX_END_CHECKS = 8;
 
 /** A line that waits for its file. */
 export interface QueuedLine {
@@ -33,8 +26,14 @@ export interface QueuedLine {
   error?: JsonlWriteError;
 }
 
+interface FileEnd {
+  readonly size: number;
+  /** Whether bytes follow the last line feed. */
+  readonly torn: boolean;
+}
+
 interface OpenFile {
-  readonly file: JsonlFile;
+  readonly file: FileHandle;
   readonly id: string;
   /** The end of the file after our last complete write. Another size shows that it must be checked again. */
   end?: FileEnd;
@@ -44,16 +43,14 @@ interface OpenFile {
 export class LogFile {
   readonly #path: string;
   readonly #settings: WriterSettings;
-  readonly #counts: JsonlWriterStats;
   #open: OpenFile | undefined;
   #isSynced = true;
   /** After a failed rotation: the file size at which to try again. */
   #rotateAgainAt = 0;
 
-  constructor(path: string, settings: WriterSettings, counts: JsonlWriterStats) {
+  constructor(path: string, settings: WriterSettings) {
     this.#path = path;
     this.#settings = settings;
-    this.#counts = counts;
   }
 
   /** Writes lines in batches. Never rejects, but sets the `error` of lines. */
@@ -61,7 +58,7 @@ export class LogFile {
     let batch: QueuedLine[] = [];
     let size = 0;
     for (const [index, line] of lines.entries()) {
-      if (size > 0 && size + line.size > this.#settings.maxBatchBytes) {
+      if (size > 0 && size + line.size > MAX_BATCH_BYTES) {
         await this.#writeBatch(batch, size);
         batch = [];
         size = 0;
@@ -83,25 +80,23 @@ export class LogFile {
    * because names of rotated files are unique and every writer looks up the path.
    */
   async rotate(): Promise<string | undefined> {
-    const { fileSystem, now, onRotate } = this.#settings;
-    const to = rotatedPath(this.#path, now(), randomBytes(6).toString('hex'));
+    const to = rotatedPath(this.#path, Date.now(), randomBytes(6).toString('hex'));
     try {
-      if (((await fileSystem.info(this.#path))?.size ?? 0) === 0) return undefined;
-      await fileSystem.rename(this.#path, to);
+      const size = (await statPath(this.#path))?.size ?? 0;
+      const isRenamed = size > 0 && (await orMissing(rename(this.#path, to).then(() => true)));
+      if (!isRenamed) return undefined;
     } catch (error) {
-      if (isMissing(error)) return undefined;
       throw writeError(error, this.#path, 'rotate-failed');
     }
     this.#rotateAgainAt = 0;
-    this.#counts.rotations += 1;
     await this.release();
-    onRotate({ path: this.#path, to });
+    this.#settings.onRotate({ path: this.#path, to });
     return to;
   }
 
   async sync(): Promise<void> {
     if (this.#isSynced) return;
-    await this.#open?.file.sync().catch((error: unknown) => Promise.reject(writeError(error, this.#path, 'sync-failed')));
+    await this.#open?.file.datasync().catch((error: unknown) => Promise.reject(writeError(error, this.#path, 'sync-failed')));
     this.#isSynced = true;
   }
 
@@ -138,31 +133,27 @@ export class LogFile {
     let lineEnd = 1;
     for (const line of lines) {
       lineEnd += line.size;
-      if (lineEnd <= reached) this.#counts.lines += 1;
       if (failure !== undefined && (lineEnd > reached || failure.code === 'sync-failed')) line.error = failure;
     }
   }
 
   /** Makes one system call. Returns the offset in `bytes` that it reached. */
   async #writeFrom({ file }: OpenFile, bytes: Buffer, start: number): Promise<number> {
-    const written = await file.write(bytes.subarray(start));
+    const { bytesWritten } = await file.write(bytes.subarray(start));
     this.#isSynced = false;
-    this.#counts.writes += 1;
-    this.#counts.bytes += written;
-    if (written > 0 && bytes[start] === LF) this.#counts.repairs += 1;
-    return start + written;
+    return start + bytesWritten;
   }
 
   /** Returns the file that is at the path now, with room for `size` more bytes. */
   async #prepare(size: number): Promise<{ readonly open: OpenFile; readonly end: FileEnd }> {
-    const { fileSystem, rotateBytes, onError } = this.#settings;
+    const { rotateBytes, onError } = this.#settings;
     for (;;) {
-      const info = await fileSystem.info(this.#path);
+      const stats = await statPath(this.#path);
       // The file was renamed or deleted, so continue in a new one.
-      if (info?.id !== this.#open?.id) await this.release();
+      if ((stats && fileId(stats)) !== this.#open?.id) await this.release();
       const open = (this.#open ??= await openForAppend(this.#path, this.#settings));
       // Another process may have died while writing.
-      const end = open.end !== undefined && open.end.size === info?.size ? open.end : await fileEnd(open.file);
+      const end = open.end?.size === Number(stats?.size) ? open.end : await fileEnd(open.file);
       if (end.size === 0 || end.size + size <= rotateBytes || end.size < this.#rotateAgainAt) return { open, end };
       await this.rotate().catch((error: unknown) => {
         // Storing Events matters more than the size limit, so continue in the old file.
@@ -170,6 +161,20 @@ export class LogFile {
         onError(writeError(error, this.#path));
       });
     }
+  }
+}
+
+/**
+ * Checks the end of a file. Another process may be writing at this moment, so a missing line feed only counts if the file has stopped
+ * growing. A wrong result only costs a blank line, because the system never mixes two writes.
+ */
+export async function fileEnd(file: FileHandle): Promise<FileEnd> {
+  let previousSize = -1;
+  for (let checks = 1; ; checks += 1) {
+    const { size } = await file.stat();
+    const torn = size > 0 && (await readRange(file, size - 1, size))[0] !== LF;
+    if (!torn || size === previousSize || checks === MAX_END_CHECKS) return { size, torn };
+    previousSize = size;
   }
 }
 
@@ -190,21 +195,19 @@ function retryStart(bytes: Buffer, reached: number): number {
 }
 
 /** Opens a file. Creates it and its folders if they are missing. */
-async function openForAppend(path: string, { fileSystem, fileMode, directoryMode, fsync }: WriterSettings): Promise<OpenFile> {
-  let topmost = resolve(path);
-  const file = await fileSystem.openAppend(path, fileMode).catch(async (error: unknown) => {
-    if (!isMissing(error)) throw error;
-    topmost = (await fileSystem.makeDirectory(dirname(path), directoryMode)) ?? topmost;
-    return fileSystem.openAppend(path, fileMode);
-  });
+async function openForAppend(path: string, { fileMode, directoryMode, fsync }: WriterSettings): Promise<OpenFile> {
+  const opened = await orMissing(openFile(path, 'a+', fileMode));
+  const newFolder = opened === undefined ? makeFolder(dirname(path), directoryMode) : undefined;
+  const file = opened ?? (await openFile(path, 'a+', fileMode));
   try {
-    const { id, isFile, size } = await file.info();
-    if (!isFile) throw new JsonlWriteError('unwritable', 'the path is not a regular file', { path });
-    if (fsync !== 'never' && (size === 0 || topmost !== resolve(path))) {
+    const stats = await file.stat({ bigint: true });
+    if (!stats.isFile()) throw new JsonlWriteError('unwritable', 'the path must be a regular file', { path });
+    if (fsync !== 'never' && (stats.size === 0n || newFolder !== undefined)) {
+      const topmost = newFolder ?? resolve(path);
       // A new file or folder is only safe on the disk after its parent was synced.
-      for (let created = resolve(path); created.length >= topmost.length; created = dirname(created)) await fileSystem.syncDirectory(dirname(created));
+      for (let created = resolve(path); created.length >= topmost.length; created = dirname(created)) await syncFolder(dirname(created));
     }
-    return { file, id };
+    return { file, id: fileId(stats) };
   } catch (error) {
     await file.close();
     throw error;

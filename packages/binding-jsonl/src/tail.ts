@@ -1,109 +1,93 @@
 import { createHash } from 'node:crypto';
+import { type BigIntStats, constants } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
 
-import { type JsonlFile, lastLineStart, readRange } from './file-system.js';
+import { orMissing } from '@aepkit/spool/files';
+
+import { fileId, LF, readRange } from './file-system.js';
 import type { FollowItem, FollowSettings, JsonlPosition } from './follow-options.js';
 import { JsonlReader } from './jsonl-reader.js';
 
-/** Number of bytes before a position that identify it: several lines with Event ids. */
+/** Number of bytes before an offset that identify it: several lines with Event ids. */
 const WINDOW_BYTES = 4_096;
+const CHUNK_BYTES = 65_536;
 
-/** Where to start in a file. */
-export type TailStart = 'start' | 'end' | JsonlPosition;
-
-/** Result of one read. */
-type TailRead = { readonly type: 'items'; readonly items: FollowItem[] } | { readonly type: 'end' } | { readonly type: 'truncated' };
+/** Items in groups, because each step of an asynchronous generator costs time. */
+export type Batches<Result = void> = AsyncGenerator<Iterable<FollowItem>, Result, void>;
 
 /** An open file that is read as it grows. Its inode cannot be reused while it is open. */
 export class Tail {
-  readonly id: string;
-  readonly key: string;
   readonly path: string;
-  readonly #file: JsonlFile;
-  readonly #settings: FollowSettings;
-  readonly #buffer: Buffer;
-  #reader: JsonlReader;
+  readonly stats: BigIntStats;
+  readonly file: FileHandle;
   /** Offset up to which the file was read. */
-  #read: number;
-  /** The bytes before `#read`, to compare at the next read. */
-  #window: Buffer;
-  /** The bytes before the end of the last complete line that the caller received. */
-  #boundary: Buffer;
-  /** Position of the last chunk while its items are handed out. The buffer still contains it, after the compared bytes. */
-  #chunk: { readonly base: number; readonly start: number } | undefined;
-  #delivered: { readonly offset: number; readonly line: number };
-  #position: JsonlPosition | undefined;
+  offset = 0;
+  /** If the file was rotated: when to stop checking it for late lines, on the scale of `performance.now`. */
+  lateUntil = 0;
+  readonly #maxLineBytes: number;
+  #reader = new JsonlReader();
+  /** The bytes before `offset`, to compare at the next read. */
+  #window: Buffer = Buffer.alloc(0);
+  /** End of the last line that the caller received, and the bytes before it. */
+  #delivered = { offset: 0, line: 1, window: this.#window };
 
-  private constructor(file: JsonlFile, names: { id: string; key: string; path: string }, settings: FollowSettings, start: { offset: number; line: number; window: Uint8Array }) {
-    this.#file = file;
-    this.id = names.id;
-    this.key = names.key;
-    this.path = names.path;
-    this.#settings = settings;
-    this.#buffer = Buffer.alloc(WINDOW_BYTES + settings.chunkBytes);
-    const { offset, line } = start;
-    this.#reader = new JsonlReader({ ...settings.reader, offset, line });
-    this.#window = Buffer.from(start.window);
-    this.#boundary = this.#window;
-    this.#read = offset;
-    this.#delivered = { offset, line };
+  private constructor(path: string, stats: BigIntStats, file: FileHandle, maxLineBytes: number) {
+    this.path = path;
+    this.stats = stats;
+    this.file = file;
+    this.#maxLineBytes = maxLineBytes;
   }
 
-  /** Opens a file. Returns `undefined` if it is not the file of the position. */
-  static async open(path: string, start: TailStart, settings: FollowSettings): Promise<Tail | undefined> {
-    const file = await settings.fileSystem.openRead(path);
+  /** Opens a file. Returns `undefined` if it is missing, or is not the file of the position. */
+  static async open(path: string, from: FollowSettings['from'], { maxLineBytes }: FollowSettings): Promise<Tail | undefined> {
+    // Without O_NONBLOCK, opening a pipe waits for a writer. On Windows the flag is undefined, which counts as 0.
+    const file = await orMissing(open(path, constants.O_RDONLY | constants.O_NONBLOCK));
+    if (file === undefined) return undefined;
+    let isFound = false;
     try {
-      const { id, key, size } = await file.info();
-      const offset = start === 'start' ? 0 : start === 'end' ? await lastLineStart(file, size) : start.offset;
-      const window = offset > size ? undefined : await readRange(file, Math.max(0, offset - WINDOW_BYTES), offset);
-      const expected = typeof start === 'object' ? start.check : undefined;
-      if (window !== undefined && (expected === undefined || expected === checkOf(window))) {
-        return new Tail(file, { id, key, path }, settings, { offset, line: typeof start === 'object' ? start.line : 1, window });
-      }
-      await file.close();
-      return undefined;
-    } catch (error) {
-      await file.close();
-      throw error;
+      const tail = new Tail(path, await file.stat({ bigint: true }), file, maxLineBytes);
+      if (typeof from === 'object') await tail.seek(from.offset, from.line);
+      else await tail.seek(from === 'end' ? await lastLineStart(file, Number(tail.stats.size)) : 0);
+      isFound = typeof from === 'string' || (from.offset <= tail.stats.size && from.check === tail.position().check);
+      return isFound ? tail : undefined;
+    } finally {
+      if (!isFound) await file.close();
     }
   }
 
-  /** Offset up to which the file was read. */
-  get offset(): number {
-    return this.#read;
+  get id(): string {
+    return fileId(this.stats);
   }
 
-  /** Reads the next chunk, starting with bytes that are already known. If they differ, the file was truncated, even if it is larger now. */
-  async read(): Promise<TailRead> {
-    const known = this.#window.length;
-    const length = await this.#file.read(this.#buffer.subarray(0, known + this.#settings.chunkBytes), this.#read - known);
-    if (length < known || !this.#window.equals(this.#buffer.subarray(0, known))) return { type: 'truncated' };
-    if (length === known) return { type: 'end' };
-    this.#chunk = { base: this.#read - known, start: this.#read };
-    const items = this.#reader.push(this.#buffer.subarray(known, length));
-    this.#read += length - known;
-    this.#window = Buffer.from(this.#buffer.subarray(Math.max(0, length - WINDOW_BYTES), length));
-    return { type: 'items', items: items.map((item) => ({ ...item, file: this.id })) };
+  /** Continues at the start of a line with this number. */
+  async seek(offset: number, line = 1): Promise<void> {
+    this.#window = await readRange(this.file, Math.max(0, offset - WINDOW_BYTES), offset);
+    this.#reader = new JsonlReader({ maxLineBytes: this.#maxLineBytes, offset, line });
+    this.#delivered = { offset, line, window: this.#window };
+    this.offset = offset;
   }
 
-  /** Call this after the caller has received an item. */
-  delivered(item: FollowItem): void {
-    if ('end' in item && item.type !== 'note' && item.type !== 'tail') this.#delivered = { offset: item.end, line: item.line + 1 };
-  }
-
-  /** Call this after the caller has received all items of the last read. */
-  deliveredAll(): void {
-    const { offset, line } = this.#reader;
-    this.#delivered = { offset, line };
-    this.#boundary = this.#bytesBefore();
-    this.#chunk = undefined;
+  /** Reads to the end of the file. Each read starts with known bytes. If they differ, the file was truncated, even if it is larger now. */
+  async *read(): Batches<'end' | 'truncated'> {
+    for (;;) {
+      const known = this.#window.length;
+      const bytes = await readRange(this.file, this.offset - known, this.offset + CHUNK_BYTES);
+      if (!this.#window.equals(bytes.subarray(0, known))) return 'truncated';
+      if (bytes.length === known) return 'end';
+      yield this.#deliver(bytes, known);
+    }
   }
 
   /** Returns the position after the last item that the caller received. */
   position(): JsonlPosition {
-    if (this.#position?.offset !== this.#delivered.offset) {
-      this.#position = { file: this.id, ...this.#delivered, check: checkOf(this.#bytesBefore()) };
-    }
-    return this.#position;
+    const { offset, line, window } = this.#delivered;
+    return { file: this.id, offset, line, check: createHash('sha256').update(window).digest('hex').slice(0, 32) };
+  }
+
+  /** Returns the item that says where reading starts. */
+  opened(): FollowItem[] {
+    const { offset, line } = this.#delivered;
+    return [{ type: 'opened', file: this.id, path: this.path, offset, line }];
   }
 
   /** Returns the incomplete last line of a file that will not be read again. */
@@ -112,31 +96,31 @@ export class Tail {
     return tail === undefined ? [] : [{ ...tail, file: this.id }];
   }
 
-  /** Starts again at 0 after a truncation. */
-  restart(): void {
-    this.#reader = new JsonlReader(this.#settings.reader);
-    this.#read = 0;
-    this.#chunk = undefined;
-    this.#window = Buffer.alloc(0);
-    this.#boundary = this.#window;
-    this.#delivered = { offset: 0, line: 1 };
-    this.#position = undefined;
-  }
-
-  close(): Promise<void> {
-    return this.#file.close();
-  }
-
-  /** Returns the bytes before the caller's position. */
-  #bytesBefore(): Buffer {
-    const { offset } = this.#delivered;
-    if (this.#chunk === undefined || offset <= this.#chunk.start) return this.#boundary;
-    const end = offset - this.#chunk.base;
-    return Buffer.from(this.#buffer.subarray(Math.max(0, end - WINDOW_BYTES), end));
+  /** Yields the items after the known bytes, and moves the position with each. */
+  *#deliver(bytes: Buffer, known: number): Generator<FollowItem> {
+    const file = this.id;
+    const start = this.offset - known;
+    const moveTo = (offset: number, line: number): void => {
+      if (offset > this.#delivered.offset) this.#delivered = { offset, line, window: bytes.subarray(Math.max(0, offset - start - WINDOW_BYTES), offset - start) };
+    };
+    this.offset = start + bytes.length;
+    this.#window = bytes.subarray(-WINDOW_BYTES);
+    for (const item of this.#reader.push(bytes.subarray(known))) {
+      // A note comes before the item of its line.
+      if (item.type !== 'note') moveTo(item.end, item.line + 1);
+      yield { ...item, file };
+    }
+    // Skipped lines have no item.
+    moveTo(this.#reader.offset, this.#reader.line);
   }
 }
 
-/** Returns half of a SHA-256 in hex. */
-function checkOf(bytes: Uint8Array): string {
-  return createHash('sha256').update(bytes).digest('hex').slice(0, 32);
+/** Returns the offset after the last line feed of a file. */
+async function lastLineStart(file: FileHandle, size: number): Promise<number> {
+  for (let end = size; end > 0; end -= CHUNK_BYTES) {
+    const start = Math.max(0, end - CHUNK_BYTES);
+    const at = (await readRange(file, start, end)).lastIndexOf(LF);
+    if (at >= 0) return start + at + 1;
+  }
+  return 0;
 }

@@ -1,7 +1,6 @@
-import { backgroundTimers, checkInteger, checkLimit, ignoreErrors, MAX_TIMER_MS, resolveLimits, type Timers } from '@aepkit/envelope/internal';
+import { checkInteger, checkLimit, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/envelope/internal';
 
 import type { JsonlWriteError } from './errors.js';
-import { type JsonlFileSystem, nodeFileSystem } from './file-system.js';
 import { OUTPUT_LIMITS } from './jsonl-output.js';
 
 /**
@@ -22,8 +21,6 @@ export interface JsonlRotation {
 
 /** Common options of {@link JsonlWriter} and {@link JsonlLog}. */
 export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMITS>> {
-  /** Maximum size of a write in bytes. A longer line is written alone. Default: 256 KiB. */
-  readonly maxBatchBytes?: number;
   /** Maximum size of a file in bytes. The writer renames the file before a write that would exceed it. Default: no limit. */
   readonly rotateBytes?: number;
   /** When lines are flushed to the disk. Default: `never`. */
@@ -36,18 +33,15 @@ export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMIT
   readonly onRotate?: (rotation: JsonlRotation) => void;
   /** Called for errors of rotation and delayed `fsync`. Exceptions are ignored. */
   readonly onError?: (error: JsonlWriteError) => void;
-  /** Clock for names of rotated files, in milliseconds since 1970. Default: `Date.now`. */
-  readonly now?: () => number;
-  /** Default: global timers that do not keep the process alive. */
-  readonly timers?: Timers;
-  readonly fileSystem?: JsonlFileSystem;
 }
 
+/** Options of {@link JsonlWriter}. */
 export interface JsonlWriterOptions extends JsonlCommonOptions {
   /** Path of the file. Missing folders are created. */
   readonly path: string;
 }
 
+/** Options of {@link JsonlLog}. */
 export interface JsonlLogOptions extends JsonlCommonOptions {
   /** Folder that contains the folders of the agents. */
   readonly root: string;
@@ -60,20 +54,15 @@ export type WriterSettings = Required<JsonlCommonOptions>;
 
 /** Adds defaults. Throws RangeError or TypeError. */
 export function resolveWriterOptions(options: JsonlCommonOptions): WriterSettings {
-  const { fsync = 'never', maxBatchBytes = 262_144, rotateBytes = Infinity, fileMode = 0o600, directoryMode = 0o700, onRotate, onError } = options;
+  const { fsync = 'never', rotateBytes = Infinity, fileMode = 0o600, directoryMode = 0o700, onRotate, onError } = options;
   if (fsync !== 'never' && fsync !== 'always') checkInteger('fsync', fsync, 1, MAX_TIMER_MS);
   return {
     fsync,
     ...resolveLimits(options, OUTPUT_LIMITS),
-    maxBatchBytes: checkLimit('maxBatchBytes', maxBatchBytes),
     rotateBytes: checkLimit('rotateBytes', rotateBytes),
     fileMode: checkInteger('fileMode', fileMode, 0, 0o7777),
     directoryMode: checkInteger('directoryMode', directoryMode, 0, 0o7777),
     onRotate: (rotation) => ignoreErrors(() => onRotate?.(rotation)),
     onError: (error) => ignoreErrors(() => onError?.(error)),
-    now: options.now ?? Date.now,
-    // A timer for syncing must not keep the program alive: the system already has the lines.
-    timers: options.timers ?? backgroundTimers,
-    fileSystem: options.fileSystem ?? nodeFileSystem,
   };
 }

@@ -24,8 +24,8 @@ const FOLLOW: Readonly<Record<JsonlFollowErrorCode, true>> = { 'not-a-file': tru
 describe('the errors', () => {
   it('errors have a name, a code and details', () => {
     for (const code of Object.keys(WRITE) as JsonlWriteErrorCode[]) {
-      const error = new JsonlWriteError(code, 'says', { path: 'p', failed: [1], cause: systemError('EIO') });
-      expect(error).toMatchObject({ name: 'JsonlWriteError', code, message: 'says', path: 'p', failed: [1], errno: 'EIO' });
+      const error = new JsonlWriteError(code, 'says', { path: 'p', cause: systemError('EIO') });
+      expect(error).toMatchObject({ name: 'JsonlWriteError', code, message: 'says', path: 'p', errno: 'EIO' });
     }
     for (const code of Object.keys(FOLLOW) as JsonlFollowErrorCode[]) {
       expect(new JsonlFollowError(code, 'says', { path: 'p', cause: systemError('EIO') })).toMatchObject({ name: 'JsonlFollowError', code, path: 'p', errno: 'EIO' });

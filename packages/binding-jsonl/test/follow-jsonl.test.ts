@@ -1,11 +1,12 @@
+import fs from 'node:fs';
 import { appendFileSync, chmodSync, copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, truncateSync, unlinkSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 
-import { buildSession, manualClock, tempDir, type ManualClock } from '@aepkit/testkit';
+import { buildSession, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { followJsonl, type FollowItem, type FollowOptions, type JsonlPosition } from '../src/follow.js';
-import { faultyFileSystem, ids, others, probe, type Probe } from './support.js';
+import { type FollowItem, followJsonl, type FollowOptions, type JsonlPosition } from '../src/follow.js';
+import { afterStat, fakeClock, faultyFileSystem, ids, others, probe, type Probe, replace, systemError } from './support.js';
 
 const events = buildSession(60);
 const names = events.map(({ event }) => event.id);
@@ -14,7 +15,7 @@ const lines = (from: number, to: number): string => events.slice(from, to).map((
 
 interface At {
   readonly path: string;
-  readonly clock: ManualClock;
+  readonly clock: ReturnType<typeof fakeClock>;
   file(...parts: string[]): string;
   /** Polls with a clock that only the test advances, so that the test controls what happens between two polls. */
   polled(options?: FollowOptions): Probe;
@@ -24,7 +25,7 @@ interface At {
 
 async function at(run: (at: At) => Promise<void>): Promise<void> {
   await using dir = await tempDir();
-  const clock = manualClock();
+  const clock = fakeClock();
   const probes: Probe[] = [];
   const path = dir.file('a.jsonl');
   await run({
@@ -32,7 +33,7 @@ async function at(run: (at: At) => Promise<void>): Promise<void> {
     clock,
     file: (...parts) => dir.file(...parts),
     polled: (options) => {
-      const made = probe(path, { watch: false, timers: clock, now: () => clock.now(), ...options });
+      const made = probe(path, { watch: false, ...options });
       probes.push(made);
       return made;
     },
@@ -79,34 +80,18 @@ describe('followJsonl', () => {
   });
 
   it('follower misses no change between a check and the following wait', async () => {
-    await at(async ({ path, clock }) => {
+    await at(async ({ path }) => {
       writeFileSync(path, lines(0, 1));
-      const { fileSystem } = faultyFileSystem();
       let next = 1;
-      let report = (): void => undefined;
+      let report: (event: string, name: string) => void;
+      replace(fs, { watch: (_folder: string, _options: object, listener: typeof report) => ({ once: () => (report = listener) }) });
       // Each time the follower has found nothing new, write the next line and report it immediately.
-      const racing = {
-        ...fileSystem,
-        info: async (name: string) => {
-          const info = await fileSystem.info(name);
-          if (name === path && next < 20) {
-            appendFileSync(path, lines(next, next + 1));
-            next += 1;
-            report();
-          }
-          return info;
-        },
-      };
-      await using follower = probe(path, {
-        fileSystem: racing,
-        timers: clock,
-        watch: (_directory, changed) => {
-          report = () => {
-            changed('a.jsonl');
-          };
-          return () => undefined;
-        },
+      afterStat(path, () => {
+        if (next === 20) return;
+        appendFileSync(path, lines(next, ++next));
+        report('change', 'a.jsonl');
       });
+      await using follower = probe(path);
       await expectEvents(follower, 20);
     });
   });
@@ -114,21 +99,20 @@ describe('followJsonl', () => {
   it('follower closes all files if the signal aborts, before or during the iteration, or the caller leaves', async () => {
     await at(async ({ path, clock }) => {
       writeFileSync(path, lines(0, 3));
-      const { fileSystem, faults } = faultyFileSystem();
-      const options = { fileSystem, timers: clock as never };
-      const quiet = probe(path, options);
+      const faults = faultyFileSystem();
+      const quiet = probe(path);
       await quiet.events(3);
       await quiet.stop();
       const seen: FollowItem[] = [];
-      for await (const item of followJsonl(path, { ...options, signal: AbortSignal.abort() })) seen.push(item);
+      for await (const item of followJsonl(path, { signal: AbortSignal.abort() })) seen.push(item);
       expect(seen).toEqual([]);
-      for await (const item of followJsonl(path, options)) {
+      for await (const item of followJsonl(path)) {
         seen.push(item);
         if (item.type === 'event') break;
       }
       expect(seen).toHaveLength(2);
       const control = new AbortController();
-      for await (const item of followJsonl(path, { ...options, signal: control.signal })) {
+      for await (const item of followJsonl(path, { signal: control.signal })) {
         seen.push(item);
         if (item.type === 'event') control.abort();
       }
@@ -150,25 +134,29 @@ describe('followJsonl', () => {
 
   it('follower does not read ahead of its caller', async () => {
     await at(async ({ path }) => {
-      writeFileSync(path, lines(0, 50));
-      const { fileSystem } = faultyFileSystem();
-      let bytes = 0;
-      const counting = {
-        ...fileSystem,
-        openRead: async (name: string) => {
-          const file = await fileSystem.openRead(name);
-          return {
-            ...file,
-            read: async (into: Uint8Array, offset: number) => {
-              const read = await file.read(into, offset);
-              bytes += read;
-              return read;
-            },
-          };
-        },
-      };
-      for await (const item of followJsonl(path, { fileSystem: counting, watch: false, chunkBytes: 1_000 })) if (item.type === 'event') break;
-      expect(bytes).toBeLessThanOrEqual(1_000);
+      writeFileSync(path, lines(0, 50).repeat(20));
+      const faults = faultyFileSystem();
+      for await (const item of followJsonl(path)) if (item.type === 'event') break;
+      expect(faults.bytesRead).toBe(65_536);
+    });
+  });
+
+  it('follower keeps the position of the last received item if the signal aborts', async () => {
+    await at(async ({ path }) => {
+      writeFileSync(path, lines(0, 3));
+      const control = new AbortController();
+      const follower = followJsonl(path, { signal: control.signal });
+      for await (const item of follower) if (item.type === 'event') control.abort();
+      expect(follower.position()).toMatchObject({ line: 2 });
+    });
+  });
+
+  it.each([0, 1, 65_535, 65_536, 65_537, 200_000])('follower finds the last complete line before an incomplete one of %i bytes', async (rest) => {
+    await at(async ({ path }) => {
+      for (const complete of ['', 'ab\n']) {
+        writeFileSync(path, complete + 'x'.repeat(rest));
+        expect(await Array.fromAsync(followJsonl(path, { from: 'end', once: true }))).toMatchObject([{ type: 'opened', offset: complete.length }]);
+      }
     });
   });
 
@@ -185,11 +173,10 @@ describe('followJsonl', () => {
   });
 
   it('follower waits for a missing file and a missing folder', async () => {
-    await at(async ({ file }) => {
+    await at(async ({ file, clock }) => {
       const path = file('later', 'on', 'a.jsonl');
-      const clock = manualClock();
-      for (const watch of [false, undefined] as const) {
-        await using follower = probe(path, { timers: clock, ...(watch === false ? { watch } : {}) });
+      for (const watch of [false, true]) {
+        await using follower = probe(path, { watch });
         await follower.seen('missing');
         mkdirSync(file('later', 'on'), { recursive: true });
         writeFileSync(path, lines(0, 2));
@@ -205,12 +192,8 @@ describe('followJsonl', () => {
   it('follower polls, and reports it, if the folder cannot be watched', async () => {
     await at(async ({ path, polled, poll, file }) => {
       writeFileSync(path, lines(0, 1));
-      const follower = polled({
-        watch: (_directory, _changed, failed) => {
-          failed(Object.assign(new Error('full'), { code: 'ENOSPC' }));
-          return () => undefined;
-        },
-      });
+      replace(fs, { watch: () => { throw systemError('ENOSPC'); } });
+      const follower = polled({ watch: true });
       await follower.seen('polling');
       expect(follower.items.filter(({ type }) => type === 'polling')).toEqual([{ type: 'polling', directory: file(), errno: 'ENOSPC' }]);
       appendFileSync(path, lines(1, 2));
@@ -229,9 +212,9 @@ describe('followJsonl', () => {
       await expect(run('/dev/null')).rejects.toMatchObject({ code: 'not-a-file' });
       writeFileSync(path, '');
       chmodSync(path, 0o000);
-      const { fileSystem, faults } = faultyFileSystem();
-      faults.fail.openRead = 'EACCES';
-      await expect(run(path, { fileSystem })).rejects.toMatchObject({ code: 'unreadable', errno: 'EACCES', path });
+      const faults = faultyFileSystem();
+      faults.fail.open = 'EACCES';
+      await expect(run(path)).rejects.toMatchObject({ code: 'unreadable', errno: 'EACCES', path });
     });
   });
 });
@@ -319,19 +302,13 @@ describe('followJsonl and rotation', () => {
 
   it('follower ignores a rename that is undone before it opens the file', async () => {
     await at(async ({ path, poll, polled }) => {
-      const { fileSystem } = faultyFileSystem();
       let away = false;
-      const swapping = {
-        ...fileSystem,
-        info: async (name: string) => {
-          const info = await fileSystem.info(name);
-          if (name !== path || !away || info === undefined) return info;
-          away = false;
-          return { ...info, id: '0:0' };
-        },
-      };
+      afterStat(path, (stats) => {
+        if (away) stats.ino = 0n;
+        away = false;
+      });
       writeFileSync(path, lines(0, 2));
-      const follower = polled({ fileSystem: swapping });
+      const follower = polled();
       await expectEvents(follower, 2);
       away = true;
       appendFileSync(path, lines(2, 3));
@@ -400,11 +377,11 @@ describe('followJsonl and rotation', () => {
   });
 
   it('follower follows a changed symbolic link, and files next to its target', async () => {
-    await at(async ({ path, file }) => {
+    await at(async ({ path, file, poll }) => {
       mkdirSync(file('store'));
       writeFileSync(file('store', 'one'), lines(0, 2));
       symlinkSync(file('store', 'one'), path);
-      await using follower = probe(path, { pollMs: 200 });
+      await using follower = probe(path);
       await expectEvents(follower, 2);
       appendFileSync(file('store', 'one'), lines(2, 3));
       await expectEvents(follower, 3);
@@ -413,6 +390,7 @@ describe('followJsonl and rotation', () => {
       renameSync(`${path}.tmp`, path);
       await expectEvents(follower, 5);
       appendFileSync(file('store', 'two'), lines(5, 6));
+      await poll();
       await expectEvents(follower, 6);
     });
   });
@@ -519,11 +497,11 @@ describe('position of a follower', () => {
     return { items: follower.items.slice(0, end), position: follower.follower.position()! };
   }
 
-  it.each([65_536, 100])('follower resumes exactly after any item, in chunks of %i bytes [B-170]', async (chunkBytes) => {
+  it.each([0, 65_400, 140_000])('follower resumes exactly after any item, also after a line of %i bytes [B-170]', async (padding) => {
     await at(async ({ path }) => {
-      writeFileSync(path, `\ufeff${lines(0, 2)}\n{}\r\n${lines(2, 3)}{"aep":"9.0"}\n{"aep":"9.0"}\n${lines(3, 4)}`);
+      writeFileSync(path, `\ufeff${' '.repeat(padding)}${lines(0, 2)}\n{}\r\n${lines(2, 3)}{"aep":"9.0"}\n{"aep":"9.0"}\n${lines(3, 4)}`);
       const read = async (from: JsonlPosition | undefined): Promise<{ items: FollowItem[]; positions: JsonlPosition[] }> => {
-        const follower = followJsonl(path, { chunkBytes, watch: false, ...(from === undefined ? {} : { from }) });
+        const follower = followJsonl(path, { watch: false, ...(from === undefined ? {} : { from }) });
         const items: FollowItem[] = [];
         const positions: JsonlPosition[] = [];
         for await (const item of follower) {

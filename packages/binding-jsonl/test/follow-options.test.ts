@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { followJsonl, type FollowOptions } from '../src/follow.js';
 import { resolveFollowOptions } from '../src/follow-options.js';
+import { followJsonl, type FollowOptions } from '../src/follow.js';
 
 const place = { file: '1:2', offset: 3, line: 2, check: '00' };
 
@@ -9,15 +9,11 @@ describe('resolveFollowOptions', () => {
   it('resolveFollowOptions adds the documented defaults', () => {
     expect(resolveFollowOptions({})).toMatchObject({
       from: 'start',
-      once: false,
       pollMs: 1_000,
-      chunkBytes: 65_536,
       lateMs: 10_000,
       maxLateFiles: 16,
-      reader: { maxLineBytes: 1_048_576, maxDepth: 64, maxVersions: 16 },
+      maxLineBytes: 1_048_576,
     });
-    expect(resolveFollowOptions({}).watch).toBeTypeOf('function');
-    expect(resolveFollowOptions({ watch: false }).watch).toBeUndefined();
   });
 
   it('resolveFollowOptions accepts Infinity and a position', () => {
@@ -26,7 +22,7 @@ describe('resolveFollowOptions', () => {
     for (const from of [place, { ...place, late: [] }, { ...place, late: [place] }]) expect(resolveFollowOptions({ from }).from).toEqual(from);
   });
 
-  it.each<[FollowOptions]>([[{ pollMs: 0 }], [{ pollMs: 2_147_483_648 }], [{ chunkBytes: 0 }], [{ chunkBytes: Infinity }], [{ lateMs: -1 }], [{ maxLateFiles: 0.5 }], [{ maxLineBytes: 0 }]])(
+  it.each<[FollowOptions]>([[{ pollMs: 0 }], [{ pollMs: 2_147_483_648 }], [{ lateMs: -1 }], [{ maxLateFiles: 0.5 }], [{ maxLineBytes: 0 }]])(
     'resolveFollowOptions rejects %j',
     (options) => {
       expect(() => followJsonl('p', options)).toThrow(RangeError);

@@ -5,8 +5,8 @@ import { buildEvent, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { JsonlReader } from '../src/reader.js';
-import { decodeName, JsonlLog, logPath, type JsonlLogOptions } from '../src/writer.js';
-import { faultyFileSystem, ids, type Faults } from './support.js';
+import { decodeName, JsonlLog, type JsonlLogOptions, logPath } from '../src/writer.js';
+import { type Faults, faultyFileSystem, ids } from './support.js';
 
 interface At {
   readonly log: JsonlLog;
@@ -19,10 +19,10 @@ interface At {
 
 async function withLog(options: Partial<JsonlLogOptions>, run: (at: At) => Promise<void>): Promise<void> {
   await using dir = await tempDir();
-  const { fileSystem, faults } = faultyFileSystem();
+  const faults = faultyFileSystem();
   const root = dir.file('root');
   const errors: string[] = [];
-  const log = new JsonlLog({ root, fileSystem, onError: ({ code }) => errors.push(code), ...options });
+  const log = new JsonlLog({ root, onError: ({ code }) => errors.push(code), ...options });
   await run({
     log,
     root,
@@ -45,7 +45,6 @@ describe('JsonlLog', () => {
       expect(files()).toEqual(['a/s.jsonl', 'a/t.jsonl', 'b/s.jsonl']);
       expect([read({ agent: 'a', session: 's' }), read({ agent: 'a', session: 't' }), read({ agent: 'b', session: 's' })]).toEqual([['1', '4', '5'], ['2'], ['3']]);
       expect(faults.log).toHaveLength(4);
-      expect(log.stats()).toMatchObject({ lines: 5, writes: 4, openFiles: 3 });
     });
   });
 
@@ -81,7 +80,6 @@ describe('JsonlLog', () => {
       expect(faults.mostOpen).toBe(2);
       expect(read({ agent: 'x', session: 'a' })).toEqual(['a', 'a2']);
       expect(read({ agent: 'x', session: 'd' })).toEqual(['d', 'd2', 'd3']);
-      expect(log.stats()).toMatchObject({ lines: 8, openFiles: 2 });
     });
   });
 

@@ -2,7 +2,7 @@ import { buildEvent, buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { JsonlReader, type JsonlItem, type JsonlReaderOptions } from '../src/reader.js';
+import { type JsonlItem, JsonlReader, type JsonlReaderOptions } from '../src/reader.js';
 import { ids } from './support.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -94,16 +94,6 @@ describe('JsonlReader', () => {
     const lone = String.raw`{"aep":"2.0","data":"\ud800"}`;
     expect(read(bytes(`${deep}\n${lone}\n${E1}\n`)).map(({ type }) => type)).toEqual(['skipped-version', 'event']);
     expect(read(bytes(`${deep.replace('2.0', '0.1')}\n`))).toMatchObject([{ type: 'bad', code: 'too-deep' }]);
-  });
-
-  it('reader reports a limited number of versions, and shortens them', () => {
-    const text = Array.from({ length: 5 }, (_, at) => `{"aep":"${String(at + 1)}.0${'9'.repeat(100)}"}\n`).join('');
-    const reader = new JsonlReader({ maxVersions: 3 });
-    const items = reader.push(bytes(text + text));
-    expect(items.map((item) => (item.type === 'skipped-version' ? item.version.length : item.type))).toEqual([65, 65, 65]);
-    expect(reader.stats().skipped).toBe(10);
-    expect(new JsonlReader({ maxVersions: 0 }).push(bytes(text))).toEqual([]);
-    expect(new JsonlReader({ maxVersions: Infinity }).push(bytes(text))).toHaveLength(5);
   });
 
   it('reader measures lines in bytes, without line feed and whatever the chunks are', () => {

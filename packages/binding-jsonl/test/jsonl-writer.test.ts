@@ -2,12 +2,12 @@ import { appendFileSync, chmodSync, existsSync, mkdirSync, readdirSync, readFile
 import { dirname } from 'node:path';
 
 import type { AepEvent } from '@aepkit/envelope';
-import { buildSession, buildWire, manualClock, tempDir, turn } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { buildSession, buildWire, tempDir, turn } from '@aepkit/testkit';
+import { describe, expect, it, vi } from 'vitest';
 
-import { JsonlReader, type JsonlItem } from '../src/reader.js';
+import { type JsonlItem, JsonlReader } from '../src/reader.js';
 import { JsonlWriteError, JsonlWriter, type JsonlWriterOptions } from '../src/writer.js';
-import { faultyFileSystem, ids, others, systemError, type Faults } from './support.js';
+import { fakeClock, type Faults, faultyFileSystem, ids, others, systemError } from './support.js';
 
 function items(path: string): JsonlItem[] {
   const reader = new JsonlReader();
@@ -21,10 +21,10 @@ async function withWriter(
   run: (at: { readonly writer: JsonlWriter; readonly path: string; readonly faults: Faults; readonly errors: string[] }) => Promise<void>,
 ): Promise<void> {
   await using dir = await tempDir();
-  const { fileSystem, faults } = faultyFileSystem();
+  const faults = faultyFileSystem();
   const errors: string[] = [];
   const path = options.path ?? dir.file('logs', 'a.jsonl');
-  const writer = new JsonlWriter({ path, fileSystem, onError: ({ code }) => errors.push(code), ...options });
+  const writer = new JsonlWriter({ path, onError: ({ code }) => errors.push(code), ...options });
   await run({ writer, path, faults, errors });
   await writer.close().catch(() => undefined);
   expect(faults.open).toBe(0);
@@ -40,7 +40,6 @@ describe('JsonlWriter', () => {
       await writer.append(c!);
       expect(faults.log).toEqual([`${a!.json}\n${b!.json}\n`, `${c!.json}\n`]);
       expect(readFileSync(path, 'utf8')).toBe(faults.log.join(''));
-      expect(writer.stats()).toEqual({ lines: 3, bytes: statSync(path).size, writes: 2, repairs: 0, rotations: 0 });
     });
   });
 
@@ -54,15 +53,14 @@ describe('JsonlWriter', () => {
     });
   });
 
-  it('writer combines calls that arrive during a write, in order and up to maxBatchBytes [B-013]', async () => {
-    const events = buildSession(40);
-    const size = Buffer.byteLength(events[0]!.json) + 1;
-    await withWriter({ maxBatchBytes: size * 10 + 40 }, async ({ writer, path, faults }) => {
+  it('writer combines calls that arrive during a write, in order and up to 256 KiB [B-013]', async () => {
+    const events = buildSession(40, { data: { text: 'x'.repeat(25_000) } });
+    await withWriter({}, async ({ writer, path, faults }) => {
       await Promise.all(events.map((event) => writer.append(event)));
       expect(ids(items(path))).toEqual(events.map(({ event }) => event.id));
       expect(faults.log.length).toBeLessThanOrEqual(6);
       for (const text of faults.log) expect(text).toMatch(/^\{[^]*\}\n$/);
-      expect(Math.max(...faults.log.map((text) => text.length))).toBeLessThanOrEqual(size * 10 + 40);
+      expect(Math.max(...faults.log.map((text) => text.length))).toBeLessThanOrEqual(262_144);
       expect(writer.queuedBytes).toBe(0);
     });
   });
@@ -113,7 +111,6 @@ describe('writer and incomplete lines', () => {
         const whole = cut >= last.length - 1;
         expect([cut, ids(items(path))]).toEqual([cut, [a!, ...(whole ? [b!] : []), c!].map(({ event }) => event.id)]);
         expect([cut, others(items(path))]).toEqual([cut, cut === 0 || whole ? [] : ['bad']]);
-        expect([cut, writer.stats().repairs]).toEqual([cut, cut === 0 || cut === last.length ? 0 : 1]);
       }
     });
   });
@@ -155,7 +152,6 @@ describe('writer and a full disk', () => {
       expect(faults.log[1]).toBe(`\n${b!.json}\n${c!.json}\n`);
       expect(ids(items(path))).toEqual([a, b, c].map((event) => event!.event.id));
       expect(others(items(path))).toEqual(['bad']);
-      expect(writer.stats()).toMatchObject({ lines: 3, writes: 2, repairs: 1 });
     });
   });
 
@@ -194,7 +190,9 @@ describe('writer and a full disk', () => {
   });
 
   it('writer continues with the calls after a failed one', async () => {
-    await withWriter({ maxBatchBytes: 1 }, async ({ writer, path, faults }) => {
+    // Each of these lines needs a write of its own.
+    const [a, b, c, d] = buildSession(4, { data: { text: 'x'.repeat(200_000) } });
+    await withWriter({}, async ({ writer, path, faults }) => {
       faults.writes.push(undefined, 'EIO');
       const results = await Promise.allSettled([writer.append(a!), writer.append([b!, c!]), writer.append(d!)]);
       expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
@@ -213,9 +211,9 @@ describe('writer and its file', () => {
     ['EDQUOT', 'no-space'],
   ])('writer reports %s with a code and opens the file again for the next call', async (errno, code) => {
     await withWriter({}, async ({ writer, path, faults }) => {
-      faults.fail.openAppend = errno;
+      faults.fail.open = errno;
       expect(await failureOf(writer.append(buildSession(2)))).toMatchObject({ code, errno, failed: [0, 1] });
-      delete faults.fail.openAppend;
+      delete faults.fail.open;
       await writer.append(buildWire());
       expect(ids(items(path))).toHaveLength(1);
     });
@@ -259,15 +257,15 @@ describe('writer and rotation', () => {
     const events = buildSession(10);
     const size = Buffer.byteLength(events[0]!.json) + 1;
     const rotated: string[] = [];
-    const now = (): number => Date.UTC(2026, 0, 1);
-    await withWriter({ rotateBytes: size * 3 + 5, now, onRotate: ({ to }) => rotated.push(to) }, async ({ writer, path }) => {
+    fakeClock();
+    vi.setSystemTime(Date.UTC(2026, 0, 1));
+    await withWriter({ rotateBytes: size * 3 + 5, onRotate: ({ to }) => rotated.push(to) }, async ({ writer, path }) => {
       for (const event of events) await writer.append(event);
       expect(rotated).toHaveLength(3);
       expect(new Set(rotated).size).toBe(3);
       for (const to of rotated) expect(to).toMatch(/a\.jsonl\.20260101T000000000Z-[0-9a-f]{12}$/);
       expect([...rotated, path].map((file) => ids(items(file)).length)).toEqual([3, 3, 3, 1]);
       expect([...rotated, path].flatMap((file) => ids(items(file)))).toEqual(events.map(({ event }) => event.id));
-      expect(writer.stats()).toMatchObject({ lines: 10, rotations: 3 });
     });
   });
 
@@ -294,8 +292,8 @@ describe('writer and rotation', () => {
       expect(await failureOf(writer.rotate())).toMatchObject({ code: 'rotate-failed', errno: 'EBUSY' });
       delete faults.fail.rename;
       for (const event of events.slice(4)) await writer.append(event);
+      expect(readdirSync(dirname(path)).length).toBeGreaterThan(1);
       expect(readdirSync(dirname(path)).flatMap((name) => ids(items(`${dirname(path)}/${name}`))).toSorted()).toEqual(events.map(({ event }) => event.id));
-      expect(writer.stats().rotations).toBeGreaterThan(0);
     });
   });
 
@@ -335,8 +333,8 @@ describe('writer and fsync', () => {
   });
 
   it('writer syncs once per interval, and only after writes, with a number as fsync', async () => {
-    const clock = manualClock();
-    await withWriter({ fsync: 500, timers: clock }, async ({ writer, faults, errors }) => {
+    const clock = fakeClock();
+    await withWriter({ fsync: 500 }, async ({ writer, faults, errors }) => {
       await writer.append(buildWire());
       await writer.append(buildWire());
       expect([faults.syncs, clock.pending()]).toEqual([0, 1]);

@@ -34,12 +34,12 @@ describe('README', () => {
   it('README names every option, error, item and default in at most 8 KB', () => {
     const source = ['jsonl-reader', 'jsonl-output', 'writer-options', 'follow-options'].map((name) => read(`../src/${name}.ts`)).join('');
     const options = [...source.matchAll(/^ {2}(?:readonly )?(max\w+|\w+Ms|\w+Bytes|\w+Mode)\??: /gm)].map(([, name = '']) => name);
-    expect(new Set(options).size).toBe(13);
+    expect(new Set(options).size).toBe(9);
     for (const name of options) expect(readme).toContain(`\`${name}\``);
-    for (const name of ['fsync', 'onRotate', 'onError', 'isRotated', 'from', 'signal', 'watch', 'fileSystem']) expect(readme).toContain(`\`${name}\``);
+    for (const name of ['fsync', 'onRotate', 'onError', 'isRotated', 'from', 'signal', 'watch']) expect(readme).toContain(`\`${name}\``);
     const codes = [...read('../src/errors.ts').matchAll(/'([a-z-]+)'/g)].map(([, code]) => code ?? '');
     for (const code of codes) if (code.includes('-') || code === 'io' || code === 'unwritable') expect(readme).toContain(`\`${code}\``);
-    const items = [...`${read('../src/jsonl-item.ts').split('type LineResult')[0]}${read('../src/follow-options.ts')}`.matchAll(/type: '([a-z-]+)'/g)].map(([, type]) => type ?? '');
+    const items = [...`${read('../src/jsonl-item.ts')}${read('../src/follow-options.ts')}`.matchAll(/type: '([a-z-]+)'/g)].map(([, type]) => type ?? '');
     expect(items).toHaveLength(12);
     for (const type of items) expect(readme).toContain(`\`${type}\``);
     expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8_192);

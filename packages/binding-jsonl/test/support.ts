@@ -1,10 +1,12 @@
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 
 import { build } from 'esbuild';
+import { onTestFinished, vi } from 'vitest';
 
-import { followJsonl, type FollowItem, type FollowOptions, type JsonlFollower } from '../src/follow.js';
+import { type FollowItem, followJsonl, type FollowOptions, type JsonlFollower } from '../src/follow.js';
 import type { JsonlItem } from '../src/reader.js';
-import { nodeFileSystem, type JsonlFile, type JsonlFileSystem } from '../src/writer.js';
 
 /** Ids of the Events in a list of items. */
 export function ids(items: readonly (JsonlItem | FollowItem)[]): string[] {
@@ -86,67 +88,88 @@ export interface Faults {
   readonly writes: (number | string | undefined)[];
   readonly log: string[];
   /** For each function: an error code for its next call. */
-  readonly fail: Partial<Record<'sync' | 'rename' | 'openAppend' | 'syncDirectory' | 'openRead' | 'list', string>>;
+  readonly fail: Partial<Record<'sync' | 'rename' | 'open', string>>;
   open: number;
   mostOpen: number;
   syncs: number;
+  bytesRead: number;
 }
 
-/** The real file system with simulated errors. */
-export function faultyFileSystem(): { readonly fileSystem: JsonlFileSystem; readonly faults: Faults } {
-  const faults: Faults = { writes: [], log: [], fail: {}, open: 0, mostOpen: 0, syncs: 0 };
+const real = { ...fs.promises };
+
+/** Replaces functions of `node:fs` or `node:fs/promises` until the end of the test. */
+export function replace<Module extends object>(module: Module, functions: Partial<Record<keyof Module, unknown>>): void {
+  const before = Object.fromEntries(Object.keys(functions).map((name) => [name, module[name as keyof Module]]));
+  const install = (some: object): void => {
+    Object.assign(module, some);
+    syncBuiltinESMExports();
+  };
+  install(functions);
+  onTestFinished(() => install(before));
+}
+
+/** Calls back after each `stat` of a path. The callback can change the result. */
+export function afterStat(path: string, callback: (stats: fs.BigIntStats) => void): void {
+  replace(fs.promises, {
+    async stat(name: string) {
+      const stats = await real.stat(name, { bigint: true });
+      if (name === path) callback(stats);
+      return stats;
+    },
+  });
+}
+
+/** Adds counts and simulated errors to the real file system, until the end of the test. */
+export function faultyFileSystem(): Faults {
+  const faults: Faults = { writes: [], log: [], fail: {}, open: 0, mostOpen: 0, syncs: 0, bytesRead: 0 };
   const check = (name: keyof Faults['fail']): void => {
     const code = faults.fail[name];
     if (code !== undefined) throw systemError(code);
   };
-  const wrap = (file: JsonlFile): JsonlFile => {
-    faults.open += 1;
-    faults.mostOpen = Math.max(faults.mostOpen, faults.open);
-    return {
-      ...file,
-      async write(bytes) {
-        const fault = faults.writes.shift();
-        if (typeof fault === 'string') throw systemError(fault);
-        const part = fault === undefined ? bytes : bytes.subarray(0, fault);
-        faults.log.push(Buffer.from(part).toString());
-        return part.length === 0 ? 0 : file.write(part);
-      },
-      async sync() {
-        check('sync');
-        faults.syncs += 1;
-        await file.sync();
-      },
-      async close() {
-        faults.open -= 1;
-        await file.close();
-      },
-    };
-  };
-  const fileSystem: JsonlFileSystem = {
-    ...nodeFileSystem,
-    async openAppend(path, mode) {
-      check('openAppend');
-      return wrap(await nodeFileSystem.openAppend(path, mode));
+  const wrap = (file: fs.promises.FileHandle, path: string): object => ({
+    stat: file.stat.bind(file),
+    async read(into: Buffer, at: number, length: number, position: number) {
+      const result = await file.read(into, at, length, position);
+      faults.bytesRead += result.bytesRead;
+      return result;
     },
-    async openRead(path) {
-      check('openRead');
-      return wrap(await nodeFileSystem.openRead(path));
+    async write(bytes: Buffer) {
+      const fault = faults.writes.shift();
+      if (typeof fault === 'string') throw systemError(fault);
+      faults.log.push(bytes.subarray(0, fault).toString());
+      return file.write(bytes.subarray(0, fault));
     },
-    async rename(from, to) {
+    sync: async () => faults.log.push(`dir ${path}`),
+    async datasync() {
+      check('sync');
+      faults.syncs += 1;
+      await file.datasync();
+    },
+    async close() {
+      faults.open -= 1;
+      await file.close();
+    },
+  });
+  replace(fs.promises, {
+    async open(path: string, flags: string, mode: number) {
+      check('open');
+      const file = await real.open(path, flags, mode);
+      faults.mostOpen = Math.max(faults.mostOpen, ++faults.open);
+      return wrap(file, path);
+    },
+    async rename(from: string, to: string) {
       check('rename');
-      await nodeFileSystem.rename(from, to);
+      await real.rename(from, to);
     },
-    async list(directory) {
-      check('list');
-      return nodeFileSystem.list(directory);
-    },
-    async syncDirectory(path) {
-      check('syncDirectory');
-      faults.log.push(`dir ${path}`);
-      await nodeFileSystem.syncDirectory(path);
-    },
-  };
-  return { fileSystem, faults };
+  });
+  return faults;
+}
+
+/** Replaces timers and clocks until the end of the test. */
+export function fakeClock(): { advance(ms: number): Promise<unknown>; pending(): number } {
+  vi.useRealTimers().useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  return { advance: (ms) => vi.advanceTimersByTimeAsync(ms), pending: () => vi.getTimerCount() };
 }
 
 export function systemError(code: string): Error {

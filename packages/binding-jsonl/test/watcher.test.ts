@@ -1,106 +1,62 @@
-import { manualClock } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import fs from 'node:fs';
 
-import { Watcher } from '../src/watcher.js';
+import { tempDir, turn } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
 
-function setup(options: { readonly signal?: AbortSignal; readonly fails?: boolean; readonly pollMs?: number } = {}) {
-  const clock = manualClock();
-  const watches = new Map<string, (name: string | undefined) => void>();
-  const stopped: string[] = [];
-  const watcher = new Watcher({
-    pollMs: options.pollMs ?? 1_000,
-    timers: clock,
-    signal: options.signal,
-    watch: (directory, changed, failed) => {
-      watches.set(directory, changed);
-      if (options.fails === true) failed(new Error('no'));
-      return () => void stopped.push(directory);
-    },
-  });
-  const places = (...bases: string[]) => bases.map((base) => ({ directory: '/d', base }));
-  return { clock, watches, stopped, watcher, places };
+import { resolveFollowOptions } from '../src/follow-options.js';
+import { compareAge, type FoundFile, Watcher } from '../src/watcher.js';
+import { fakeClock, replace, systemError } from './support.js';
+
+/** Starts a watcher of `logs/a` with a fake clock, and records its calls of `fs.watch`. */
+async function start() {
+  const dir = await tempDir();
+  const clock = fakeClock();
+  const watches: { signal: AbortSignal; report: (event: string, name: string | null) => void; fail: (error: Error) => void }[] = [];
+  replace(fs, { watch: (_folder: string, options: { signal: AbortSignal }, report: never) => ({ once: (_event: string, fail: never) => watches.push({ ...options, report, fail }) }) });
+  fs.mkdirSync(dir.file('logs'));
+  const watcher = new Watcher(dir.file('logs', 'a'), resolveFollowOptions({}));
+  const changes = watcher.changes();
+  await changes.next();
+  const poll = async (): Promise<unknown> => (await Promise.all([changes.next(), clock.advance(1_000)]))[0].value;
+  return { dir, watcher, watches, changes, poll, [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose]() };
 }
 
-const alive = async (): Promise<string> => '1';
+it('watcher notices changes of the log, of rotated files and of unnamed files, but not of others', async () => {
+  await using test = await start();
+  for (const name of ['a', 'a.1', null]) {
+    test.watches[0]!.report('change', name);
+    expect((await test.changes.next()).value).toBe('change');
+  }
+  test.watches[0]!.report('change', 'b');
+  expect(await Promise.race([test.changes.next(), turn()])).toBeUndefined();
+});
 
-describe('Watcher', () => {
-  it('watcher checks immediately, and then only after a change', async () => {
-    const { clock, watcher } = setup();
-    expect(watcher.take()).toEqual({ polled: true, siblingsChanged: true });
-    expect(watcher.take()).toEqual({ polled: false, siblingsChanged: false });
-    let woken = false;
-    const wait = watcher.wait().then(() => (woken = true));
-    await clock.advance(999);
-    expect(woken).toBe(false);
-    await clock.advance(1);
-    await wait;
-    expect(watcher.take()).toEqual({ polled: true, siblingsChanged: true });
-    watcher.close();
-    expect(clock.pending()).toBe(0);
-  });
+it('watcher reports a failed folder once, watches it again if it was replaced, and stops at the end', async () => {
+  await using test = await start();
+  const { dir, watcher, watches } = test;
+  watches[0]!.fail(systemError('ENOSPC'));
+  expect(await test.poll()).toBe('poll');
+  expect([watches.length, watcher.failures.length]).toEqual([1, 1]);
+  fs.renameSync(dir.file('logs'), dir.file('old'));
+  fs.mkdirSync(dir.file('logs'));
+  await test.poll();
+  expect(watches.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+  await test.changes.return();
+  expect(watches[1]!.signal.aborted).toBe(true);
+});
 
-  it('watcher remembers changes between a check and the next wait', async () => {
-    const { watches, watcher, places } = setup({ pollMs: Infinity });
-    await watcher.watch(places('a'), alive);
-    watcher.take();
-    watches.get('/d')!('a');
-    expect(await watcher.wait()).toBe(true);
-    expect(watcher.take()).toEqual({ polled: false, siblingsChanged: false });
-    watches.get('/d')!('a.1');
-    expect(await watcher.wait()).toBe(true);
-    expect(watcher.take()).toEqual({ polled: false, siblingsChanged: true });
-    watches.get('/d')!(undefined);
-    expect(await watcher.wait()).toBe(true);
-    watcher.close();
-  });
+it('watcher lists the rotated files next to a symbolic link and next to its target', async () => {
+  await using test = await start();
+  const { dir, watcher } = test;
+  for (const name of ['logs/a.1', 'logs/a.2.gz', 'logs/b.1', 'target', 'target.1']) fs.writeFileSync(dir.file(name), '');
+  fs.mkdirSync(dir.file('logs/a.folder'));
+  fs.symlinkSync(dir.file('gone'), dir.file('logs/a.dangling'));
+  fs.symlinkSync(dir.file('target'), dir.file('logs/a'));
+  await test.poll();
+  expect((await watcher.rotatedFiles()).map(({ path }) => path)).toEqual([dir.file('logs/a.1'), dir.file('target.1')]);
+});
 
-  it('watcher ignores other files in the folder', async () => {
-    const { watches, watcher, places } = setup();
-    await watcher.watch(places('a', 'b'), alive);
-    watcher.take();
-    for (const name of ['c', 'x.a', '']) watches.get('/d')!(name);
-    expect(watcher.take()).toEqual({ polled: false, siblingsChanged: false });
-    watches.get('/d')!('b');
-    expect(await watcher.wait()).toBe(true);
-    await watcher.watch(places('c'), alive);
-    watcher.take();
-    watches.get('/d')!('c');
-    expect(await watcher.wait()).toBe(true);
-    watcher.close();
-  });
-
-  it('watcher watches a replaced folder again, and stops watching unneeded folders', async () => {
-    const { watches, stopped, watcher, places } = setup();
-    await watcher.watch(places('a'), async () => undefined);
-    expect(watches.size).toBe(0);
-    await watcher.watch(places('a'), async () => '1');
-    await watcher.watch(places('a'), async () => '1');
-    expect(stopped).toEqual([]);
-    await watcher.watch(places('a'), async () => '2');
-    expect(stopped).toEqual(['/d']);
-    await watcher.watch([], async () => '2');
-    expect(stopped).toEqual(['/d', '/d']);
-    watcher.close();
-    expect(stopped).toHaveLength(2);
-  });
-
-  it('watcher reports once that a folder cannot be watched', async () => {
-    const { watcher, places } = setup({ fails: true });
-    await watcher.watch(places('a'), alive);
-    expect(watcher.failures()).toMatchObject([{ directory: '/d' }]);
-    await watcher.watch(places('a'), alive);
-    expect(watcher.failures()).toEqual([]);
-    watcher.close();
-  });
-
-  it('watcher ends a wait if the signal aborts', async () => {
-    const control = new AbortController();
-    const { watcher } = setup({ signal: control.signal });
-    watcher.take();
-    const wait = watcher.wait();
-    control.abort();
-    expect(await wait).toBe(false);
-    expect(await watcher.wait()).toBe(false);
-    watcher.close();
-  });
+it('compareAge compares creation times before modification times, and returns 0 if unknown', () => {
+  const file = (birthtimeNs: bigint, mtimeNs: bigint) => ({ stats: { birthtimeNs, mtimeNs } }) as FoundFile;
+  expect([compareAge(file(1n, 9n), file(2n, 3n)), compareAge(file(2n, 3n), file(2n, 2n)), compareAge(file(0n, 1n), file(0n, 1n))]).toEqual([-1, 1, 0]);
 });

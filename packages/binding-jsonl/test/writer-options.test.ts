@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { JsonlLog, JsonlOutput, JsonlWriter, type JsonlLogOptions } from '../src/writer.js';
 import { resolveWriterOptions } from '../src/writer-options.js';
+import { JsonlLog, type JsonlLogOptions, JsonlOutput, JsonlWriter } from '../src/writer.js';
 
 describe('resolveWriterOptions', () => {
   it('resolveWriterOptions adds the documented defaults', () => {
@@ -9,7 +9,6 @@ describe('resolveWriterOptions', () => {
       fsync: 'never',
       rotateBytes: Infinity,
       maxLineBytes: 1_048_576,
-      maxBatchBytes: 262_144,
       maxQueuedBytes: 67_108_864,
       fileMode: 0o600,
       directoryMode: 0o700,
@@ -17,7 +16,7 @@ describe('resolveWriterOptions', () => {
   });
 
   it('resolveWriterOptions accepts Infinity', () => {
-    const off = { rotateBytes: Infinity, maxLineBytes: Infinity, maxBatchBytes: Infinity, maxQueuedBytes: Infinity };
+    const off = { rotateBytes: Infinity, maxLineBytes: Infinity, maxQueuedBytes: Infinity };
     expect(resolveWriterOptions(off)).toMatchObject(off);
     expect(() => new JsonlLog({ root: 'r', maxOpenFiles: Infinity })).not.toThrow();
   });
@@ -43,7 +42,6 @@ describe('resolveWriterOptions', () => {
     [{ fsync: 'often' as never }],
     [{ rotateBytes: 0 }],
     [{ maxLineBytes: 0 }],
-    [{ maxBatchBytes: 1.5 }],
     [{ maxQueuedBytes: Number.NaN }],
     [{ fileMode: 0o10000 }],
     [{ directoryMode: -1 }],

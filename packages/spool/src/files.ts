@@ -7,6 +7,13 @@ export function errorCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
 }
 
+/** Waits for a file operation. Resolves to `undefined` if its path does not exist, and rejects with other errors. */
+export function orMissing<T>(operation: Promise<T>): Promise<T | undefined> {
+  return operation.catch((error: unknown): undefined => {
+    if (errorCode(error) !== 'ENOENT' && errorCode(error) !== 'ENOTDIR') throw error;
+  });
+}
+
 /**
  * Creates a folder and its missing parents, by default readable by their owner only. Returns the outermost folder that it created. Throws
  * the error of the file system.

@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { type FileHandle, lstat, open, opendir, readdir, realpath, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 
-import { JsonlLog, JsonlWriteError, LOG_EXTENSION, nodeFileSystem } from '@aepkit/binding-jsonl/writer';
+import { JsonlLog, JsonlWriteError, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
-import { makeFolder } from '@aepkit/spool/files';
+import { makeFolder, syncFolder } from '@aepkit/spool/files';
 
 import { CliError, EXIT } from '../command.js';
 
@@ -74,7 +74,7 @@ export async function openExportFolder(name: string, force: boolean, onLeftOver:
       const files = await usable(() => syncTree(draft), draft);
       await refuseUnusable(target, force);
       await usable(() => replace(draft, target), target);
-      await nodeFileSystem.syncDirectory(parent);
+      await syncFolder(parent);
       return files;
     },
     async discard() {
@@ -126,9 +126,9 @@ async function syncTree(root: string): Promise<number> {
     }
     await Promise.all(pending);
     pending = [];
-    await nodeFileSystem.syncDirectory(folder);
+    await syncFolder(folder);
   }
-  await nodeFileSystem.syncDirectory(root);
+  await syncFolder(root);
   return files;
 }
 
