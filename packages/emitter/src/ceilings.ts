@@ -1,14 +1,9 @@
 import { type Capture, CAPTURES, compareCapture } from '@aepkit/envelope';
-
-/** Capture level, unless `ceiling` sets another (AEP-0003 §9.1). */
-export const DEFAULT_CEILING: Capture = 'metadata';
-
-/** Capture levels of categories, unless `ceiling` or `ceilings` sets another: people can read what an agent asks them (AEP-0003 §9.1). */
-export const DEFAULT_CEILINGS: Readonly<Record<string, Capture>> = Object.freeze({ attention: 'redacted' });
+import { defined, isCapture } from '@aepkit/envelope/internal';
 
 /** How much content Events may have. */
 export interface CeilingOptions {
-  /** Highest capture level of all Events. Default {@link DEFAULT_CEILING}, with {@link DEFAULT_CEILINGS}. */
+  /** Highest capture level of all Events. Default `metadata`, and `redacted` for `attention`, so that people can read questions (AEP-0003 §9.1). */
   readonly ceiling?: Capture | undefined;
   /** Levels of single categories, in place of `ceiling`: `{ tool: 'none' }`. The category of a vendor type is its third part. */
   readonly ceilings?: Readonly<Partial<Record<string, Capture>>> | undefined;
@@ -22,11 +17,10 @@ export interface Ceilings {
 
 /** Returns ceilings with their defaults filled in. Throws RangeError for an unknown level. */
 export function resolveCeilings({ ceiling, ceilings = {} }: CeilingOptions): Ceilings {
-  const given = Object.entries(ceilings).filter((entry): entry is [string, Capture] => entry[1] !== undefined);
-  for (const level of [ceiling ?? DEFAULT_CEILING, ...given.map(([, level]) => level)]) {
-    if (!CAPTURES.includes(level)) throw new RangeError(`a ceiling must be one of ${CAPTURES.join(', ')}`);
-  }
-  return { ceiling: ceiling ?? DEFAULT_CEILING, ceilings: { ...(ceiling === undefined ? DEFAULT_CEILINGS : {}), ...Object.fromEntries(given) } };
+  const defaults: Ceilings = ceiling === undefined ? { ceiling: 'metadata', ceilings: { attention: 'redacted' } } : { ceiling, ceilings: {} };
+  const levels = { ...defaults.ceilings, ...defined(ceilings) } as Ceilings['ceilings'];
+  if (![defaults.ceiling, ...Object.values(levels)].every(isCapture)) throw new RangeError(`a ceiling must be one of ${CAPTURES.join(', ')}`);
+  return { ...defaults, ceilings: levels };
 }
 
 /** Returns the ceiling of an Event type. */
@@ -38,13 +32,17 @@ function ceilingIn({ ceiling, ceilings }: Ceilings, category: string): Capture {
   return (Object.hasOwn(ceilings, category) ? ceilings[category] : undefined) ?? ceiling;
 }
 
+/** Returns the lower of two capture levels. */
+export function lowerLevel(one: Capture, other: Capture): Capture {
+  return compareCapture(one, other) < 0 ? one : other;
+}
+
 /** Returns for each category the lower of two ceilings. */
 export function lowerCeilings(one: Ceilings, other: Ceilings): Ceilings {
-  const lower = (a: Capture, b: Capture): Capture => (compareCapture(a, b) < 0 ? a : b);
   const categories = Object.keys({ ...one.ceilings, ...other.ceilings });
   return {
-    ceiling: lower(one.ceiling, other.ceiling),
-    ceilings: Object.fromEntries(categories.map((category) => [category, lower(ceilingIn(one, category), ceilingIn(other, category))])),
+    ceiling: lowerLevel(one.ceiling, other.ceiling),
+    ceilings: Object.fromEntries(categories.map((category) => [category, lowerLevel(ceilingIn(one, category), ceilingIn(other, category))])),
   };
 }
 

@@ -1,6 +1,7 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { formatPath, ignoreErrors, isObject, isPlain } from '@aepkit/envelope/internal';
 
-import { EmitterError } from './errors.js';
+import { EmitterError, type EmitterErrorCode } from './errors.js';
 
 /** Maximum length of agent, session, run, step and cause, in UTF-16 code units. */
 export const MAX_IDENTIFIER_LENGTH = 512;
@@ -19,10 +20,10 @@ const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u200e\u200f\u202a-\u202e
 export function identifier(name: string, value: unknown, longest: number = MAX_IDENTIFIER_LENGTH): string {
   const invalid = (problem: string): EmitterError => new EmitterError('invalid-identifier', `the ${name} ${problem}`, { path: `$.${name}` });
   if (typeof value !== 'string') throw invalid('must be a string');
-  if (value.trim() === '') throw invalid('is empty');
-  if (value.length > longest) throw invalid(`has more than ${longest} characters`);
-  if (!value.isWellFormed()) throw invalid('has half of a surrogate pair');
-  if (UNSEEN.test(value)) throw invalid('has control characters');
+  if (value.trim() === '') throw invalid('must not be empty');
+  if (value.length > longest) throw invalid(`must have at most ${longest} characters`);
+  if (!value.isWellFormed()) throw invalid('must not have half of a surrogate pair');
+  if (UNSEEN.test(value)) throw invalid('must not have control characters');
   return value;
 }
 
@@ -35,114 +36,64 @@ export function subjectIdentifier(value: unknown): string {
   return subject;
 }
 
-/** Limits of a {@link snapshot}. */
-interface SnapshotLimits {
-  /** Maximum depth of arrays and objects. */
-  readonly maxDepth: number;
-  /** Maximum number of characters in names and strings. Each value counts as {@link VALUE_UNITS} more. */
-  readonly maxUnits: number;
-}
-
-/** Characters that are added for each value, so that the number of values is limited, too. */
-const VALUE_UNITS = 16;
-
-interface Walk {
-  units: number;
-  readonly limits: SnapshotLimits;
-  readonly path: (string | number)[];
-}
+/** Each value of a payload counts as this many characters more, so that the number of values is limited, too. */
+const VALUE_LENGTH = 16;
 
 /**
  * Returns a copy of a value as a JSON object. Each member is read once, so that a getter or proxy cannot return another value after the check.
  * Undefined members are left out. Halves of surrogate pairs in strings become U+FFFD.
  *
  * Throws {@link EmitterError} `too-large`, and `invalid-payload` for a value without a JSON form (`NaN`, a `bigint`, a `Date`, a cycle).
+ *
+ * @param name start of the path in errors
+ * @param maxLength maximum number of characters in all names and strings
  */
-export function snapshot(value: unknown, name: string, limits: SnapshotLimits): JsonObject {
-  const walk: Walk = { units: limits.maxUnits, limits, path: [name] };
-  let copy: JsonValue | undefined;
+export function snapshot(root: unknown, name: string, maxDepth: number, maxLength: number): JsonObject {
+  const path: (string | number)[] = [];
+  let length = 0;
+  const invalid = (problem: string, cause?: unknown): EmitterError => new EmitterError('invalid-payload', problem, { path: formatPath(path), cause });
+
+  function copyMember(key: string | number, value: unknown): JsonValue {
+    path.push(key);
+    length += VALUE_LENGTH + (typeof key === 'string' ? key.length : 0) + (typeof value === 'string' ? value.length : 0);
+    if (length > maxLength) throw new EmitterError('too-large', `the payload must have at most ${maxLength} characters`, { path: formatPath(path) });
+    const result = copy(value);
+    path.pop();
+    return result;
+  }
+
+  function copy(value: unknown): JsonValue {
+    if (typeof value === 'string') return value.toWellFormed();
+    if (typeof value === 'boolean' || value === null) return value;
+    // Adding 0 turns -0 into 0.
+    if (typeof value === 'number' && Number.isFinite(value)) return value + 0;
+    if (typeof value !== 'object' || !isPlain(value)) throw invalid('must be a JSON value');
+    if (path.length > maxDepth) throw invalid(`must have at most ${maxDepth} levels, and must not contain itself`);
+    if (Array.isArray(value)) return Array.from(value, (item, index) => copyMember(index, item));
+    const result: Record<string, JsonValue> = {};
+    for (const key of Object.keys(value)) {
+      if (!key.isWellFormed()) throw invalid('must not have a name with half of a surrogate pair');
+      const item: unknown = Reflect.get(value, key);
+      const member = copyMember(key, item ?? null);
+      if (item === undefined) continue;
+      // An assignment to this name would set the prototype.
+      if (key === '__proto__') Object.defineProperty(result, key, { value: member, enumerable: true, configurable: true, writable: true });
+      else result[key] = member;
+    }
+    return result;
+  }
+
   try {
-    copy = take(value, limits.maxDepth, walk);
+    if (isObject(root)) return copyMember(name, root) as JsonObject;
   } catch (error) {
-    if (error instanceof EmitterError) throw error;
-    throw new EmitterError('invalid-payload', 'cannot be read', { path: pathOf(walk), cause: error });
+    throw error instanceof EmitterError ? error : invalid('cannot be read. Pass plain data', error);
   }
-  if (copy === undefined || copy === null || typeof copy !== 'object' || Array.isArray(copy)) {
-    throw new EmitterError('invalid-payload', 'is not an object', { path: pathOf(walk) });
-  }
-  return copy as JsonObject;
+  throw new EmitterError('invalid-payload', 'must be an object', { path: `$.${name}` });
 }
 
-function take(value: unknown, room: number, walk: Walk): JsonValue | undefined {
-  spend(VALUE_UNITS, walk);
-  switch (typeof value) {
-    case 'string':
-      spend(value.length, walk);
-      return value.toWellFormed();
-    case 'boolean':
-      return value;
-    case 'number':
-      // JSON has no -0.
-      if (Number.isFinite(value)) return value === 0 ? 0 : value;
-      break;
-    case 'undefined':
-      return undefined;
-    case 'object':
-      if (value === null) return null;
-      if (room <= 0) throw invalidPayload('has too many levels, or holds itself', walk);
-      if (Array.isArray(value)) return takeArray(value, room, walk);
-      if (isPlain(value)) return takeObject(value, room, walk);
-      break;
-    default:
-  }
-  throw invalidPayload('has no JSON form', walk);
-}
-
-function takeArray(array: readonly unknown[], room: number, walk: Walk): JsonValue {
-  const copy: JsonValue[] = [];
-  const { length } = array;
-  for (let index = 0; index < length; index += 1) {
-    walk.path.push(index);
-    const item = take(array[index], room - 1, walk);
-    if (item === undefined) throw invalidPayload('has no JSON form', walk);
-    copy.push(item);
-    walk.path.pop();
-  }
-  return copy;
-}
-
-function takeObject(object: object, room: number, walk: Walk): JsonObject {
-  const copy: Record<string, JsonValue> = {};
-  for (const name of Object.keys(object)) {
-    spend(name.length, walk);
-    if (!name.isWellFormed()) throw invalidPayload('has a name with half of a surrogate pair', walk);
-    walk.path.push(name);
-    const item = take((object as Readonly<Record<string, unknown>>)[name], room - 1, walk);
-    walk.path.pop();
-    if (item === undefined) continue;
-    // An assignment to this name would set the prototype.
-    if (name === '__proto__') Object.defineProperty(copy, name, { value: item, enumerable: true, configurable: true, writable: true });
-    else copy[name] = item;
-  }
-  return copy;
-}
-
-function spend(units: number, walk: Walk): void {
-  walk.units -= units;
-  if (walk.units < 0) throw new EmitterError('too-large', `more than ${walk.limits.maxUnits} characters and values`, { path: pathOf(walk) });
-}
-
-/** Returns whether a value is a plain object, not a `Date`, a `Map` or an object with its own JSON form. */
-function isPlain(value: object): boolean {
-  return !('toJSON' in value) && Object.prototype.toString.call(value) === '[object Object]';
-}
-
-function invalidPayload(problem: string, walk: Walk): EmitterError {
-  return new EmitterError('invalid-payload', problem, { path: pathOf(walk) });
-}
-
-/** `$.data.tool.name`, `$.data.list[0]`; long ones are cut. */
-function pathOf({ path }: Walk): string {
-  const text = path.reduce<string>((sum, step) => (typeof step === 'number' ? `${sum}[${step}]` : `${sum}.${step}`), '$');
-  return text.length > 200 ? `${text.slice(0, 199).toWellFormed()}…` : text;
+/** Returns a shallow copy of an optional argument. A getter or proxy could return another value the second time, or throw later. */
+export function copyArgument<T extends object>(given: T | undefined, code: EmitterErrorCode, path = '$'): Partial<T> {
+  const copy = ignoreErrors(() => (given === undefined || isObject(given) ? { ...given } : undefined));
+  if (copy === undefined) throw new EmitterError(code, 'must be a plain object', { path });
+  return copy as Partial<T>;
 }

@@ -1,93 +1,70 @@
-import { type AckDraft, checkAnswer, createInbox, type Decision, type Inbox, type Rejection } from '@aepkit/control';
-import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
-import { defined, ignoreErrors, utf8Length } from '@aepkit/envelope/internal';
+import { checkAnswer, createInbox, type Decision, type Inbox, type Rejection } from '@aepkit/control';
+import type { AepEvent } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
-import type { CheckedAnswer, CommandDecision, CommandSession } from './emission.js';
+import { copyArgument } from './check-input.js';
+import type { AnyEmission } from './draft.js';
+import type { CheckedAnswer, CommandDecision, CommandHandler, CommandSession } from './emission.js';
+import type { RequestMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
-import { readEmission } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
+import type { Sender } from './sender.js';
 import type { OwnedSession } from './session.js';
-import type { TransportPeer } from './transport.js';
 
-/** Functions of an emitter that its command inbox needs. */
-export interface CommandHost {
-  /** Returns a session of this emitter, also an ended one. */
-  owned(session: string): OwnedSession | undefined;
-}
+/** Requests whose answers are being executed. */
+const answering = new WeakSet<RequestMemory>();
 
 /**
  * Creates the inbox for commands. Each command is decided once and acked with the next position of the session. If a command arrives again, the
  * same ack is sent again (AEP-0004 §3). Returns undefined if the emitter accepts no commands.
  */
-export function commandInbox(settings: EmitterSettings, host: CommandHost): Inbox | undefined {
+export function commandInbox(settings: EmitterSettings, sender: Sender, findSession: (name: string) => OwnedSession | undefined): Inbox | undefined {
   const { accepts, onCommand, ackWindowMs, onIssue } = settings;
   if (accepts === undefined || onCommand === undefined) return undefined;
-  const session = (name: string | undefined): OwnedSession => {
-    const owned = name === undefined ? undefined : host.owned(name);
-    if (owned === undefined) throw new Error('the session was released');
-    return owned;
+  const sessionOf = (name = ''): OwnedSession => {
+    const session = findSession(name);
+    if (session === undefined) throw new EmitterError('closed', 'the session was released');
+    return session;
   };
-  /** Requests whose answers are being executed. */
-  const answering = new WeakSet<object>();
   return createInbox({
     accepts,
     ackWindowMs,
     // As for any Event, content above the ceiling is removed.
     capture: 'full',
-    owns: (name) => host.owned(name) !== undefined,
-    decide: (command) => {
-      const owned = session(command.session);
-      const fit = commandFit(command, owned, answering);
-      if (fit.type === 'rejected') return fit;
-      const { respond } = fit;
-      const prepare = (decision: CommandDecision): Decision => prepared(decision, { command, owned, respond, answering });
-      const decision = onCommand(command, owned, respond);
-      return decision instanceof Promise ? decision.then(prepare) : prepare(decision);
-    },
-    createAck: (draft) => session(draft.session).makeAck(draft.type, emissionOf(draft)).wire,
-    emit: (ack) => session(ack.event.session).offerAck({ wire: ack, bytes: utf8Length(ack.json) }),
-    onIncident: ({ error }) => ignoreErrors(() => onIssue?.({ type: 'command', error })),
-    timers: settings.timers,
+    owns: (name) => findSession(name) !== undefined,
+    decide: (command) => decide(command, sessionOf(command.session), onCommand),
+    createAck: (draft) => sessionOf(draft.session).createAck(draft),
+    emit: (ack) => sender.add(ack),
+    onIncident: ({ error }) => onIssue({ type: 'command', error }),
   });
 }
 
-/** Returns the description of the emitter for its transport, and the function that receives commands. */
-export function peerOf(settings: EmitterSettings, inbox: Inbox | undefined): TransportPeer {
-  const { agent } = settings;
-  if (inbox === undefined) return { agent };
-  return { agent, control: inbox.control, onCommand: (command: WireEvent) => void inbox.receive(command) };
-}
-
-function emissionOf({ cause, data }: AckDraft): { readonly cause: string; readonly late: true; readonly data?: object } {
-  // An ack can come after the end: a cancel ends the session before a repeated command is answered.
-  return { cause, late: true, ...(data === undefined ? {} : { data }) };
-}
-
-interface Asked {
-  readonly command: AepEvent;
-  readonly owned: OwnedSession;
-  readonly respond: CheckedAnswer | undefined;
-  readonly answering: WeakSet<object>;
-}
-
-function prepared(decision: CommandDecision, { command, owned, respond, answering }: Asked): Decision {
-  if (decision.type !== 'accepted') return decision;
-  const { execute } = decision;
-  return {
-    type: 'accepted',
-    confirm: () => {
-      const fit = commandFit(command, owned, answering);
-      return fit.type === 'rejected' ? fit : undefined;
-    },
-    execute: async (ack) => {
-      if (respond !== undefined) answering.add(respond.request);
-      try {
-        await execute?.(commandSession(command, owned, respond), ack.event);
-      } finally {
-        if (respond !== undefined) answering.delete(respond.request);
-      }
-    },
+/** Asks the program about a command that fits its session. */
+function decide(command: AepEvent, session: OwnedSession, onCommand: CommandHandler): Decision | Promise<Decision> {
+  const fit = commandFit(command, session);
+  if (fit.type === 'rejected') return fit;
+  const { respond } = fit;
+  const complete = (decision: CommandDecision): Decision => {
+    if (decision.type !== 'accepted') return decision;
+    return {
+      type: 'accepted',
+      // The session may have changed while the program decided.
+      confirm() {
+        const again = commandFit(command, session);
+        return again.type === 'rejected' ? again : undefined;
+      },
+      async execute(ack) {
+        if (respond !== undefined) answering.add(respond.request);
+        try {
+          await decision.execute?.(commandSession(command, session, respond), ack.event);
+        } finally {
+          if (respond !== undefined) answering.delete(respond.request);
+        }
+      },
+    };
   };
+  const decision = onCommand(command, session, respond);
+  return decision instanceof Promise ? decision.then(complete) : complete(decision);
 }
 
 /** Result of checking a command. */
@@ -97,11 +74,11 @@ type CommandFit = { readonly type: 'fits'; readonly respond?: CheckedAnswer } | 
  * Checks whether a command matches its session: the answered request must be open and the answer valid, and a cancelled run must not have ended.
  * While an answer is being executed, another answer to the same request gets `busy`.
  */
-function commandFit({ type, subject, run, data }: AepEvent, session: OwnedSession, answering: WeakSet<object>): CommandFit {
+function commandFit({ type, subject, run, data }: AepEvent, session: OwnedSession): CommandFit {
   if (session.ended) return invalid('the session has ended');
-  if (type === 'control.cancel' && data?.scope === 'run' && session.lacksRun(run ?? '')) return invalid('run: no such run is open');
+  if (type === 'control.cancel' && data?.scope === 'run' && session.state.lacksRun(run ?? '')) return invalid('run: no such run is open');
   if (type !== 'control.attention.respond') return { type: 'fits' };
-  const request = session.request(subject);
+  const request = session.state.request(subject);
   if (request === undefined) return invalid('subject: no such request is open');
   const { kind, options, fields } = request;
   const offered = defined({ kind, options, fields });
@@ -116,10 +93,7 @@ function invalid(detail: string): Rejection {
 }
 
 function commandSession(command: AepEvent, session: OwnedSession, respond: CheckedAnswer | undefined): CommandSession {
-  const linked = (emission: unknown): never => {
-    const given = readEmission(emission as Parameters<typeof readEmission>[0]);
-    return (given.cause === undefined ? { ...given, cause: command.id } : given) as never;
-  };
+  const linked = (emission?: AnyEmission): AnyEmission => ({ cause: command.id, ...defined(copyArgument(emission, 'invalid-payload')) });
   return {
     name: session.name,
     source: session.source,
@@ -134,11 +108,11 @@ function commandSession(command: AepEvent, session: OwnedSession, respond: Check
     end: (emission) => session.end(linked(emission)),
     release: () => session.release(),
     settle() {
-      if (respond === undefined) throw new EmitterError('unknown-request', 'the command answers none', { path: '$.subject' });
+      if (respond === undefined) throw new EmitterError('unknown-request', 'call settle only for a control.attention.respond', { path: '$.subject' });
       const { request, answer } = respond;
-      const attributes = { subject: request.id, ...(request.run === undefined ? {} : { run: request.run }) };
+      const attributes = { subject: request.id, run: request.run };
       // The ceiling may remove text and free text of forms.
-      const data = { answer: answer as JsonObject, via: 'control' as const, by: command.agent };
+      const data = { answer, via: 'control', by: command.agent };
       const cause = session.emit('attention.answered', { ...attributes, cause: command.id, data });
       session.emit('attention.resolved', { ...attributes, cause, data: { resolution: 'answered' } });
     },

@@ -42,7 +42,7 @@ export interface EmissionAttributes {
 }
 
 /** `data` of a type. Required if it has required members. */
-export type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType
+type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType
   ? object extends PayloadOf<Type>
     ? { readonly data?: PayloadOf<Type> }
     : JsonObject extends PayloadOf<Type>
@@ -51,7 +51,7 @@ export type EmissionData<Type extends PayloadType | VendorType> = Type extends P
   : { readonly data?: JsonObject };
 
 /** Attributes that a type requires. */
-export type EmissionNeeds<Type extends string> = (Type extends `run.${string}` ? { readonly run: string } : unknown) &
+type EmissionNeeds<Type extends string> = (Type extends `run.${string}` ? { readonly run: string } : unknown) &
   (Type extends `run.step.${string}` ? { readonly step: string } : unknown) &
   (Type extends 'attention.answered' | 'attention.resolved' | 'attention.timeout' ? { readonly subject: string } : unknown) &
   (Type extends 'control.accepted' | 'control.rejected' ? { readonly cause: string } : unknown);

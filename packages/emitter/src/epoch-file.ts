@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import { digest } from '@aepkit/envelope';
 import { checkLimit, defined, ignoreErrors, own, ownString } from '@aepkit/envelope/internal';
-import { errorCode, makeFolder, replaceFile } from '@aepkit/spool/files';
+import { errorCode, makeFolder, orMissing, replaceFile } from '@aepkit/spool/files';
 
-import { ignoreMissing, nextEpoch } from './epoch-counter.js';
+import { nextEpoch } from './epoch-counter.js';
 import type { EpochStore, RequestMemory, SessionMemory, SessionNote } from './epoch-store.js';
 import { EpochStoreError } from './errors.js';
 
@@ -26,8 +26,6 @@ export interface FileEpochsOptions {
    * never used again. `Infinity` turns the limit off. Default 10,000.
    */
   readonly maxSessions?: number;
-  /** Returns milliseconds since 1970. Default `Date.now`. */
-  readonly now?: () => number;
 }
 
 /**
@@ -40,15 +38,13 @@ export interface FileEpochsOptions {
  * const emitter = createEmitter({ agent, transport, epochs: fileEpochs({ path: '/var/lib/me/epochs' }) });
  */
 export function fileEpochs(options: FileEpochsOptions): EpochStore {
-  const { path, maxSessions = 10_000, now = Date.now } = options;
+  const { path, maxSessions = 10_000 } = options;
   if (typeof path !== 'string' || path === '') throw new TypeError('path must name a folder');
   checkLimit('maxSessions', maxSessions);
   const counter = join(path, 'counter');
   const folder = join(path, 'sessions');
   /** Files of the sessions that this process has open. */
   const files = new Map<string, string>();
-  /** Files whose last line may be incomplete. */
-  const torn = new Set<string>();
   let closed = false;
 
   return {
@@ -56,11 +52,10 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
       if (closed) throw new EpochStoreError('closed', `the store ${path} is closed`);
       try {
         makeFolder(folder);
-        const epoch = await nextEpoch(counter, Math.floor(now()), above);
+        const epoch = await nextEpoch(counter, above);
         const file = join(folder, `${digest(session)}.jsonl`);
         const memory = await recall(file, session, source);
         files.set(session, file);
-        torn.delete(file);
         if (memory === undefined) await prune(folder, maxSessions, new Set(files.values()));
         return { epoch, ...(memory ?? { source }) };
       } catch (error) {
@@ -73,12 +68,8 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
     note(session: string, note: SessionNote) {
       const file = files.get(session);
       if (file === undefined) return;
-      // A full disk may have left half of a line. Start a new one.
-      const separator = torn.has(file) ? '\n' : '';
-      torn.add(file);
-      // Append the line in one call, so that other processes never see half of it.
-      appendFileSync(file, `${separator}${JSON.stringify(note)}\n`, { mode: 0o600 });
-      torn.delete(file);
+      // Start a new line, because a full disk may have left half of one. Use one call, so that other processes never see half of a note.
+      appendFileSync(file, `\n${JSON.stringify(note)}\n`, { mode: 0o600 });
       if (note.type === 'ended') files.delete(session);
     },
 
@@ -92,7 +83,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
 
 /** Returns the notes of a session. Creates its file if it is missing. */
 async function recall(file: string, session: string, source: string): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
-  const text = (await readFile(file, 'utf8').catch(ignoreMissing)) ?? '';
+  const text = (await orMissing(readFile(file, 'utf8'))) ?? '';
   const memory = readNotes(text, session);
   const next = compacted(session, memory ?? { source });
   if (next !== text) await replaceFile(file, next, { sync: true });
@@ -104,15 +95,10 @@ async function prune(folder: string, maxSessions: number, keep: ReadonlySet<stri
   if (maxSessions === Infinity) return;
   const names = await readdir(folder);
   if (names.length <= maxSessions) return;
-  const ages = await Promise.all(
-    names.map(async (name) => {
-      const file = join(folder, name);
-      return { file, touched: await stat(file).then(({ mtimeMs }) => mtimeMs, () => Infinity) };
-    }),
-  );
+  const files = names.map((name) => join(folder, name)).filter((file) => !keep.has(file));
+  const ages = await Promise.all(files.map(async (file) => ({ file, usedAt: (await orMissing(stat(file)))?.mtimeMs ?? 0 })));
   const surplus = names.length - Math.max(1, Math.floor(maxSessions * 0.9));
-  const oldest = ages.filter(({ file, touched }) => touched !== Infinity && !keep.has(file)).sort((a, b) => a.touched - b.touched);
-  for (const { file } of oldest.slice(0, surplus)) await rm(file, { force: true });
+  for (const { file } of ages.sort((a, b) => a.usedAt - b.usedAt).slice(0, surplus)) await rm(file, { force: true });
 }
 
 /** Returns the shortest file of notes for a session. */

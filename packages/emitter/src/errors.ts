@@ -1,3 +1,4 @@
+import { defined } from '@aepkit/envelope/internal';
 import type { PayloadIssue } from '@aepkit/taxonomy';
 
 /**
@@ -29,38 +30,31 @@ import type { PayloadIssue } from '@aepkit/taxonomy';
  * - `queue-full`: with `whenFull: 'throw'`, the queue is full of Events that are never dropped.
  * - `closed`: the emitter was closed, or the session was released.
  */
-export type EmitterErrorCode = (typeof EMITTER_ERROR_CODES)[number];
-
-/** Every {@link EmitterErrorCode}. */
-export const EMITTER_ERROR_CODES = [
-  'unknown-type',
-  'wrong-scope',
-  'invalid-identifier',
-  'invalid-extension',
-  'invalid-attribute',
-  'invalid-payload',
-  'too-large',
-  'missing-run',
-  'missing-step',
-  'missing-subject',
-  'missing-cause',
-  'second-terminal',
-  'second-ack',
-  'unknown-request',
-  'wrong-answer',
-  'invalid-delta',
-  'session-ended',
-  'no-epoch-memory',
-  'invalid-epoch',
-  'too-many-sessions',
-  'too-many-requests',
-  'not-for-models',
-  'queue-full',
-  'closed',
-] as const;
-
-/** Optional members of an {@link EmitterError}. */
-export type EmitterErrorInfo = Partial<Pick<EmitterError, 'path' | 'issues' | 'cause'>>;
+export type EmitterErrorCode =
+  | 'unknown-type'
+  | 'wrong-scope'
+  | 'invalid-identifier'
+  | 'invalid-extension'
+  | 'invalid-attribute'
+  | 'invalid-payload'
+  | 'too-large'
+  | 'missing-run'
+  | 'missing-step'
+  | 'missing-subject'
+  | 'missing-cause'
+  | 'second-terminal'
+  | 'second-ack'
+  | 'unknown-request'
+  | 'wrong-answer'
+  | 'invalid-delta'
+  | 'session-ended'
+  | 'no-epoch-memory'
+  | 'invalid-epoch'
+  | 'too-many-sessions'
+  | 'too-many-requests'
+  | 'not-for-models'
+  | 'queue-full'
+  | 'closed';
 
 /** Thrown by all functions that emit. Recognise it by `name` and `code`. The message never contains your values. */
 export class EmitterError extends Error {
@@ -71,12 +65,12 @@ export class EmitterError extends Error {
   /** With `invalid-payload`: the problems that validation found. */
   readonly issues: readonly PayloadIssue[];
 
-  constructor(code: EmitterErrorCode, message: string, info: EmitterErrorInfo = {}) {
-    const path = info.path ?? '$';
-    super(`${path}: ${message}`, info.cause === undefined ? undefined : { cause: info.cause });
+  constructor(code: EmitterErrorCode, message: string, { path = '$', issues = [], cause }: Partial<Pick<EmitterError, 'path' | 'issues' | 'cause'>> = {}) {
+    // Messages of validation already start with the path.
+    super(message.startsWith(`${path}: `) ? message : `${path}: ${message}`, defined({ cause }));
     this.code = code;
     this.path = path;
-    this.issues = info.issues ?? [];
+    this.issues = issues;
   }
 }
 
@@ -112,14 +106,14 @@ export class TransportError extends Error {
 }
 
 /**
- * Returns the valid members of a {@link TransportError}, also from another copy of this package. Undefined for other errors, which count as
- * `retryable`.
+ * Returns the valid members of a {@link TransportError}, also from another copy of this package. Other errors count as `retryable`.
+ * `events` is the length of the batch.
  */
-export function transportErrorInfo(error: unknown, events: number): Pick<TransportError, 'retryable' | 'accepted' | 'index' | 'retryAfterMs'> | undefined {
-  if (!(error instanceof Error) || error.name !== 'TransportError') return undefined;
-  const { retryable, accepted, index, retryAfterMs } = error as Partial<TransportError>;
-  const taken = typeof accepted === 'number' && Number.isInteger(accepted) ? Math.max(0, Math.min(accepted, events)) : 0;
-  const known = typeof index === 'number' && Number.isInteger(index) && index >= taken && index < events;
+export function transportErrorInfo(error: unknown, events: number): Pick<TransportError, 'retryable' | 'accepted' | 'index' | 'retryAfterMs'> {
+  const isKnown = error instanceof Error && error.name === 'TransportError';
+  const { retryable, accepted = 0, index = -1, retryAfterMs } = (isKnown ? error : {}) as Partial<TransportErrorInfo>;
+  const taken = Number.isInteger(accepted) ? Math.max(0, Math.min(accepted, events)) : 0;
+  const known = Number.isInteger(index) && index >= taken && index < events;
   return {
     retryable: retryable !== false,
     accepted: taken,

@@ -1,6 +1,8 @@
 import { severityOf, severityRank, type WireEvent } from '@aepkit/envelope';
 import { Fifo } from '@aepkit/envelope/internal';
 
+import type { EmitterSettings } from './options.js';
+
 /** Memory that an Event needs besides its JSON, in bytes. */
 export const ENTRY_OVERHEAD_BYTES = 512;
 
@@ -30,10 +32,7 @@ class Level {
 }
 
 /** Limits of an {@link EventQueue}. */
-interface QueueLimits {
-  readonly maxQueuedEvents: number;
-  readonly maxQueuedBytes: number;
-}
+type QueueLimits = Pick<EmitterSettings, 'maxQueuedEvents' | 'maxQueuedBytes'>;
 
 /**
  * Queue of Events with a maximum number and size, including Events in flight. If it is full, the oldest `debug` Event is dropped, then the oldest

@@ -4,7 +4,7 @@ import { TransportError } from './errors.js';
 import type { Transport } from './transport.js';
 
 /** Options of {@link httpTransport}. Those for queue and retries belong to the emitter. */
-export type HttpTransportOptions = Pick<HttpEmitterOptions, 'url' | 'token' | 'fetch' | 'maxBatchEvents' | 'maxBatchBytes' | 'requestTimeoutMs' | 'now' | 'timers'>;
+export type HttpTransportOptions = Pick<HttpEmitterOptions, 'url' | 'token' | 'fetch' | 'maxBatchEvents' | 'maxBatchBytes' | 'requestTimeoutMs'>;
 
 /**
  * Creates a transport that sends Events by HTTP POST (AEP-0003 §3.2). If the endpoint rejects one Event, only that Event is lost. After other errors,
@@ -20,34 +20,21 @@ export function httpTransport(options: HttpTransportOptions): Transport {
   const emitter = new HttpEmitter({ ...options, maxQueuedBytes: Infinity, maxAttempts: 1 });
   return {
     async send(batch, { signal }) {
-      try {
-        await emitter.send(batch, { signal });
-      } catch (error) {
-        throw translate(error, batch.length);
-      }
+      await emitter.send(batch, { signal }).catch((error: unknown) => {
+        if (!(error instanceof HttpEmitError)) throw error;
+        const { message, accepted, index, retryAfterMs } = error;
+        throw new TransportError(message, { retryable: !isAboutEvent(error), accepted, index, retryAfterMs, cause: error });
+      });
     },
   };
 }
 
-function translate(error: unknown, events: number): unknown {
-  if (!(error instanceof HttpEmitError)) return error;
-  const { accepted, index, retryAfterMs } = error;
-  return new TransportError(error.message, { retryable: !isAboutEvents(error, events - accepted), accepted, index, retryAfterMs, cause: error });
-}
-
-/** Returns whether the response rejects an Event, not the request. Without an index, that is only certain for a single Event. */
-function isAboutEvents({ code, reason, index }: HttpEmitError, events: number): boolean {
-  switch (code) {
-    case 'invalid-event':
-      // A 400 without details may come from a proxy.
-      return reason !== undefined;
-    case 'too-large':
-      // A batch was already split until one Event was left.
-      return index !== undefined || events === 1;
-    case 'forbidden':
-      // Commands are always rejected here. But a token can get a missing scope later.
-      return reason === 'command-refused' || index !== undefined;
-    default:
-      return false;
-  }
+/** Returns whether the response rejects an Event, not the request. */
+function isAboutEvent({ code, reason, index }: HttpEmitError): boolean {
+  // A 400 without details may come from a proxy.
+  if (code === 'invalid-event') return reason !== undefined;
+  // Commands are always rejected here. But a token can get a missing scope later.
+  if (code === 'forbidden') return reason === 'command-refused' || index !== undefined;
+  // The batch was already split until one Event was left.
+  return code === 'too-large';
 }

@@ -1,5 +1,4 @@
 import { JsonlLog, type JsonlLogOptions, JsonlOutput, type JsonlOutputOptions, JsonlWriteError, JsonlWriter, type JsonlWriterOptions } from '@aepkit/binding-jsonl/writer';
-import type { WireEvent } from '@aepkit/envelope';
 
 import { TransportError } from './errors.js';
 import type { Transport } from './transport.js';
@@ -24,24 +23,16 @@ export type JsonlTransportOptions =
 export function jsonlTransport(options: JsonlTransportOptions): Transport {
   if ('output' in options) {
     const output = new JsonlOutput(options.output, options);
-    return { send: (batch) => attempt(batch, (events) => output.append(events)) };
+    return { send: (batch) => output.append(batch).catch(throwForTransport) };
   }
   const writer = 'root' in options ? new JsonlLog(options) : new JsonlWriter(options);
-  return { send: (batch) => attempt(batch, (events) => writer.append(events)), close: () => writer.close() };
+  return { send: (batch) => writer.append(batch).catch(throwForTransport), close: () => writer.close() };
 }
 
-async function attempt(batch: readonly WireEvent[], append: (events: readonly WireEvent[]) => Promise<void>): Promise<void> {
-  try {
-    await append(batch);
-  } catch (error) {
-    if (!(error instanceof JsonlWriteError)) throw error;
-    const { code, message, failed } = error;
-    // Some of several files may be written. Events at the start of the batch that were written are not sent again.
-    const accepted = failed === undefined ? 0 : (failed[0] ?? 0);
-    throw new TransportError(message, {
-      retryable: code !== 'too-large' && code !== 'invalid-name' && code !== 'not-one-line',
-      ...(code === 'sync-failed' ? {} : { accepted }),
-      cause: error,
-    });
-  }
+function throwForTransport(error: unknown): never {
+  if (!(error instanceof JsonlWriteError)) throw error;
+  const { code, message, failed } = error;
+  // Some of several files may be written. Events at the start of the batch that were written are not sent again.
+  const accepted = code === 'sync-failed' ? 0 : (failed?.[0] ?? 0);
+  throw new TransportError(message, { retryable: !['too-large', 'invalid-name', 'not-one-line'].includes(code), accepted, cause: error });
 }

@@ -1,15 +1,15 @@
-import type { WireEvent } from '@aepkit/envelope';
-import { after, backoffMs, delay, ignoreErrors, Wakeup, withDeadline, within } from '@aepkit/envelope/internal';
+import type { AepEvent, Severity, WireEvent } from '@aepkit/envelope';
+import { after, backgroundTimers, backoffMs, defined, delay, ignoreErrors, systemTimers, utf8Length, Wakeup, withDeadline, within } from '@aepkit/envelope/internal';
 
-import { transportErrorInfo } from './errors.js';
-import type { EventQueue } from './event-queue.js';
-import type { LossReason } from './losses.js';
-import { DEFAULT_FLUSH_TIMEOUT_MS, type EmitterSettings, milliseconds } from './options.js';
+import { EmitterError, transportErrorInfo } from './errors.js';
+import { EventQueue, priorityOf } from './event-queue.js';
+import { Losses, type LossReason } from './losses.js';
+import type { EmitterSettings } from './options.js';
 import { describeFailure, OUT_OF_TIME, pendingOf, type TransportIssue } from './transport.js';
 
 /** Options of `flush` and `close`. */
 export interface FlushOptions {
-  /** Maximum wait in milliseconds. `Infinity` turns it off. Default {@link DEFAULT_FLUSH_TIMEOUT_MS}. */
+  /** Maximum wait in milliseconds. `Infinity` turns it off. Default 5,000. */
   readonly timeoutMs?: number;
 }
 
@@ -30,11 +30,25 @@ export interface FlushOutcome {
   readonly issue?: TransportIssue;
 }
 
-/** Returns the timeout. Throws RangeError for an invalid one. */
-export function flushTimeout(options: FlushOptions): number {
-  const { timeoutMs = DEFAULT_FLUSH_TIMEOUT_MS } = options;
-  return timeoutMs === Infinity ? timeoutMs : milliseconds('timeoutMs', timeoutMs);
+/** Statistics of an emitter. */
+export interface EmitterStats {
+  readonly emitted: number;
+  /** Number of delivered Events. Events in a spool do not count yet. */
+  readonly sent: number;
+  /** Number of Events in a spool, as in {@link FlushOutcome}. */
+  readonly spooled: number;
+  /** Number of queued Events, including those in flight. */
+  readonly queued: number;
+  readonly queuedBytes: number;
+  readonly failures: number;
+  /** Number of open sessions. */
+  readonly sessions: number;
+  readonly lost: Readonly<Record<LossReason, number>>;
+  readonly lostBySeverity: Readonly<Record<Severity, number>>;
 }
+
+/** Maximum time for a transport or store to close, in milliseconds. */
+const CLOSE_GRACE_MS = 1_000;
 
 /** Time for a transport to settle after the timeout of a flush, in milliseconds. */
 const FLUSH_GRACE_MS = 100;
@@ -43,15 +57,14 @@ const FLUSH_GRACE_MS = 100;
 const FLUSH_PAUSE_MS = 1_000;
 
 /**
- * Sends the Events of a queue in batches, one after the other. After an error, it sends the same Events again after a delay. Later Events wait, so that
+ * Queues Events and sends them in batches, one after the other. After an error, it sends the same Events again after a delay. Later Events wait, so that
  * the order stays.
  */
 export class Sender {
-  /** Number of failed attempts. */
-  failures = 0;
+  readonly #losses: Losses;
   readonly #queue: EventQueue;
   readonly #settings: EmitterSettings;
-  readonly #onLost: (reason: LossReason, wire: WireEvent, error: unknown) => void;
+  readonly #onLost: (event: AepEvent) => void;
   readonly #stop = new AbortController();
   /** Wakes flushes after each attempt. */
   readonly #progress = new Wakeup();
@@ -60,6 +73,9 @@ export class Sender {
   #cancelDelay: (() => void) | undefined;
   #running: Promise<void> | undefined;
   #flushes = 0;
+  #emitted = 0;
+  #failures = 0;
+  /** Failed attempts since the last success. */
   #attempts = 0;
   /** Whether the Events in flight are sent separately, to find the one that the endpoint rejects. */
   #isOneByOne = false;
@@ -69,57 +85,86 @@ export class Sender {
   /** Last errors: of `send` since the last success, of the last flush, and the last one that lost an Event. */
   readonly #errors: Partial<Record<'send' | 'flush' | 'loss', TransportIssue | undefined>> = {};
 
-  constructor(queue: EventQueue, settings: EmitterSettings, onLost: (reason: LossReason, wire: WireEvent, error: unknown) => void) {
-    this.#queue = queue;
+  constructor(settings: EmitterSettings, onLost: (event: AepEvent) => void) {
+    this.#queue = new EventQueue(settings);
+    this.#losses = new Losses(settings.onLoss);
     this.#settings = settings;
     this.#onLost = onLost;
   }
 
-  /** Number of delivered Events. A spool is first in, first out, so the latest Events are the ones that wait there. */
-  get sent(): number {
-    return this.#accepted - Math.min(this.#maybeSpooled, pendingOf(this.#settings.transport));
+  /** Adds an Event to the queue. If that is full, this or other Events are lost. With `whenFull: 'throw'`, it may throw `queue-full` instead. */
+  add(wire: WireEvent): void {
+    const dropped = this.#queue.offer(wire, utf8Length(wire.json));
+    if (dropped === undefined && this.#settings.whenFull === 'throw' && priorityOf(wire) === 2) {
+      throw new EmitterError('queue-full', 'the queue is full of Events that are never dropped. Wait for flush, and emit again');
+    }
+    this.#emitted += 1;
+    this.#lose('queue-full', dropped ?? [{ wire }]);
+    this.#wake();
   }
 
-  /** Returns the error for the outcome of a flush. */
-  lastError(hasUndelivered: boolean): TransportIssue | undefined {
-    return this.#errors.flush ?? (hasUndelivered ? (this.#errors.send ?? OUT_OF_TIME) : this.#errors.loss);
+  stats(): Omit<EmitterStats, 'sessions'> {
+    const spooled = pendingOf(this.#settings.transport);
+    return {
+      emitted: this.#emitted,
+      // A spool is first in, first out, so the latest Events are the ones that wait there.
+      sent: this.#accepted - Math.min(this.#maybeSpooled, spooled),
+      spooled,
+      queued: this.#queue.count,
+      queuedBytes: this.#queue.bytes,
+      failures: this.#failures,
+      lost: { ...this.#losses.byReason },
+      lostBySeverity: { ...this.#losses.bySeverity },
+    };
   }
 
-  /** Called after an Event was added to the queue. */
-  wake(): void {
-    if (this.#running !== undefined || this.#stop.signal.aborted || this.#queue.count === 0) return;
-    const { maxBatchEvents, maxBatchBytes, batchDelayMs, timers } = this.#settings;
-    const isFull = this.#queue.count >= maxBatchEvents || this.#queue.bytes >= maxBatchBytes;
-    if (isFull || batchDelayMs === 0 || this.#flushes > 0 || this.#queue.inFlight.length > 0) this.#start();
-    // This timer keeps the program running. It is short, and the last Events are often the important ones.
-    else this.#cancelDelay ??= after(timers, batchDelayMs, () => this.#start());
-  }
-
-  /** Sends the queued Events immediately, then flushes the transport. Returns whether all of these Events have left the queue. */
-  async flush(timeoutMs: number): Promise<boolean> {
-    const { timers } = this.#settings;
+  /** Sends the queued Events immediately, then flushes the transport. Does not wait for later Events. */
+  async flush(timeoutMs: number): Promise<FlushOutcome> {
     const { newest } = this.#queue;
     const isDone = (): boolean => (this.#queue.oldest ?? Infinity) > newest;
-    await withDeadline(timers, timeoutMs, undefined, async (signal) => {
+    await withDeadline(systemTimers, timeoutMs, undefined, async (signal) => {
       signal.addEventListener('abort', () => this.#progress.wake());
       this.#flushes += 1;
       this.#retryNow.abort();
-      this.wake();
+      this.#wake();
       while (!isDone() && !signal.aborted) await this.#progress.wait();
       this.#flushes -= 1;
       const flushed = this.#flushTransport(signal);
-      await within(timers, Infinity, flushed, signal);
-      if (signal.aborted) await within(timers, FLUSH_GRACE_MS, flushed);
+      await within(systemTimers, Infinity, flushed, signal);
+      if (signal.aborted) await within(systemTimers, FLUSH_GRACE_MS, flushed);
     });
-    return isDone();
+    return this.#outcome(isDone());
   }
 
-  /** Aborts the current attempt. */
-  async stop(): Promise<void> {
+  /** Flushes, and closes transport and epoch store. Events that are still queued then are lost. */
+  async close(timeoutMs: number): Promise<FlushOutcome> {
+    const { transport, epochs } = this.#settings;
+    await this.flush(timeoutMs);
     this.#stop.abort();
     this.#cancelDelay?.();
     this.#retryNow.abort();
-    await this.#running;
+    const closing = [Promise.resolve(this.#running).then(() => transport.close?.()), Promise.resolve().then(() => epochs?.close?.())];
+    // Do not wait for a transport that hangs, because the program is ending.
+    await within(systemTimers, CLOSE_GRACE_MS, Promise.allSettled(closing));
+    const outcome = this.#outcome(this.#queue.count === 0);
+    this.#lose('closed', this.#queue.clear());
+    return { ...outcome, lost: this.#losses.total };
+  }
+
+  #outcome(done: boolean): FlushOutcome {
+    const { queued: left, queuedBytes: leftBytes, spooled } = this.stats();
+    const issue = this.#errors.flush ?? (done && spooled === 0 ? this.#errors.loss : (this.#errors.send ?? OUT_OF_TIME));
+    return defined({ done, left, leftBytes, spooled, lost: this.#losses.total, issue });
+  }
+
+  /** Starts the next attempt, now or after `batchDelayMs`. */
+  #wake(): void {
+    if (this.#running !== undefined || this.#stop.signal.aborted || this.#queue.count === 0) return;
+    const { maxBatchEvents, maxBatchBytes, batchDelayMs } = this.#settings;
+    const isFull = this.#queue.count >= maxBatchEvents || this.#queue.bytes >= maxBatchBytes;
+    if (isFull || batchDelayMs === 0 || this.#flushes > 0 || this.#queue.inFlight.length > 0) this.#start();
+    // This timer keeps the program running. It is short, and the last Events are often the important ones.
+    else this.#cancelDelay ??= after(systemTimers, batchDelayMs, () => this.#start());
   }
 
   async #flushTransport(signal: AbortSignal): Promise<void> {
@@ -136,7 +181,7 @@ export class Sender {
     this.#cancelDelay = undefined;
     this.#running ??= this.#attempt().finally(() => {
       this.#running = undefined;
-      this.wake();
+      this.#wake();
     });
   }
 
@@ -160,24 +205,24 @@ export class Sender {
   }
 
   async #handleError(error: unknown, batchLength: number): Promise<void> {
-    const { maxAttempts, retryBaseMs: minMs, retryMaxMs, random, idleTimers, onError } = this.#settings;
-    const { retryable = true, accepted = 0, index, retryAfterMs = 0 } = transportErrorInfo(error, batchLength) ?? {};
+    const { maxAttempts, retryBaseMs: minMs, retryMaxMs, onError } = this.#settings;
+    const { retryable, accepted, index, retryAfterMs = 0 } = transportErrorInfo(error, batchLength);
     if (accepted > 0) this.#accept(accepted);
     const events = batchLength - accepted;
     if (events === 0) return;
     const attempt = this.#attempts + 1;
     const willRetry = retryable && attempt < maxAttempts;
     const maxMs = this.#flushes > 0 ? Math.min(retryMaxMs, FLUSH_PAUSE_MS) : retryMaxMs;
-    const delayMs = willRetry ? Math.max(retryAfterMs, backoffMs(attempt - 1, { minMs, maxMs, random })) : 0;
+    const delayMs = willRetry ? Math.max(retryAfterMs, backoffMs(attempt - 1, { minMs, maxMs, random: Math.random })) : 0;
     if (retryable) this.#attempts = willRetry ? attempt : 0;
-    this.failures += 1;
+    this.#failures += 1;
     this.#errors.send = describeFailure(error);
     ignoreErrors(() => onError?.({ error, attempt, delayMs, events }));
     this.#retryNow = new AbortController();
-    if (willRetry) await delay(idleTimers, delayMs, this.#retryNow.signal);
-    else if (retryable) this.#lose('gave-up', (at) => at < events, error);
+    if (willRetry) await delay(backgroundTimers, delayMs, this.#retryNow.signal);
+    else if (retryable) this.#lose('gave-up', this.#queue.settle((at) => at < events), error);
     else if (index === undefined) this.#isOneByOne = true;
-    else this.#lose('refused', (at) => at === index - accepted, error);
+    else this.#lose('refused', this.#queue.settle((at) => at === index - accepted), error);
   }
 
   #accept(count: number): void {
@@ -188,8 +233,11 @@ export class Sender {
     this.#errors.send = undefined;
   }
 
-  #lose(reason: LossReason, isLost: (index: number) => boolean, error: unknown): void {
-    this.#errors.loss = describeFailure(error);
-    for (const { wire } of this.#queue.settle(isLost)) this.#onLost(reason, wire, error);
+  #lose(reason: LossReason, entries: readonly { readonly wire: WireEvent }[], error?: unknown): void {
+    if (reason === 'gave-up' || reason === 'refused') this.#errors.loss = describeFailure(error);
+    for (const { wire } of entries) {
+      this.#losses.add(reason, wire.event, error);
+      this.#onLost(wire.event);
+    }
   }
 }

@@ -1,69 +1,50 @@
-import { type AepEvent, digest, type JsonObject } from '@aepkit/envelope';
-import { BoundedMap, own, ownString } from '@aepkit/envelope/internal';
+import { digest, type JsonObject } from '@aepkit/envelope';
+import { BoundedMap, defined, own, ownString } from '@aepkit/envelope/internal';
+import { type Choice, type FieldSpec, gateData } from '@aepkit/taxonomy';
 
-import type { RequestMemory, SessionMemory, SessionNote } from './epoch-store.js';
-import { EmitterError } from './errors.js';
-import { checkDelta, requestOf, sizeOf, stateKey, stateRevision } from './payloads.js';
+import type { RequestMemory } from './epoch-store.js';
+import { objects } from './members.js';
 
+/** Types that end a run. */
 export const RUN_ENDS: ReadonlySet<string> = new Set(['run.finished', 'run.failed', 'run.cancelled']);
+/** Types that end a tool call. */
 export const TOOL_ENDS: ReadonlySet<string> = new Set(['tool.completed', 'tool.failed', 'tool.denied']);
-const ACKS: ReadonlySet<string> = new Set(['control.accepted', 'control.rejected']);
+/** Types that close a request for attention. */
+export const REQUEST_ENDS: ReadonlySet<string> = new Set(['attention.resolved', 'attention.timeout']);
 
-/** Type of the mark on a tool call that has no end when its run or session ends, after the name of its vendor. */
+/** `x.{vendor}.` and this name mark a tool call that has no end when its run or session ends. */
 export const UNFINISHED = 'tool.unfinished';
 
-/** Reports of one start of a session are at most this far apart, in milliseconds. A start has no id, and a killed agent resumes without an end. */
-const SAME_START_MS = 5000;
-
-/** Part of a session that Events start and end. */
-type UnitKind = 'run' | 'step' | 'tool' | 'task' | 'subagent';
-
-const STARTS: Readonly<Record<string, UnitKind>> = {
-  'run.started': 'run',
-  'run.step.started': 'step',
-  'tool.requested': 'tool',
-  'progress.task.planned': 'task',
-  'delegation.subagent.started': 'subagent',
-};
-const ENDS: Readonly<Record<string, UnitKind>> = {
-  ...Object.fromEntries([...RUN_ENDS].map((type) => [type, 'run'] as const)),
-  'run.step.finished': 'step',
-  ...Object.fromEntries([...TOOL_ENDS].map((type) => [type, 'tool'] as const)),
-  'progress.task.completed': 'task',
-  'delegation.subagent.stopped': 'subagent',
-};
-
-/** Types of the Events that change a {@link SessionState}, except for states and acks. */
-export const STATE_TYPES: readonly string[] = Object.freeze([
-  ...Object.keys(STARTS),
-  ...Object.keys(ENDS),
-  'session.started',
-  'session.ended',
-  'attention.requested',
-  'attention.resolved',
-  'attention.timeout',
-]);
+/** Maximum number of open requests in a session. */
+export const MAX_REQUESTS = 1_000;
 
 /** The parts of an Event that say something about its session. */
-interface EventInfo {
+export interface EventInfo extends Readonly<Partial<Record<'id' | 'subject' | 'run' | 'step' | 'cause' | 'time', string | undefined>>> {
   readonly type: string;
-  readonly id?: string;
-  readonly subject?: string | undefined;
-  readonly run?: string | undefined;
-  readonly step?: string | undefined;
-  readonly cause?: string | undefined;
-  readonly time?: string | undefined;
   readonly data?: JsonObject | undefined;
 }
 
-interface Unit {
-  /** Id of the Event that started it, until it ends. */
-  start?: string | undefined;
-  /** Type of the last Event that started or ended it. */
-  last?: string;
-  /** Time of its end. */
-  ended?: string | undefined;
+/** A unit is a part of a session that one Event starts and another one ends. Both have the same id. */
+interface UnitKind {
+  readonly start: string;
+  readonly ends: Iterable<string>;
+  readonly idOf: (event: EventInfo) => string | undefined;
 }
+
+const UNIT_KINDS: readonly UnitKind[] = [
+  { start: 'run.started', ends: RUN_ENDS, idOf: ({ run }) => run },
+  { start: 'run.step.started', ends: ['run.step.finished'], idOf: ({ step }) => step },
+  // A call without an id is known by the Event that started it.
+  { start: 'tool.requested', ends: TOOL_ENDS, idOf: (event) => callIdOf(event) ?? (event.type === 'tool.requested' ? event.id : event.cause) },
+  { start: 'progress.task.planned', ends: ['progress.task.completed'], idOf: ({ data }) => ownString(own(data, 'task'), 'id') },
+  { start: 'delegation.subagent.started', ends: ['delegation.subagent.stopped'], idOf: ({ subject }) => subject },
+];
+
+/** For each type that starts or ends a unit, the kind of that unit. */
+export const UNITS: ReadonlyMap<string, UnitKind> = new Map(UNIT_KINDS.flatMap((kind) => [kind.start, ...kind.ends].map((type) => [type, kind])));
+
+/** The last Event that started or ended a unit. */
+type Unit = Pick<EventInfo, 'type' | 'id' | 'time'>;
 
 /** A tool call without an end. */
 export interface OpenCall {
@@ -86,333 +67,156 @@ export interface OpenRequest {
   readonly call: string | undefined;
   /** Digest of its prompt. */
   readonly prompt: string | undefined;
-  readonly size: number;
   /** Id of its `attention.answered`. */
   answer?: string;
 }
 
-/** Limits of a {@link SessionState}. */
-interface StateLimits {
-  readonly maxUnits: number;
-  readonly maxRequests: number;
-  /** Maximum length of what open requests offer, as JSON. */
-  readonly maxRequestUnits: number;
-  /** Whether the session is a new one, of which nothing can be unknown here. */
-  readonly fresh: boolean;
-}
-
 /**
- * State of one session: everything that has started and ended. With it a second end is rejected (AEP-0002 §2.5), requests are closed before the
- * session (AEP-0002 §7.2), and an end names its start as `cause` (AEP-0002 §2.1). It can be rebuilt from the Events of the session.
+ * Everything that has started and ended in one session. It follows from the Events of the session. `SessionRules` adds the checks for programs, and
+ * `HookSession` what is needed to link hook calls.
  */
 export class SessionState {
   ended = false;
-  /** Whether something started after the end. */
-  resumed = false;
-  /** The run that was started last, until it ends. */
-  run: { readonly id: string; readonly event: string; readonly time: string | undefined } | undefined;
-  /** Time of the last answer to a permission prompt, in milliseconds since 1970. NaN if it is unknown. */
-  permissionAnsweredAt: number = Number.NaN;
-  readonly #limits: StateLimits;
-  readonly #runs: BoundedMap<Unit>;
-  readonly #units: BoundedMap<Unit>;
-  readonly #settled: BoundedMap<true>;
-  readonly #acked: BoundedMap<true>;
-  /** States by key: the revision that was reached, -1 if none was stated. */
-  readonly #states: BoundedMap<number>;
-  readonly #requests = new Map<string, OpenRequest>();
-  #requestSize = 0;
-  readonly #calls = new Map<string, OpenCall>();
-  /** The last `session.started`, until a run or the session ends. */
-  #start: { readonly time: number; readonly digest: string } | undefined;
+  /** Runs have a map of their own, because a run ends long after thousands of its calls. A run that was only mentioned has no value. */
+  protected readonly runs: BoundedMap<Unit | undefined>;
+  /** Open requests by id, with the size of their options and fields. */
+  protected readonly openRequests: BoundedMap<OpenRequest> = new BoundedMap<OpenRequest>(MAX_REQUESTS);
+  /** Calls without an end, by the id of their `tool.requested`. */
+  protected readonly calls: Map<string, OpenCall> = new Map<string, OpenCall>();
+  readonly #otherUnits: BoundedMap<Unit | undefined>;
+  readonly #maxUnits: number;
 
-  constructor(limits: StateLimits) {
-    const { maxUnits } = limits;
-    this.#limits = limits;
-    this.#runs = new BoundedMap(maxUnits);
-    this.#units = new BoundedMap(maxUnits);
-    this.#settled = new BoundedMap(maxUnits);
-    this.#acked = new BoundedMap(maxUnits);
-    this.#states = new BoundedMap(maxUnits);
+  /** The session remembers `maxUnits` runs, as many other units, and as many open calls. */
+  constructor(maxUnits: number) {
+    this.runs = new BoundedMap(maxUnits);
+    this.#otherUnits = new BoundedMap(maxUnits);
+    this.#maxUnits = maxUnits;
   }
 
-  /** Takes in what a store remembers. Requests that the history has settled stay settled. */
-  remember({ ended, closedRuns, requests }: Omit<SessionMemory, 'epoch'>): void {
-    this.ended ||= ended ?? false;
-    for (const run of closedRuns ?? []) this.#runs.set(run, { last: 'run.finished' });
-    for (const request of requests ?? []) if (!this.#settled.has(request.id) && !this.#requests.has(request.id)) this.#open({ ...request });
-  }
-
-  /** Open requests, oldest first. */
+  /** Returns the open requests, oldest first. */
   requests(): readonly OpenRequest[] {
-    return [...this.#requests.values()];
+    return [...this.openRequests.values()];
   }
 
-  request(id: string | undefined): RequestMemory | undefined {
-    return id === undefined ? undefined : this.#requests.get(id)?.memory;
+  /** Returns an open request by the id of its `attention.requested`. */
+  request(id = ''): RequestMemory | undefined {
+    return this.openRequests.get(id)?.memory;
   }
 
   hasEnded(run: string): boolean {
-    return isOver(this.#runs.get(run));
+    return isFinal(this.runs.get(run));
   }
 
-  /** Returns whether a run has ended after a time, in milliseconds since 1970. Then an import has added it, and a hook call from that time says nothing new. */
-  hasEndedAfter(run: string, time: number): boolean {
-    const { ended } = this.#runs.get(run) ?? {};
-    return ended !== undefined && Date.parse(ended) > time;
-  }
-
-  /** Returns whether a run has ended, or certainly never existed in this session. */
-  lacksRun(run: string): boolean {
-    return this.hasEnded(run) || (this.#limits.fresh && this.#runs.evicted === 0 && !this.#runs.has(run));
-  }
-
-  /** Calls that have no end and no mark, oldest first. With `run`: those of one run. */
+  /** Returns the calls that have no end and are not marked as unfinished, oldest first. With `run`: those of one run. */
   openCalls(run?: string): readonly OpenCall[] {
-    return [...this.#calls.values()].filter((call) => !call.unfinished && (run === undefined || call.run === run));
+    return [...this.calls.values()].filter((call) => !call.unfinished && (run === undefined || call.run === run));
   }
 
-  /** The oldest call, if more are open than can be remembered. */
+  /** Returns the oldest call, if more are open than the session can remember. */
   overdueCall(): OpenCall | undefined {
-    return this.#calls.size > this.#limits.maxUnits ? this.#calls.values().next().value : undefined;
+    return this.calls.size > this.#maxUnits ? this.calls.values().next().value : undefined;
   }
 
-  /**
-   * Finds the open call that a hook is about: by its id or, if a hook has none, by name and input. Of several that look the same, it is the
-   * oldest one without a mark.
-   *
-   * @param unasked prefer a call without an open request
-   */
-  findCall({ name, call, input }: { readonly name: string; readonly call?: string | undefined; readonly input?: string | undefined }, unasked = false): OpenCall | undefined {
-    const open = [...this.#calls.values()];
-    const named = call === undefined ? undefined : open.findLast(({ callId }) => callId === call);
-    if (named !== undefined) return named;
-    // At capture `none` an Event has no digest, so the name has to do.
-    const alike = open.filter((other) => other.name === name && (call === undefined || other.callId === undefined) && (other.digest === undefined || input === undefined || other.digest === input));
-    const alive = alike.filter(({ unfinished }) => !unfinished);
-    return (unasked ? alive.find(({ id }) => this.requestsAbout(id).length === 0) : undefined) ?? alive[0] ?? alike[0];
-  }
-
-  /** The open requests about a tool call. */
-  requestsAbout(call: string): readonly OpenRequest[] {
-    return this.requests().filter((request) => request.call === call);
-  }
-
-  /** Throws {@link EmitterError} if the Event would break a rule of the session. */
-  check(event: EventInfo, late: boolean): void {
-    const { type, subject, cause } = event;
-    if (this.ended) {
-      if (type === 'session.ended') throw second('the session', '$.type');
-      if (!late) throw new EmitterError('session-ended', 'the session has ended', { path: '$.session' });
-    }
-    if (ENDS[type] === 'run' && isOver(this.#unit(event))) throw second('the run', '$.run');
-    if (ENDS[type] === 'tool' && isOver(this.#unit(event))) throw second('the tool call', '$.data.tool.call_id');
-    if (ACKS.has(type) && cause !== undefined && this.#acked.has(cause)) {
-      throw new EmitterError('second-ack', 'the command was acknowledged before', { path: '$.cause' });
-    }
-    if (type === 'state.delta') this.#checkDelta(event);
-    if (type === 'attention.requested') this.#checkRoom(event);
-    if (isLaterAttention(type) && subject !== undefined && !this.#requests.has(subject)) {
-      if (this.#settled.has(subject)) throw second('the request', '$.subject');
-      throw new EmitterError('unknown-request', 'no open request of this session has this id', { path: '$.subject' });
-    }
-  }
-
-  /** Returns whether an Event starts or ends a unit that an earlier Event has started or ended in the same way, by the id that its source gives. */
-  repeats(event: EventInfo): boolean {
-    const unit = this.#unit(event);
-    return unit !== undefined && (unit.last === event.type || isOver(unit));
-  }
-
-  /** Returns whether a `session.started` says the same as one a moment ago, with no end between them. `time` is in milliseconds since 1970. */
-  repeatsStart({ data }: EventInfo, time: number): boolean {
-    return this.#start?.digest === dataDigest(data) && Math.abs(time - this.#start.time) <= SAME_START_MS;
-  }
-
-  /** Returns the id of the Event that led to this one, if the session knows it: the start of the unit that it ends. */
+  /** Returns the id of the Event that led to this one, if the session knows it: the start of what it ends or answers (AEP-0002 §2.1). */
   causeOf(event: EventInfo): string | undefined {
-    const { type, subject } = event;
-    if (isLaterAttention(type) && subject !== undefined) {
-      return (type === 'attention.resolved' ? this.#requests.get(subject)?.answer : undefined) ?? subject;
-    }
-    return Object.hasOwn(ENDS, type) ? this.#unit(event)?.start : undefined;
+    const { type, subject = '' } = event;
+    if (type === 'attention.resolved') return this.openRequests.get(subject)?.answer ?? subject;
+    if (type === 'attention.answered' || type === 'attention.timeout') return subject;
+    const unit = this.unitOf(event);
+    return unit !== undefined && startsUnit(unit) && !startsUnit(event) ? unit.id : undefined;
   }
 
-  /** Takes an Event in. Returns what a store has to remember of it. */
-  apply(event: EventInfo & { readonly id: string }): SessionNote | undefined {
-    const { type, id, run, subject, cause } = event;
-    if (run !== undefined && !this.#runs.has(run)) this.#runs.set(run, {});
-    this.#applyUnit(event);
-    if (type === 'session.started') this.#start = { time: Date.parse(event.time ?? ''), digest: dataDigest(event.data) };
-    else if (RUN_ENDS.has(type) || type.endsWith('session.ended')) this.#start = undefined;
-    if (Object.hasOwn(STARTS, type) || type === 'session.started' || type === 'attention.requested') this.resumed = this.ended;
-    if (type === 'state.snapshot' || type === 'state.delta') {
-      const key = stateKey(event.data);
-      this.#states.set(key, stateRevision(event.data) ?? (type === 'state.delta' ? (this.#states.get(key) ?? -1) : -1));
-    } else if (type === 'tool.requested') {
-      const tool = own(event.data, 'tool');
-      this.#calls.set(id, { id, name: ownString(tool, 'name') ?? subject ?? '', callId: ownString(tool, 'call_id'), digest: ownString(event.data, 'args_digest'), subject, run, unfinished: false });
-    } else if (TOOL_ENDS.has(type)) this.#endCall(event);
+  /** Updates the state with the next Event of the session. */
+  apply(event: EventInfo & { readonly id: string }): void {
+    const { type, id, time, run, subject = '', cause = '' } = event;
+    if (run !== undefined && !this.runs.has(run)) this.runs.set(run, undefined);
+    const place = this.#placeOf(event);
+    if (place !== undefined && !isFinal(place.units.get(place.key))) place.units.set(place.key, { type, id, time });
+    const request = this.openRequests.get(subject);
+    if (type === 'session.ended') this.ended = true;
+    else if (type === 'tool.requested') this.calls.set(id, callOf(event));
+    else if (TOOL_ENDS.has(type)) this.#endCall(cause, callIdOf(event));
     else if (type.startsWith('x.') && type.endsWith(`.${UNFINISHED}`)) this.#markCall(cause);
-    else if (ACKS.has(type) && cause !== undefined) this.#acked.set(cause, true);
-    else if (type.startsWith('x.') && type.endsWith('.session.ended')) this.resumed = false;
-    else if (type === 'session.ended') {
-      this.ended = true;
-      this.resumed = false;
-      return { type: 'ended' };
-    } else if (type === 'run.started' && run !== undefined) {
-      // An import adds past runs after the present one, which stays open.
-      if (!isEarlier(event.time, this.run?.time)) this.run = { id: run, event: id, time: event.time };
-    } else if (RUN_ENDS.has(type) && run !== undefined) {
-      if (this.run?.id === run) this.run = undefined;
-      return { type: 'run-closed', run };
-    }
-    return type.startsWith('attention.') ? this.#applyAttention(event) : undefined;
+    else if (type === 'attention.requested') this.addRequest({ ...requestOf(event), ...defined({ options: choicesOf(event.data) }) }, event);
+    else if (type === 'attention.answered' && request !== undefined) request.answer = id;
+    else if (REQUEST_ENDS.has(type)) this.openRequests.delete(subject);
   }
 
-  /** Takes in an Event of the session from before this process started. */
-  restore(event: AepEvent): void {
-    if (event.seq !== undefined) this.apply(event);
+  /** Returns the unit that an Event starts or ends, if the session knows it. */
+  protected unitOf(event: EventInfo): Unit | undefined {
+    const place = this.#placeOf(event);
+    return place?.units.get(place.key);
   }
 
-  #unit(event: EventInfo): Unit | undefined {
-    const key = unitKey(event);
-    return key === undefined ? undefined : this.#unitsOf(event).get(key);
+  protected addRequest(memory: RequestMemory, event?: EventInfo): void {
+    const prompt = ownString(event?.data, 'prompt');
+    this.openRequests.set(memory.id, { memory, call: event?.cause, prompt: prompt === undefined ? undefined : digest(prompt) }, requestSize(memory));
   }
 
-  /** Runs have a map of their own: a run ends long after thousands of its calls. */
-  #unitsOf({ type }: EventInfo): BoundedMap<Unit> {
-    return STARTS[type] === 'run' || ENDS[type] === 'run' ? this.#runs : this.#units;
+  #placeOf(event: EventInfo): { readonly units: BoundedMap<Unit | undefined>; readonly key: string } | undefined {
+    const kind = UNITS.get(event.type);
+    const id = kind?.idOf(event);
+    if (kind === undefined || id === undefined) return undefined;
+    return kind.start === 'run.started' ? { units: this.runs, key: id } : { units: this.#otherUnits, key: `${kind.start} ${id}` };
   }
 
-  #applyUnit(event: EventInfo & { readonly id: string }): void {
-    const key = unitKey(event);
-    if (key === undefined) return;
-    const units = this.#unitsOf(event);
-    const unit = units.get(key) ?? {};
-    unit.start = Object.hasOwn(STARTS, event.type) ? event.id : undefined;
-    if (!isOver(unit)) {
-      unit.last = event.type;
-      if (isOver(unit)) unit.ended = event.time;
-    }
-    units.set(key, unit);
+  /** The cause names the call, unless the two have different call ids. */
+  #endCall(cause: string, callId: string | undefined): void {
+    const started = this.calls.get(cause);
+    const isCause = callId === undefined || (started !== undefined && (started.callId ?? callId) === callId);
+    const call = isCause ? started : [...this.calls.values()].find((open) => open.callId === callId);
+    if (call !== undefined) this.calls.delete(call.id);
   }
 
-  #applyAttention(event: EventInfo & { readonly id: string }): SessionNote | undefined {
-    const { type, id, subject, cause } = event;
-    if (type === 'attention.requested') {
-      const { request, options } = requestOf(event);
-      const prompt = ownString(event.data, 'prompt');
-      this.#open(options === undefined ? request : { ...request, options }, cause, prompt === undefined ? undefined : digest(prompt));
-      return { type: 'requested', request };
-    }
-    if (subject === undefined) return undefined;
-    const request = this.#requests.get(subject);
-    if (type === 'attention.answered' && request !== undefined) request.answer = id;
-    if (type === 'attention.answered' && request?.memory.kind === 'permission') this.permissionAnsweredAt = Date.parse(event.time ?? '');
-    if (type !== 'attention.resolved' && type !== 'attention.timeout') return undefined;
-    this.#settle(subject);
-    return { type: 'settled', id: subject };
-  }
-
-  #endCall(event: EventInfo): void {
-    const id = ownString(own(event.data, 'tool'), 'call_id');
-    const started = this.#calls.get(event.cause ?? '');
-    const call = started !== undefined && (id === undefined || started.callId === undefined || started.callId === id) ? started : [...this.#calls.values()].find(({ callId }) => id !== undefined && callId === id);
-    if (call !== undefined) this.#calls.delete(call.id);
-  }
-
-  #markCall(id: string | undefined): void {
-    const call = id === undefined ? undefined : this.#calls.get(id);
-    if (call === undefined) return;
-    call.unfinished = true;
-    if (this.#calls.size > this.#limits.maxUnits) this.#calls.delete(call.id);
-  }
-
-  #checkRoom({ data }: EventInfo): void {
-    const { maxRequests, maxRequestUnits } = this.#limits;
-    if (this.#requests.size >= maxRequests) throw new EmitterError('too-many-requests', `more than ${maxRequests} requests are open`);
-    if (this.#requestSize + sizeOf(own(data, 'options'), own(data, 'fields')) > maxRequestUnits) {
-      throw new EmitterError('too-many-requests', `open requests offer more than ${maxRequestUnits} characters`, { path: '$.data' });
-    }
-  }
-
-  #open(memory: RequestMemory, call?: string, prompt?: string): void {
-    const size = sizeOf(memory.options, memory.fields);
-    this.#requestSize += size - (this.#requests.get(memory.id)?.size ?? 0);
-    this.#requests.set(memory.id, { memory, call, prompt, size });
-    // Only hooks get here with one too many: what an agent asks cannot be refused.
-    for (const oldest of this.#requests.keys()) {
-      if (this.#requests.size <= this.#limits.maxRequests) break;
-      this.#settle(oldest);
-    }
-  }
-
-  #settle(id: string): void {
-    this.#requestSize -= this.#requests.get(id)?.size ?? 0;
-    this.#requests.delete(id);
-    this.#settled.set(id, true);
-  }
-
-  /** A change must follow the last snapshot of its key (AEP-0002 §5.4), so consumers need to have one. */
-  #checkDelta({ data }: EventInfo): void {
-    checkDelta(data);
-    const reached = this.#states.get(stateKey(data));
-    if (reached === undefined) throw new EmitterError('invalid-delta', 'there is no snapshot of this key', { path: '$.data.key' });
-    const revision = stateRevision(data);
-    if (revision !== undefined && revision <= reached) throw new EmitterError('invalid-delta', 'must be a later revision', { path: '$.data.rev' });
+  #markCall(id: string): void {
+    const call = this.calls.get(id);
+    if (call !== undefined) call.unfinished = true;
+    if (this.calls.size > this.#maxUnits) this.calls.delete(id);
   }
 }
 
-/** Returns whether a time is before another one. False if one of them is unknown. */
-function isEarlier(time: string | undefined, other: string | undefined): boolean {
-  return time !== undefined && other !== undefined && Date.parse(time) < Date.parse(other);
+/** Returns whether an Event is the start of a unit. */
+export function startsUnit({ type }: EventInfo): boolean {
+  return UNITS.get(type)?.start === type;
 }
 
-/** Digests the JSON text, because `digest` throws for a lone surrogate in a value. */
-function dataDigest(data: JsonObject | undefined): string {
-  return digest(JSON.stringify(data ?? null));
+/** Returns whether an Event ends a run or a tool call. Unlike other units, these end only once (AEP-0002 §2.5). */
+export function isFinal(event: EventInfo | undefined): boolean {
+  return event !== undefined && (RUN_ENDS.has(event.type) || TOOL_ENDS.has(event.type));
 }
 
-function unitKey(event: EventInfo): string | undefined {
-  const { type, run, step, subject } = event;
-  const kind = STARTS[type] ?? ENDS[type];
-  switch (kind) {
-    case 'run':
-      return run;
-    case 'step':
-      return keyOf(kind, step);
-    case 'tool':
-      // A call without an id is known by the Event that started it.
-      return keyOf(kind, ownString(own(event.data, 'tool'), 'call_id')) ?? keyOf('call', type === 'tool.requested' ? event.id : event.cause);
-    case 'task':
-      return keyOf(kind, ownString(own(event.data, 'task'), 'id'));
-    case 'subagent':
-      return keyOf(kind, subject);
-    default:
-      return undefined;
-  }
+const callIdOf = ({ data }: EventInfo): string | undefined => ownString(own(data, 'tool'), 'call_id');
+
+function callOf(event: EventInfo): OpenCall {
+  const { id = '', subject, run, data } = event;
+  const name = ownString(own(data, 'tool'), 'name') ?? subject ?? '';
+  return { id, name, callId: callIdOf(event), digest: ownString(data, 'args_digest'), subject, run, unfinished: false };
 }
 
-function keyOf(kind: string, id: string | undefined): string | undefined {
-  return id === undefined ? undefined : `${kind}:${id}`;
+/** Returns the attributes that mark a call as unfinished. They do not say how it ended, because nobody knows, and a late end is still accepted. */
+export function unfinishedCall({ id, name, callId, subject, run }: OpenCall): Pick<EventInfo, 'cause' | 'subject' | 'run'> & { readonly data: JsonObject } {
+  return { cause: id, subject, run, data: { tool: defined({ name, call_id: callId }), inferred: true } };
 }
 
-/** Runs and tool calls end once. */
-function isOver(unit: Unit | undefined): boolean {
-  return unit?.last !== undefined && (RUN_ENDS.has(unit.last) || TOOL_ENDS.has(unit.last));
+/** Returns an `attention.requested` without content, so that a store can write it to the disk. */
+export function requestOf({ id = '', subject, run, data }: EventInfo): RequestMemory {
+  const shown = data && gateData('attention.requested', data, 'metadata', { agent: '' });
+  const form = own(shown, 'fields');
+  const fields = Array.isArray(form) ? (form as unknown as readonly FieldSpec[]) : undefined;
+  return defined({ id, kind: ownString(shown, 'kind') ?? 'other', subject, run, options: choicesOf(shown), fields });
 }
 
-function isLaterAttention(type: string): boolean {
-  return type === 'attention.answered' || type === 'attention.resolved' || type === 'attention.timeout';
+/** Returns options without other members, which a vendor may have added. */
+function choicesOf(data: JsonObject | undefined): readonly Choice[] | undefined {
+  const options = own(data, 'options');
+  if (!Array.isArray(options)) return undefined;
+  return objects(options).flatMap((option) => {
+    const [id, label] = [ownString(option, 'id'), ownString(option, 'label')];
+    return id !== undefined && label !== undefined ? [{ id, label }] : [];
+  });
 }
 
-function second(what: string, path: string): EmitterError {
-  return new EmitterError('second-terminal', `${what} has ended before`, { path });
-}
-
-/** Returns the mark on a call without an end. It does not say how the call ended, because nobody knows, and a late end is still accepted. */
-export function unfinishedCall({ id, name, callId, subject, run }: OpenCall): { readonly cause: string; readonly subject?: string; readonly run?: string; readonly data: JsonObject } {
-  const tool = { name, ...(callId === undefined ? {} : { call_id: callId }) };
-  return { cause: id, ...(subject === undefined ? {} : { subject }), ...(run === undefined ? {} : { run }), data: { tool, inferred: true } };
+/** Returns the length of the options and fields of a request, as JSON. */
+export function requestSize(request: object | undefined): number {
+  return JSON.stringify([own(request, 'options'), own(request, 'fields')]).length;
 }

@@ -1,27 +1,28 @@
-import type { AepEvent } from '@aepkit/envelope';
+import type { AckDraft } from '@aepkit/control';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
 import { StreamValidator } from '@aepkit/taxonomy';
 
 import { snapshot } from './check-input.js';
-import type { EmissionArguments, Session, SessionAttributes, SessionEnd, SessionType, VendorType } from './emission.js';
+import { type AnyEmission, createDraft, type Draft } from './draft.js';
+import type { Session, SessionAttributes, VendorType } from './emission.js';
 import type { RequestMemory, SessionNote } from './epoch-store.js';
 import { EmitterError } from './errors.js';
-import { type AnyEmission, checkSessionType, type Draft, draft, make, readEmission, type SizedWire } from './event-maker.js';
+import { EventMaker } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
-import { type OpenCall, RUN_ENDS, type SessionState, UNFINISHED, unfinishedCall } from './session-state.js';
+import type { Sender } from './sender.js';
+import type { SessionRules } from './session-rules.js';
+import { type EventInfo, type OpenCall, REQUEST_ENDS, requestOf, RUN_ENDS, UNFINISHED, unfinishedCall } from './session-state.js';
 
-/** Type of the Event that marks a tool call as unfinished: its run or session has ended, or too many calls are open. */
-export const UNFINISHED_TYPE: VendorType = `x.aepkit.${UNFINISHED}`;
-
-/** Functions of an emitter that a session needs. */
-export interface SessionHost {
+/** The parts of an emitter that a session needs. */
+interface SessionHost {
   readonly settings: EmitterSettings;
-  isClosed(): boolean;
-  /** Adds an Event to the queue. Returns false if it is lost. Throws `queue-full` with `whenFull: 'throw'`. */
-  offer(event: SizedWire): boolean;
-  note(session: string, note: SessionNote): void;
-  ended(session: OwnedSession): void;
-  released(session: OwnedSession): void;
+  readonly attributes: SessionAttributes;
+  readonly sender: Sender;
+  /** Throws if the emitter was closed. */
+  checkOpen(): void;
+  /** Called when the session has ended or was released. */
+  onChange(): void;
 }
 
 /** The {@link Session} of an emitter. */
@@ -29,142 +30,116 @@ export class OwnedSession implements Session {
   readonly name: string;
   readonly source: string;
   readonly epoch: number;
+  readonly state: SessionRules;
+  readonly events: EventMaker;
+  isReleased = false;
   readonly #host: SessionHost;
-  readonly #state: SessionState;
-  readonly #attributes: SessionAttributes;
-  #nextSeq = 0;
-  #released = false;
-  /** Number of dropped Events, and how many of them were reported in an Event. */
-  #drops = 0;
-  #reportedDrops = 0;
 
-  constructor(identity: { readonly name: string; readonly source: string; readonly epoch: number }, state: SessionState, attributes: SessionAttributes, host: SessionHost) {
-    this.name = identity.name;
-    this.source = identity.source;
-    this.epoch = identity.epoch;
-    this.#state = state;
-    this.#attributes = attributes;
+  constructor({ name, source, epoch }: Pick<Session, 'name' | 'source' | 'epoch'>, state: SessionRules, host: SessionHost) {
+    this.name = name;
+    this.source = source;
+    this.epoch = epoch;
+    this.state = state;
+    this.events = new EventMaker(host.settings, { session: name, source, epoch });
     this.#host = host;
   }
 
   get ended(): boolean {
-    return this.#state.ended;
+    return this.state.ended;
   }
 
   get openRequests(): readonly string[] {
-    return this.#state.requests().map(({ memory }) => memory.id);
+    return this.state.requests().map(({ memory }) => memory.id);
   }
 
-  /** Returns an open request by the id of its `attention.requested`. */
-  request(id: string | undefined): RequestMemory | undefined {
-    return this.#state.request(id);
-  }
-
-  /** Returns whether a run has ended, or certainly does not belong to this session. */
-  lacksRun(run: string): boolean {
-    return this.#state.lacksRun(run);
-  }
-
-  emit<Type extends SessionType | VendorType>(type: Type, ...[emission]: EmissionArguments<Type>): string {
-    return type === 'session.ended' ? this.end(emission as SessionEnd | undefined) : this.emitAny(type, emission);
-  }
-
-  /** `emit` without compile-time types. */
-  emitAny(type: unknown, emission: AnyEmission | undefined): string {
+  emit(type: string, emission?: AnyEmission): string {
     const draft = this.#draft(type, emission);
-    if (RUN_ENDS.has(draft.type) && this.#state.openCalls(draft.run).length > 0) {
-      // Check everything before marking the first call, so that an invalid Event changes nothing.
-      this.#make(draft);
-      for (const call of this.#state.openCalls(draft.run)) this.#mark(call, draft.time);
-    }
+    this.state.check(draft);
+    if (RUN_ENDS.has(type)) this.#closeBefore(draft, [], this.state.openCalls(draft.run));
+    if (type === 'session.ended') this.#closeBefore(draft, this.openRequests, this.state.openCalls());
     const id = this.#send(draft);
-    const overdue = this.#state.ended ? undefined : this.#state.overdueCall();
-    if (overdue !== undefined) this.#mark(overdue, draft.time);
+    const overdue = this.state.overdueCall();
+    if (overdue !== undefined && !this.ended) this.#markUnfinished(overdue, draft.time);
     return id;
   }
 
-  end(emission?: SessionEnd): string {
-    const { requests = 'dismissed', ...rest } = readEmission(emission) as SessionEnd;
-    const ending = this.#draft('session.ended', rest);
-    // Check everything before closing the first request, so that an invalid Event changes nothing.
-    this.#state.check(ending, false);
-    this.#make(ending);
-    for (const subject of this.openRequests) {
-      const closing: AnyEmission = { subject, time: ending.time, ...(requests === 'timeout' ? {} : { data: { resolution: 'dismissed' } }) };
-      this.emitAny(requests === 'timeout' ? 'attention.timeout' : 'attention.resolved', closing);
-    }
-    for (const call of this.#state.openCalls()) this.#mark(call, ending.time);
-    return this.#send(ending);
-  }
-
-  #mark(call: OpenCall, time: string): void {
-    this.#send(this.#draft(UNFINISHED_TYPE, { ...unfinishedCall(call), time }));
-  }
-
-  /** Creates the ack of a command, with the next position. `offerAck` sends it, also repeatedly. */
-  makeAck(type: 'control.accepted' | 'control.rejected', emission: AnyEmission): SizedWire {
-    // The same id from another source is another command (AEP-0004 §2.3), so it can be acked again.
-    const event = this.#draft(type, emission, false);
-    const made = this.#make(event);
-    this.#nextSeq += 1;
-    this.#reportedDrops = this.#drops;
-    this.#state.apply({ ...event, id: made.wire.event.id, data: event.original });
-    return made;
-  }
-
-  offerAck(ack: SizedWire): void {
-    if (!this.#host.offer(ack)) this.#drops += 1;
+  end(emission?: AnyEmission): string {
+    return this.emit('session.ended', emission);
   }
 
   release(): void {
-    this.#released = true;
-    this.#host.released(this);
+    // A later session may have the same name by now.
+    if (this.isReleased) return;
+    this.isReleased = true;
+    this.#host.onChange();
   }
 
-  /** Counts a dropped Event of this session. */
-  dropped(): void {
-    this.#drops += 1;
+  /**
+   * Creates the ack of a command, with the next position. It skips the rules of the session, because an ack can follow the end. Also, the same id
+   * from another source is another command (AEP-0004 §2.3).
+   */
+  createAck({ type, cause, data }: AckDraft): WireEvent {
+    const wire = this.events.make(this.#draft(type, { cause, data }));
+    this.events.advance(wire);
+    this.state.apply(wire.event);
+    return wire;
   }
 
-  #draft(type: unknown, emission: AnyEmission | undefined, check = true): Draft {
-    if (this.#released || this.#host.isClosed()) throw new EmitterError('closed', 'the emitter was closed, or the session released');
-    const result = draft(type, emission, this.#host.settings);
-    checkSessionType(result.type);
-    if (check) this.#state.check({ ...result, data: result.original }, emission?.late === true);
-    const { extensions, traceparent } = this.#attributes;
-    return {
-      ...result,
-      cause: result.cause ?? this.#state.causeOf({ ...result, data: result.original }),
-      traceparent: result.traceparent ?? traceparent,
-      extensions: { ...extensions, ...result.extensions },
-    };
+  /** Closes requests and tool calls before the end of their run or session (AEP-0002 §7.2). */
+  #closeBefore(end: Draft, requests: readonly string[], calls: readonly OpenCall[]): void {
+    const { time } = end;
+    // An invalid end must throw before anything changes.
+    if (requests.length + calls.length > 0) this.events.make(end);
+    for (const subject of requests) {
+      if (end.requests === 'timeout') this.emit('attention.timeout', { subject, time });
+      else this.emit('attention.resolved', { subject, time, data: { resolution: 'dismissed' } });
+    }
+    for (const call of calls) this.#markUnfinished(call, time);
   }
 
-  #make(event: Draft): SizedWire {
-    const { settings } = this.#host;
-    const request = event.type === 'attention.answered' ? this.#state.request(event.subject) : undefined;
-    const { source, name: session, epoch } = this;
-    const drops = this.#drops === this.#reportedDrops ? undefined : this.#drops;
-    const made = make(event, { id: settings.createId(), source, session, seq: this.#nextSeq, epoch, fields: request?.fields, drops }, settings);
-    if (request !== undefined) checkAnswered(made.wire.event, request);
-    return made;
+  #markUnfinished(call: OpenCall, time: string): void {
+    this.#send(this.#draft(`x.aepkit.${UNFINISHED}`, { ...unfinishedCall(call), time }));
   }
 
-  #send(event: Draft): string {
-    const made = this.#make(event);
-    const { id } = made.wire.event;
-    const drops = this.#drops;
-    const kept = this.#host.offer(made);
-    this.#nextSeq += 1;
-    if (kept) this.#reportedDrops = drops;
-    else this.#drops += 1;
-    // Compare the answer with the options that consumers have seen. If content was removed, compare it with the original ones.
-    const data = event.type === 'attention.requested' ? (made.wire.event.data ?? event.original) : event.original;
-    const note = this.#state.apply({ ...event, id, data });
-    if (note !== undefined) this.#host.note(this.name, note);
-    if (note?.type === 'ended') this.#host.ended(this);
-    return id;
+  #draft(type: string, emission: AnyEmission | undefined): Draft {
+    this.#host.checkOpen();
+    if (this.isReleased) throw new EmitterError('closed', 'the session was released. Open it again with emitter.session');
+    const draft = createDraft('session', type, emission);
+    draft.cause ??= this.state.causeOf(draft);
+    draft.traceparent ??= this.#host.attributes.traceparent;
+    draft.extensions = { ...this.#host.attributes.extensions, ...draft.extensions };
+    return draft;
   }
+
+  #send(draft: Draft): string {
+    const { sender, settings } = this.#host;
+    const request = draft.type === 'attention.answered' ? this.state.request(draft.subject) : undefined;
+    const wire = this.events.make(draft, request?.fields);
+    if (request !== undefined) checkAnswered(wire.event, request);
+    sender.add(wire);
+    this.events.advance(wire);
+    // Answers are compared with the options that consumers have seen. If they have seen none, the original ones count.
+    if (draft.type === 'attention.requested') draft.data = wire.event.data ?? draft.data;
+    const event = Object.assign(draft, { id: wire.event.id });
+    this.state.apply(event);
+    const note = noteOf(event);
+    try {
+      if (note !== undefined) settings.epochs?.note?.(this.name, note);
+    } catch (error) {
+      settings.onIssue({ type: 'memory', error });
+    }
+    if (note?.type === 'ended') this.#host.onChange();
+    return event.id;
+  }
+}
+
+/** Returns what an epoch store must remember of an Event. */
+function noteOf(event: EventInfo & { readonly id: string }): SessionNote | undefined {
+  const { type, run = '', subject = '' } = event;
+  if (type === 'session.ended') return { type: 'ended' };
+  if (type === 'attention.requested') return { type: 'requested', request: requestOf(event) };
+  if (RUN_ENDS.has(type)) return { type: 'run-closed', run };
+  return REQUEST_ENDS.has(type) ? { type: 'settled', id: subject } : undefined;
 }
 
 /**
@@ -179,14 +154,13 @@ function checkAnswered(answer: AepEvent, { id, kind, fields }: RequestMemory): v
   if (issue !== undefined) throw new EmitterError('wrong-answer', issue.code, { path: issue.path ?? '$.data' });
 }
 
-/** Categories that only the program itself can report (AEP-0001 §9). */
-const PROGRAMMATIC: readonly string[] = ['agent.', 'session.', 'run.', 'tool.', 'delegation.', 'control.'];
-const PROGRAMMATIC_TYPES: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
+/** Types that only the program itself can report, also as vendor types (AEP-0001 §9). */
+const NOT_FOR_MODELS = /^(?:x\.[^.]*\.)?(?:agent|session|run|tool|delegation|control)\.|^attention\.(?:answered|resolved|timeout)$/;
 /** Members that a model can set. */
 const MEMBERS: readonly string[] = ['type', 'subject', 'run', 'step', 'severity', 'data'];
 
 /** Limits for the input of a model. They are much lower than those for programs. */
-const MODEL_LIMITS = { maxDepth: 16, maxUnits: 65_536 };
+const MODEL_LIMITS = { maxDepth: 16, maxLength: 65_536 };
 
 /**
  * Emits the Event that a model has passed to an `emit_event` tool. Returns its id. The Event is the same as with `session.emit` (AEP-0001 §9).
@@ -198,15 +172,9 @@ const MODEL_LIMITS = { maxDepth: 16, maxUnits: 65_536 };
  * emitFromModel(session, { type: 'progress.status', data: { phase: 'build', percent: 40 } });
  */
 export function emitFromModel(session: Session, input: unknown): string {
-  const { type, ...emission } = snapshot(input, 'input', MODEL_LIMITS);
-  for (const name of Object.keys(emission)) {
-    if (!MEMBERS.includes(name)) throw new EmitterError('invalid-payload', 'has a member that models cannot set', { path: '$.input' });
-  }
-  if (typeof type !== 'string') throw new EmitterError('unknown-type', 'must be a string', { path: '$.type' });
-  const category = type.startsWith('x.') ? `${type.split('.', 3)[2] ?? ''}.` : type;
-  if (PROGRAMMATIC.some((prefix) => category.startsWith(prefix)) || PROGRAMMATIC_TYPES.has(type)) {
-    throw new EmitterError('not-for-models', 'the program reports this type itself', { path: '$.type' });
-  }
+  const { type, ...emission } = snapshot(input, 'input', MODEL_LIMITS.maxDepth, MODEL_LIMITS.maxLength);
+  if (Object.keys(emission).some((name) => !MEMBERS.includes(name))) throw new EmitterError('invalid-payload', `can only have ${MEMBERS.join(', ')}`, { path: '$.input' });
+  if (typeof type === 'string' && NOT_FOR_MODELS.test(type)) throw new EmitterError('not-for-models', 'the program reports this type itself', { path: '$.type' });
   // `emit` checks all attributes and the payload.
   return session.emit(type as VendorType, emission);
 }

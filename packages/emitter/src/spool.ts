@@ -1,59 +1,42 @@
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, backoffMs, delay, ignoreErrors, serial, systemTimers, type Timers, Wakeup, within } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, backoffMs, defined, delay, ignoreErrors, serial, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
 import { openSpool, type Spool, SpoolError, type SpoolLine, type SpoolOptions } from '@aepkit/spool';
 
 import { TransportError, transportErrorInfo } from './errors.js';
 import { priorityOf } from './event-queue.js';
-import { milliseconds } from './options.js';
+import { resolveTimes } from './options.js';
 import type { Transport, TransportOptions, TransportPeer } from './transport.js';
 
-/**
- * Default for `directTimeoutMs`. It is shorter than the timeout of `flush` and `close`, so that Events that cannot be delivered are on disk when
- * the program ends.
- */
-const DEFAULT_DIRECT_TIMEOUT_MS = 2_000;
+/** Times of a spool transport, with their defaults. */
+const TIMES = {
+  /**
+   * Time for the transport to deliver, in milliseconds. After it, the Events are written to the spool. Default 2,000. Keep it below the timeout
+   * of `close`, so that undelivered Events are on disk when the program ends.
+   */
+  directTimeoutMs: 2_000,
+  /** First delay before a retry, in milliseconds. It doubles each time. Default 500. */
+  retryBaseMs: 500,
+  /** Longest delay before a retry, in milliseconds. Default 30,000. */
+  retryMaxMs: 30_000,
+};
 
-/** Longest delay before a retry during a flush, in milliseconds. */
-const FLUSH_PAUSE_MS = 100;
+/** Delay before the next attempt while another process delivers from the same folder, in milliseconds. */
+const BUSY_PAUSE_MS = 200;
 
 /** Options of {@link spoolTransport}, with those of `@aepkit/spool`. */
-export interface SpoolTransportOptions extends SpoolOptions {
+export interface SpoolTransportOptions extends SpoolOptions, Partial<Readonly<typeof TIMES>> {
   /** Transport that delivers the Events. */
   readonly transport: Transport;
   /** Maximum number of Events in a delivery from the spool. Default 500. */
   readonly maxBatchEvents?: number;
   /** Maximum size of a delivery from the spool in bytes. Default 1 MiB. */
   readonly maxBatchBytes?: number;
-  /** Time for the transport to deliver, in milliseconds. After it, the Events are written to the spool. Default 2,000. */
-  readonly directTimeoutMs?: number;
-  /** First delay before a retry, in milliseconds. It doubles each time. Default 500. */
-  readonly retryBaseMs?: number;
-  /** Longest delay before a retry, in milliseconds. Default 30,000. */
-  readonly retryMaxMs?: number;
   /** Receives the error of every failed delivery. Its own errors are ignored. */
   readonly onError?: (error: unknown) => void;
   /** Receives the number of Events that were dropped because the spool was full. All of them are `debug` or `info`. Its own errors are ignored. */
   readonly onDropped?: (events: number) => void;
   /** Receives the number of Events from the spool that the endpoint rejects for good, and of invalid lines. Its own errors are ignored. */
   readonly onRefused?: (events: number, error: unknown) => void;
-  /** Returns a number from 0 up to but not including 1. Default `Math.random`. */
-  readonly random?: () => number;
-  /** Default: the global timers. */
-  readonly timers?: Timers;
-}
-
-/** A {@link Transport} with a spool on disk. */
-export interface SpoolTransport extends Transport {
-  /**
-   * Delivers the Events in the spool. Rejects with the error of the inner transport, or with `TransportError` if no delivery ends within
-   * `directTimeoutMs`.
-   */
-  flush(options: TransportOptions): Promise<void>;
-  /** Number of Events in the spool, as far as this process knows. It includes those of other processes with the same folder. */
-  pending(): number;
-  close(): Promise<void>;
-  /** Resolves when the spool is empty. Resolves to `false` after `timeoutMs` milliseconds. */
-  drained(timeoutMs: number): Promise<boolean>;
 }
 
 /**
@@ -68,247 +51,191 @@ export interface SpoolTransport extends Transport {
  * @example
  * const transport = await spoolTransport({ path: '/var/lib/me/spool', transport: httpTransport({ url }) });
  */
-export async function spoolTransport(options: SpoolTransportOptions): Promise<SpoolTransport> {
-  const transport = new Spooling(options, await openSpool(options));
+export async function spoolTransport(options: SpoolTransportOptions): Promise<Required<Transport>> {
+  const transport = new SpoolTransport(options, await openSpool(options));
   await transport.begin();
   return transport;
 }
 
-class Spooling implements SpoolTransport {
-  readonly #options: SpoolTransportOptions;
+class SpoolTransport implements Required<Transport> {
+  readonly #options: SpoolTransportOptions & typeof TIMES;
   readonly #spool: Spool;
-  readonly #inner: Transport;
-  readonly #timers: Timers;
-  readonly #abort = new AbortController();
-  /** Whether all Events are written to the spool. */
-  #hasBacklog = true;
-  /** End of the last call of the inner transport that has timed out. */
-  #direct: Promise<unknown> = Promise.resolve();
-  #draining: Promise<void> | undefined;
-  /** Ends the delay before a retry. */
-  #retryNow = new AbortController();
-  /** Running flushes, with the error that each is going to throw. A flush that is removed has failed. */
-  readonly #flushes = new Set<{ error?: unknown }>();
-  /** Whether a call of the inner transport has timed out and is still running. */
-  #isHanging = false;
-  #waiting = 0;
-  /** Wakes flushes after each delivery or error, and when the spool is empty. */
+  readonly #closed = new AbortController();
+  /** Wakes flushes after each delivery from the spool. */
   readonly #progress = new Wakeup();
-  readonly #empty = new Wakeup();
   readonly #exclusive = serial();
+  /** Whether new Events go to the spool. Then a drain is running or planned. */
+  #hasBacklog = false;
+  /** Number of Events in the spool, including those of other processes. */
+  #waiting = 0;
+  /** A call of the inner transport that has timed out and is still running. */
+  #hanging: Promise<unknown> | undefined;
+  #draining: Promise<void> | undefined;
+  #cancelRetry: (() => void) | undefined;
+  #failures = 0;
+  /** Error of the last Event from the spool that the endpoint has rejected, since a flush began. */
+  #rejection: unknown;
 
   constructor(options: SpoolTransportOptions, spool: Spool) {
-    for (const name of ['directTimeoutMs', 'retryBaseMs', 'retryMaxMs'] as const) milliseconds(name, options[name] ?? 0);
-    this.#options = options;
+    this.#options = { ...options, ...resolveTimes(options, TIMES) };
     this.#spool = spool;
-    this.#inner = options.transport;
-    this.#timers = options.timers ?? systemTimers;
+  }
+
+  /** Starts to deliver the Events of earlier processes. */
+  async begin(): Promise<void> {
+    await this.#count();
+    if (this.#hasBacklog) void this.#drain();
   }
 
   attach(peer: TransportPeer): void {
-    this.#inner.attach?.(peer);
-  }
-
-  async begin(): Promise<void> {
-    this.#hasBacklog = !(await this.#spool.isEmpty());
-    if (!this.#hasBacklog) return;
-    await this.#count();
-    this.#drain();
+    this.#options.transport.attach?.(peer);
   }
 
   send(batch: readonly WireEvent[], { signal }: TransportOptions): Promise<void> {
     return this.#exclusive(async () => {
-      const isDirect = !this.#hasBacklog;
-      const accepted = isDirect ? await this.#sendDirect(batch, signal) : 0;
+      const accepted = this.#hasBacklog ? 0 : await this.#sendDirect(batch, signal);
       if (accepted === batch.length) return;
+      if (!this.#hasBacklog) this.#drainLater();
       this.#hasBacklog = true;
-      // Drain even if nothing was written: the transport is used again only after the spool was found empty.
-      await this.#store(batch.slice(accepted), accepted).finally(() => this.#drain(isDirect));
+      await this.#store(batch, accepted);
     });
   }
 
+  /** Waits as long as deliveries continue. Rejects with the error of the inner transport, or if no delivery ends within `directTimeoutMs`. */
   async flush({ signal }: TransportOptions): Promise<void> {
-    const isOver = (): boolean => !this.#hasBacklog || signal.aborted || this.#abort.signal.aborted;
-    if (isOver()) return;
-    if (this.#isHanging) throw tookTooLong();
-    const flush: { error?: unknown } = {};
-    this.#flushes.add(flush);
-    this.#drain();
-    this.#retryNow.abort();
+    const isOver = (): boolean => !this.#hasBacklog || signal.aborted || this.#closed.signal.aborted;
+    this.#rejection = undefined;
     try {
-      // Wait as long as deliveries continue.
-      while (!isOver() && this.#flushes.has(flush)) {
-        if (!(await this.#endsInTime(this.#progress.wait(), signal)) && !isOver()) throw tookTooLong();
+      while (!isOver()) {
+        const hasMoved = this.#hanging === undefined && (await this.#endsInTime(Promise.race([this.#drain(), this.#progress.wait()]), signal));
+        if (!hasMoved && !isOver()) throw tookTooLong();
       }
-      if ('error' in flush) throw flush.error;
+      if (this.#rejection instanceof Error) throw this.#rejection;
     } finally {
-      this.#flushes.delete(flush);
-      await this.#count();
+      // If the spool is closed or unreadable, the last count stays.
+      if (this.#hasBacklog) await this.#spool.stats().then(({ lines }) => (this.#waiting = this.#hasBacklog ? lines : 0), () => undefined);
     }
   }
 
   pending(): number {
-    return this.#waiting;
-  }
-
-  async drained(timeoutMs: number): Promise<boolean> {
-    this.#retryNow.abort();
-    if (this.#hasBacklog) await within(this.#timers, timeoutMs, this.#empty.wait());
-    return !this.#hasBacklog;
+    return Math.max(0, this.#waiting);
   }
 
   async close(): Promise<void> {
-    this.#abort.abort();
+    this.#closed.abort();
     this.#progress.wake();
-    this.#retryNow.abort();
-    await this.#draining;
+    await Promise.allSettled([this.#draining]);
     await this.#exclusive(() => this.#spool.close());
-    await this.#inner.close?.();
+    this.#cancelRetry?.();
+    await this.#options.transport.close?.();
   }
 
   /** Returns the number of Events that the inner transport has accepted. Rejects if the endpoint rejects one for good. */
   async #sendDirect(batch: readonly WireEvent[], signal: AbortSignal): Promise<number> {
-    await this.#direct;
+    // A transport gets one call at a time.
+    if (this.#hanging !== undefined) return 0;
     const timeout = new AbortController();
     try {
-      const sending = this.#inner.send(batch, { signal: AbortSignal.any([signal, this.#abort.signal, timeout.signal]) });
+      const sending = this.#options.transport.send(batch, { signal: AbortSignal.any([signal, this.#closed.signal, timeout.signal]) });
       if (await this.#endsInTime(sending)) return batch.length;
-      this.#isHanging = true;
-      this.#direct = Promise.allSettled([sending]).then(() => (this.#isHanging = false));
+      this.#hanging = Promise.allSettled([sending]).then(() => (this.#hanging = undefined));
       timeout.abort();
       throw tookTooLong();
     } catch (error) {
-      const info = transportErrorInfo(error, batch.length);
-      if (info?.retryable === false) throw error;
+      const { retryable, accepted } = transportErrorInfo(error, batch.length);
+      if (!retryable) throw error;
       ignoreErrors(() => this.#options.onError?.(error));
-      return info?.accepted ?? 0;
+      return accepted;
     }
   }
 
-  async #endsInTime(task: Promise<void>, signal?: AbortSignal): Promise<boolean> {
-    return (await within(this.#timers, this.#options.directTimeoutMs ?? DEFAULT_DIRECT_TIMEOUT_MS, task.then(() => true), signal)) ?? false;
+  #endsInTime(task: Promise<void>, signal?: AbortSignal): Promise<boolean | undefined> {
+    return within(systemTimers, this.#options.directTimeoutMs, task.then(() => true), signal);
   }
 
-  /** Writes Events to the spool. Rejects if there is no room for one that must not be dropped. */
-  async #store(batch: readonly WireEvent[], before: number): Promise<void> {
-    let accepted = before;
-    for (const run of runsOf(batch)) {
-      try {
-        const { kept, dropped } = await this.#spool.append(run);
-        this.#waiting = Math.max(0, this.#waiting + run.length - dropped);
-        if (dropped > 0) ignoreErrors(() => this.#options.onDropped?.(run[0]?.expendable === true ? dropped : dropped - (run.length - kept)));
-        if (kept < run.length && run[0]?.expendable !== true) throw new TransportError('the spool is full', { retryable: true, code: 'spool-full', accepted: accepted + kept });
-        accepted += run.length;
-      } catch (cause) {
-        if (cause instanceof TransportError) throw cause;
-        const tooLong = cause instanceof SpoolError && cause.code === 'line-too-long';
-        throw new TransportError('the spool did not take it', { retryable: !tooLong, accepted, cause });
-      }
+  /** Writes the Events from index `start` on to the spool. Rejects if there is no room for one that must not be dropped. */
+  async #store(batch: readonly WireEvent[], start: number): Promise<void> {
+    let accepted = start;
+    for (const lines of groupLines(batch.slice(start))) {
+      const { kept, dropped } = await this.#spool.append(lines).catch((cause: unknown) => {
+        const isTooLong = cause instanceof SpoolError && cause.code === 'line-too-long';
+        throw new TransportError('cannot write to the spool', { retryable: !isTooLong, accepted, cause });
+      });
+      // The spool counts these as dropped, but they stay in the queue of the emitter.
+      const returned = lines[0]?.expendable === true ? 0 : lines.length - kept;
+      this.#waiting += lines.length - dropped;
+      accepted += lines.length - returned;
+      if (dropped > returned) ignoreErrors(() => this.#options.onDropped?.(dropped - returned));
+      if (returned > 0) throw new TransportError('the spool is full', { retryable: true, code: 'spool-full', accepted });
     }
   }
 
-  #drain(pauseFirst = false): void {
-    this.#draining ??= this.#drainAll(pauseFirst).finally(() => {
-      this.#draining = undefined;
+  /** Takes the same lock as `send`, so that no Event is added between the count and the end of the backlog. */
+  #count(): Promise<void> {
+    return this.#exclusive(async () => {
+      this.#waiting = (await this.#spool.stats()).lines;
+      this.#hasBacklog = this.#waiting > 0;
     });
   }
 
-  async #drainAll(pauseFirst: boolean): Promise<void> {
-    const { signal } = this.#abort;
-    const { maxBatchEvents = 500, maxBatchBytes = 1_048_576 } = this.#options;
-    let failures = 0;
-    if (pauseFirst) await this.#pause(1);
-    while (!isAborted(signal)) {
-      try {
-        const { left, busy, delivered } = await this.#spool.drain((lines) => this.#deliver(lines), { maxLines: maxBatchEvents, maxBytes: maxBatchBytes, signal });
-        if (delivered > 0) failures = 0;
-        // Under the same lock as `send`, so that no Event is added between the check and the change.
-        if (!left && (await this.#exclusive(() => this.#switchBack()))) return;
-        if (!busy) continue;
-      } catch (error) {
-        if (isAborted(signal)) return;
-        ignoreErrors(() => this.#options.onError?.(error));
-        for (const flush of this.#flushes) flush.error = error;
-        this.#flushes.clear();
-        this.#progress.wake();
-      }
-      failures += 1;
-      await this.#pause(failures);
-      // Another process that was busy may have emptied it.
-      if (!isAborted(signal) && (await this.#exclusive(() => this.#switchBack()))) return;
-    }
-  }
-
-  async #switchBack(): Promise<boolean> {
-    try {
-      if (!(await this.#spool.isEmpty())) return false;
-    } catch (error) {
+  /** Returns the running drain, or starts one. If it fails, the next one is planned. */
+  #drain(): Promise<void> {
+    if (this.#draining !== undefined) return this.#draining;
+    this.#draining = this.#deliverAll().finally(() => (this.#draining = undefined));
+    this.#draining.catch((error: unknown) => {
+      if (this.#closed.signal.aborted) return;
       ignoreErrors(() => this.#options.onError?.(error));
-      return false;
-    }
-    this.#hasBacklog = false;
-    this.#waiting = 0;
-    this.#progress.wake();
-    this.#empty.wake();
-    return true;
+      this.#drainLater();
+    });
+    return this.#draining;
   }
 
-  /** Rejects if the Events must stay in the spool. Skips Events that the endpoint rejects for good. Otherwise later ones would never be sent. */
+  #drainLater(): void {
+    const { retryBaseMs: minMs, retryMaxMs: maxMs } = this.#options;
+    this.#cancelRetry?.();
+    this.#cancelRetry = after(backgroundTimers, backoffMs(this.#failures++, { minMs, maxMs, random: Math.random }), () => void this.#drain());
+  }
+
+  async #deliverAll(): Promise<void> {
+    const { signal } = this.#closed;
+    const limits = defined({ maxLines: this.#options.maxBatchEvents, maxBytes: this.#options.maxBatchBytes, signal });
+    while (this.#hasBacklog && !signal.aborted) {
+      const { busy } = await this.#spool.drain((lines) => this.#deliver(lines), limits);
+      await (busy ? delay(backgroundTimers, BUSY_PAUSE_MS, signal) : this.#count());
+    }
+  }
+
   async #deliver(lines: readonly string[]): Promise<void> {
-    await this.#direct;
-    let rest = this.#parse(lines);
-    let single = false;
-    while (rest.length > 0) {
-      const batch = single ? rest.slice(0, 1) : rest;
-      try {
-        await this.#inner.send(batch, { signal: this.#abort.signal });
-        rest = rest.slice(batch.length);
-      } catch (error) {
-        const info = transportErrorInfo(error, batch.length);
-        if (info?.retryable !== false) throw error;
-        const { accepted, index } = info;
-        rest = rest.slice(accepted);
-        if (index === undefined) single = true;
-        else {
-          rest = rest.toSpliced(index - accepted, 1);
-          for (const flush of this.#flushes) flush.error = error;
-          ignoreErrors(() => this.#options.onRefused?.(1, error));
-        }
-      }
-    }
-    this.#waiting = Math.max(0, this.#waiting - lines.length);
-    this.#progress.wake();
-  }
-
-  async #count(): Promise<void> {
-    try {
-      const { lines } = await this.#spool.stats();
-      this.#waiting = this.#hasBacklog ? lines : 0;
-    } catch {
-      // If the spool is closed or unreadable, the last count stays.
-    }
-  }
-
-  #parse(lines: readonly string[]): readonly WireEvent[] {
-    const events: WireEvent[] = [];
+    const batch: WireEvent[] = [];
     for (const line of lines) {
       try {
-        events.push(parseEvent(line, { maxBytes: Infinity }));
+        batch.push(parseEvent(line, { maxBytes: Infinity }));
       } catch (error) {
         ignoreErrors(() => this.#options.onRefused?.(1, error));
       }
     }
-    return events;
+    await this.#hanging;
+    await this.#sendSpooled(batch);
+    this.#failures = 0;
+    this.#waiting -= lines.length;
+    this.#progress.wake();
   }
 
-  async #pause(failures: number): Promise<void> {
-    if (isAborted(this.#abort.signal)) return;
-    const { retryBaseMs = 500, retryMaxMs = 30_000, random = Math.random } = this.#options;
-    // During a flush, another process may hold the lock.
-    const patience = this.#flushes.size > 0 ? FLUSH_PAUSE_MS : Infinity;
-    const delayMs = backoffMs(failures - 1, { minMs: retryBaseMs, maxMs: Math.min(retryMaxMs, patience), random });
-    this.#retryNow = new AbortController();
-    await delay(this.#options.timers ?? backgroundTimers, delayMs, this.#retryNow.signal);
+  /** Rejects if the Events must stay in the spool. Skips Events that the endpoint rejects for good. Otherwise later ones would never be sent. */
+  async #sendSpooled(batch: readonly WireEvent[]): Promise<void> {
+    try {
+      if (batch.length > 0) await this.#options.transport.send(batch, { signal: this.#closed.signal });
+    } catch (error) {
+      const { retryable, accepted, index } = transportErrorInfo(error, batch.length);
+      if (retryable) throw error;
+      if (index === undefined) {
+        for (const wire of batch.slice(accepted)) await this.#sendSpooled([wire]);
+        return;
+      }
+      this.#rejection = error;
+      ignoreErrors(() => this.#options.onRefused?.(1, error));
+      await this.#sendSpooled(batch.toSpliced(index, 1).slice(accepted));
+    }
   }
 }
 
@@ -316,18 +243,14 @@ function tookTooLong(): TransportError {
   return new TransportError('the transport took too long', { retryable: true, code: 'timeout' });
 }
 
-function isAborted(signal: AbortSignal): boolean {
-  return signal.aborted;
-}
-
 /** Groups successive Events by whether they may be dropped. The spool only reports how many of a group it has stored. */
-function runsOf(batch: readonly WireEvent[]): readonly (readonly SpoolLine[])[] {
-  const runs: SpoolLine[][] = [];
+function groupLines(batch: readonly WireEvent[]): readonly (readonly SpoolLine[])[] {
+  const groups: SpoolLine[][] = [];
   for (const wire of batch) {
     const line = { text: wire.json, expendable: priorityOf(wire) < 2 };
-    const run = runs.at(-1);
-    if (run?.[0]?.expendable === line.expendable) run.push(line);
-    else runs.push([line]);
+    const group = groups.at(-1);
+    if (group?.[0]?.expendable === line.expendable) group.push(line);
+    else groups.push([line]);
   }
-  return runs;
+  return groups;
 }

@@ -76,27 +76,19 @@ const MAX_CAUSES = 5;
 
 /** Converts any error of a transport. Never throws. */
 export function describeFailure(error: unknown): TransportIssue {
-  try {
-    const codes = codesOf(error);
-    const [code = 'failed'] = codes;
-    // For HTTP, only the innermost cause has the reason, such as ECONNREFUSED.
-    const why = codes.length > 1 && codes.at(-1) !== code ? ` (${codes.at(-1) ?? ''})` : '';
-    const message = error instanceof Error ? error.message : typeof error === 'string' ? error : '';
-    return { code: oneLine(code, 100), detail: oneLine(`${message === '' ? 'the transport failed' : message}${why}`, MAX_DETAIL_LENGTH) };
-  } catch {
-    return { code: 'failed', detail: 'the transport failed' };
-  }
+  const [code = 'failed', ...inner] = ignoreErrors(() => codesOf(error, MAX_CAUSES)) ?? [];
+  const message = ignoreErrors(() => (error instanceof Error ? error.message : error));
+  const detail = typeof message === 'string' && message !== '' ? message : 'the transport failed';
+  // For HTTP, only the innermost cause has the reason, such as ECONNREFUSED.
+  const reason = inner.at(-1) ?? code;
+  return { code: oneLine(code, 100), detail: oneLine(reason === code ? detail : `${detail} (${reason})`, MAX_DETAIL_LENGTH) };
 }
 
-function codesOf(error: unknown): string[] {
-  const codes: string[] = [];
-  let at = error;
-  for (let depth = 0; depth < MAX_CAUSES && at instanceof Error; depth += 1) {
-    const { code } = at as { code?: unknown };
-    if (typeof code === 'string' && code !== '') codes.push(code);
-    at = at.cause;
-  }
-  return codes;
+/** Returns the codes of an error and of its causes, from the outside in. */
+function codesOf(error: unknown, depth: number): string[] {
+  if (depth === 0 || !(error instanceof Error)) return [];
+  const inner = codesOf(error.cause, depth - 1);
+  return 'code' in error && typeof error.code === 'string' && error.code !== '' ? [error.code, ...inner] : inner;
 }
 
 // A terminal obeys control characters.
@@ -106,14 +98,13 @@ function oneLine(text: string, length: number): string {
 
 /** A {@link Transport} that stores Events in an array, for tests and for programs that read their own Events. */
 export interface MemoryTransport extends Transport {
-  /** All Events in order. Their number is not limited. */
-  readonly events: readonly WireEvent[];
+  /** All Events in order. Their number is not limited, so remove those that you have read. */
+  readonly events: WireEvent[];
   /** Number of Events in each batch. */
-  readonly batches: readonly number[];
-  readonly closed: boolean;
+  readonly batches: number[];
+  closed: boolean;
   /** Makes all batches fail with this error until `fail(undefined)`. `true` stands for an error that can be retried. */
   fail(error: true | Error | undefined): void;
-  clear(): void;
 }
 
 /**
@@ -124,32 +115,24 @@ export interface MemoryTransport extends Transport {
  * const emitter = createEmitter({ agent: 'my-agent', transport });
  */
 export function memoryTransport(): MemoryTransport {
-  const events: WireEvent[] = [];
-  const batches: number[] = [];
   let failure: Error | undefined;
-  let closed = false;
-  return {
-    events,
-    batches,
-    get closed() {
-      return closed;
-    },
+  const transport: MemoryTransport = {
+    events: [],
+    batches: [],
+    closed: false,
     fail(error) {
       failure = error === true ? new TransportError('told to fail', { retryable: true }) : error;
     },
-    clear() {
-      events.length = 0;
-      batches.length = 0;
-    },
     send(batch) {
       if (failure !== undefined) return Promise.reject(failure);
-      for (const event of batch) events.push(event);
-      batches.push(batch.length);
+      for (const event of batch) transport.events.push(event);
+      transport.batches.push(batch.length);
       return Promise.resolve();
     },
     close() {
-      closed = true;
+      transport.closed = true;
       return Promise.resolve();
     },
   };
+  return transport;
 }

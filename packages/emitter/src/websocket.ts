@@ -3,40 +3,22 @@ import type { WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, defined, withDeadline, within } from '@aepkit/envelope/internal';
 
 import { TransportError } from './errors.js';
-import { milliseconds } from './options.js';
-import type { Transport, TransportOptions, TransportPeer } from './transport.js';
+import { resolveTimes } from './options.js';
+import type { Transport } from './transport.js';
 
-/** Default for `confirmTimeoutMs`. */
-export const DEFAULT_CONFIRM_TIMEOUT_MS = 30_000;
+/** Options of the client that the transport sets itself, or that are not about sending. */
+type Reserved = 'role' | 'identity' | 'capabilities' | 'onCommand' | 'retryRefused' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
 
 /** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
-export interface WebSocketTransportOptions
-  extends Pick<
-    SocketClientOptions,
-    | 'url'
-    | 'token'
-    | 'tokenIn'
-    | 'headers'
-    | 'connectTimeoutMs'
-    | 'pingIntervalMs'
-    | 'silenceTimeoutMs'
-    | 'minBackoffMs'
-    | 'maxBackoffMs'
-    | 'maxUnconfirmedBytes'
-    | 'webSocket'
-    | 'random'
-    | 'timers'
-  > {
+export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Reserved> {
   /** Id of this process of the agent. Default: a new id for each transport. */
   readonly instance?: string;
   /** Identity document (AEP-0003 §8.3). */
   readonly card?: unknown;
   /** Categories of the emitted Events, for `capabilities.emits`. Default: not stated. */
   readonly emits?: readonly string[];
-  /** Time for the endpoint to confirm a batch, in milliseconds. Default {@link DEFAULT_CONFIRM_TIMEOUT_MS}. */
+  /** Time for the endpoint to confirm a batch, in milliseconds. Default 30,000. */
   readonly confirmTimeoutMs?: number;
-  /** Receives changes of the connection. Its errors are ignored. */
-  readonly onStatus?: (status: SocketStatus) => void;
 }
 
 /**
@@ -54,87 +36,61 @@ export interface WebSocketTransportOptions
  * const emitter = createEmitter({ agent: 'my-agent', transport, accepts: ['control.cancel'], onCommand });
  */
 export function webSocketTransport(options: WebSocketTransportOptions): Transport {
-  return new SocketTransport(options);
+  const { instance, card, emits, onStatus, ...socket } = options;
+  const { confirmTimeoutMs } = resolveTimes(options, { confirmTimeoutMs: 30_000 });
+  const attached = Promise.withResolvers<SocketClient>();
+  let client: SocketClient | undefined;
+  let lastStatus: SocketStatus | undefined;
+  /** Last Event of each open session, if the emitter accepts commands. */
+  let claims: Map<string, WireEvent> | undefined;
+
+  function handleStatus(status: SocketStatus): void {
+    lastStatus = status;
+    // A receiver ignores a second copy by its id.
+    if (status.type === 'open' && claims !== undefined) client?.send([...claims.values()], { resend: false }).catch(() => undefined);
+    onStatus?.(status);
+  }
+
+  return {
+    attach({ agent, control, onCommand }) {
+      if (client !== undefined) throw new TypeError('this transport is in use. Create one for each emitter');
+      if (onCommand !== undefined) claims = new Map();
+      const identity = defined({ agent, instance, card });
+      const capabilities = (emits ?? control) && defined({ emits, control });
+      // If the endpoint rejects the connection, the Events wait until the configuration is corrected.
+      client = connectSocket({ ...socket, ...defined({ identity, capabilities, onCommand }), role: 'emitter', retryRefused: true, onStatus: handleStatus });
+      attached.resolve(client);
+    },
+
+    async send(batch, { signal }) {
+      // A spool can deliver before an emitter uses the transport.
+      const connected = client ?? (await within(backgroundTimers, Infinity, attached.promise, signal));
+      if (connected === undefined) throw new TransportError('pass this transport to createEmitter first', { retryable: true });
+      await withDeadline(backgroundTimers, confirmTimeoutMs, signal, async (deadline) => {
+        await connected.send(batch, { resend: false, signal: deadline }).catch((error: unknown) => {
+          if (deadline.aborted && !signal.aborted) throw new TransportError('the endpoint did not confirm in time', { retryable: true, code: 'timeout' });
+          throw error instanceof SocketClientError ? transportError(error, lastStatus) : error;
+        });
+      });
+      for (const wire of batch) {
+        const { session, seq, type } = wire.event;
+        if (session === undefined || seq === undefined) continue;
+        claims?.delete(session);
+        if (type !== 'session.ended') claims?.set(session, wire);
+      }
+    },
+
+    close: async () => client?.close(),
+  };
 }
 
-class SocketTransport implements Transport {
-  readonly #options: WebSocketTransportOptions;
-  readonly #confirmTimeoutMs: number;
-  readonly #attached = Promise.withResolvers<SocketClient>();
-  #client: SocketClient | undefined;
-  #status: SocketStatus | undefined;
-  /** Last Event of each open session, if the emitter accepts commands. */
-  #claims: Map<string, WireEvent> | undefined;
-
-  constructor(options: WebSocketTransportOptions) {
-    this.#options = options;
-    this.#confirmTimeoutMs = milliseconds('confirmTimeoutMs', options.confirmTimeoutMs ?? DEFAULT_CONFIRM_TIMEOUT_MS);
-  }
-
-  attach({ agent, control, onCommand }: TransportPeer): void {
-    if (this.#client !== undefined) throw new TypeError('a WebSocket transport belongs to one emitter');
-    const { instance, card, emits, confirmTimeoutMs: _, onStatus, ...socket } = this.#options;
-    if (onCommand !== undefined) this.#claims = new Map();
-    const capabilities = defined({ emits, control });
-    this.#client = connectSocket({
-      ...socket,
-      role: 'emitter',
-      identity: defined({ agent, instance, card }),
-      ...(Object.keys(capabilities).length === 0 ? {} : { capabilities }),
-      ...(onCommand === undefined ? {} : { onCommand }),
-      // The endpoint rejects the connection, not the Events. They wait until the configuration is corrected.
-      retryRefused: true,
-      onStatus: (status) => {
-        this.#status = status;
-        if (status.type === 'open') this.#claimAgain();
-        onStatus?.(status);
-      },
-    });
-    this.#attached.resolve(this.#client);
-  }
-
-  async send(batch: readonly WireEvent[], { signal }: TransportOptions): Promise<void> {
-    const { timers = backgroundTimers } = this.#options;
-    // A spool can deliver before an emitter uses the transport.
-    const client = this.#client ?? (await within(timers, Infinity, this.#attached.promise, signal));
-    if (client === undefined) throw new TransportError('there is no emitter', { retryable: true });
-    await withDeadline(timers, this.#confirmTimeoutMs, signal, async (deadline) => {
-      await client.send(batch, { resend: false, signal: deadline }).catch((error: unknown) => {
-        if (deadline.aborted && !signal.aborted) throw new TransportError('the endpoint did not confirm in time', { retryable: true, code: 'timeout' });
-        throw this.#translate(error);
-      });
-    });
-    this.#remember(batch);
-  }
-
-  async close(): Promise<void> {
-    await this.#client?.close();
-  }
-
-  #remember(batch: readonly WireEvent[]): void {
-    if (this.#claims === undefined) return;
-    for (const wire of batch) {
-      const { session, seq, type } = wire.event;
-      if (session === undefined || seq === undefined) continue;
-      this.#claims.delete(session);
-      if (type !== 'session.ended') this.#claims.set(session, wire);
-    }
-  }
-
-  #claimAgain(): void {
-    // A receiver ignores a second copy by its id.
-    this.#client?.send([...(this.#claims?.values() ?? [])], { resend: false }).catch(() => undefined);
-  }
-
-  #translate(error: unknown): unknown {
-    if (!(error instanceof SocketClientError)) return error;
-    const { code, reason, index, message } = error;
-    // A token can get the missing scope later. All other errors with an index concern that Event.
-    if (index !== undefined && reason !== 'unauthorized') return new TransportError(message, { retryable: false, accepted: index, index, code, cause: error });
-    if (code !== 'disconnected') return new TransportError(message, { retryable: true, code: reason === 'unauthorized' ? 'forbidden' : code, cause: error });
-    // The error only says that the connection has ended. The reason is in the status. Use the same codes as over HTTP.
-    const { detail = message, status = 0 } = this.#status?.type === 'closed' ? this.#status : {};
-    const httpCode = { 401: 'unauthorized', 403: 'forbidden' }[status] ?? (status >= 400 && status < 500 ? 'refused' : 'network');
-    return new TransportError(detail, { retryable: true, code: httpCode, cause: error });
-  }
+function transportError(error: SocketClientError, lastStatus: SocketStatus | undefined): TransportError {
+  const { code, reason, index, message } = error;
+  // A token can get the missing scope later. All other errors with an index concern that Event.
+  if (index !== undefined && reason !== 'unauthorized') return new TransportError(message, { retryable: false, accepted: index, index, code, cause: error });
+  if (code !== 'disconnected') return new TransportError(message, { retryable: true, code: reason === 'unauthorized' ? 'forbidden' : code, cause: error });
+  // The error only says that the connection has ended. The reason is in the status. Use the same codes as over HTTP.
+  const { detail = message, status = 0 } = lastStatus?.type === 'closed' ? lastStatus : {};
+  const httpCode = { 401: 'unauthorized', 403: 'forbidden' }[status] ?? (status >= 400 && status < 500 ? 'refused' : 'network');
+  return new TransportError(detail, { retryable: true, code: httpCode, cause: error });
 }

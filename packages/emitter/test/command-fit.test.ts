@@ -276,8 +276,8 @@ describe('a cancel', () => {
 
   it('a cancel of a run that may have been forgotten is passed to the program', async () => {
     const decide = (): { type: 'accepted' } => ({ type: 'accepted' });
-    const small = await target(decide, { maxUnits: 1 });
-    for (const run of ['r1', 'r2']) small.session.emit('run.started', { run });
+    const small = await target(decide, { maxQueuedEvents: 10 });
+    for (let run = 1; run <= 10_001; run += 1) small.session.emit('run.started', { run: `r${run}` });
     await small.deliver(cancel(small, 'r1', 'c1'));
     expect(results(small)).toEqual(['control.accepted']);
     const named = await target(decide, { epochs: 'clock' }, 'a-session-from-before');
@@ -312,13 +312,14 @@ describe('the memory of open requests', () => {
   });
 
   it('the memory of open requests is limited, and closing a request makes room for another', async () => {
-    const fixture = await target(settling(), { maxRequestUnits: 200 });
-    const first = fixture.session.emit('attention.requested', { data: PERMISSION });
-    expect(refusal(() => fixture.session.emit('attention.requested', { data: PERMISSION }))).toBe('too-many-requests');
-    fixture.session.emit('attention.requested', { data: { kind: 'input', prompt: 'p'.repeat(1_000) } });
+    const data = { ...PERMISSION, options: [{ id: 'a', label: 'x'.repeat(3_000_000) }] };
+    const fixture = await target(settling(), { ceiling: 'full', maxEventBytes: Infinity });
+    const first = fixture.session.emit('attention.requested', { data });
+    expect(refusal(() => fixture.session.emit('attention.requested', { data }))).toBe('too-many-requests');
+    fixture.session.emit('attention.requested', { data: { kind: 'input', prompt: 'p'.repeat(2_000_000) } });
     fixture.session.emit('attention.timeout', { subject: first });
     expect(fixture.session.openRequests).toHaveLength(1);
-    fixture.session.emit('attention.requested', { data: PERMISSION });
+    fixture.session.emit('attention.requested', { data });
     expect(fixture.session.openRequests).toHaveLength(2);
   });
 });

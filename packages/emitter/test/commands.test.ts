@@ -1,10 +1,10 @@
-import { manualClock, turn } from '@aepkit/testkit';
+import { turn } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 
-import { createEmitter, memoryTransport, type CommandHandler } from '../src/index.js';
+import { type CommandHandler, createEmitter, memoryTransport } from '../src/index.js';
 import { ACCEPTS, acks, target } from './command-target.js';
-import { faults, redactorOf } from './support.js';
+import { fakeClock, faults, redactorOf } from './support.js';
 
 describe('emitter', () => {
   it('emitter states what it accepts, and within which time it answers [C-061, E-114]', async () => {
@@ -164,7 +164,7 @@ describe('emitter', () => {
   });
 
   it('emitter answers busy if the decision is late or invalid [C-018, E-116]', async () => {
-    const clock = manualClock();
+    const clock = fakeClock();
     const { promise, resolve } = Promise.withResolvers<{ type: 'accepted'; execute: () => void }>();
     const execute = vi.fn();
     const answers: (() => unknown)[] = [
@@ -175,7 +175,7 @@ describe('emitter', () => {
       () => Promise.reject(new Error('later')),
       () => undefined,
     ];
-    const { command, deliver, events, issues, emitter } = await target(() => answers.shift()!() as ReturnType<CommandHandler>, { timers: clock });
+    const { command, deliver, events, issues, emitter } = await target(() => answers.shift()!() as ReturnType<CommandHandler>);
     await deliver(command({ id: 'slow' }), command({ id: 'throws' }), command({ id: 'rejects' }), command({ id: 'nothing' }));
     await clock.advance(8_000);
     resolve({ type: 'accepted', execute });

@@ -1,4 +1,4 @@
-import { digest, type AepEvent, type JsonObject } from '@aepkit/envelope';
+import { type AepEvent, digest, type JsonObject } from '@aepkit/envelope';
 import { createRedactor } from '@aepkit/redaction';
 import { lowerData } from '@aepkit/taxonomy';
 import { describe, expect, it } from 'vitest';
@@ -90,9 +90,9 @@ describe('an open tool call', () => {
   });
 
   it('an open tool call is marked when more are open than are remembered, the oldest first', async () => {
-    const { emitter, events } = collect({ maxUnits: 2 });
+    const { emitter, events } = collect({ maxQueuedEvents: 10 });
     const session = await emitter.session();
-    for (const id of ['1', '2', '3', '4']) emitAny(session, 'tool.requested', { data: tool(id) });
+    for (let id = 0; id < 10_002; id += 1) emitAny(session, 'tool.requested', { data: tool(String(id)) });
     expect((await events()).map(({ type }) => type).filter((type) => type.startsWith('x.'))).toHaveLength(2);
   });
 

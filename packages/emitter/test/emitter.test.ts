@@ -1,14 +1,16 @@
 import { severityOf } from '@aepkit/envelope';
 import { turn } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { createEmitter, DROPS_ATTRIBUTE, memoryTransport, type EmitterOptions, type Loss } from '../src/index.js';
+import { createEmitter, DROPS_ATTRIBUTE, type EmitterOptions, type Loss, memoryTransport } from '../src/index.js';
 import { collect, faults, refusal, rejection } from './support.js';
 
 const request = { kind: 'input', prompt: 'p' } as const;
 
+afterEach(() => void vi.restoreAllMocks());
+
 describe('sessions', () => {
-  it('without a name are new ones, each with a name of its own [E-045, E-076]', async () => {
+  it('each session without a name gets a new one [E-045, E-076]', async () => {
     const { emitter } = collect();
     const names = await Promise.all(Array.from({ length: 50 }, async () => (await emitter.session()).name));
     expect(new Set(names).size).toBe(50);
@@ -33,11 +35,11 @@ describe('sessions', () => {
   });
 
   it('sessions are not given a name that was given before [E-045]', async () => {
-    const { emitter } = collect({ createId: () => 'same' });
+    vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2026, 0, 2));
+    const { emitter } = collect();
     const session = await emitter.session();
-    expect(await rejection(emitter.session())).toBe('invalid-identifier');
     session.release();
-    expect(await rejection(emitter.session())).toBe('invalid-identifier');
+    expect((await emitter.session()).name).not.toBe(session.name);
   });
 
   it('a released session continues with a higher epoch [E-074, E-075]', async () => {
@@ -48,6 +50,8 @@ describe('sessions', () => {
     expect(refusal(() => first.emit('progress.status'))).toBe('closed');
     const second = await emitter.session('s');
     second.emit('progress.status');
+    first.release();
+    expect(await emitter.session('s')).toBe(second);
     expect(second.epoch).toBeGreaterThan(first.epoch);
     expect(faults(await events())).toEqual([]);
   });
@@ -195,7 +199,7 @@ describe('options', () => {
   });
 
   it('Infinity turns off each limit of the emitter', async () => {
-    const off = { maxQueuedEvents: Infinity, maxQueuedBytes: Infinity, maxBatchEvents: Infinity, maxBatchBytes: Infinity, maxAttempts: Infinity, maxEventBytes: Infinity, maxPayloadUnits: Infinity, maxSessions: Infinity, maxRequests: Infinity, maxUnits: Infinity };
+    const off = { maxQueuedEvents: Infinity, maxQueuedBytes: Infinity, maxBatchEvents: Infinity, maxBatchBytes: Infinity, maxAttempts: Infinity, maxEventBytes: Infinity, maxSessions: Infinity };
     const { emitter, events } = collect({ ...off, ceiling: 'full' });
     const session = await emitter.session();
     session.emit('run.started', { run: 'r', data: { prompt: 'x'.repeat(2 ** 21) } });
@@ -204,7 +208,7 @@ describe('options', () => {
     expect(await events()).toHaveLength(3);
   });
 
-  it.each(['', '  ', 'a\nb', '\ud800', 'x'.repeat(513), 5, undefined])('need an agent with a usable name, not %j [E-020]', (agent) => {
+  it.each(['', '  ', 'a\nb', '\ud800', 'x'.repeat(513), 5, undefined])('createEmitter rejects %j as the name of an agent or host [E-020]', (agent) => {
     expect(refusal(() => createEmitter({ ...base, agent } as unknown as EmitterOptions))).toBe('invalid-identifier');
     if (agent !== undefined) expect(refusal(() => createEmitter({ ...base, host: agent } as unknown as EmitterOptions))).toBe('invalid-identifier');
   });

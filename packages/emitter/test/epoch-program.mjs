@@ -3,7 +3,8 @@ import { fileEpochs } from '../dist/epoch-file.js';
 
 const [path, count] = process.argv.slice(2);
 // The clock would keep them apart most of the time.
-const store = fileEpochs({ path, now: () => 0 });
+Date.now = () => 0;
+const store = fileEpochs({ path });
 const drawn = [];
 for (let at = 0; at < Number(count); at += 1) drawn.push((await store.open('s', 'aep://h')).epoch);
 process.stdout.write(`${drawn.join('\n')}\n`);

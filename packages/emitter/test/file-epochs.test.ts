@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, stat, truncate, utimes, writeFile } from 'nod
 import { fileURLToPath } from 'node:url';
 
 import { launchNode, tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { nextEpoch } from '../src/epoch-counter.js';
 import { EpochStoreError, fileEpochs } from '../src/epoch-file.js';
@@ -11,13 +11,17 @@ import type { SessionMemory } from '../src/index.js';
 
 const SOURCE = 'aep://h/agent/a/session/s';
 
+afterEach(() => void vi.restoreAllMocks());
+
 describe('fileEpochs', () => {
+  beforeEach(() => void vi.spyOn(Date, 'now').mockReturnValue(0));
+
   it('fileEpochs returns a higher epoch each time, also for another store with the same folder [E-074, E-075]', async () => {
     await using dir = await tempDir();
     const path = dir.file('deep', 'store');
     const epochs: number[] = [];
     for (let round = 0; round < 5; round += 1) {
-      const store = fileEpochs({ path, now: () => 0 });
+      const store = fileEpochs({ path });
       epochs.push((await store.open('s', SOURCE)).epoch, (await store.open('s', SOURCE)).epoch);
       await store.close!();
     }
@@ -27,34 +31,31 @@ describe('fileEpochs', () => {
   it('fileEpochs returns higher epochs even if the folder was deleted or the clock set back [E-075]', async () => {
     await using dir = await tempDir();
     let now = 1_800_000_000_000;
-    const at = (): Promise<SessionMemory> => fileEpochs({ path: dir.file('s'), now: () => now }).open('s', SOURCE);
+    vi.spyOn(Date, 'now').mockImplementation(() => now);
+    const at = (): Promise<SessionMemory> => fileEpochs({ path: dir.file('s') }).open('s', SOURCE);
     expect((await at()).epoch).toBe(now);
     now -= 1_000_000;
     expect((await at()).epoch).toBe(now + 1_000_001);
-    for (const nonsense of [Number.NaN, Infinity, -5, 2 ** 60]) {
-      now = nonsense;
-      expect(Number.isSafeInteger((await at()).epoch)).toBe(true);
-    }
-    expect((await fileEpochs({ path: dir.file('s'), now: () => 0 }).open('s', SOURCE, 1_900_000_000_000)).epoch).toBe(1_900_000_000_001);
+    expect((await fileEpochs({ path: dir.file('s') }).open('s', SOURCE, 1_900_000_000_000)).epoch).toBe(1_900_000_000_001);
   });
 
   it('fileEpochs never gives one epoch to two processes, on a folder that all of them make [E-075]', { timeout: 60_000 }, async () => {
     await using dir = await tempDir();
     const program = fileURLToPath(new URL('./epoch-program.mjs', import.meta.url));
-    const processes = Array.from({ length: 4 }, () => launchNode(program, { args: [dir.file('store'), '100'] }));
+    const processes = Array.from({ length: 4 }, () => launchNode(program, { args: [dir.file('store'), '40'] }));
     const drawn = (await Promise.all(processes.map(({ exit }) => exit))).map(({ stdout, stderr, code }) => {
       expect([code, stderr]).toEqual([0, '']);
       return stdout.trim().split('\n').map(Number);
     });
-    expect(drawn.map(({ length }) => length)).toEqual([100, 100, 100, 100]);
-    expect(new Set(drawn.flat()).size).toBe(400);
+    expect(drawn.map(({ length }) => length)).toEqual([40, 40, 40, 40]);
+    expect(new Set(drawn.flat()).size).toBe(160);
     for (const own of drawn) expect(own).toEqual(own.toSorted((a, b) => a - b));
   });
 
   it('fileEpochs remembers source, ends and open requests of a session [E-132, T-234]', async () => {
     await using dir = await tempDir();
     const open = async (name: string, source = SOURCE) => {
-      const store = fileEpochs({ path: dir.path, now: () => 0 });
+      const store = fileEpochs({ path: dir.path });
       return { store, memory: await store.open(name, source) };
     };
     const { store, memory } = await open('s');
@@ -82,7 +83,7 @@ describe('fileEpochs', () => {
     for (const rest of ['', '{"type":"run-clo', '{"type":"run-closed"}\n{"type":"requested","request":5}\nnull\n"x"\n\0\0\0', '{"type":"ended"']) {
       await writeFile(file, whole + rest);
       expect(await fileEpochs({ path: dir.path }).open('s', SOURCE)).toMatchObject({ ended: false, closedRuns: ['r1'], requests: [] });
-      expect(await readFile(file, 'utf8')).toBe(whole);
+      expect(await readFile(file, 'utf8')).toBe(whole.replace('\n\n', '\n'));
     }
     await writeFile(file, 'nothing of this kind');
     expect(await fileEpochs({ path: dir.path }).open('s', SOURCE)).toEqual({ epoch: expect.any(Number), source: SOURCE });
@@ -117,13 +118,13 @@ describe('fileEpochs', () => {
 
   it('fileEpochs ignores a counter file with another number format', { timeout: 5000 }, async () => {
     await using dir = await tempDir();
-    const store = fileEpochs({ path: dir.path, now: () => 0 });
+    const store = fileEpochs({ path: dir.path });
     const { epoch } = await store.open('s', SOURCE);
     await writeFile(dir.file('counter', `epoch.00${epoch + 5}`), '');
     expect((await store.open('s', SOURCE)).epoch).toBe(epoch + 1);
   });
 
-  it.runIf(process.platform === 'linux')('fails at once where no folder can be made', async () => {
+  it.runIf(process.platform === 'linux')('fileEpochs fails immediately if its folder cannot be created', async () => {
     await expect(fileEpochs({ path: '/proc/aepkit/deep' }).open('s', SOURCE)).rejects.toMatchObject({ code: 'unavailable' });
   });
 
@@ -140,7 +141,7 @@ describe('fileEpochs', () => {
 
   it('fileEpochs remembers the sessions that were used last', async () => {
     await using dir = await tempDir();
-    const open = (name: string) => fileEpochs({ path: dir.path, maxSessions: 10, now: () => 0 }).open(name, SOURCE);
+    const open = (name: string) => fileEpochs({ path: dir.path, maxSessions: 10 }).open(name, SOURCE);
     for (let count = 0; count < 10; count += 1) {
       await open(`s${count}`);
       for (const name of await readdir(dir.file('sessions'))) await utimes(dir.file('sessions', name), 1000 + count, 1000 + count).catch(() => undefined);

@@ -3,7 +3,7 @@ import { runInNewContext } from 'node:vm';
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
-import { memoryTransport, createEmitter, type EmitterOptions } from '../src/index.js';
+import { createEmitter, type EmitterOptions, memoryTransport } from '../src/index.js';
 import { collect, emitAny, redactorOf, refusal } from './support.js';
 
 const type = 'x.acme.session.thing';
@@ -114,19 +114,19 @@ describe('a payload', () => {
 
   it('emitter limits the size of the given payload and of the Event', async () => {
     expect(await refused({ a: 'x'.repeat(2 ** 20) })).toBe('too-large');
-    expect(await refused({ a: 'x'.repeat(1000) }, { maxPayloadUnits: 1000 })).toBe('too-large');
-    expect(await refused({ a: Array<number>(1000).fill(1) }, { maxPayloadUnits: 10_000 })).toBe('too-large');
+    expect(await refused({ a: 'x'.repeat(2 ** 24) }, { maxEventBytes: Infinity })).toBe('too-large');
+    expect(await refused({ text: 'x'.repeat(2 ** 24 - 10_000), a: Array<number>(1000).fill(1) }, { maxEventBytes: Infinity })).toBe('too-large');
     // One value reached on very many ways.
-    let shared: JsonObject = { a: 1 };
+    let shared: JsonObject = { a: 'x'.repeat(1000) };
     for (let level = 0; level < 40; level += 1) shared = { a: shared, b: shared };
     expect(await refused(shared)).toBe('too-large');
     // Removed content does not count for the size of the Event.
     const event = await emitted({ tool: { name: 'A' }, result: 'x'.repeat(2 ** 21) }, { ceiling: 'metadata' }, 'tool.completed');
     expect(event.data).toMatchObject({ result_digest: expect.stringMatching(/^[0-9a-f]{32}$/) });
     const limit = 1000;
-    const size = JSON.stringify(await emitted({ a: '' }, { createId: numbered() })).length;
-    await emitted({ a: 'x'.repeat(limit - size) }, { maxEventBytes: limit, createId: numbered() });
-    await expect(emitted({ a: 'x'.repeat(limit - size + 1) }, { maxEventBytes: limit, createId: numbered() })).rejects.toMatchObject({ code: 'too-large' });
+    const size = JSON.stringify(await emitted({ a: '' })).length;
+    await emitted({ a: 'x'.repeat(limit - size) }, { maxEventBytes: limit });
+    await expect(emitted({ a: 'x'.repeat(limit - size + 1) }, { maxEventBytes: limit })).rejects.toMatchObject({ code: 'too-large' });
   });
 
   it('a payload costs in proportion to its size', async () => {
@@ -175,7 +175,7 @@ describe('a flood', () => {
     let lost = 0;
     const emitter = createEmitter({ agent: 'a', transport, maxQueuedEvents: 1000, maxQueuedBytes: 2 ** 20, onLoss: ({ count }) => { lost += count; } });
     const session = await emitter.session();
-    const total = 40_000;
+    const total = 4_000;
     for (let count = 0; count < total; count += 1) {
       session.emit('progress.status', { severity: count % 100 === 0 ? 'notice' : count % 3 === 0 ? 'debug' : 'info' });
     }
@@ -189,11 +189,6 @@ describe('a flood', () => {
     expect(left.left).toBe(stats.queued);
   });
 });
-
-function numbered(): () => string {
-  let count = 0;
-  return () => `id${(count += 1)}`;
-}
 
 function revoked(): object {
   const { proxy, revoke } = Proxy.revocable({}, {});

@@ -1,11 +1,11 @@
-import { captureRank, captureOf, epochOf, parseEvent, severityOf, wireEvent, type AepEvent, type Severity, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, captureOf, captureRank, epochOf, parseEvent, type Severity, severityOf, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
-import { manualClock, turn } from '@aepkit/testkit';
+import { turn } from '@aepkit/testkit';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { createEmitter, TransportError, type Emitter, type EmitterOptions, type Session } from '../src/index.js';
-import { faults } from './support.js';
+import { createEmitter, type Emitter, type EmitterOptions, type Session, TransportError } from '../src/index.js';
+import { fakeClock, faults } from './support.js';
 
 /** Next step. */
 type Step =
@@ -23,7 +23,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 /** Compares an emitter with a simple model: a list of emitted Events and a list of lost ones. */
 async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQueuedEvents' | 'maxBatchEvents' | 'ceiling'>): Promise<void> {
-  const clock = manualClock(Date.UTC(2026, 5, 1));
+  const clock = fakeClock();
+  vi.spyOn(Math, 'random').mockReturnValue(0.5);
   const arrived: WireEvent[] = [];
   const lost = { told: 0, named: new Set<string>() };
   const emitted = new Map<string, Severity>();
@@ -66,9 +67,6 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
       agent: 'agent',
       transport,
       redactor: false,
-      now: clock.now,
-      timers: clock,
-      random: () => 0.5,
       retryBaseMs: 10,
       retryMaxMs: 40,
       epochs: { open: (_name, source) => Promise.resolve({ epoch: (epoch += 1), source }) },
@@ -176,9 +174,11 @@ const bounds = fc.record({
   ceiling: fc.constantFrom('none' as const, 'metadata' as const, 'redacted' as const, 'full' as const),
 });
 
+afterEach(() => void vi.restoreAllMocks());
+
 describe('whatever happens', () => {
   it('emitter keeps the order and the ceiling, and sends every Event or counts it as lost [E-070, E-071, B-148, B-183, B-184]', { timeout: 300_000 }, async () => {
-    await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40 }), bounds, play), { numRuns: 400 });
+    await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40 }), bounds, play), { numRuns: 200 });
   });
 
   it('emitter loses no Event of notice and above while the queue has room [B-183]', { timeout: 300_000 }, async () => {

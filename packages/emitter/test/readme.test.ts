@@ -8,7 +8,6 @@ import { parseEvent } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { EMITTER_ERROR_CODES } from '../src/index.js';
 import { LIMITS } from '../src/options.js';
 import { answerable } from './example-commands.js';
 import { durable } from './example-durable.js';
@@ -74,9 +73,9 @@ describe('README', () => {
   });
 
   it('docs/reference.md explains every code, option and default', () => {
-    for (const code of EMITTER_ERROR_CODES) expect(reference).toContain(`\`${code}\``);
+    for (const [, code] of read('../src/errors.ts').matchAll(/^ {2}\| '([a-z-]+)'/gm)) expect(reference).toContain(`\`${code}\``);
     const options = read('../src/options.ts').split('interface EmitterIssue')[0]!;
-    for (const [, name] of options.matchAll(/^ {2}readonly (\w+)\??:/gm)) expect(reference).toContain(`\`${name!}\``);
+    for (const [, name] of options.matchAll(/^ {2}(?:readonly )?(\w+)\??:/gm)) expect(reference).toContain(`\`${name!}\``);
     for (const limit of Object.values(LIMITS)) if (limit !== Infinity) expect(reference.replaceAll(',', '')).toContain(String(limit));
   });
 

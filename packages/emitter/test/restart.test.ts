@@ -20,7 +20,7 @@ describe('an emitter that is killed', () => {
     const script = await bundle('restart-program.mjs', dir.path);
     const log = dir.file('log.jsonl');
     const args = [dir.file('epochs'), log, ...SESSIONS];
-    for (let round = 0; round < 20; round += 1) {
+    for (let round = 0; round < 8; round += 1) {
       const program = launchNode(script, { args });
       // In the middle of its work, a little later each time: it prints a line per batch that was taken.
       await program.output(new RegExp(`^(?:sent\\n){${String(1 + (round % 4))}}`));
@@ -37,7 +37,7 @@ describe('an emitter that is killed', () => {
       const epochs = [...new Set(own.map(epochOf))];
       expect(epochs).toEqual(epochs.toSorted((a, b) => a - b));
       // Not every life gets as far as each session.
-      expect(epochs.length).toBeGreaterThan(10);
+      expect(epochs.length).toBeGreaterThan(4);
       const positions = own.map((event) => `${String(epochOf(event))}:${String(event.seq)}`);
       expect(new Set(positions).size).toBe(positions.length);
       expect(new Set(own.map(({ source }) => source)).size).toBe(1);

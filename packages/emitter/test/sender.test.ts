@@ -1,9 +1,9 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { manualClock, turn } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { turn } from '@aepkit/testkit';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { createEmitter, memoryTransport, TransportError, type EmitterOptions, type Loss, type Transport, type TransportFailure } from '../src/index.js';
-import { collect } from './support.js';
+import { createEmitter, type EmitterOptions, type Loss, memoryTransport, type Transport, TransportError, type TransportFailure } from '../src/index.js';
+import { collect, fakeClock } from './support.js';
 
 const phases = (events: readonly WireEvent[]): unknown[] => events.map(({ event }) => event.data?.phase);
 
@@ -28,17 +28,20 @@ function scripted(script: (batch: readonly WireEvent[], call: number) => Error |
   };
 }
 
-async function emitterOn(transport: Transport, options: Partial<EmitterOptions> = {}) {
-  const clock = manualClock(Date.UTC(2026, 5, 1));
+async function emitterOn(transport: Transport, options: Partial<EmitterOptions> = {}, random = 1) {
+  const clock = fakeClock();
+  vi.spyOn(Math, 'random').mockReturnValue(random);
   const failures: TransportFailure[] = [];
   const losses: Loss[] = [];
-  const emitter = createEmitter({ agent: 'a', transport, now: clock.now, timers: clock, random: () => 1, onError: (failure) => failures.push(failure), onLoss: (loss) => losses.push(loss), ...options });
+  const emitter = createEmitter({ agent: 'a', transport, onError: (failure) => failures.push(failure), onLoss: (loss) => losses.push(loss), ...options });
   const session = await emitter.session();
   const emit = (...names: string[]): void => {
     for (const phase of names) session.emit('progress.status', { data: { phase } });
   };
   return { clock, emitter, session, emit, failures, losses };
 }
+
+afterEach(() => void vi.restoreAllMocks());
 
 describe('batches', () => {
   it('emitter sends a batch after its delay, with all Events of that time in order', async () => {
@@ -112,7 +115,7 @@ describe('a temporary failure', () => {
   it('emitter uses a random delay, obeys the minimum of the endpoint, and resets the delay after a success', async () => {
     let failing = true;
     const transport = scripted(() => (failing ? new TransportError('busy', { retryable: true, retryAfterMs: 5000 }) : undefined));
-    const { clock, emit, failures } = await emitterOn(transport, { batchDelayMs: 0, retryBaseMs: 100, random: () => 0 });
+    const { clock, emit, failures } = await emitterOn(transport, { batchDelayMs: 0, retryBaseMs: 100 }, 0);
     emit('a');
     await clock.advance(0);
     expect(failures.at(-1)!.delayMs).toBe(5000);
@@ -123,7 +126,7 @@ describe('a temporary failure', () => {
     emit('b');
     await clock.advance(0);
     expect(failures.at(-1)!.attempt).toBe(1);
-    const plain = await emitterOn(scripted(() => new Error('down')), { batchDelayMs: 0, retryBaseMs: 100, random: () => 0 });
+    const plain = await emitterOn(scripted(() => new Error('down')), { batchDelayMs: 0, retryBaseMs: 100 }, 0);
     plain.emit('a');
     await plain.clock.advance(0);
     expect(plain.failures[0]!.delayMs).toBe(50);
@@ -197,7 +200,7 @@ describe('a rejection', () => {
     expect(losses.map(({ reason, count }) => [reason, count])).toEqual([['refused', 1], ['refused', 1]]);
   });
 
-  it('without an index makes the sender send the Events one by one', async () => {
+  it('a rejection without an index makes the sender send the Events one by one', async () => {
     const transport = scripted((batch) => (phases(batch).includes('bad') ? new TransportError('one of them', { retryable: false }) : undefined));
     const { clock, emit, emitter, losses } = await emitterOn(transport, { batchDelayMs: 0 });
     emit('a', 'bad', 'b');

@@ -1,26 +1,30 @@
 import { captureOf, isRfc3339, isVendorType, validateEvent } from '@aepkit/envelope';
-import { checkEmission, typeEntry, validatePayload, type PayloadType } from '@aepkit/taxonomy';
-import { describe, expect, it } from 'vitest';
+import { checkEmission, type PayloadType, typeEntry, validatePayload } from '@aepkit/taxonomy';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { EpochStore, SessionNote } from '../src/index.js';
 import { collect, emitAny, faults, refusal } from './support.js';
 
 const tool = { name: 'Bash', call_id: 'c1' };
 
+afterEach(() => void vi.restoreAllMocks());
+
 describe('an Event of a session', () => {
   it('an Event of a session has all that an Event needs, and nothing without a value [E-005, E-008, E-015, E-017, E-018, E-020, E-030, E-034, B-176]', async () => {
-    const { emitter, transport, events } = collect({ now: () => Date.UTC(2026, 0, 2), createId: ids() });
+    vi.setSystemTime(Date.UTC(2026, 0, 2));
+    onTestFinished(() => void vi.useRealTimers());
+    const { emitter, transport, events } = collect();
     const session = await emitter.session();
-    session.emit('progress.status');
+    const id = session.emit('progress.status');
     const [event] = await events();
     expect(event).toEqual({
       aep: '0.1',
-      id: 'id-2',
+      id,
       type: 'progress.status',
       time: '2026-01-02T00:00:00.000Z',
-      source: 'aep://host/agent/agent/session/id-1',
+      source: `aep://host/agent/agent/session/${session.name}`,
       agent: 'agent',
-      session: 'id-1',
+      session: session.name,
       seq: 0,
     });
     expect(transport.events[0]!.json).toBe(JSON.stringify(event));
@@ -28,7 +32,8 @@ describe('an Event of a session', () => {
 
   it('an Event of a session has an id that was never there before and sorts by time [E-010, E-011]', async () => {
     let now = Date.UTC(2026, 0, 2);
-    const { emitter, events } = collect({ now: () => (now -= 5) });
+    const { emitter, events } = collect();
+    vi.spyOn(Date, 'now').mockImplementation(() => (now -= 5));
     const session = await emitter.session();
     for (let count = 0; count < 200; count += 1) session.emit('progress.status');
     const seen = (await events()).map(({ id }) => id);
@@ -89,7 +94,7 @@ describe('an Event of a session', () => {
   });
 
   it.each(['tool.exploded', 'tool', 'banana.peeled', 'Tool.completed', 'tool.completed ', 'dev.aep.tool.completed', 'x.acme.foo', 'x.acme.banana.foo', 'x.Acme.session.foo', 'x.acme.agent.foo', 'message.user.submitted', '', 5, undefined, null])(
-    'is refused with the type %j [E-012, E-061, E-063, E-065, E-066, E-112, T-027]',
+    'emit rejects the type %j [E-012, E-061, E-063, E-065, E-066, E-112, T-027]',
     async (type) => {
       const { emitter, events } = collect();
       const session = await emitter.session();
@@ -99,7 +104,7 @@ describe('an Event of a session', () => {
   );
 
   it.each(['agent.idle', 'control.cancel', 'control.attention.respond', 'x.acme.control.stop', 'attention.routed'])(
-    'is not one that somebody else than the owner emits: %s [E-036, E-044]',
+    'a session cannot emit the type of another sender: %s [E-036, E-044]',
     async (type) => {
       const { emitter } = collect();
       const session = await emitter.session();
@@ -226,7 +231,7 @@ describe('the ends of a session', () => {
     session.emit('tool.completed', { data: { tool: { name: 'Bash' } } });
   });
 
-  it('name what they end [T-007, T-008, T-172]', async () => {
+  it('an end has its start as its cause [T-007, T-008, T-172]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     const run = session.emit('run.started', { run: 'r' });
@@ -247,7 +252,7 @@ describe('the ends of a session', () => {
     expect(run).not.toBe('mine');
   });
 
-  it('close requests for attention before the session, as dismissed or as timed out [T-174, T-175, T-176]', async () => {
+  it('end closes requests for attention before the session, as dismissed or as timed out [T-174, T-175, T-176]', async () => {
     for (const requests of ['dismissed', 'timeout'] as const) {
       const { emitter, events } = collect();
       const session = await emitter.session();
@@ -262,7 +267,7 @@ describe('the ends of a session', () => {
     }
   });
 
-  it('close nothing when the end itself is refused', async () => {
+  it('an invalid end of a session closes no request', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
@@ -306,15 +311,15 @@ describe('the ends of a session', () => {
   });
 
   it('session limits the number of open requests and remembered ends', async () => {
-    const { emitter } = collect({ maxRequests: 2, maxUnits: 2 });
+    const { emitter } = collect({ ceiling: 'metadata', maxQueuedEvents: 10 });
     const session = await emitter.session();
     const request = (): string => session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
     const first = request();
-    request();
+    for (let open = 1; open < 1_000; open += 1) request();
     expect(refusal(request)).toBe('too-many-requests');
     session.emit('attention.timeout', { subject: first });
     request();
-    for (const run of ['a', 'b', 'c']) session.emit('run.finished', { run });
+    for (const run of ['a', 'b', ...Array.from({ length: 9_999 }, (_, at) => `r${at}`)]) session.emit('run.finished', { run });
     expect(refusal(() => session.emit('run.finished', { run: 'b' }))).toBe('second-terminal');
     session.emit('run.finished', { run: 'a' });
   });
@@ -393,7 +398,7 @@ describe('a form', () => {
     expect(await events()).toHaveLength(1);
   });
 
-  it('alone has answers by field [T-094]', async () => {
+  it('only a form has answers by field [T-094]', async () => {
     const { emitter } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const subject = session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
@@ -508,7 +513,7 @@ describe('an extension attribute', () => {
     ['in null', null],
   ];
 
-  it.each(bad)('%s is refused, and nothing is sent [E-049, E-050, E-052, E-053, E-054, E-055, E-056]', async (_name, extensions) => {
+  it.each(bad)('emit rejects an extension attribute %s, and sends nothing [E-049, E-050, E-052, E-053, E-054, E-055, E-056]', async (_name, extensions) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     expect(refusal(() => emitAny(session, 'progress.status', { extensions }))).toBe('invalid-extension');
@@ -575,8 +580,3 @@ describe('a label', () => {
     ]);
   });
 });
-
-function ids(): () => string {
-  let count = 0;
-  return () => `id-${(count += 1)}`;
-}

@@ -4,9 +4,9 @@ import { buildEvent, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { httpTransport } from '../src/http.js';
-import { memoryTransport, TransportError, type Transport } from '../src/index.js';
+import { memoryTransport, type Transport, TransportError } from '../src/index.js';
 import { spoolTransport, type SpoolTransportOptions } from '../src/spool.js';
-import { collect } from './support.js';
+import { collect, drained } from './support.js';
 
 // Pauses that no test waits for: whatever goes out does so over a flush.
 const PAUSES = { retryBaseMs: 1_000_000, retryMaxMs: 1_000_000 };
@@ -140,7 +140,7 @@ describe('a flush over a spool', () => {
     inner.fail(true);
     await expect(transport.send([wire], { signal })).rejects.toThrow();
     inner.fail(undefined);
-    expect(await transport.drained(50_000)).toBe(true);
+    expect(await drained(transport)).toBe(true);
     await transport.send([wire], { signal });
     expect(inner.events).toHaveLength(1);
     expect(transport.pending()).toBe(0);

@@ -14,8 +14,8 @@ const emitter = createEmitter({ agent: 'agent', transport, epochs: fileEpochs({ 
 if (ending) {
   const session = await emitter.session(name);
   session.end();
-  await emitter.flush();
-  process.stdout.write(`${await transport.drained(30_000)}\n`);
+  while ((await emitter.flush()).spooled > 0);
+  process.stdout.write(`${emitter.stats().queued === 0}\n`);
   await emitter.close();
 } else {
   const session = await emitter.session(name);

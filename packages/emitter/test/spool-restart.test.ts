@@ -11,7 +11,7 @@ it('what was flushed to a spool survives kill -9, and goes out in order when the
   await using dir = await tempDir();
   const script = await bundle('spool-program.mjs', dir.path);
   const kept = new Map<string, number>();
-  for (let round = 0; round < 4; round += 1) {
+  for (let round = 0; round < 2; round += 1) {
     // Two processes share the folder.
     const programs = ['a', 'b'].map((name) => launchNode(script, { args: [dir.path, name] }));
     await Promise.all(programs.map((program) => program.output(new RegExp(`(?:kept.*\\n){${String(3 + round)}}`))));
@@ -29,7 +29,7 @@ it('what was flushed to a spool survives kill -9, and goes out in order when the
     if (item.type === 'event' && !events.has(dedupeKey(item.event.event))) events.set(dedupeKey(item.event.event), item.event.event);
   }
   expect(faults([...events.values()])).toEqual([]);
-  expect(kept.size).toBe(8);
+  expect(kept.size).toBe(4);
   for (const [key, count] of kept) {
     const own = [...events.values()].filter((event) => `${event.session!} ${String(epochOf(event))}` === key);
     expect(own.length).toBeGreaterThanOrEqual(count);

@@ -1,11 +1,11 @@
-import { wireEvent, type AepEvent, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { openSpool } from '@aepkit/spool';
 import { buildEvent, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { memoryTransport, TransportError, type Transport } from '../src/index.js';
+import { memoryTransport, type Transport, TransportError } from '../src/index.js';
 import { spoolTransport, type SpoolTransportOptions } from '../src/spool.js';
-import { collect, faults } from './support.js';
+import { collect, drained, faults } from './support.js';
 
 const signal = new AbortController().signal;
 const seqs = (events: readonly WireEvent[]): (number | undefined)[] => events.map(({ event }) => event.seq);
@@ -38,9 +38,19 @@ describe('spoolTransport', () => {
     expect(inner.events).toEqual([]);
     inner.fail(undefined);
     for (let seq = 20; seq < 60; seq += 1) await send(wire(seq));
-    expect(await transport.drained(50_000)).toBe(true);
+    expect(await drained(transport)).toBe(true);
     await send(wire(60));
     expect(seqs(inner.events)).toEqual(Array.from({ length: 61 }, (_, seq) => seq));
+    await transport.close();
+  });
+
+  it('spool delivers again after failures, without a flush', async () => {
+    await using dir = await tempDir();
+    let failures = 0;
+    const { inner, transport, send } = await spooled(dir.file('spool'), { onError: (): void => inner.fail(++failures < 3 || undefined) });
+    inner.fail(true);
+    await send(wire(0));
+    await expect.poll(() => seqs(inner.events)).toEqual([0]);
     await transport.close();
   });
 
@@ -52,7 +62,7 @@ describe('spoolTransport', () => {
     await first.transport.close();
     const second = await spooled(dir.file('spool'));
     await second.send(wire(2));
-    expect(await second.transport.drained(50_000)).toBe(true);
+    expect(await drained(second.transport)).toBe(true);
     expect(seqs(second.inner.events)).toEqual([0, 1, 2]);
     expect(second.inner.events[1]!.json).toBe(wire(1, { severity: 'error' }).json);
     await second.transport.close();
@@ -64,7 +74,7 @@ describe('spoolTransport', () => {
     inner.fail(new TransportError('half', { retryable: true, accepted: 2 }));
     await send(wire(0), wire(1), wire(2));
     inner.fail(undefined);
-    await transport.drained(50_000);
+    await drained(transport);
     expect(seqs(inner.events)).toEqual([2]);
     await transport.close();
   });
@@ -87,7 +97,7 @@ describe('spoolTransport', () => {
       const { transport, send } = await spooled(dir.file(`spool${String(count)}`), { transport: inner, onRefused: (events) => refused.push(events) });
       await send(...Array.from({ length: count }, (_, seq) => wire(seq)));
       down = false;
-      expect(await transport.drained(50_000)).toBe(true);
+      expect(await drained(transport)).toBe(true);
       await expect(send(wire(1))).rejects.toMatchObject({ retryable: false });
       await transport.close();
     }
@@ -112,7 +122,7 @@ describe('spoolTransport', () => {
     await send(wire(1));
     expect(calls).toBe(1);
     release!();
-    expect(await transport.drained(50_000)).toBe(true);
+    expect(await drained(transport)).toBe(true);
     // The one that hung arrived after all: its second copy is a redelivery.
     expect(taken).toEqual([0, 0, 1]);
     await transport.close();
@@ -135,7 +145,7 @@ describe('spoolTransport', () => {
     await expect(send(wire(6, { severity: 'notice' }))).rejects.toMatchObject({ retryable: true, accepted: 0 });
     expect(dropped).toBe(3);
     inner.fail(undefined);
-    await transport.drained(50_000);
+    await drained(transport);
     expect(seqs(inner.events)).toEqual([1, 4, 5]);
     await transport.close();
   });
@@ -151,7 +161,7 @@ describe('spoolTransport', () => {
     expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, lost: 0 });
     inner.fail(undefined);
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 0 });
-    expect(await transport.drained(50_000)).toBe(true);
+    expect(await drained(transport)).toBe(true);
     const events = inner.events.map(({ event }) => event);
     expect([...new Set(events.map(({ seq }) => seq))]).toEqual(Array.from({ length: 50 }, (_, seq) => seq));
     expect(faults(events)).toEqual([]);
@@ -168,8 +178,8 @@ describe('spoolTransport', () => {
       await b.send(wire(seq, { id: `b${String(seq)}`, session: 'b' }));
     }
     b.inner.fail(undefined);
-    expect(await b.transport.drained(50_000)).toBe(true);
-    expect(await a.transport.drained(50_000)).toBe(true);
+    expect(await drained(b.transport)).toBe(true);
+    expect(await drained(a.transport)).toBe(true);
     for (const name of ['a', 'b']) expect(b.inner.events.filter(({ event }) => event.session === name).map(({ event }) => event.seq)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
     await a.transport.close();
     await b.transport.close();
@@ -182,7 +192,7 @@ describe('spoolTransport', () => {
     await spool.close();
     const refused: unknown[] = [];
     const { inner, transport } = await spooled(dir.file('spool'), { onRefused: (_events, error) => refused.push(error) });
-    expect(await transport.drained(50_000)).toBe(true);
+    expect(await drained(transport)).toBe(true);
     expect(seqs(inner.events)).toEqual([0]);
     expect(refused).toHaveLength(1);
     await transport.close();
@@ -194,7 +204,7 @@ describe('spoolTransport', () => {
     const { inner, transport, send } = await spooled(dir.file('spool'), { onError: boom, onDropped: boom, onRefused: boom });
     inner.fail(true);
     await send(wire(0));
-    expect(await transport.drained(20)).toBe(false);
+    await expect(transport.flush({ signal })).rejects.toThrow('told to fail');
     await transport.close();
     const spool = await openSpool({ path: dir.file('spool') });
     expect(await spool.stats()).toMatchObject({ lines: 1 });

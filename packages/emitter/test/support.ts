@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url';
 
-import { build } from 'esbuild';
 import type { AepEvent, JsonValue } from '@aepkit/envelope';
-import { StreamValidator, type Redactor, type StreamIssue } from '@aepkit/taxonomy';
-import { expect } from 'vitest';
+import { type Redactor, type StreamIssue, StreamValidator } from '@aepkit/taxonomy';
+import { build } from 'esbuild';
+import { expect, onTestFinished, vi } from 'vitest';
 
-import { createEmitter, EmitterError, memoryTransport, type Emitter, type EmitterErrorCode, type EmitterOptions, type MemoryTransport, type Session, type VendorType } from '../src/index.js';
+import { createEmitter, type Emitter, EmitterError, type EmitterErrorCode, type EmitterOptions, memoryTransport, type MemoryTransport, type Session, type Transport, type VendorType } from '../src/index.js';
 
 /** Returns an emitter with a memory transport that sends at the end of each tick. */
 export function collect(options: Partial<EmitterOptions> = {}): { emitter: Emitter; transport: MemoryTransport; events: () => Promise<AepEvent[]> } {
@@ -67,4 +67,18 @@ export async function bundle(name: string, folder: string): Promise<string> {
   const outfile = `${folder}/${name}`;
   await build({ entryPoints: [fileURLToPath(new URL(name, import.meta.url))], outfile, bundle: true, platform: 'node', format: 'esm', logLevel: 'silent' });
   return outfile;
+}
+
+/** Replaces the timers until the end of the test. */
+export function fakeClock(): { advance(ms: number): Promise<unknown>; pending(): number } {
+  vi.useRealTimers().useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  return { advance: (ms) => vi.advanceTimersByTimeAsync(ms), pending: () => vi.getTimerCount() };
+}
+
+/** Delivers the Events in the spool of a transport. Returns whether none is left. */
+export async function drained(transport: Required<Transport>): Promise<boolean> {
+  // A delivery that began before may still fail.
+  await vi.waitFor(() => transport.flush({ signal: new AbortController().signal }), { timeout: 50_000, interval: 1 });
+  return transport.pending() === 0;
 }

@@ -14,7 +14,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 
 import type { Loss, TransportFailure } from '../src/index.js';
 import { spoolTransport } from '../src/spool.js';
-import { DEFAULT_CONFIRM_TIMEOUT_MS, webSocketTransport, type WebSocketTransportOptions } from '../src/websocket.js';
+import { webSocketTransport, type WebSocketTransportOptions } from '../src/websocket.js';
 import { collect } from './support.js';
 
 const TOKEN = 'token-of-everybody-0123456789';
@@ -160,7 +160,6 @@ describe('webSocketTransport', () => {
   });
 
   it('webSocketTransport gives up an endpoint that confirms nothing in time', async () => {
-    expect(DEFAULT_CONFIRM_TIMEOUT_MS).toBe(30_000);
     const { url, hub } = await start();
     const ingest = hub.ingest.bind(hub);
     hub.ingest = () => new Promise(() => undefined);

@@ -1,4 +1,4 @@
-import { parseEvent, wireEvent, type JsonObject } from '@aepkit/envelope';
+import { type JsonObject, parseEvent, wireEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
@@ -23,13 +23,13 @@ describe('the text of an Event', () => {
 
   it('the text of an Event is counted in bytes of UTF-8', async () => {
     for (const text of ['a', 'é', '日', '👍', '\u2028']) {
-      const { emitter, transport } = collect({ ceiling: 'full', createId: (() => { let count = 0; return () => `id${String((count += 1))}`; })() });
+      const { emitter, transport } = collect({ ceiling: 'full' });
       const session = await emitter.session();
       session.emit('x.acme.session.thing', { data: { text } });
       await emitter.flush();
       const bytes = Buffer.byteLength(transport.events[0]!.json);
       for (const [maxEventBytes, fine] of [[bytes, true], [bytes - 1, false]] as const) {
-        const other = collect({ ceiling: 'full', maxEventBytes, createId: (() => { let count = 0; return () => `id${String((count += 1))}`; })() });
+        const other = collect({ ceiling: 'full', maxEventBytes });
         const tight = await other.emitter.session();
         const emit = (): string => tight.emit('x.acme.session.thing', { data: { text } });
         if (fine) emit();

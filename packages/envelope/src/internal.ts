@@ -9,7 +9,8 @@ export { checkDuration, checkInteger, checkLimit, resolveLimits } from './intern
 export { backoffMs, parseRetryAfter, responseObject, responseText } from './internal/response.js';
 export { after, backgroundTimers, delay, MAX_TIMER_MS, systemTimers } from './internal/timers.js';
 export { defined, ignoreErrors, utf8Length } from './internal/values.js';
-export { elementsOf, isObject, memberPath, own, ownString } from './json.js';
+export { isPlain } from './json-issue.js';
+export { elementsOf, formatPath, isObject, memberPath, own, ownString } from './json.js';
 export { isCapture, isSeverity } from './levels.js';
 export { lowestPositions } from './position.js';
 export { timeMs } from './time.js';

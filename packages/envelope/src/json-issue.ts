@@ -70,7 +70,7 @@ function isJsonScalar(value: unknown): boolean {
 }
 
 /** Whether JSON.stringify writes an object with exactly its own members or items. */
-function isPlain(value: object): boolean {
+export function isPlain(value: object): boolean {
   return !('toJSON' in value) && (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]');
 }
 

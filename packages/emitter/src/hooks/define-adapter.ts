@@ -1,20 +1,20 @@
 import { captureOf, createId as createUlid, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, checkLimit, timeMs } from '@aepkit/envelope/internal';
+import { BoundedMap, checkLimit, defined, timeMs } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 
 import { ceilingOf, lowerCeilings, resolveCeilings } from '../ceilings.js';
-import { own, present } from '../members.js';
-import { STATE_TYPES, UNFINISHED } from '../session-state.js';
+import { own } from '../members.js';
+import { REQUEST_ENDS, UNFINISHED, UNITS } from '../session-state.js';
 import { isCallKey } from './call-key.js';
 import { AdapterError } from './errors.js';
+import { idBudget } from './forms.js';
 import type { AdapterOptions, Decision, HookAdapter, TerminalPrompt } from './hook-adapter.js';
 import { type HookCall, hookCall, isRunId, MAX_IDENTIFIER_LENGTH, type PayloadNames } from './hook-call.js';
-import { type EndedCalls, type HookEvent, type LowerOptions, lowered, recordEvent, SEVERITIES } from './hook-event.js';
+import { type EndedCalls, type HookEvent, lowered, type LowerOptions, recordEvent, SEVERITIES } from './hook-event.js';
 import { MAX_CALLS, MAX_TIME_MS, parseRecord, RECORD_VERSION } from './hook-record.js';
 import { HookSession } from './hook-session.js';
 import { linkEvents } from './link-events.js';
-import { idBudget } from './forms.js';
 
 /** Returns the Events of one hook call. A mapping is pure and sees this call only. */
 export type HookMapping = (call: HookCall) => HookEvent | readonly HookEvent[] | EndedCalls | undefined;
@@ -129,11 +129,11 @@ function createAdapter(spec: AdapterSpec, names: PayloadNames, asking: Pick<Hook
 
   const adapter: HookAdapter = {
     agent,
-    stateTypes: [...STATE_TYPES, `x.${agent}.${UNFINISHED}`, `x.${agent}.session.ended`],
+    stateTypes: [...UNITS.keys(), ...REQUEST_ENDS, 'attention.requested', 'session.started', 'session.ended', `x.${agent}.${UNFINISHED}`, `x.${agent}.session.ended`],
     ...asking,
     knows: (session) => sessions.has(session),
     forget: (session) => void sessions.delete(session),
-    requests: (session) => sessions.get(session)?.state.requests().map(({ memory }) => memory) ?? [],
+    requests: (session) => sessions.get(session)?.requests().map(({ memory }) => memory) ?? [],
 
     async restore(name, events, deleted) {
       const session = new HookSession(agent, host, name, deleted);
@@ -151,22 +151,24 @@ function createAdapter(spec: AdapterSpec, names: PayloadNames, asking: Pick<Hook
       const terminal = held ? asking.question(payload) : undefined;
       // A question that the terminal shows as well does not expire.
       const expiry = terminal !== undefined && terminal !== 'meanwhile' && expiresAt !== undefined ? new Date(expiresAt).toISOString() : undefined;
-      const request = { respond_via: [terminal === undefined ? 'oob' : 'control'], ...present('expires_at', expiry) };
+      const request = defined({ respond_via: [terminal === undefined ? 'oob' : 'control'], expires_at: expiry });
       const ceilings = ceiling === undefined ? lowering.ceilings : lowerCeilings(lowering.ceilings, { ceiling, ceilings: {} });
       const [run, time] = [spec.run?.(call), given ?? spec.time?.(call) ?? Number.NaN];
       const helper = spec.helper?.(call);
-      return {
+      // The turns and the end of a helper are not those of the session.
+      const kept = events.filter(({ type = '' }) => helper === undefined || !/^(?:run|session)\./.test(type));
+      return defined({
         v: RECORD_VERSION,
         agent,
         hook,
         session,
         time: Math.floor(time >= 0 && time <= MAX_TIME_MS ? time : now()),
-        ...present('key', key),
+        key,
         ...ceilings,
-        ...present('run', isRunId(run) ? run : undefined),
-        events: events.filter(({ type }) => !(helper !== undefined && /^(?:run|session)\./.test(type ?? ''))).map((event) => recordEvent(event, vendorType(agent, hook), { request, helper }, { ...lowering, ceilings })),
-        ...present('endedCalls', ended === undefined || ceilingOf(ceilings, 'tool.requested') === 'none' ? undefined : callIds(ended)),
-      };
+        run: isRunId(run) ? run : undefined,
+        events: kept.map((event) => recordEvent(event, vendorType(agent, hook), { request, helper }, { ...lowering, ceilings })),
+        endedCalls: ended === undefined || ceilingOf(ceilings, 'tool.requested') === 'none' ? undefined : callIds(ended),
+      });
     },
 
     parse: (record) => parseRecord(record, lowering),
@@ -187,9 +189,9 @@ function createAdapter(spec: AdapterSpec, names: PayloadNames, asking: Pick<Hook
       const session = sessions.get(name);
       if (session === undefined) throw new AdapterError('unknown-session', '$.session', 'this session is not in memory');
       const level = ceilingOf(lowering.ceilings, type);
-      const fields = session.state.request(subject)?.fields as readonly JsonObject[] | undefined;
+      const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
       const shown = data === undefined ? { capture: level === 'none' ? level : 'metadata' } as const : lowered(type, data, level, { subject, fields }, lowering);
-      return session.place({ type, ...present('subject', subject), ...present('severity', SEVERITIES[type]), ...shown }, { id: createId(), time: now(), run: run ?? session.state.run?.id, cause });
+      return session.place(defined({ type, subject, severity: SEVERITIES[type], ...shown }), { id: createId(), time: now(), run: run ?? session.run?.id, cause });
     },
   };
   return adapter;

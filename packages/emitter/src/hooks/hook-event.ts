@@ -1,9 +1,10 @@
 import { type Capture, digest, type JsonObject, type JsonValue, type Severity } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 import { gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
 
 import { ceilingOf, type Ceilings } from '../ceilings.js';
 import type { AgentType, SessionType, VendorType } from '../emission.js';
-import { own, present } from '../members.js';
+import { own } from '../members.js';
 import { answerMarks } from './answers.js';
 
 /** Payload of a {@link HookEvent}. Members that are undefined are left out. */
@@ -93,27 +94,27 @@ export function recordEvent(event: HookEvent, defaultType: string, common: CallM
   const data = payloadOf(event, type, common);
   const fields = event.fields === undefined ? undefined : (gateData('attention.requested', { fields: event.fields }, 'metadata', { agent: '' })?.fields as readonly JsonObject[]);
   const shown = level !== 'none';
-  return {
+  return defined({
     type,
-    ...present('subject', subject),
-    ...present('severity', event.severity ?? SEVERITIES[type]),
+    subject,
+    severity: event.severity ?? SEVERITIES[type],
     ...(event.isContent === true ? loweredContent(data, level, options) : lowered(type, data, level, { subject, prompt, fields }, options)),
     // At `none` there is no digest and no id of a call.
-    ...present('tool', tool === undefined || type === 'tool.requested' ? undefined : { name: tool.name, ...(shown ? { ...present('call', tool.call), input: digest(tool.input) } : {}) }),
-    ...present('prompt', shown ? prompt : undefined),
-    ...present('fields', shown ? fields : undefined),
-    ...present('marks', shown && type === 'attention.answered' && fields === undefined ? answerMarks(own(own(data, 'answer'), 'values')) : undefined),
-    ...present('unless', unless),
+    tool: tool === undefined || type === 'tool.requested' ? undefined : { name: tool.name, ...(shown ? defined({ call: tool.call, input: digest(tool.input) }) : {}) },
+    prompt: shown ? prompt : undefined,
+    fields: shown ? fields : undefined,
+    marks: shown && type === 'attention.answered' && fields === undefined ? answerMarks(own(own(data, 'answer'), 'values')) : undefined,
+    unless,
     ...(endsCalls === true ? { endsCalls } : {}),
     ...(outsideRun === true ? { outsideRun } : {}),
-  };
+  });
 }
 
 function payloadOf({ data = {}, tool }: HookEvent, type: string, { request, helper }: CallMembers): JsonObject {
   const given = withoutUndefined(data) as JsonObject;
   if (type === 'attention.requested') return { ...given, ...request };
   if (tool === undefined || !type.startsWith('tool.')) return given;
-  return { tool: { name: tool.name, ...present('call_id', tool.call) }, ...(type === 'tool.requested' ? { args: tool.input } : {}), ...present('subagent', helper), ...given };
+  return defined({ tool: defined({ name: tool.name, call_id: tool.call }), ...(type === 'tool.requested' ? { args: tool.input } : {}), subagent: helper, ...given });
 }
 
 /** Lowers a payload. */
@@ -125,7 +126,7 @@ export function lowered(
   { agent, redactor, maxContentBytes: maxBytes }: LowerOptions,
 ): { readonly capture: Capture; readonly data?: JsonObject } {
   const { capture, data: shown } = lowerData(type, data, level, { agent, subject, prompt, fields: fields as never, redactor, maxBytes });
-  return { capture, ...present('data', shown) };
+  return defined({ capture, data: shown });
 }
 
 function loweredContent(data: JsonObject, capture: Capture, { redactor }: LowerOptions): Pick<RecordedEvent, 'capture' | 'data'> {

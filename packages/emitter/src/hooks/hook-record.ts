@@ -1,12 +1,13 @@
-import { type Capture, CAPTURES, compareCapture, type JsonObject, SEVERITIES } from '@aepkit/envelope';
+import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
-import { type Ceilings, ceilingOf, lowerCeilings } from '../ceilings.js';
-import { objects, own, present } from '../members.js';
+import { ceilingOf, type Ceilings, lowerCeilings, lowerLevel } from '../ceilings.js';
+import { objects, own } from '../members.js';
+import { isCallKey } from './call-key.js';
 import { AdapterError } from './errors.js';
 import { MAX_FORM_ITEMS } from './forms.js';
 import { isRunId, type Members, membersOf } from './hook-call.js';
-import { type LowerOptions, lowered, type RecordedEvent } from './hook-event.js';
-import { isCallKey } from './call-key.js';
+import { lowered, type LowerOptions, type RecordedEvent } from './hook-event.js';
 import { fromVersion2 } from './record-2.js';
 
 /** Version of the records that this release writes. It reads version 2 as well. */
@@ -58,18 +59,18 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   const events = record.value('events');
   if (!Array.isArray(events) || events.length > MAX_RECORD_EVENTS) return refuse('$.events', `must be a list of at most ${MAX_RECORD_EVENTS}`);
   const calls = record.value('endedCalls');
-  return {
+  return defined({
     v: RECORD_VERSION,
     agent: options.agent,
     hook: record.required('hook'),
     session: record.required('session'),
     time,
-    ...present('key', key),
+    key,
     ...ceilings,
-    ...present('run', run),
+    run,
     events: events.map((event: unknown, index) => parseEvent(event, `$.events[${index}]`, { ...options, ceilings })),
     ...(Array.isArray(calls) ? { endedCalls: calls.filter((id: unknown) => typeof id === 'string').slice(0, MAX_CALLS) } : {}),
-  };
+  });
 }
 
 function ceilingsOf(record: Members): Ceilings {
@@ -89,25 +90,24 @@ function parseEvent(value: unknown, path: string, options: LowerOptions): Record
   const [tool, unless, list] = [event.object('tool'), event.value('unless'), event.value('fields')];
   const called = tool === undefined ? undefined : readerOf(tool, `${path}.tool`, ['name', 'call', 'input']);
   const fields = Array.isArray(list) ? objects(list, MAX_FORM_ITEMS) : undefined;
-  return {
+  return defined({
     type,
-    ...present('subject', subject),
-    ...present('severity', SEVERITIES.find((severity) => severity === event.text('severity'))),
+    subject,
+    severity: SEVERITIES.find((severity) => severity === event.text('severity')),
     ...shownData(type, event.object('data') ?? {}, levelOf(event, 'capture', path), { subject, prompt, fields }, options),
-    ...present('tool', called && { name: called.required('name'), ...present('call', called.identifier('call')), ...present('input', called.identifier('input')) }),
-    ...present('prompt', prompt),
-    ...present('fields', fields),
-    ...present('marks', event.object('marks')),
+    tool: called && defined({ name: called.required('name'), call: called.identifier('call'), input: called.identifier('input') }),
+    prompt,
+    fields,
+    marks: event.object('marks'),
     ...(Array.isArray(unless) ? { unless: unless.filter((kind: unknown) => typeof kind === 'string') } : {}),
     ...(event.flag('endsCalls') ? { endsCalls: true } : {}),
     ...(event.flag('outsideRun') ? { outsideRun: true } : {}),
-  };
+  });
 }
 
 /** Returns the part of a payload that the reader may show. Redacted content passes the pipeline of the reader as well, which may know more secrets. */
 function shownData(type: string, data: JsonObject, capture: Capture, shape: Parameters<typeof lowered>[3], options: LowerOptions): Pick<RecordedEvent, 'capture' | 'data'> {
-  const ceiling = ceilingOf(options.ceilings, type);
-  const level = compareCapture(capture, ceiling) < 0 ? capture : ceiling;
+  const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
   if (level === capture && level !== 'redacted') return { capture, data };
   const shown = lowered(type, data, level, shape, options);

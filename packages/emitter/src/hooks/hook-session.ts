@@ -1,60 +1,108 @@
-import { type AepEvent, type Position, sourceUri, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { type AepEvent, digest, type Position, sourceUri, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
-import { present } from '../members.js';
-import { SessionState } from '../session-state.js';
+import { type EventInfo, isFinal, type OpenCall, type OpenRequest, RUN_ENDS, SessionState, startsUnit } from '../session-state.js';
 import type { RecordedEvent } from './hook-event.js';
 
-/** Maximum number of open calls, open requests and closed runs that are remembered for each session. */
-export const MAX_OPEN = 1000;
+/** Maximum number of open calls and ended runs that are remembered for each session. */
+const MAX_REMEMBERED = 1000;
+
+/** Reports of one start of a session are at most this far apart, in milliseconds. A start has no id, and a killed agent resumes without an end. */
+const SAME_START_MS = 5000;
 
 /** Attributes of an Event besides its payload. */
-export interface Placement {
-  readonly id: string;
-  readonly time: number;
-  readonly run?: string | undefined;
-  readonly cause?: string | undefined;
-}
+type Placement = Pick<EventInfo, 'run' | 'cause'> & { readonly id: string; readonly time: number };
 
-/** The Events of one session of an agent: their positions and what is open. */
-export class HookSession {
-  readonly state: SessionState = new SessionState({ maxUnits: MAX_OPEN, maxRequests: MAX_OPEN, maxRequestUnits: Infinity, fresh: false });
-  readonly #agent: string;
-  readonly #host: string;
-  readonly #name: string;
-  #source: string | undefined;
+/** One session of an agent with hooks. Numbers its Events, and finds the run or call that a hook is about. */
+export class HookSession extends SessionState {
+  /** A session keeps its first source, even if the host has another name now (AEP-0001 §5.2). */
+  source: string;
+  /** Whether something started after the end. */
+  resumed = false;
+  /** The run that was started last, until it ends. `event` is the id of its `run.started`. */
+  run: { readonly id: string; readonly event: string; readonly time: number } | undefined;
+  /** Time of the last answer to a permission prompt, in milliseconds since 1970. NaN if it is unknown. */
+  permissionAnsweredAt: number = Number.NaN;
+  readonly #names: Readonly<Record<'host' | 'agent' | 'session', string>>;
+  /** The last `session.started`, until a run or the session ends. */
+  #start: { readonly time: number; readonly digest: string } | undefined;
   #epoch = 0;
   #nextSeq = 0;
 
   /** `deleted`: the highest position that is taken, if its Event was deleted. */
-  constructor(agent: string, host: string, name: string, deleted?: Pick<Position, 'epoch' | 'seq'>) {
-    this.#agent = agent;
-    this.#host = host;
-    this.#name = name;
+  constructor(agent: string, host: string, session: string, deleted?: Pick<Position, 'epoch' | 'seq'>) {
+    super(MAX_REMEMBERED);
+    this.#names = { host, agent, session };
+    this.source = sourceUri(this.#names);
     if (deleted !== undefined) [this.#epoch, this.#nextSeq] = [deleted.epoch, deleted.seq + 1];
   }
 
-  /** A session keeps its first source, even if the host has another name now (AEP-0001 §5.2). */
-  get source(): string {
-    return this.#source ?? sourceUri({ host: this.#host, agent: this.#agent, session: this.#name });
-  }
-
-  /** Takes in an Event of the session, in order of position. The last one may come twice. */
+  /** Updates the state with the next Event of the session. The last one may come twice. */
   restore(event: AepEvent): void {
-    if (event.seq === undefined) return;
-    this.#source = event.source;
+    const { type, id, run, seq } = event;
+    if (seq === undefined) return;
+    const time = Date.parse(event.time);
+    this.source = event.source;
     this.#epoch = event.epoch ?? 0;
-    this.#nextSeq = event.seq + 1;
-    this.state.apply(event);
+    this.#nextSeq = seq + 1;
+    this.apply(event);
+    if (startsUnit(event) || type === 'session.started' || type === 'attention.requested') this.resumed = this.ended;
+    if (type.endsWith('session.ended')) this.resumed = false;
+    if (type === 'session.started') this.#start = { time, digest: dataDigest(event) };
+    if (RUN_ENDS.has(type) || type.endsWith('session.ended')) this.#start = undefined;
+    // An import adds past runs after the present one, which stays open.
+    const isPast = this.run !== undefined && time < this.run.time;
+    if (type === 'run.started' && run !== undefined && !isPast) this.run = { id: run, event: id, time };
+    if (RUN_ENDS.has(type) && this.run?.id === run) this.run = undefined;
+    if (type === 'attention.answered' && this.request(event.subject)?.kind === 'permission') this.permissionAnsweredAt = time;
   }
 
   /** Makes an Event at the next position. An Event about the agent has none. */
   place({ type, subject, severity, capture, data }: Pick<RecordedEvent, 'type' | 'subject' | 'severity' | 'capture' | 'data'>, { id, time, run, cause }: Placement): WireEvent {
-    const agent = this.#agent;
+    const { host, agent, session } = this.#names;
     const position = type.startsWith('agent.')
-      ? { source: sourceUri({ host: this.#host, agent }), agent }
-      : { source: this.source, agent, session: this.#name, ...present('run', run), seq: this.#nextSeq, ...(this.#epoch > 0 ? { epoch: this.#epoch } : {}), ...present('cause', cause) };
-    const wire = wireEvent({ aep: '0.1', id, type, ...present('subject', subject), time: new Date(time).toISOString(), ...position, ...present('severity', severity), capture, ...present('data', data) });
+      ? { source: sourceUri({ host, agent }), agent }
+      : { source: this.source, agent, session, run, seq: this.#nextSeq, epoch: this.#epoch || undefined, cause };
+    const wire = wireEvent(defined({ aep: '0.1', id, type, subject, time: new Date(time).toISOString(), ...position, severity, capture, data }));
     this.restore(wire.event);
     return wire;
   }
+
+  /** Returns whether a run has ended after a time, in milliseconds since 1970. Then an import has added it, and a hook call from that time says nothing new. */
+  hasEndedAfter(run: string, time: number): boolean {
+    return this.hasEnded(run) && Date.parse(this.runs.get(run)?.time ?? '') > time;
+  }
+
+  /** Returns whether an earlier Event has reported the same start or end. `time` is in milliseconds since 1970. */
+  repeats(event: EventInfo, time: number): boolean {
+    if (event.type === 'session.started') return this.#start?.digest === dataDigest(event) && Math.abs(time - this.#start.time) <= SAME_START_MS;
+    const unit = this.unitOf(event);
+    return unit?.type === event.type || isFinal(unit);
+  }
+
+  /**
+   * Finds the open call that a hook is about: by its id or, if a hook has none, by name and input. Of several that look the same, it is the
+   * oldest one without a mark.
+   *
+   * @param unasked prefer a call without an open request
+   */
+  findCall({ name, call, input }: NonNullable<RecordedEvent['tool']>, unasked = false): OpenCall | undefined {
+    const open = [...this.calls.values()];
+    const named = call === undefined ? undefined : open.findLast(({ callId }) => callId === call);
+    if (named !== undefined) return named;
+    // At capture `none` an Event has no digest, so the name has to do.
+    const alike = open.filter((other) => other.name === name && (call === undefined || other.callId === undefined) && (other.digest === undefined || input === undefined || other.digest === input));
+    const alive = alike.filter(({ unfinished }) => !unfinished);
+    return (unasked ? alive.find(({ id }) => this.requestsAbout(id).length === 0) : undefined) ?? alive[0] ?? alike[0];
+  }
+
+  /** The open requests about a tool call. */
+  requestsAbout(call: string): readonly OpenRequest[] {
+    return this.requests().filter((request) => request.call === call);
+  }
+}
+
+/** Digests the JSON text, because `digest` throws for a lone surrogate in a value. */
+function dataDigest({ data }: EventInfo): string {
+  return digest(JSON.stringify(data ?? null));
 }

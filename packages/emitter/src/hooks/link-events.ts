@@ -1,10 +1,10 @@
 import { digest, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 import { gateData } from '@aepkit/taxonomy';
 
 import { ceilingOf } from '../ceilings.js';
-import { type OpenCall, type OpenRequest, RUN_ENDS, type SessionState, TOOL_ENDS, UNFINISHED, unfinishedCall } from '../session-state.js';
-import { isObject, own, present, textOf } from '../members.js';
-import { requestOf } from '../payloads.js';
+import { isObject, own, textOf } from '../members.js';
+import { type OpenCall, type OpenRequest, requestOf, RUN_ENDS, TOOL_ENDS, UNFINISHED, unfinishedCall } from '../session-state.js';
 import { answersByField } from './answers.js';
 import { idAfter } from './call-key.js';
 import type { RecordedEvent } from './hook-event.js';
@@ -36,43 +36,42 @@ class Linker {
   readonly events: WireEvent[] = [];
   readonly #record: HookRecord;
   readonly #options: LinkOptions;
-  readonly #state: SessionState;
+  readonly #session: HookSession;
   /** Whether this hook call has allowed a tool call that is open already. An agent that asks first reports it again now, with its id. */
   #isCallKnown = false;
 
   constructor(record: HookRecord, options: LinkOptions) {
     this.#record = record;
     this.#options = options;
-    this.#state = options.session.state;
+    this.#session = options.session;
   }
 
   add(event: RecordedEvent): void {
     const { type } = event;
     const { run, time } = this.#record;
-    if (type.startsWith('run.') && run !== undefined && run !== this.#state.run?.id && this.#state.hasEndedAfter(run, time)) return;
+    if (type.startsWith('run.') && run !== undefined && run !== this.#session.run?.id && this.#session.hasEndedAfter(run, time)) return;
     if (type === 'run.started') this.#startRun(event);
     else if (RUN_ENDS.has(type)) this.#endRun(event);
     else if (type === 'session.ended') this.#endSession(event);
     // Hooks that are installed twice report a call twice, with the same ids.
-    else if (this.#state.repeats(event)) return;
-    else if (type === 'session.started' && this.#state.repeatsStart(event, time)) return;
+    else if (this.#session.repeats(event, time)) return;
     else if (type === 'tool.requested' && this.#isCallKnown) return;
     else if (TOOL_ENDS.has(type)) this.#endCall(event);
     else if (type === 'attention.requested') this.#ask(event);
     else if (type === 'attention.answered' && event.tool !== undefined && event.fields === undefined) this.#decide(event);
     else if (type === 'attention.answered' || type === 'attention.resolved') this.#answer(event);
-    else if (type === 'delegation.subagent.stopped') this.#emit(event, { run: this.#runOf(event), cause: this.#state.causeOf(event) });
+    else if (type === 'delegation.subagent.stopped') this.#emit(event, { run: this.#runOf(event), cause: this.#session.causeOf(event) });
     else this.#emit(event, { run: this.#runOf(event) });
-    const overdue = this.#state.overdueCall();
+    const overdue = this.#session.overdueCall();
     if (overdue !== undefined) this.#mark(overdue);
   }
 
   /** A call that was refused has no other end. */
   endCalls(ids: readonly string[]): void {
     for (const id of ids) {
-      const call = this.#state.findCall({ name: '', call: id });
+      const call = this.#session.findCall({ name: '', call: id });
       if (call?.callId !== id) continue;
-      for (const request of this.#state.requestsAbout(call.id)) this.#dismiss(request);
+      for (const request of this.#session.requestsAbout(call.id)) this.#dismiss(request);
       if (!call.unfinished) this.#mark(call);
     }
   }
@@ -80,8 +79,8 @@ class Linker {
   #startRun(event: RecordedEvent): void {
     const { run } = this.#record;
     // The prompt adds to its run, was reported twice, or comes after the end of the run.
-    if (run !== undefined && (run === this.#state.run?.id || (this.#options.namedRuns && this.#state.hasEnded(run)))) return;
-    for (const request of this.#state.requests()) {
+    if (run !== undefined && (run === this.#session.run?.id || (this.#options.namedRuns && this.#session.hasEnded(run)))) return;
+    for (const request of this.#session.requests()) {
       // The prompt answers a request for input. A dialog that is still open was left.
       if (request.memory.kind === 'input' && request.call === undefined) this.#settle(request, {});
       else this.#dismiss(request);
@@ -93,13 +92,13 @@ class Linker {
   }
 
   #endRun(event: RecordedEvent): void {
-    const open = this.#state.run;
+    const open = this.#session.run;
     const run = this.#exactRun() ?? open?.id ?? this.#namedRun();
-    if (run === undefined || this.#state.hasEnded(run)) return;
+    if (run === undefined || this.#session.hasEnded(run)) return;
     // The end of another run says nothing about what is open in this one.
     if (open === undefined || open.id === run) {
       const all = event.endsCalls === true || event.type === 'run.cancelled';
-      for (const request of this.#state.requests()) if (all || (request.call === undefined && request.memory.kind === 'permission')) this.#dismiss(request);
+      for (const request of this.#session.requests()) if (all || (request.call === undefined && request.memory.kind === 'permission')) this.#dismiss(request);
       if (all) this.#markCalls();
     }
     this.#emit(event, { run, cause: open?.id === run ? open.event : undefined });
@@ -107,11 +106,11 @@ class Linker {
 
   /** A session has one `session.ended` (AEP-0002 §2.5), so the end of a resumed one has a type of its own. */
   #endSession(event: RecordedEvent): void {
-    for (const request of this.#state.requests()) this.#dismiss(request);
+    for (const request of this.#session.requests()) this.#dismiss(request);
     this.#markCalls();
     this.#cancelRun();
-    if (!this.#state.ended) this.#emit(event);
-    else if (this.#state.resumed) this.#emit({ ...event, type: `x.${this.#record.agent}.session.ended` });
+    if (!this.#session.ended) this.#emit(event);
+    else if (this.#session.resumed) this.#emit({ ...event, type: `x.${this.#record.agent}.session.ended` });
   }
 
   #endCall(event: RecordedEvent): void {
@@ -127,18 +126,18 @@ class Linker {
 
   #ask(event: RecordedEvent): void {
     const { tool, unless } = event;
-    const open = this.#state.requests();
+    const open = this.#session.requests();
     if (unless !== undefined && open.some(({ memory }) => unless.includes(memory.kind))) return;
-    if (unless?.includes('permission') === true && Math.abs(this.#record.time - this.#state.permissionAnsweredAt) < LATE_REMINDER_MS) return;
+    if (unless?.includes('permission') === true && Math.abs(this.#record.time - this.#session.permissionAnsweredAt) < LATE_REMINDER_MS) return;
     // A notification that the agent waits for a person does not name the call, which was reported last.
-    const call = tool === undefined && event.subject === undefined && unless === undefined ? this.#state.openCalls().at(-1) : this.#callOf(event, true);
+    const call = tool === undefined && event.subject === undefined && unless === undefined ? this.#session.openCalls().at(-1) : this.#callOf(event, true);
     // Requests about two calls that were not reported yet look the same, and so do all at `none`.
     if (event.data !== undefined && (call !== undefined || tool === undefined) && open.some((other) => other.call === call?.id && asksSame(other, event))) return;
     const run = this.#runOf(event);
     // A notification about the same dialog can come first. It says less.
     const replaced = unless !== undefined ? undefined : tool === undefined ? 'input' : 'permission';
     for (const request of open) if (request.memory.kind === replaced && request.call === undefined && request.memory.subject === undefined) this.#dismiss(request, 'auto', run);
-    this.#emit({ ...present('subject', call?.name), ...event }, { run, cause: call?.id });
+    this.#emit(defined({ subject: call?.name, ...event }), { run, cause: call?.id });
   }
 
   /** A person has allowed or denied a call in the terminal. At `none` the Event does not say which. */
@@ -158,7 +157,7 @@ class Linker {
     const call = this.#callOf(event);
     const request =
       tool === undefined
-        ? this.#state.requests().findLast((open) => open.call === undefined && open.memory.subject === subject)
+        ? this.#session.requests().findLast((open) => open.call === undefined && open.memory.subject === subject)
         : this.#requestsAbout(event, call).find(({ memory }) => memory.kind === 'form');
     if (request === undefined) return;
     const run = call?.run ?? this.#runOf(event);
@@ -175,18 +174,18 @@ class Linker {
   }
 
   /** Records an answer that was given in the interface of the agent, and closes the request. */
-  #settle({ memory: { id } }: OpenRequest, answer: JsonObject, run = this.#state.run?.id, capture: RecordedEvent['capture'] = 'metadata'): void {
+  #settle({ memory: { id } }: OpenRequest, answer: JsonObject, run = this.#session.run?.id, capture: RecordedEvent['capture'] = 'metadata'): void {
     const cause = this.#emitOwn('attention.answered', { answer, via: 'oob' }, { subject: id, run, cause: id, capture });
     this.#emitOwn('attention.resolved', { resolution: 'answered' }, { subject: id, run, cause });
   }
 
   /** Closes a request that nobody answered, or that the user refused in the agent (AEP-0002 §7.2). */
-  #dismiss({ memory: { id } }: OpenRequest, resolution: 'dismissed' | 'auto' = 'dismissed', run = this.#state.run?.id): void {
+  #dismiss({ memory: { id } }: OpenRequest, resolution: 'dismissed' | 'auto' = 'dismissed', run = this.#session.run?.id): void {
     this.#emitOwn('attention.resolved', { resolution }, { subject: id, run, cause: id });
   }
 
   #markCalls(): void {
-    for (const call of this.#state.openCalls()) this.#mark(call);
+    for (const call of this.#session.openCalls()) this.#mark(call);
   }
 
   #mark(call: OpenCall): void {
@@ -195,38 +194,38 @@ class Linker {
   }
 
   #cancelRun(): void {
-    const { run } = this.#state;
+    const { run } = this.#session;
     if (run !== undefined) this.#emitOwn('run.cancelled', {}, { run: run.id, cause: run.event });
   }
 
   /** Makes an Event that no hook reports. */
-  #emitOwn(type: string, data: JsonObject, { subject, capture = 'metadata', ...link }: Link & { readonly subject?: string; readonly capture?: RecordedEvent['capture'] }): string {
+  #emitOwn(type: string, data: JsonObject, { subject, capture = 'metadata', ...link }: Link & { readonly subject?: string | undefined; readonly capture?: RecordedEvent['capture'] }): string {
     const shown = ceilingOf(this.#record, type) !== 'none';
-    return this.#emit({ type, ...present('subject', subject), capture: shown ? capture : 'none', ...(shown ? { data } : {}) }, link);
+    return this.#emit(defined({ type, subject, capture: shown ? capture : 'none', data: shown ? data : undefined }), link);
   }
 
   #emit(event: RecordedEvent, link: Link = {}): string {
     const { key, time } = this.#record;
     const id = key === undefined ? this.#options.createId() : idAfter(key, this.events.length);
-    this.events.push(this.#options.session.place(event, { ...link, id, time }));
+    this.events.push(this.#session.place(event, { ...link, id, time }));
     return id;
   }
 
   #callOf({ tool }: RecordedEvent, unasked = false): OpenCall | undefined {
-    return tool === undefined ? undefined : this.#state.findCall(tool, unasked);
+    return tool === undefined ? undefined : this.#session.findCall(tool, unasked);
   }
 
   /** An agent may ask before it reports the call. Then the only request about the tool is the one. */
   #requestsAbout({ tool }: RecordedEvent, call: OpenCall | undefined): readonly OpenRequest[] {
-    const about = call === undefined ? [] : this.#state.requestsAbout(call.id);
+    const about = call === undefined ? [] : this.#session.requestsAbout(call.id);
     if (about.length > 0) return about;
-    const before = this.#state.requests().filter(({ memory, call: about }) => memory.kind === 'permission' && about === undefined && memory.subject === tool?.name);
+    const before = this.#session.requests().filter(({ memory, call: about }) => memory.kind === 'permission' && about === undefined && memory.subject === tool?.name);
     return before.length === 1 ? before : [];
   }
 
   /** The run of an Event: the open one, or else the one that the agent names, unless that has ended. */
   #runOf({ type, outsideRun }: RecordedEvent): string | undefined {
-    return outsideRun === true || type === 'session.started' ? undefined : (this.#exactRun() ?? this.#state.run?.id ?? this.#namedRun());
+    return outsideRun === true || type === 'session.started' ? undefined : (this.#exactRun() ?? this.#session.run?.id ?? this.#namedRun());
   }
 
   #exactRun(): string | undefined {
@@ -235,7 +234,7 @@ class Linker {
 
   #namedRun(): string | undefined {
     const { run } = this.#record;
-    return run === undefined || this.#state.hasEnded(run) ? undefined : run;
+    return run === undefined || this.#session.hasEnded(run) ? undefined : run;
   }
 }
 
@@ -245,6 +244,6 @@ function answerTo({ memory: { kind } }: OpenRequest, option: string | undefined)
 }
 
 function asksSame({ memory, prompt }: OpenRequest, event: RecordedEvent): boolean {
-  const { kind, subject, fields } = requestOf({ ...event, id: '' }).request;
+  const { kind, subject, fields } = requestOf(event);
   return memory.kind === kind && memory.subject === subject && prompt === digest(own(event.data, 'prompt') ?? null) && JSON.stringify(memory.fields) === JSON.stringify(fields);
 }

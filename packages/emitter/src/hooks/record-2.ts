@@ -1,6 +1,7 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
-import { isObject, objects, own, present } from '../members.js';
+import { isObject, objects, own } from '../members.js';
 import { membersOf } from './hook-call.js';
 
 /** Returns a record of version 2 in the form of version 3. Calls that wait in the spools of earlier releases have it. */
@@ -8,27 +9,27 @@ export function fromVersion2({ steps: given, ...record }: JsonObject): JsonObjec
   const steps = objects(membersOf({ steps: given }, '$', 'invalid-record').value('steps'));
   const level = own(record.ceilings, 'attention') ?? record.ceiling ?? null;
   const endedCalls = steps.find((step) => step.do === 'end-calls')?.calls;
-  return { ...record, v: 3, events: steps.flatMap((step) => eventsOf(step, level)), ...present('endedCalls', endedCalls) };
+  return defined({ ...record, v: 3, events: steps.flatMap((step) => eventsOf(step, level)), endedCalls });
 }
 
 function eventsOf(step: JsonObject, level: JsonValue): readonly JsonObject[] {
   const { do: kind, event, answer, subject, tool, unless, closes, scope } = step;
   if (kind === 'end-calls') return [];
   if (kind === 'answer') {
-    if (step.accepted !== true) return [{ type: 'attention.resolved', ...present('subject', subject), capture: 'metadata', data: { resolution: 'dismissed' } }];
+    if (step.accepted !== true) return [defined({ type: 'attention.resolved', subject, capture: 'metadata', data: { resolution: 'dismissed' } })];
     const answers = objects(step.answers);
     const values = Object.fromEntries(answers.map(({ id, value, text }) => [id as string, value ?? text ?? null]));
     const marks = Object.fromEntries(answers.map(({ id, mark }) => [id as string, mark ?? null]));
-    return [{ type: 'attention.answered', ...present('subject', subject), capture: level, data: { answer: { values }, via: 'oob' }, marks }];
+    return [defined({ type: 'attention.answered', subject, capture: level, data: { answer: { values }, via: 'oob' }, marks })];
   }
-  const about = present('tool', tool);
-  const hints = { ...about, ...present('unless', unless), ...present('endsCalls', closes), ...(scope === 'session' ? { outsideRun: true } : {}) };
+  const about = defined({ tool });
+  const hints = defined({ ...about, unless, endsCalls: closes, ...(scope === 'session' ? { outsideRun: true } : {}) });
   return [...(isObject(answer) ? [{ ...merged(answer), ...about, fields: answeredFields(answer) }] : []), { ...(isObject(event) ? merged(event) : {}), ...hints }];
 }
 
 /** An Event had in `data` what `metadata` shows, and in `content` what `capture` shows beyond it. */
 function merged({ data, content, ...event }: JsonObject): JsonObject {
-  return { ...event, ...(isObject(data) ? { data: merge(data, content ?? {}), ...present('prompt', data.prompt) } : {}) };
+  return { ...event, ...(isObject(data) ? defined({ data: merge(data, content ?? {}), prompt: data.prompt }) : {}) };
 }
 
 function merge(under: JsonValue, over: JsonValue): JsonValue {
