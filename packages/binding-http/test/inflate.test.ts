@@ -34,7 +34,7 @@ describe('inflate', () => {
   });
 
   it('inflate stops at the limit, whatever length the body states', async () => {
-    const bomb = gzipSync(Buffer.alloc(64 * 1024 * 1024, 0x20));
+    const bomb = gzipSync(Buffer.alloc(4 * 1024 * 1024, 0x20));
     bomb.writeUInt32LE(3, bomb.length - 4);
     expect(await inflate(bomb, 'gzip', bounds(1_000_000))).toMatchObject({ status: 413, code: 'body-too-large' });
   });

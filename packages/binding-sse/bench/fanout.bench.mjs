@@ -115,7 +115,7 @@ if (process.argv[2] === READER) {
 
   const ours = async () => {
     const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 10_000 })), id: 'bench', maxQueueBytes: 64 * 1024 * 1024 });
-    const server = serve({ fetch: sseBinding({ hub, access: new Access({ host: '127.0.0.1' }) }).fetch, port: 0, hostname: '127.0.0.1' });
+    const server = serve({ fetch: sseBinding({ hub, access: new Access({ host: '127.0.0.1', anonymousCeiling: 'full' }) }).fetch, port: 0, hostname: '127.0.0.1' });
     const paced = pace(server);
     await once(server, 'listening');
     const from = { principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true }, via: 'post' };

@@ -133,7 +133,7 @@ if (process.argv[2] === READER) {
     const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 10_000 })), id: 'bench', maxQueueBytes: 64 * 1024 * 1024 });
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
-    const binding = webSocketBinding({ hub, access: new Access({ host: '127.0.0.1' }) });
+    const binding = webSocketBinding({ hub, access: new Access({ host: '127.0.0.1', anonymousCeiling: 'full' }) });
     attachWebSocket(server, binding);
     const from = { principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true }, via: 'post' };
     const deliveries = (batches.length * batches[0].length * readers) / Math.max(1, filters);
