@@ -6,8 +6,8 @@ packages:
   - packaging
 pmOnFail: ignore
 nodeVersion: 24.21.0
+updateNotifier: false
 allowBuilds:
-  node: true
   esbuild: false
   koffi: false
   cbor-extract: false

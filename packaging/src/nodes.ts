@@ -1,11 +1,12 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** A Node version for testing the packages. */
 export interface NodeBinary {
   readonly major: number;
-  /** Path of the executable, or undefined if there is none for this machine. */
+  /** Path of the executable, or undefined if there is none that runs on this machine. */
   readonly path: string | undefined;
 }
 
@@ -13,7 +14,8 @@ const here = fileURLToPath(new URL('../', import.meta.url));
 
 function installed(major: number): string | undefined {
   const path = join(here, 'node_modules', `node${major}-${process.platform}-${process.arch}`, 'bin', 'node');
-  return existsSync(path) ? realpathSync(path) : undefined;
+  // Node 26 needs libatomic, which small Linux systems do not have.
+  return spawnSync(path, ['--version']).status === 0 ? realpathSync(path) : undefined;
 }
 
 /** Supported Node versions: the current one, and those installed as optional dependencies. */

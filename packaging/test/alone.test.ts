@@ -13,7 +13,7 @@ const first = new Map<string, Promise<Tried>>();
 
 describe.each(NODES)('packages on Node $major', ({ major, path }) => {
   if (path === undefined) {
-    it.skip(`no Node ${major} for ${process.platform}-${process.arch}`);
+    it.skip(`Node ${major} does not run on this machine (on Linux, Node 26 needs libatomic)`);
     return;
   }
   it.each(packages)('$name works if it is installed alone', async (each) => {
