@@ -1,8 +1,9 @@
-import { createHash, createPublicKey, randomBytes, verify } from 'node:crypto';
+import { createPublicKey, verify } from 'node:crypto';
 
 import { createId } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
 import { errorCode, readPrivateFile, replaceFile } from '@aepkit/spool/files';
+
+import { Secrets } from './secrets.js';
 
 /** How long an address with a code works, in milliseconds. */
 const CODE_MS = 3_600_000;
@@ -40,59 +41,49 @@ export interface SignIn {
   readonly signature: string;
 }
 
-interface Code {
-  readonly token: string | null;
-  readonly expiresAt: number;
-}
-
 /**
  * Keys of browsers. The file has public keys only, and codes and tokens end with the collector. So nothing that a browser sends is worth anything to
  * another program that listens on the same port later.
  */
 export class BrowserKeys {
   readonly #file: string;
-  readonly #now: () => number;
   readonly #keys: Map<string, BrowserKey>;
-  /** By SHA-256, as tokens: the time of a look-up says nothing about a secret. */
-  readonly #codes = new BoundedMap<Code>(MAX_CODES);
-  readonly #nonces = new BoundedMap<number>(MAX_NONCES);
-  readonly #tokens = new BoundedMap<string>(MAX_TOKENS);
+  readonly #codes = new Secrets<BrowserKey['token']>(MAX_CODES, CODE_MS);
+  readonly #nonces = new Secrets<true>(MAX_NONCES, NONCE_MS);
+  readonly #tokens = new Secrets<BrowserKey['id']>(MAX_TOKENS, Infinity);
   #saving: Promise<void> = Promise.resolve();
 
-  private constructor(file: string, keys: readonly BrowserKey[], now: () => number) {
+  private constructor(file: string, keys: readonly BrowserKey[]) {
     this.#file = file;
-    this.#now = now;
     this.#keys = new Map(keys.map((key) => [key.id, key]));
   }
 
   /** Reads the keys. Rejects if other users can read or change the file, or if it is damaged. */
-  static async load(file: string, now: () => number = Date.now): Promise<BrowserKeys> {
+  static async load(file: string): Promise<BrowserKeys> {
     const text = await readPrivateFile(file, MAX_FILE_BYTES).catch((error: unknown) => {
       if (errorCode(error) === 'ENOENT') return '[]';
       throw error;
     });
-    return new BrowserKeys(file, JSON.parse(text) as BrowserKey[], now);
+    return new BrowserKeys(file, JSON.parse(text) as BrowserKey[]);
   }
 
+  /** Returns all keys, the oldest first. */
   list(): readonly BrowserKey[] {
     return [...this.#keys.values()];
   }
 
   /** Returns a new code. A browser can trade it for a key once. */
   createCode(token: string | null): { readonly code: string; readonly expiresAt: number } {
-    const code = randomBytes(16).toString('base64url');
-    const expiresAt = this.#now() + CODE_MS;
-    this.#codes.set(digest(code), { token, expiresAt });
-    return { code, expiresAt };
+    // People copy it as part of an address, so it is short.
+    return { code: this.#codes.create(token, 16), expiresAt: Date.now() + CODE_MS };
   }
 
   /** Stores the key of a browser. Returns undefined if the code is wrong, was used or has expired, or if the key is not one. */
   async add(code: string, { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>): Promise<BrowserKey | undefined> {
-    const found = this.#codes.get(digest(code));
-    if (found === undefined || found.expiresAt < this.#now() || !isPublicKey(publicKey)) return undefined;
-    this.#codes.delete(digest(code));
-    const now = this.#now();
-    const key = { id: createId(), name, origin, publicKey, token: found.token, createdAt: now, usedAt: now };
+    const token = isPublicKey(publicKey) ? this.#codes.take(code) : undefined;
+    if (token === undefined) return undefined;
+    const now = Date.now();
+    const key = { id: createId(), name, origin, publicKey, token, createdAt: now, usedAt: now };
     this.#keys.set(key.id, key);
     if (this.#keys.size > MAX_KEYS) this.#evict();
     await this.#save();
@@ -101,32 +92,26 @@ export class BrowserKeys {
 
   /** Returns a string that a browser can sign once, within a minute. */
   createNonce(): string {
-    const nonce = randomBytes(16).toString('base64url');
-    this.#nonces.set(nonce, this.#now() + NONCE_MS);
-    return nonce;
+    return this.#nonces.create(true);
   }
 
   /** Returns a token for the browser that signed. It works until the collector ends. Returns undefined if the proof is wrong. */
   async signIn({ id, nonce, origin, signature }: SignIn): Promise<string | undefined> {
     const key = this.#keys.get(id);
-    const expiresAt = this.#nonces.get(nonce) ?? 0;
-    this.#nonces.delete(nonce);
-    if (key?.origin !== origin || expiresAt < this.#now()) return undefined;
+    if (this.#nonces.take(nonce) === undefined || key?.origin !== origin) return undefined;
     const signed = Buffer.from([id, nonce, origin].join('\n'));
     if (!verify('sha256', signed, { key: readPublicKey(key.publicKey), dsaEncoding: 'ieee-p1363' }, Buffer.from(signature, 'base64'))) return undefined;
-    const token = randomBytes(32).toString('base64url');
-    this.#tokens.set(digest(token), id);
-    const now = this.#now();
+    const now = Date.now();
     if (now - key.usedAt >= USED_MS) {
       this.#keys.set(id, { ...key, usedAt: now });
       await this.#save();
     }
-    return token;
+    return this.#tokens.create(id);
   }
 
   /** Returns the key of the browser that got a token. */
   find(token: string): BrowserKey | undefined {
-    return this.#keys.get(this.#tokens.touch(digest(token)) ?? '');
+    return this.#keys.get(this.#tokens.find(token) ?? '');
   }
 
   /** Removes keys, by default all. Their browsers have no rights from now on. Returns how many there were. */
@@ -150,10 +135,6 @@ export class BrowserKeys {
     this.#saving = saved.catch(() => undefined);
     return saved;
   }
-}
-
-function digest(secret: string): string {
-  return createHash('sha256').update(secret).digest('hex');
 }
 
 function readPublicKey(publicKey: string): ReturnType<typeof createPublicKey> {

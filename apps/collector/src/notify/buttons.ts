@@ -1,9 +1,8 @@
-import { hash, randomBytes } from 'node:crypto';
-
 import type { CollectorValues } from '@aepkit/config';
 import { type EndpointLog, RouteError } from '@aepkit/endpoint';
-import { backgroundTimers, BoundedMap, delay } from '@aepkit/envelope/internal';
+import { backgroundTimers, delay } from '@aepkit/envelope/internal';
 
+import { Secrets } from '../secrets.js';
 import { ntfyHeaders } from './channels.js';
 import type { Message } from './message.js';
 
@@ -21,8 +20,7 @@ export class Buttons {
   readonly #values: CollectorValues;
   readonly #log: EndpointLog;
   readonly #signal: AbortSignal;
-  /** By SHA-256 of the token: the time of a look-up says nothing about a secret. */
-  readonly #actions = new BoundedMap<{ readonly expiresAt: number; readonly action: () => Promise<unknown> }>(MAX_BUTTONS);
+  readonly #actions = new Secrets<() => Promise<unknown>>(MAX_BUTTONS, LIFETIME_MS);
   #lastExpiresAt = 0;
   #isListening = false;
 
@@ -36,9 +34,8 @@ export class Buttons {
   create(label: string, action: () => Promise<unknown>): Message['buttons'] {
     const { 'notify-buttons': way, 'notify-ntfy': topicUrl, 'public-url': [publicUrl] } = this.#values;
     if (way === 'off') return [];
-    const token = randomBytes(32).toString('base64url');
+    const token = this.#actions.create(action);
     this.#lastExpiresAt = Date.now() + LIFETIME_MS;
-    this.#actions.set(hash('sha256', token), { expiresAt: this.#lastExpiresAt, action });
     const url = way === 'ntfy' ? `${topicUrl}-answers` : new URL('/api/notifications/answer', publicUrl).href;
     if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
     // Proxies log addresses, and programs open them for previews. So the token is in the body of a POST.
@@ -47,11 +44,9 @@ export class Buttons {
 
   /** Runs the action of a button. Rejects with RouteError `invalid-button`, or as the action does. */
   async press(token: string): Promise<void> {
-    const key = hash('sha256', token);
-    const found = this.#actions.get(key);
-    this.#actions.delete(key);
-    if (found === undefined || found.expiresAt <= Date.now()) throw new RouteError(403, 'invalid-button', 'this button was used before or has expired. Answer in the page or in the terminal');
-    await found.action();
+    const action = this.#actions.take(token);
+    if (action === undefined) throw new RouteError(403, 'invalid-button', 'this button was used before or has expired. Answer in the page or in the terminal');
+    await action();
   }
 
   /** Reads the topic for answers until all buttons have expired. */

@@ -1,0 +1,36 @@
+import { hash, randomBytes } from 'node:crypto';
+
+import { BoundedMap } from '@aepkit/envelope/internal';
+
+/** Random strings that each stand for a value, for a limited time. They are in memory only, so they end with the collector. */
+export class Secrets<T> {
+  /** By SHA-256: the time of a look-up says nothing about a secret. */
+  readonly #entries: BoundedMap<{ readonly value: T; readonly expiresAt: number }>;
+  readonly #lifetimeMs: number;
+
+  /** Beyond `count` secrets, the one that was unused for longest ends. */
+  constructor(count: number, lifetimeMs: number) {
+    this.#entries = new BoundedMap(count);
+    this.#lifetimeMs = lifetimeMs;
+  }
+
+  /** Returns a new secret for a value: random bytes in base64url. */
+  create(value: T, bytes = 32): string {
+    const secret = randomBytes(bytes).toString('base64url');
+    this.#entries.set(hash('sha256', secret), { value, expiresAt: Date.now() + this.#lifetimeMs });
+    return secret;
+  }
+
+  /** Returns the value of a secret. Undefined if the secret is wrong or has expired. */
+  find(secret: string): T | undefined {
+    const entry = this.#entries.touch(hash('sha256', secret));
+    return entry !== undefined && Date.now() < entry.expiresAt ? entry.value : undefined;
+  }
+
+  /** Returns the same as {@link find}, but only once. */
+  take(secret: string): T | undefined {
+    const value = this.find(secret);
+    this.#entries.delete(hash('sha256', secret));
+    return value;
+  }
+}
