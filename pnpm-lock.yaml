@@ -260,12 +260,12 @@ importers:
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@11.3.0)
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       preact:
         specifier: 11.3.0
         version: 11.3.0
+      vite:
+        specifier: 8.4.0
+        version: 8.4.0(@types/node@24.19.4)(esbuild@0.28.2)(yaml@2.9.1)
 
   apps/relay:
     dependencies:

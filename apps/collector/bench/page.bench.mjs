@@ -29,7 +29,7 @@ const assets = join(consoleFolder(), 'assets');
 const kilobytes = (files) => files.reduce((sum, file) => sum + gzipSync(readFileSync(join(assets, file)), { level: 9 }).length, 0) / 1024;
 row('page: script', kilobytes(['main.mjs']), { unit: 'KB', atMost: 40 });
 row('page: styles', kilobytes(['main.css']), { unit: 'KB', atMost: 8 });
-row('page: fonts', readdirSync(join(assets, 'fonts')).filter((file) => file.endsWith('.woff2')).reduce((sum, file) => sum + readFileSync(join(assets, 'fonts', file)).length, 0) / 1024, { unit: 'KB', atMost: 36 });
+row('page: fonts', readdirSync(assets).filter((file) => file.endsWith('.woff2')).reduce((sum, file) => sum + readFileSync(join(assets, file)).length, 0) / 1024, { unit: 'KB', atMost: 36 });
 
 const path = findChromium();
 if (path === undefined) {
@@ -84,12 +84,20 @@ async function extendLong(count) {
   nextSeq += count;
 }
 
-/** Sends Events to the long session until some work is done. */
+/** Sends Events to the long session until some work is done. Returns a note with the rate at which they arrived. */
 async function underLoad(work) {
   let isDone = false;
   const finished = work.finally(() => (isDone = true));
-  while (!isDone) await Promise.all([extendLong(PER_SECOND / 4), pause(250)]);
+  const from = performance.now();
+  let batches = 0;
+  while (!isDone) {
+    await extendLong(PER_SECOND / 4);
+    batches += 1;
+    // By the clock, so that the sender catches up after a slow batch.
+    await pause(Math.max(0, from + batches * 250 - performance.now()));
+  }
   await finished;
+  return `${Math.round((batches * 250 * PER_SECOND) / (performance.now() - from))} Events a second arrived`;
 }
 
 await extendLong(2);
@@ -173,8 +181,8 @@ try {
   };
   row('page: idle', await busy(pause(SECONDS * 1000)), { unit: '% of a core', atMost: 1 });
   await page.keyboard.press('f');
-  const seqBefore = nextSeq;
-  row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(underLoad(pause(SECONDS * 1000))), { unit: '% of a core', atMost: 20, note: `${Math.round((nextSeq - seqBefore) / SECONDS)} a second arrived` });
+  const live = underLoad(pause(SECONDS * 1000));
+  row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(live), { unit: '% of a core', atMost: 20, note: await live });
 
   await page.mouse.move(700, 500);
   await page.mouse.wheel(0, -100);
@@ -185,17 +193,17 @@ try {
   await page.evaluate(`globalThis.shifts = 0; new PerformanceObserver((list) => {
     shifts += list.getEntries().filter(({ sources }) => sources.some(({ node }) => node?.matches?.('.session, .flow, .rows, .rows li, .row'))).length;
   }).observe({ type: 'layout-shift' })`);
-  await underLoad(pause(size(5000, 250)));
-  row('page: rows that move under that load, one notch up', (await page.evaluate('shifts')) + Math.abs((await rowInSight()) - before), { unit: 'rows', atMost: 0 });
+  const scrolledRate = await underLoad(pause(size(5000, 250)));
+  row('page: rows that move under that load, one notch up', (await page.evaluate('shifts')) + Math.abs((await rowInSight()) - before), { unit: 'rows', atMost: 0, note: scrolledRate });
 
   // The browser reports only keys that take 16 ms or more.
   await page.evaluate(`globalThis.slowKeys = []; new PerformanceObserver((list) => {
     slowKeys.push(...list.getEntriesByName('keydown').map(({ duration }) => duration));
   }).observe({ type: 'event', durationThreshold: 16 })`);
   const presses = size(200, 5);
-  await underLoad(page.keyboard.type('j'.repeat(presses), { delay: 30 }));
+  const keyRate = await underLoad(page.keyboard.type('j'.repeat(presses), { delay: 30 }));
   const slowKeys = await page.evaluate('slowKeys.sort((a, b) => b - a)');
-  row('page: key to paint under that load, p95', slowKeys[Math.floor(presses * 0.05)] ?? 16, { unit: 'ms', atMost: 100 });
+  row('page: key to paint under that load, p95', slowKeys[Math.floor(presses * 0.05)] ?? 16, { unit: 'ms', atMost: 100, note: keyRate });
 } finally {
   await browser.close();
   await collector.close();

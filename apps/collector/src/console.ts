@@ -1,4 +1,5 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -6,14 +7,7 @@ import { consoleFolder } from '@aepkit/console';
 import { type Plugin, RouteError } from '@aepkit/endpoint';
 import { localUrl } from '@aepkit/endpoint/owner-token';
 import type { Context } from 'hono';
-
-const TYPES: Readonly<Record<string, string>> = {
-  css: 'text/css; charset=utf-8',
-  html: 'text/html; charset=utf-8',
-  mjs: 'text/javascript; charset=utf-8',
-  svg: 'image/svg+xml',
-  woff2: 'font/woff2',
-};
+import { getMimeType } from 'hono/utils/mime';
 
 /** Text of agents can be hostile, so the page runs only its own scripts, and connects only to the collector. */
 const POLICY = [
@@ -30,25 +24,18 @@ const POLICY = [
   "require-trusted-types-for 'script'",
 ].join('; ');
 
+const HEADERS = {
+  'content-security-policy': POLICY,
+  // A site that opens the page in a window must not keep control of that window.
+  'cross-origin-opener-policy': 'same-origin',
+  'cache-control': 'no-cache',
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  vary: 'accept-encoding',
+};
+
 /** Serves the page of the collector. */
 export const consolePage: Plugin = ({ route }) => {
-  const file = async (c: Context, name: string): Promise<Response> => {
-    const type = TYPES[name.slice(name.lastIndexOf('.') + 1)];
-    // The list has only names from our build, so no request can leave its folder.
-    if (!/^(?:[\w-]+\/){0,2}[\w-]+\.\w+$/.test(name) || type === undefined) throw notFound();
-    const path = join(consoleFolder(), name);
-    // The build has already compressed larger files.
-    const zipped = /\bgzip\b/.test(c.req.header('accept-encoding') ?? '') ? await readFile(`${path}.gz`).catch(() => undefined) : undefined;
-    const bytes = zipped ?? (await readFile(path).catch(() => {
-      throw notFound();
-    }));
-    const etag = `"${createHash('sha256').update(bytes).digest('base64url').slice(0, 22)}"`;
-    const headers = {
-      'content-type': type, 'content-security-policy': POLICY, 'cache-control': 'no-cache', 'x-content-type-options': 'nosniff', 'referrer-policy': 'no-referrer', etag, vary: 'accept-encoding',
-      ...(zipped === undefined ? {} : { 'content-encoding': 'gzip' }),
-    };
-    return c.req.header('if-none-match') === etag ? new Response(null, { status: 304, headers }) : new Response(bytes, { headers });
-  };
   let own: URL | undefined;
   const page = async (c: Context): Promise<Response> => {
     const url = new URL(c.req.url);
@@ -59,7 +46,6 @@ export const consolePage: Plugin = ({ route }) => {
   };
   for (const path of ['/', '/s/:key', '/find', '/trends', '/setup']) route(path, ['GET', 'HEAD'], 'open', page);
   route('/assets/:name', ['GET', 'HEAD'], 'open', (c) => file(c, `assets/${c.req.param('name') ?? ''}`));
-  route('/assets/fonts/:name', ['GET', 'HEAD'], 'open', (c) => file(c, `assets/fonts/${c.req.param('name') ?? ''}`));
   return {
     start(url) {
       own = new URL(localUrl(url));
@@ -67,6 +53,16 @@ export const consolePage: Plugin = ({ route }) => {
   };
 };
 
-function notFound(): RouteError {
-  return new RouteError(404, 'not-found', 'nothing is served under this path');
+/** Returns a file of the page. Throws RouteError `not-found`. */
+async function file(c: Context, name: string): Promise<Response> {
+  // A name has no second dot and no other folder, so no request can leave the folder of the page.
+  const type = /^(?:assets\/)?[\w-]+\.\w+$/.test(name) ? getMimeType(name) : undefined;
+  const path = join(consoleFolder(), name);
+  if (type === undefined || !existsSync(path)) throw new RouteError(404, 'not-found', 'nothing is served under this path');
+  // The build has compressed the larger files.
+  const encoding = ['br', 'gzip'].find((each) => c.req.header('accept-encoding')?.split(/, */).includes(each) === true && existsSync(`${path}.${each}`));
+  const bytes = await readFile(encoding === undefined ? path : `${path}.${encoding}`);
+  const etag = `"${hash('sha256', bytes, 'base64url')}"`;
+  const headers = { ...HEADERS, 'content-type': type, etag, ...(encoding === undefined ? {} : { 'content-encoding': encoding }) };
+  return c.req.header('if-none-match') === etag ? new Response(null, { status: 304, headers }) : new Response(bytes, { headers });
 }

@@ -4,7 +4,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
-import { accessibilityIssues, chromiumPath, type OpenPage, PageTest, press } from './page-support.js';
+import { accessibilityIssues, chromiumPath, type OpenPage, PageTest, press, WIDE } from './page-support.js';
 
 /** Sessions of several agents in the last hours, with a failure that repeats. */
 async function sampleWork() {
@@ -28,7 +28,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   afterEach(async () => {
     vi.useRealTimers();
-    await test.closePages();
+    await test.reset();
   });
 
   afterAll(() => test.close());
@@ -39,7 +39,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       return fetch(`${test.collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json' } });
     };
     await mkdir(test.dir.file('.claude'));
-    const { page, problems } = await test.open();
+    const { page, problems } = await test.visit();
     await page.getByRole('button', { name: 'Connect Claude Code' }).click();
     await page.getByText('"UserPromptSubmit"').waitFor();
     expect(existsSync(test.dir.file('.claude/settings.json'))).toBe(false);
@@ -62,19 +62,23 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
   });
 
   it('draws its frame before the collector answers, and keeps the header in its place', async () => {
-    const headerPlaces = async (options: object): Promise<unknown> => {
-      const { page } = await test.open('/setup', options, (opened) => opened.route('**/api/**', () => undefined));
-      if (!('javaScriptEnabled' in options)) await page.getByRole('heading', { name: 'See what your agents do' }).waitFor();
-      const places = await Promise.all(['aepkit', 'Now', 'Trends'].map((name) => page.getByRole('link', { name }).boundingBox()));
-      await page.close();
-      return places;
+    const { page } = await test.open('/setup', (tab) => tab.route('**/main.mjs', (route) => route.abort(), { times: 1 }));
+    const places = async (): Promise<unknown> => {
+      await page.evaluate('document.fonts.ready');
+      return Promise.all(['aepkit', 'Now', 'Trends'].map((name) => page.getByRole('link', { name }).boundingBox()));
     };
-    expect(await headerPlaces({ javaScriptEnabled: false })).toEqual(await headerPlaces({}));
+    const withoutScript = await places();
+    const answer = Promise.withResolvers<undefined>();
+    await test.open('/setup', (tab) => tab.route('**/api/**', (route) => answer.promise.then(() => route.continue())));
+    await page.getByRole('heading', { name: 'See what your agents do' }).waitFor();
+    expect(await places()).toEqual(withoutScript);
+    answer.resolve(undefined);
+    await page.getByText('Your latest session').or(page.getByText('The first call is here')).waitFor();
   });
 
   it('deletes a session after a question', async () => {
     await test.tell('obsolete', 'run.started', { prompt: 'Forget this' });
-    const { page } = await test.open(`/s/${await test.keyOf('obsolete')}`);
+    const { page } = await test.visit(`/s/${await test.keyOf('obsolete')}`);
     await page.getByRole('button', { name: 'Delete' }).click();
     await page.getByText('aepkit deletes 1 turn and 0 calls for good').waitFor();
     await page.getByRole('button', { name: 'Cancel' }).click();
@@ -88,7 +92,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
   });
 
   it('does not count an agent that waits for a prompt as one that asks', async () => {
-    const { page } = await test.open();
+    const { page } = await test.visit();
     const hook = (payload: object): Promise<Response> => fetch(`${test.collector.url}/hooks/claude-code`, { method: 'POST', body: JSON.stringify({ session_id: 'idle', ...payload }), headers: { 'content-type': 'application/json' } });
     await hook({ hook_event_name: 'SessionStart', source: 'startup' });
     await hook({ hook_event_name: 'Notification', notification_type: 'idle_prompt', message: 'Claude is waiting for your input' });
@@ -98,7 +102,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   it('shows hostile text as text', async () => {
     await test.tell('hostile', 'run.started', { prompt: `<img src=x onerror=alert(1)> \u202etxt.exe \u0000 ${'x'.repeat(1_000_000)}` });
-    const { page, problems } = await test.open();
+    const { page, problems } = await test.visit();
     const hostile = page.getByText('<img src=x onerror=alert(1)> \\u202etxt.exe \\u0000');
     await hostile.waitFor();
     const sizes = await page.evaluate<string[]>(`[...document.querySelectorAll('a.strip')].map((strip) => strip.scrollWidth + ' ' + strip.scrollHeight)`);
@@ -109,19 +113,200 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(problems).toEqual([]);
   });
 
+  it('shows a call whose payload has unexpected members, and an answer with the numbers of its list', async () => {
+    const tool = { name: 'constructor', call_id: 'c' };
+    await test.tell('odd', 'run.started', { prompt: 'Be odd' });
+    await test.tell('odd', 'tool.requested', { tool, args_redacted: { old_string: 'old', new_string: 'x'.repeat(100_000) } }, 1);
+    await test.tell('odd', 'tool.failed', { tool, error: { message: { is: 'no string' } } }, 2);
+    await test.tell('odd', 'run.finished', { summary: '7. Run `make`\n```\n<b>\n```' }, 3);
+    const { page, problems } = await test.visit(`/s/${await test.keyOf('odd')}?call=1`);
+    for (const text of ['96,000 more characters', '7.Run make', '<b>']) await page.getByText(text).waitFor();
+    await page.getByRole('button', { name: 'Show events' }).click();
+    expect(problems).toEqual([]);
+  });
+
   it('says that an address was used before, and shows names and numbers only', async () => {
     const page = await test.browser.newPage();
     await page.goto(`${test.collector.url}/#code=used`);
     await page.getByText('This address was used before').waitFor();
     await page.getByRole('heading', { name: 'first' }).waitFor();
     expect(await page.getByText('Say hello').count()).toBe(0);
+    await page.close();
+  });
+
+  describe('the page with sessions of several agents', () => {
+    let key = 0;
+    /** Views with an element that is there when all is loaded. */
+    const views = (): Readonly<Record<string, readonly [path: string, loaded: string]>> => ({
+      now: ['/', '.strip .ribbon [data-tone][d^=M]'],
+      session: [`/s/${key}?turn=5&call=290`, '.details .echo'],
+      find: ['/find?text=migrate', '.facets button'],
+      trends: ['/trends', '.fails .lines li'],
+      setup: ['/setup', '.found'],
+    });
+    const openView = async (name: string): Promise<OpenPage> => {
+      const [path, loaded] = views()[name] ?? ['/', 'main'];
+      const opened = await test.visit(path);
+      await opened.page.locator(loaded).first().waitFor({ state: 'attached' });
+      return opened;
+    };
+
+    beforeAll(async () => {
+      await test.import((await sampleWork()).events);
+      key = await test.keyOf('a1');
+    });
+
+    it.each(['now', 'session', 'find', 'trends', 'setup'])('%s meets WCAG 2.2 AA, fits 320 px, keeps to its policy and animates nothing', async (name) => {
+      const { page, problems } = await openView(name);
+      expect(await accessibilityIssues(page)).toEqual([]);
+      for (const [opener, selector] of OVERLAYS[name] ?? []) {
+        await page.getByRole('button', { name: opener }).first().click();
+        await page.locator(selector).waitFor();
+        expect(await accessibilityIssues(page, selector)).toEqual([]);
+        if (opener !== 'Table') await page.keyboard.press('Escape');
+      }
+      expect([problems, await page.evaluate('document.getAnimations().length')]).toEqual([[], 0]);
+    });
+
+    it('leads to a failure and its output by keyboard alone', async () => {
+      const { page } = await openView('now');
+      while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) await press(page, 'j', '[data-row]');
+      await page.keyboard.press('Enter');
+      await page.getByRole('button', { name: 'Failed 3', exact: true }).waitFor();
+      await page.keyboard.press('e');
+      await page.getByRole('complementary', { name: 'Call' }).getByText('lock timeout').waitFor();
+      await page.keyboard.press('e');
+      await page.locator('.row[aria-current]', { hasText: '39 s' }).waitFor();
+      await page.keyboard.press('E');
+      await page.locator('.row[aria-current]', { hasText: '41 s' }).waitFor();
+      await page.keyboard.press('Escape');
+      await page.getByText('Choose a call').waitFor();
+      await press(page, 'j', '[data-row]');
+      await press(page, 'ArrowDown', 'li:nth-child(2) > [data-row]');
+      // All rows together are one stop.
+      await press(page, 'Tab', '.card .btn.main');
+    });
+
+    it('finds words, narrows by a click, and opens the session at the row', async () => {
+      const { page } = await test.visit('/find');
+      await page.getByLabel('Words').fill('migrate');
+      await page.getByRole('button', { name: /Commands/ }).click();
+      await page.getByRole('heading', { name: '3 places in 1 turn' }).waitFor();
+      expect(new URL(page.url()).search).toBe('?text=migrate&place=command');
+      await page.getByRole('link', { name: /npm run migrate/ }).first().press('Enter');
+      await page.getByText('Same input, same error, 3 times').waitFor();
+    });
+
+    it('says on the page of a session what its agent cannot report, also on a phone', async () => {
+      const { page } = await test.visit(`/s/${await test.keyOf('c3')}`);
+      await page.setViewportSize({ width: 390, height: 844 });
+      await page.getByRole('button', { name: 'What is missing?' }).click();
+      await page.getByRole('dialog', { name: 'Limits with Gemini CLI' }).getByText('Answer permission prompts in the terminal').waitFor();
+      await page.setViewportSize(WIDE);
+    });
+
+    it('keeps the name that a person gives to a session', async () => {
+      const { page } = await test.visit(`/s/${await test.keyOf('b2')}`);
+      await page.getByRole('button', { name: 'Rename' }).click();
+      await page.getByLabel('Name of the session').fill('Webhooks');
+      await page.keyboard.press('Enter');
+      await page.getByRole('heading', { name: 'Webhooks' }).waitFor();
+      await page.getByRole('link', { name: 'Now' }).click();
+      await page.getByRole('link', { name: /Webhooks/ }).waitFor();
+    });
+
+    it('says what calls were, how long they took and which repeat, where only names and numbers were stored', async () => {
+      await test.import((await sampleWork()).withoutText('a1'));
+      const { page } = await test.visit(`/s/${await test.keyOf('bare-a1')}`);
+      await page.getByRole('link', { name: /Bash.*same as.*failed.*40 s/ }).waitFor();
+      const rows = await page.locator('.row[data-row]').allInnerTexts();
+      expect(rows.filter((row) => !/^\d\d:\d\d:\d\d\s+[A-Z]\w+\s.*\d s$/s.test(row.trim()))).toEqual([]);
+      expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);
+    });
+
+    it('does not move rows in sight when others arrive', async () => {
+      const send = (from: number): Promise<void> => test.import(Array.from({ length: 40 }, (_, index) => {
+        const seq = from + index;
+        const data = seq === 0 ? { prompt: 'Count up' } : { tool: { name: 'Bash' }, args_redacted: { command: `step ${seq}` } };
+        return { aep: '0.1', id: `long-${seq}`, type: seq === 0 ? 'run.started' : 'tool.requested', source: 'aep://laptop/long', agent: 'codex', session: 'long', seq, run: 'r', capture: 'redacted', time: new Date().toISOString(), data };
+      }));
+      await send(0);
+      const { page } = await test.visit(`/s/${await test.keyOf('long')}`);
+      await page.getByText('step 39', { exact: true }).waitFor();
+      await page.getByText('step 39', { exact: true }).hover();
+      await page.mouse.wheel(0, -300);
+      await page.getByRole('button', { name: 'Follow', exact: true }).waitFor();
+      await page.evaluate(`globalThis.shift = 0; new PerformanceObserver((list) => { for (const entry of list.getEntries()) shift += entry.value; }).observe({ type: 'layout-shift' })`);
+      const place = (): Promise<unknown> => page.evaluate(`[...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('step 25')).getBoundingClientRect().top`);
+      const before = await place();
+      await send(40);
+      await page.getByRole('button', { name: '40 new rows' }).waitFor();
+      expect([await place(), await page.evaluate('shift')]).toEqual([before, 0]);
+    });
+
+    it('reaches the last of two million rows by the scrollbar', async () => {
+      const total = 2_000_000;
+      const { page } = await test.open(`/s/${key}?turn=1`, (opened) => opened.route('**/rows?*', (route) => {
+        const from = Number(new URL(route.request().url()).searchParams.get('from'));
+        const rows = Array.from({ length: 200 }, (_, index) => ({ kind: 'gap', at: 0, until: 0, events: from + index + 1 }));
+        return route.fulfill({ json: { total, from, rows, counts: {} } });
+      }));
+      await page.getByText('1 event missing').waitFor();
+      await page.evaluate(`document.querySelector('.flow').scrollTop = 1e9`);
+      expect((await page.getByText(/^2,?000,?000 events missing/).boundingBox())?.y).toBeLessThan(900);
+    });
+
+    it('asks for each sum of Trends once, and lets a person try a failed one again', async () => {
+      const asked: string[] = [];
+      const { page } = await test.open('/trends', async (opened) => {
+        opened.on('request', (request) => asked.push(.../api\/(?:usage\?by=\w+|tools)/.exec(request.url()) ?? []));
+        await opened.addInitScript(`addEventListener('click', () => (globalThis.hasClicked = true), true)`);
+        await opened.route('**/waits?*', async (route) => {
+          if (await opened.evaluate<boolean>('globalThis.hasClicked === true')) await route.continue();
+          else await route.fulfill({ status: 503, json: { detail: 'the disk is slow' } });
+        });
+      });
+      for (const text of ['The disk is slow', 'in 7 days', 'calls failed']) await page.getByText(text).first().waitFor();
+      await page.getByRole('button', { name: 'Try again' }).click();
+      await page.getByText('Half of your answers').waitFor();
+      expect(asked).toEqual([...new Set(asked)]);
+    });
+
+    it('needs one stream for eight tabs', async () => {
+      const { page: first } = await openView('now');
+      const context = first.context();
+      // This change shows that the stream of the first tab is open.
+      await test.tell('tab', 'run.started', { prompt: 'First tab' });
+      await first.getByText('First tab').waitFor();
+      const streams: string[] = [];
+      context.on('request', (request) => request.url().includes('/api/changes') && streams.push(request.url()));
+      const tabs = await Promise.all(Array.from({ length: 7 }, () => context.newPage()));
+      // A page without much in it, but with the same header.
+      await Promise.all(tabs.map((tab) => tab.goto(`${test.collector.url}/s/0`)));
+      const agents = Number.parseInt(await first.getByRole('link', { name: /agents$/ }).innerText(), 10);
+      await test.tell('tabs', 'run.started', {}, 0, { agent: 'another' });
+      for (const tab of [first, ...tabs]) await tab.getByRole('link', { name: `${agents + 1} agents` }).waitFor();
+      expect(streams).toEqual([]);
+      await Promise.all(tabs.map((tab) => tab.close()));
+    });
+  });
+
+  // A browser keeps a false clock once it has one, so these tests come last.
+  it('keeps "since you looked" up to date while an agent is busy', async () => {
+    const { page } = await test.open('/', (opened) => opened.clock.install());
+    await page.getByText('Since you looked').waitFor();
+    await test.tell('busy', 'run.started');
+    await test.tell('busy', 'run.failed', { reason: 'error' }, 1);
+    for (let seq = 2; !(await page.locator('.since').innerText()).includes('1 failed'); seq += 1) {
+      await test.tell('busy', 'run.started', { prompt: `Busy ${seq}` }, seq, { run: `r${seq}` });
+      await page.getByText(`Busy ${seq}`).waitFor();
+      await page.clock.fastForward(2500);
+    }
   });
 
   it('lets go of its stream when nobody looks, and shows the latest state afterwards', async () => {
-    const { page } = await test.open('/', {}, async (page) => {
-      await page.clock.install();
-      await page.addInitScript(`Object.defineProperty(document, 'hidden', { get: () => globalThis.away === true })`);
-    });
+    const { page } = await test.open('/', (tab) => tab.clock.install());
+    await page.evaluate(`void Object.defineProperty(document, 'hidden', { get: () => globalThis.away === true })`);
     const look = (away: boolean): Promise<unknown> => page.evaluate(`away = ${String(away)}; document.dispatchEvent(new Event('visibilitychange'))`);
     await page.getByText('Say hello').waitFor();
     // This change shows that the stream is open.
@@ -140,169 +325,10 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await page.getByText('While you were away').waitFor();
   });
 
-  describe('the page with sessions of several agents', () => {
-    let key = 0;
-    /** Views with an element that is there when all is loaded. */
-    const views = (): Readonly<Record<string, readonly [path: string, loaded: string]>> => ({
-      now: ['/', '.strip .ribbon :is(.old, .new)[d^=M]'],
-      session: [`/s/${key}?turn=5&call=290`, '.details .echo'],
-      find: ['/find?text=migrate', '.facets button'],
-      trends: ['/trends', '.fails .lines li'],
-      setup: ['/setup', '.founds'],
-    });
-    const openView = async (name: string): Promise<OpenPage> => {
-      const [path, loaded] = views()[name] ?? ['/', 'main'];
-      const opened = await test.open(path, {}, (page) => page.addInitScript(`addEventListener('securitypolicyviolation', (event) => console.error(event.violatedDirective))`));
-      await opened.page.locator(loaded).first().waitFor({ state: 'attached' });
-      return opened;
-    };
-
-    beforeAll(async () => {
-      await test.import((await sampleWork()).events);
-      key = await test.keyOf('a1');
-    });
-
-    it.each(['now', 'session', 'find', 'trends', 'setup'])('%s meets WCAG 2.2 AA, fits 320 px, keeps to its policy and animates nothing', async (name) => {
-      const { page, problems } = await openView(name);
-      expect(await accessibilityIssues(page)).toEqual([]);
-      for (const [opener, selector] of OVERLAYS[name] ?? []) {
-        await page.getByRole('button', { name: opener }).first().click();
-        await page.locator(selector).waitFor();
-        expect(await accessibilityIssues(page, selector)).toEqual([]);
-        if (selector === 'dialog') await page.keyboard.press('Escape');
-      }
-      expect([problems, await page.evaluate('document.getAnimations().length')]).toEqual([[], 0]);
-    });
-
-    it('leads to a failure and its output by keyboard alone', async () => {
-      const { page } = await openView('now');
-      while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) await press(page, 'j', '[data-row]');
-      await page.keyboard.press('Enter');
-      await page.getByRole('button', { name: 'Failed 3', exact: true }).waitFor();
-      await page.keyboard.press('e');
-      await page.getByRole('complementary', { name: 'Call' }).getByText('lock timeout').waitFor();
-      await page.keyboard.press('Escape');
-      await page.getByText('Choose a call').waitFor();
-      await press(page, 'j', '[data-row]');
-    });
-
-    it('finds words, narrows by a click, and opens the session at the row', async () => {
-      const { page } = await test.open('/find');
-      await page.getByLabel('Words').fill('migrate');
-      await page.getByRole('button', { name: /Commands/ }).click();
-      await page.getByRole('heading', { name: '3 places in 1 turn' }).waitFor();
-      expect(new URL(page.url()).search).toBe('?text=migrate&place=command');
-      await page.getByRole('link', { name: /npm run migrate/ }).first().press('Enter');
-      await page.getByText('Same input, same error, 3 times').waitFor();
-    });
-
-    it('says on the page of a session what its agent cannot report', async () => {
-      const { page } = await test.open(`/s/${await test.keyOf('c3')}`);
-      await page.getByRole('button', { name: 'What is missing?' }).click();
-      await page.getByRole('dialog', { name: 'Limits with Gemini CLI' }).getByText('Answer permission prompts in the terminal').waitFor();
-    });
-
-    it('keeps the name that a person gives to a session', async () => {
-      const { page } = await test.open(`/s/${await test.keyOf('b2')}`);
-      await page.getByRole('button', { name: 'Rename' }).click();
-      await page.getByLabel('Name of the session').fill('Webhooks');
-      await page.keyboard.press('Enter');
-      await page.getByRole('heading', { name: 'Webhooks' }).waitFor();
-      await page.getByRole('link', { name: 'Now' }).click();
-      await page.getByRole('link', { name: /Webhooks/ }).waitFor();
-    });
-
-    it('says what calls were, how long they took and which repeat, where only names and numbers were stored', async () => {
-      await test.import((await sampleWork()).withoutText('a1'));
-      const { page } = await test.open(`/s/${await test.keyOf('bare-a1')}`);
-      await page.getByRole('link', { name: /Bash.*same as.*failed.*40 s/ }).waitFor();
-      const rows = await page.locator('.row[data-row]').allInnerTexts();
-      expect(rows.filter((row) => !/^\d\d:\d\d:\d\d\s+[A-Z]\w+\s.*\d s$/s.test(row.trim()))).toEqual([]);
-      expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);
-    });
-
-    it('does not move rows in sight when others arrive', async () => {
-      const send = (from: number): Promise<void> => test.import(Array.from({ length: 40 }, (_, index) => {
-        const seq = from + index;
-        const data = seq === 0 ? { prompt: 'Count up' } : { tool: { name: 'Bash' }, args_redacted: { command: `step ${seq}` } };
-        return { aep: '0.1', id: `long-${seq}`, type: seq === 0 ? 'run.started' : 'tool.requested', source: 'aep://laptop/long', agent: 'codex', session: 'long', seq, run: 'r', capture: 'redacted', time: new Date().toISOString(), data };
-      }));
-      await send(0);
-      const { page } = await test.open(`/s/${await test.keyOf('long')}`);
-      await page.getByText('step 39', { exact: true }).waitFor();
-      await page.getByText('step 39', { exact: true }).hover();
-      await page.mouse.wheel(0, -300);
-      await page.getByRole('button', { name: 'Follow', exact: true }).waitFor();
-      await page.evaluate(`globalThis.shift = 0; new PerformanceObserver((list) => { for (const entry of list.getEntries()) shift += entry.value; }).observe({ type: 'layout-shift' })`);
-      const place = (): Promise<unknown> => page.evaluate(`[...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('step 25')).getBoundingClientRect().top`);
-      const before = await place();
-      await send(40);
-      await page.getByRole('button', { name: '40 new rows' }).waitFor();
-      expect([await place(), await page.evaluate('shift')]).toEqual([before, 0]);
-    });
-
-    it('reaches the last of two million rows by the scrollbar', async () => {
-      const total = 2_000_000;
-      const { page } = await test.open(`/s/${key}?turn=1`, {}, (opened) => opened.route('**/rows?*', (route) => {
-        const from = Number(new URL(route.request().url()).searchParams.get('from'));
-        const rows = Array.from({ length: 200 }, (_, index) => ({ kind: 'gap', at: 0, until: 0, events: from + index + 1 }));
-        return route.fulfill({ json: { total, from, rows, counts: {} } });
-      }));
-      await page.getByText('1 event missing').waitFor();
-      await page.evaluate(`document.querySelector('.flow').scrollTop = 1e9`);
-      expect((await page.getByText(/^2,?000,?000 events missing/).boundingBox())?.y).toBeLessThan(900);
-    });
-
-    it('asks for each sum of Trends once, and lets a person try a failed one again', async () => {
-      const asked: string[] = [];
-      const { page } = await test.open('/trends', {}, async (opened) => {
-        opened.on('request', (request) => asked.push(.../api\/(?:usage\?by=\w+|tools)/.exec(request.url()) ?? []));
-        await opened.addInitScript(`addEventListener('click', () => (globalThis.hasClicked = true), true)`);
-        await opened.route('**/waits?*', async (route) => {
-          if (await opened.evaluate<boolean>('globalThis.hasClicked === true')) await route.continue();
-          else await route.fulfill({ status: 503, json: { detail: 'the disk is slow' } });
-        });
-      });
-      for (const text of ['The disk is slow', 'in 7 days', 'calls failed']) await page.getByText(text).first().waitFor();
-      await page.getByRole('button', { name: 'Try again' }).click();
-      await page.getByText('Half of your answers').waitFor();
-      expect(asked).toEqual([...new Set(asked)]);
-    });
-
-    it('keeps "since you looked" up to date while an agent is busy', async () => {
-      const { page } = await test.open('/', {}, (opened) => opened.clock.install());
-      await page.getByText('Since you looked').waitFor();
-      await test.tell('busy', 'run.started');
-      await test.tell('busy', 'run.failed', { reason: 'error' }, 1);
-      for (let seq = 2; !(await page.locator('.since').innerText()).includes('1 failed'); seq += 1) {
-        await test.tell('busy', 'run.started', { prompt: `Busy ${seq}` }, seq, { run: `r${seq}` });
-        await page.getByText(`Busy ${seq}`).waitFor();
-        await page.clock.fastForward(2500);
-      }
-    });
-
-    it('needs one stream for eight tabs', async () => {
-      const { page: first } = await openView('now');
-      const context = first.context();
-      // This change shows that the stream of the first tab is open.
-      await test.tell('tab', 'run.started', { prompt: 'First tab' });
-      await first.getByText('First tab').waitFor();
-      const streams: string[] = [];
-      context.on('request', (request) => request.url().includes('/api/changes') && streams.push(request.url()));
-      const tabs = await Promise.all(Array.from({ length: 7 }, () => context.newPage()));
-      // A page without much in it, but with the same header.
-      for (const tab of tabs) await tab.goto(`${test.collector.url}/s/0`);
-      const agents = Number.parseInt(await first.getByRole('link', { name: /agents$/ }).innerText(), 10);
-      await test.tell('tabs', 'run.started', {}, 0, { agent: 'another' });
-      for (const tab of [first, ...tabs]) await tab.getByRole('link', { name: `${agents + 1} agents` }).waitFor();
-      expect(streams).toEqual([]);
-    });
-  });
-
   it('shows the same sessions as a fresh page after a restart of the collector, and after an hour of sleep', async () => {
-    const { page } = await test.open('/', {}, (opened) => opened.clock.install());
+    const { page } = await test.open('/', (opened) => opened.clock.install());
     await page.getByText('Live', { exact: true }).waitFor();
-    page.on('load', () => expect.fail('the page was loaded again'));
+    await page.evaluate('globalThis.isFirstLoad = true');
     // The first sign-in after the restart has a nonce that the collector does not know. The browser must keep its key.
     await page.route('**/nonces', (route) => route.fulfill({ json: { nonce: 'old' } }), { times: 1 });
     await test.restart(async () => {
@@ -312,16 +338,18 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     });
     await test.tell('later', 'run.started', { prompt: 'After the break' });
     const strip = page.locator('.strip', { hasText: 'After the break' });
-    await expect.poll(() => page.clock.fastForward(10_000).then(() => strip.count()), { timeout: 60_000, interval: 500 }).toBe(1);
+    await expect.poll(() => page.clock.fastForward(10_000).then(() => strip.count()), { timeout: 60_000, interval: 100 }).toBe(1);
 
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000 });
     // Timers stand still during sleep.
     await page.clock.setSystemTime(Date.now());
     await strip.waitFor({ state: 'detached' });
-    const rows = (of: Page): Promise<string[]> => of.locator('[data-row] :is(h3, .state b)').allTextContents();
+    const rows = (of: Page): Promise<string[]> => of.locator('[data-row] :is(h3, .state span)').allTextContents();
+    const before = await rows(page);
+    expect(await page.evaluate('globalThis.isFirstLoad')).toBe(true);
     const { page: fresh } = await test.open();
     await fresh.getByText('After the break').waitFor();
-    expect(await rows(page)).toEqual(await rows(fresh));
+    await expect.poll(() => rows(fresh)).toEqual(before);
   });
 
   it('lists older sessions on request, however many there are', async () => {

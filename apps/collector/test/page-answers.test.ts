@@ -104,6 +104,14 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     await page.getByText('Answered in the terminal').waitFor();
   });
 
+  it('a question without options or fields takes free text', async () => {
+    await test.tell('free', 'attention.requested', { kind: 'input', prompt: 'Which name?', respond_via: ['control'] }, 0, { id: 'which' });
+    await page.getByRole('textbox', { name: 'Your answer' }).fill('Otter');
+    await button('Answer').click();
+    await expect.poll(() => sent).toEqual([{ answer: { text: 'Otter' } }]);
+    await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, { subject: 'which' });
+  });
+
   it('title and icon of the tab count questions, and the browser notifies a person who has allowed it', async () => {
     await page.evaluate(`document.hasFocus = () => false;
       globalThis.Notification = class {
@@ -122,5 +130,20 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     await page.getByLabel('Reason').fill('Not today');
     await button('Deny').click();
     expect(await agent).toContain('Not today');
+  });
+
+  it('a card ignores clicks after a new row pushes it down, and after another window uncovers an unused page', async () => {
+    const expectDisabledBy = async (cause: () => Promise<unknown>): Promise<void> => {
+      await button('Allow').click({ trial: true });
+      await page.evaluate(`globalThis.wasDisabled = false;
+        new MutationObserver(([{ target }]) => (wasDisabled ||= target.ariaDisabled === 'true')).observe(document.querySelector('.requests'), { attributes: true })`);
+      await cause();
+      await expect.poll(() => page.evaluate('wasDisabled')).toBe(true);
+    };
+    await test.tell('first', 'attention.requested', { kind: 'permission', prompt: 'make', options: [{ id: 'allow', label: 'Allow' }], respond_via: ['control'] }, 1, { id: 'moved' });
+    await test.visit(`/s/${await test.keyOf('first')}`);
+    await expectDisabledBy(() => test.tell('first', 'tool.requested', { tool: { name: 'Read' } }, 2));
+    await expectDisabledBy(() => page.evaluate(`Object.defineProperty(navigator, 'userActivation', { value: { hasBeenActive: false } }); dispatchEvent(new Event('focus'))`));
+    await test.tell('first', 'attention.answered', { answer: {}, via: 'oob' }, 3, { subject: 'moved' });
   });
 });

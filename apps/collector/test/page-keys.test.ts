@@ -2,16 +2,13 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { chromium } from 'playwright-core';
 import { expect, it } from 'vitest';
 
-import { findChromium } from '../../../packaging/src/chromium.js';
 import { ownerTokenFile } from '../src/data-folder.js';
 import { startCollector } from '../src/index.js';
 import { pageAddress } from '../src/page-address.js';
+import { chromiumPath, launchBrowser } from './page-support.js';
 import { ndjson, post } from './support.js';
-
-const path = findChromium();
 
 /** The page of the other program. It looks for secrets, and leaves a service worker that answers in place of the collector. */
 const PAGE = `<!doctype html><title>fake</title><script type="module">
@@ -44,10 +41,10 @@ async function listenAs(port: number): Promise<{ server: Server; sent: string[] 
   return { server, sent };
 }
 
-it.skipIf(path === undefined)('a program that takes the port of the page gets nothing that it can use later, and its service worker is removed', async () => {
+it.skipIf(chromiumPath === undefined)('a program that takes the port of the page gets nothing that it can use later, and its service worker is removed', async () => {
   await using dir = await tempDir();
   const start = (port: number) => startCollector({ port, data: dir.path, spool: 'off', 'shutdown-ms': 100 });
-  const browser = await chromium.launch({ executablePath: path!, args: ['--no-sandbox'] });
+  const browser = await launchBrowser();
   let collector = await start(0);
   const { url, port } = collector;
   const owner = async () => (await readOwnerToken(ownerTokenFile(dir.path)))!;

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import { type Browser, chromium, type Page } from 'playwright-core';
 import { vi } from 'vitest';
 
 import { findChromium } from '../../../packaging/src/chromium.js';
@@ -14,11 +14,21 @@ import { ndjson, post } from './support.js';
 
 export const chromiumPath: string | undefined = findChromium();
 
+/** Starts a browser that reaches only this machine. */
+export function launchBrowser(): Promise<Browser> {
+  // The pop-ups of the address bar cost a second for each window. This list replaces that of Playwright, which needs `PaintHolding` off.
+  const features = '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PaintHolding,MediaRouter';
+  return chromium.launch({ executablePath: chromiumPath!, args: ['--disable-gpu', features, '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', '--no-proxy-server'] });
+}
+
 /** A page, and what its browser complained about: errors, requests to others, and violations of the policy. */
 export interface OpenPage {
   readonly page: Page;
-  readonly problems: readonly string[];
+  readonly problems: string[];
 }
+
+/** Size of the window, unless a test changes it. */
+export const WIDE = { width: 1440, height: 900 };
 
 /** Time zone in which the tests begin at 00:01. So every run sees the same times of day, with the long labels of yesterday. */
 const TIME_ZONE = `GMT-${new Date(Date.now() - 60_000).toISOString().slice(11, 16)}`;
@@ -35,6 +45,7 @@ export class PageTest {
   readonly browser: Browser;
   /** Home of the person, and data folder. */
   readonly dir: Awaited<ReturnType<typeof tempDir>>;
+  #tab: OpenPage | undefined;
 
   private constructor(dir: Awaited<ReturnType<typeof tempDir>>, collector: Collector, browser: Browser) {
     this.dir = dir;
@@ -48,7 +59,7 @@ export class PageTest {
     vi.stubEnv('AEP_STATE', dir.file('state'));
     vi.stubEnv('CLAUDE_CONFIG_DIR', undefined);
     const collector = await start(dir, 0);
-    return new PageTest(dir, collector, await chromium.launch({ executablePath: chromiumPath!, args: ['--no-sandbox'] }));
+    return new PageTest(dir, collector, await launchBrowser());
   }
 
   async close(): Promise<void> {
@@ -70,23 +81,36 @@ export class PageTest {
     return (await readOwnerToken(ownerTokenFile(this.dir.path)))?.token ?? '';
   }
 
-  /** Opens the page as the collector's owner. */
-  async open(path = '/', options: BrowserContextOptions = {}, prepare?: (page: Page) => Promise<unknown>): Promise<OpenPage> {
-    const context = await this.browser.newContext({ viewport: { width: 1440, height: 900 }, timezoneId: TIME_ZONE, ...options });
+  /** Loads the page in the tab that tests share, with the key of the owner. `prepare` runs before. */
+  async open(path = '/', prepare?: (page: Page) => Promise<unknown>): Promise<OpenPage> {
+    const { hash } = this.#tab === undefined ? new URL(await pageAddress({ url: this.collector.url, token: await this.token() })) : { hash: '' };
+    this.#tab ??= await this.#createTab();
+    await prepare?.(this.#tab.page);
+    await this.#tab.page.goto(`${this.collector.url}${path}${hash}`);
+    return this.#tab;
+  }
+
+  /** Goes to a view as a link does. This is much cheaper than loading the page. */
+  async visit(path = '/'): Promise<OpenPage> {
+    await this.#tab?.page.evaluate(`history.pushState(null, '', '${path}'); dispatchEvent(new Event('popstate')); scrollTo(0, 0)`);
+    return this.#tab ?? this.open(path);
+  }
+
+  /** Removes the routes that a test has added, and forgets its problems. */
+  async reset(): Promise<void> {
+    await this.#tab?.page.unrouteAll({ behavior: 'ignoreErrors' });
+    this.#tab?.problems.splice(0);
+  }
+
+  async #createTab(): Promise<OpenPage> {
+    const context = await this.browser.newContext({ viewport: WIDE, timezoneId: TIME_ZONE });
     const page = await context.newPage();
     const problems: string[] = [];
     page.on('pageerror', ({ message }) => problems.push(message));
     page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
     page.on('request', (request) => request.url().startsWith(this.collector.url) || request.url().startsWith('blob:') || problems.push(request.url()));
-    await prepare?.(page);
-    const { hash } = new URL(await pageAddress({ url: this.collector.url, token: await this.token() }));
-    await page.goto(`${this.collector.url}${path}${hash}`);
+    await page.addInitScript(`addEventListener('securitypolicyviolation', (event) => console.error(event.violatedDirective))`);
     return { page, problems };
-  }
-
-  /** Closes all pages. */
-  async closePages(): Promise<void> {
-    for (const context of this.browser.contexts()) await context.close();
   }
 
   /** Imports Events. */

@@ -26,6 +26,7 @@ export interface Question extends Request {
 /** Payload of an Event, as far as the page reads it. Every member may be missing or of another form. */
 export type Payload = Readonly<Record<string, unknown>>;
 
+/** A list of sessions, or an update of it. */
 export interface Sessions {
   /** Time of the collector. */
   readonly now: number;
@@ -38,6 +39,7 @@ export interface Sessions {
   readonly next?: string;
 }
 
+/** One session with its turns. */
 export interface SessionDetails {
   readonly now: number;
   readonly session: Session;
@@ -72,6 +74,7 @@ export async function request(path: string, init: RequestInit = {}, isFirst = tr
   throw new ApiError(response.status, error.error ?? 'failed', error.detail ?? `the collector answered ${response.status}`);
 }
 
+/** Returns the answer of a route under `/api/`. Throws as {@link request} does. */
 export async function get<T>(path: string): Promise<T> {
   return (await (await request(path)).json()) as T;
 }
@@ -86,7 +89,13 @@ export function errorText(error: unknown): string {
   return error instanceof ApiError ? sentence(error.message) : 'aepkit does not answer. Check that it runs.';
 }
 
-/** Answers a question. Throws {@link ApiError}. */
-export async function answer(question: Question, given: Payload): Promise<void> {
-  await send('POST', `sessions/${question.session}/requests/${encodeURIComponent(question.event)}/answer`, { answer: given });
+/** Returns the route of an Event of a session. Undefined if there is no id. */
+export function eventPath(session: number, id: string | null | undefined): string | undefined {
+  return typeof id === 'string' ? `sessions/${session}/events/${encodeURIComponent(id)}` : undefined;
+}
+
+/** Returns a member of a payload, if it is a string. An agent can send anything. */
+export function stringAt(payload: unknown, name: string): string | undefined {
+  const value = (payload as Payload | null | undefined)?.[name];
+  return typeof value === 'string' ? value : undefined;
 }

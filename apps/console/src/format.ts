@@ -1,4 +1,4 @@
-import { formatDuration, visibleText as visible } from '@aepkit/activity';
+import { formatCount, formatDuration, type Turn, visibleText as visible } from '@aepkit/activity';
 
 export { visible };
 
@@ -30,11 +30,12 @@ export function date(at: number): string {
   return `${new Date(at).getDate()} ${new Date(at).toDateString().slice(4, 7)}`;
 }
 
+/** Returns the time of day: `13:02:45`. */
 export function timeWithSeconds(at: number): string {
-  const date = new Date(at);
-  return [date.getHours(), date.getMinutes(), date.getSeconds()].map((part) => String(part).padStart(2, '0')).join(':');
+  return new Date(at).toTimeString().slice(0, 8);
 }
 
+/** Returns whether two times are on one day, in the time zone of the browser. */
 export function isSameDay(a: number, b: number): boolean {
   return new Date(a).toDateString() === new Date(b).toDateString();
 }
@@ -47,4 +48,31 @@ export function sentence(text: string): string {
 /** Returns how many questions wait: `2 ask you`. */
 export function asking(count: number): string {
   return count === 1 ? '1 asks you' : `${count} ask you`;
+}
+
+/** Returns US dollars: `$1.20`, `< $0.01`, or a dash if the price is not known. */
+export function money(usd: number | null | undefined): string {
+  if (typeof usd !== 'number') return '–';
+  return usd > 0 && usd < 0.01 ? '< $0.01' : `$${usd.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`;
+}
+
+/** Returns a part of a whole: `93 %`, `0.4 %`. */
+export function percent(part: number, whole: number): string {
+  const value = (100 * part) / Math.max(1, whole);
+  return `${value.toFixed(value > 0 && value < 1 ? 1 : 0)} %`;
+}
+
+/** Returns the calls of a turn: `12 calls, 3 failed`. */
+export function callCount({ calls, failedCalls }: Turn): string {
+  return `${formatCount(calls, 'call')}${failedCalls === 0 ? '' : `, ${failedCalls} failed`}`;
+}
+
+/** Returns a path with a changed query. Null, undefined and an empty string remove a parameter. */
+export function withQuery(path: string, changes: Readonly<Record<string, string | number | null | undefined>>): string {
+  const url = new URL(path, 'http://page/');
+  for (const [name, value] of Object.entries(changes)) {
+    if ((value ?? '') === '') url.searchParams.delete(name);
+    else url.searchParams.set(name, String(value));
+  }
+  return `${path.split('?', 1).join('')}${url.search}`;
 }

@@ -8,7 +8,7 @@ import { connection, isOutdated, loaded, needsKey, now, ordered, questions } fro
 import { spoken } from './notify.js';
 import { isDrawerOpen } from './requests.js';
 import { address } from './route.js';
-import { openSettings } from './settings.js';
+import { SettingsDialog } from './settings.js';
 
 const VIEWS = [['/', 'Now'], ['/find', 'Find'], ['/trends', 'Trends']] as const;
 
@@ -16,29 +16,30 @@ const VIEWS = [['/', 'Now'], ['/find', 'Find'], ['/trends', 'Trends']] as const;
 export function Header(): VNode {
   const { pathname } = address.value;
   const { length } = questions.value;
+  const hasDrawer = pathname !== '/' && length > 0;
   // A collector that was started again may no longer know the key.
   const mayRead = connection.value.live ? hasKey() : true;
   return (
     <>
-      <header class="top">
-        <a class="brand" href="/">
+      <header class="top line">
+        <a class="brand line" href="/" aria-label="aepkit">
           <svg width="20" height="16" viewBox="0 0 20 16" aria-hidden="true" fill="currentColor"><path d="M4 0h16v4H4zM0 6h16v4H0zM4 12h16v4H4z" /></svg>
-          <span>aepkit</span>
+          <span class={hasDrawer ? 'wide' : undefined}>aepkit</span>
         </a>
-        <nav class="views" aria-label="Views">
-          {VIEWS.map(([path, name]) => <a key={path} href={path} aria-current={pathname === path ? 'page' : undefined}>{name}</a>)}
+        <nav class="views line" aria-label="Views">
+          {VIEWS.map(([path, name]) => <a key={path} class="link" href={path} aria-current={pathname === path ? 'page' : undefined}>{name}</a>)}
         </nav>
-        {pathname === '/' && <a class="search" href="/find"><Icon shape="find" />Prompt, command, file, error<kbd>/</kbd></a>}
-        {pathname !== '/' && length > 0 && <button type="button" class="asking" aria-expanded={isDrawerOpen.value} onClick={() => (isDrawerOpen.value = !isDrawerOpen.value)}>{asking(length)}<kbd>a</kbd></button>}
-        <div class="status">
+        {pathname === '/' && <a class="search field quiet wide" href="/find"><Icon shape="find" />Prompt, command, file, error<kbd class="push">/</kbd></a>}
+        {hasDrawer && <button class="asking btn" aria-expanded={isDrawerOpen.value} onClick={() => (isDrawerOpen.value = !isDrawerOpen.value)}>{asking(length)}<kbd class="wide">a</kbd></button>}
+        <div class="status line apart">
           <Connection />
-          {loaded.value && <a class="wide" href="/setup" aria-current={pathname === '/setup' ? 'page' : undefined}>{agentCount()}</a>}
-          <button type="button" class="help" aria-label="Settings and keys" onClick={openSettings}>?</button>
+          {loaded.value && <a class="link wide" href="/setup" aria-current={pathname === '/setup' ? 'page' : undefined}>{agentCount()}</a>}
+          <SettingsDialog />
         </div>
       </header>
-      {codeError.value !== undefined && !hasKey() && <p class="line" role="alert">{codeError.value}</p>}
-      {!mayRead && <p class="line">Names and numbers only. To read prompts and to answer, open the address that <code>npx --no aep console</code> prints.</p>}
-      {isOutdated.value && <p class="line">The page was updated. <button type="button" class="say" onClick={() => location.reload()}>Reload</button></p>}
+      {codeError.value !== undefined && !hasKey() && <p class="notice" role="alert">{codeError.value}</p>}
+      {!mayRead && <p class="notice">Names and numbers only. To read prompts and to answer, open the address that <code>npx --no aep console</code> prints.</p>}
+      {isOutdated.value && <p class="notice">The page was updated. <button class="say" onClick={() => location.reload()}>Reload</button></p>}
       <p class="sr" aria-live="polite">{spoken.value}</p>
     </>
   );
@@ -52,7 +53,7 @@ function agentCount(): string {
 
 function Connection(): VNode {
   const { live, since, retryAt = 0 } = connection.value;
-  if (live) return <span><i class="dot" /> Live</span>;
+  if (live) return <span class="line num"><i class="dot" data-tone="live" />Live</span>;
   if (needsKey.value) return <span>No key</span>;
   if (!loaded.value) return <span>Connecting …</span>;
   // The time of the collector moves on each second, and this with it.

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 
 const SHAPES = {
-  'asks-you': <><path class="f" d="M8 1.8 15 14H1z" /><path class="m" d="M8 6.4v3.4M8 11.9v.1" /></>,
+  'asks-you': <><path data-tone="asks" d="M8 1.8 15 14H1z" /><path stroke="var(--on-ask)" d="M8 6.4v3.4M8 11.9v.1" /></>,
   working: <><circle cx="8" cy="8" r="6.2" /><path d="M8 4.6V8l2.3 1.6" /></>,
   failed: <path d="m4 4 8 8M12 4l-8 8" />,
   'your-turn': <path d="m3 8.4 3.4 3.4L13 4.8" />,
@@ -15,7 +15,6 @@ const SHAPES = {
   fold: <path d="m6 4 4 4-4 4" />,
   open: <path d="m4 6 4 4 4-4" />,
   find: <><circle cx="7" cy="7" r="4.2" /><path d="m10.2 10.2 3.3 3.3" /></>,
-  helper: <path d="M4 3v6.5h8M9.5 7 12 9.5 9.5 12" />,
 } as const;
 
 /** A shape. Without a label it is decoration, and the word beside it says the same. */

@@ -1,47 +1,65 @@
 import { useEffect, useRef } from 'preact/hooks';
 
+import { clamp } from './drawing.js';
 import { settings } from './settings.js';
 
 /** Functions of keys, by their `key` in keyboard events. */
-export type Keys = Readonly<Record<string, () => void>>;
+export type Keys = Readonly<Record<string, (() => void) | undefined>>;
 
-const active: { keys: Keys }[] = [];
+/** The header and the tabs of a list cover the window down to here, in pixels. */
+const COVERED_PX = 140;
 
-/** Lets keys do something while a component is shown. They come before those of the whole page. */
-export function useKeys(keys: Keys): void {
-  const latest = useRef({ keys });
-  latest.current.keys = keys;
+/** Listens to events anywhere in the page while a component is shown. It also gets those that do not bubble, such as `scroll`. */
+export function useListener<Type extends keyof DocumentEventMap>(type: Type, listener: (event: DocumentEventMap[Type]) => void): void {
+  const latest = useRef(listener);
+  latest.current = listener;
   useEffect(() => {
-    active.push(latest.current);
-    return () => void active.splice(active.indexOf(latest.current), 1);
+    const listen = (event: Event): void => latest.current(event as DocumentEventMap[Type]);
+    addEventListener(type, listen, true);
+    return () => removeEventListener(type, listen, true);
   }, []);
 }
 
-/** Moves the focus to the next row, or to the previous one. */
-export function moveFocus(step: 1 | -1): void {
-  const rows = [...document.querySelectorAll<HTMLElement>('[data-row]')].sort((a, b) => a.getBoundingClientRect().top - b.getBoundingClientRect().top);
-  const at = rows.findIndex((row) => row === document.activeElement);
-  const current = at < 0 ? rows.findIndex((row) => row.getAttribute('aria-current') === 'true' || row.getBoundingClientRect().top > 140) - (step === 1 ? 1 : 0) : at;
-  const next = rows[Math.min(rows.length - 1, Math.max(0, current + step))];
-  next?.focus({ preventScroll: true });
-  next?.scrollIntoView({ block: 'nearest' });
+/** Lets keys do something while a component is shown. They come before those of the whole page. */
+export function useKeys(keys: Keys): void {
+  useListener('keydown', (event) => runKey(keys, event));
 }
 
-/** Listens to keys. `always` are those of the whole page. Keys in input fields, and those with Ctrl, Alt or Meta, belong to the browser. */
-export function listenToKeys(always: Keys): void {
+/** Listens to the keys of the whole page, and to those that move among rows. */
+export function listenToKeys(keys: Keys): void {
+  const [next, previous] = [() => moveFocus(1), () => moveFocus(-1)];
   addEventListener('keydown', (event) => {
     const target = event.target as HTMLElement;
-    if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
-    if (target.matches('input:not([type=checkbox], [type=radio]), textarea, select')) {
-      if (event.key === 'Escape') target.blur();
-      return;
+    if (target.matches('[data-row]')) {
+      runKey({ ArrowDown: next, ArrowUp: previous }, event);
+      // A list is one stop for Tab, however long it is: the browser continues from its end.
+      if (event.key === 'Tab') rowsIn(target.closest('ol, ul')).at(event.shiftKey ? 0 : -1)?.focus({ preventScroll: true });
     }
-    if (document.querySelector('dialog[open]') !== null) return;
-    if (event.key.length === 1 && !settings.value.keys) return;
-    const keys = active.find((each) => Object.hasOwn(each.keys, event.key))?.keys ?? always;
-    const action = Object.hasOwn(keys, event.key) ? keys[event.key] : undefined;
-    if (action === undefined) return;
-    event.preventDefault();
-    action();
+    runKey({ ...keys, j: next, k: previous }, event);
+    if (event.key === 'Escape' && target.matches('input')) target.blur();
   });
+}
+
+/** Keys in input fields and dialogs, and those with Ctrl, Alt or Meta, belong to the browser. */
+function runKey(keys: Keys, event: KeyboardEvent): void {
+  const action = keys[event.key];
+  if (action === undefined || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
+  if (document.querySelector('dialog[open], select:focus, input:focus:not([type=checkbox], [type=radio])') !== null) return;
+  if (event.key.length === 1 && !settings.value.keys) return;
+  event.preventDefault();
+  action();
+}
+
+function rowsIn(parent: ParentNode | null): HTMLElement[] {
+  return [...(parent?.querySelectorAll<HTMLElement>('[data-row]') ?? [])];
+}
+
+/** Moves the focus by one row. If no row has it, the chosen row gets it, or the first one in sight. */
+function moveFocus(step: 1 | -1): void {
+  const rows = rowsIn(document);
+  const at = rows.findIndex((row) => row === document.activeElement);
+  const start = (): HTMLElement | undefined => rows.find((row) => row.ariaCurrent === 'true') ?? rows.find((row) => row.getBoundingClientRect().bottom > COVERED_PX);
+  const next = at < 0 ? start() : rows[clamp(at + step, 0, rows.length - 1)];
+  next?.focus({ preventScroll: true });
+  next?.scrollIntoView({ block: 'nearest' });
 }

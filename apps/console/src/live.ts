@@ -1,6 +1,7 @@
 import { computed, signal } from '@preact/signals';
 
 import { ApiError, get, hasKey, type Question, type Session, type Sessions } from './api.js';
+import { visible } from './format.js';
 import { settings } from './settings.js';
 import { changes } from './stream.js';
 
@@ -13,19 +14,25 @@ export interface Connection {
   readonly retryAt?: number;
 }
 
+interface KnownAgent {
+  readonly agent: string;
+  readonly title: string;
+  /** Sentences that say what aepkit cannot see of it. */
+  readonly limits: readonly string[];
+  /** Its permission prompts can be answered here only if its hooks were installed with `--hold`. */
+  readonly needsHold: boolean;
+}
+
 /** Sessions by key. */
 export const sessions = signal<ReadonlyMap<number, Session>>(new Map());
 /** Questions that wait for an answer, oldest first. */
 export const questions = signal<readonly Question[]>([]);
 /** Questions that were settled, latest first. */
 export const settled = signal<readonly Question[]>([]);
+/** State of the stream of changes. */
 export const connection = signal<Connection>({ live: false, since: Date.now() });
-/** Sentences that say what aepkit cannot see of each agent. */
-export const agentLimits = signal<ReadonlyMap<string, readonly string[]>>(new Map());
-/** Names of the agents that aepkit knows, by their ids. */
-export const agents = signal<ReadonlyMap<string, string>>(new Map());
-/** Agents whose permission prompts can be answered here only if their hooks were installed with `--hold`. */
-export const holdAgents = signal<ReadonlySet<string>>(new Set());
+/** Agents that aepkit knows, by their ids. */
+export const agents = signal<ReadonlyMap<string, KnownAgent>>(new Map());
 /** Whether the sessions were loaded once. */
 export const loaded = signal(false);
 /** Time of the collector, in milliseconds since 1970. */
@@ -46,7 +53,7 @@ export const ordered = computed(() => [...sessions.value.values()].sort((a, b) =
 
 /** Returns the name of an agent for people. */
 export function agentName(agent: string): string {
-  return agents.value.get(agent) ?? agent;
+  return agents.value.get(agent)?.title ?? visible(agent);
 }
 
 const MIN_RETRY_MS = 500;
@@ -171,10 +178,8 @@ async function load(): Promise<void> {
   loadedAt = Date.now();
   const updates: Sessions[] = [];
   missed.add(updates);
-  const [known, page] = await Promise.all([get<{ agents: { agent: string; title: string; limits: string[]; needsHold: boolean }[] }>('agents'), loadSessions(), loadQuestions()]).finally(() => missed.delete(updates));
-  agentLimits.value = new Map(known.agents.map(({ agent, limits }) => [agent, limits]));
-  agents.value = new Map(known.agents.map(({ agent, title }) => [agent, title]));
-  holdAgents.value = new Set(known.agents.filter(({ needsHold }) => needsHold).map(({ agent }) => agent));
+  const [known, page] = await Promise.all([get<{ agents: KnownAgent[] }>('agents'), loadSessions(), loadQuestions()]).finally(() => missed.delete(updates));
+  agents.value = new Map(known.agents.map((each) => [each.agent, each]));
   takeTime(page.now);
   sessions.value = new Map(page.sessions.map((session) => [session.key, session]));
   revision = page.revision;

@@ -8,7 +8,8 @@ import { connection } from './live.js';
 export interface Loaded<T> {
   readonly data?: T | undefined;
   readonly error?: unknown;
-  readonly reload: () => void;
+  /** Loads it again. Never rejects. */
+  readonly reload: () => Promise<void>;
 }
 
 /**
@@ -50,11 +51,31 @@ export function useLoad<T>(path: string | undefined, revision?: unknown, pauseMs
   useEffect(() => {
     if (live && state.error !== undefined) void reload.current?.();
   }, [live]);
-  return { ...state, reload: () => void reload.current?.() };
+  return { ...state, reload: async () => reload.current?.() };
 }
 
 /** Says why something could not be loaded, and offers to try again. */
-export function LoadError({ error, reload }: Loaded<unknown>): VNode | null {
+export function LoadError({ error, reload }: { readonly error?: unknown; readonly reload: () => unknown }): VNode | null {
   if (error === undefined) return null;
-  return <p class="trouble" role="alert">{errorText(error)} <button type="button" class="say" onClick={reload}>Try again</button></p>;
+  return <p class="nothing" role="alert">{errorText(error)} <button class="say" onClick={() => void reload()}>Try again</button></p>;
+}
+
+/** Work that a click starts. */
+export interface Action {
+  /** Starts the work, unless the last one still runs. */
+  readonly run: (work: () => Promise<unknown>) => void;
+  readonly isBusy: boolean;
+  /** Says why the last work failed. */
+  readonly alert: VNode | undefined;
+}
+
+/** Returns an {@link Action}. */
+export function useAction(): Action {
+  const [{ isBusy = false, error }, setState] = useState<{ readonly isBusy?: boolean; readonly error?: string }>({});
+  const run: Action['run'] = (work) => {
+    if (isBusy) return;
+    setState({ isBusy: true });
+    work().then(() => setState({}), (thrown: unknown) => setState({ error: errorText(thrown) }));
+  };
+  return { run, isBusy, alert: error === undefined ? undefined : <p class="note fail" role="alert">{error}</p> };
 }

@@ -2,26 +2,27 @@ import { effect } from '@preact/signals';
 import { render, type VNode } from 'preact';
 
 import { keyLoaded } from './browser-key.js';
+import { copy } from './controls.js';
 import { Find } from './find/find.js';
 import { Header } from './header.js';
-import { listenToKeys, moveFocus } from './keys.js';
+import { listenToKeys } from './keys.js';
 import { follow, loaded, needsKey, ordered } from './live.js';
 import { announceQuestions } from './notify.js';
 import { Now } from './now.js';
 import { Drawer, focusOldest, isDrawerOpen } from './requests.js';
-import { address, followLinks, go } from './route.js';
+import { address, followLinks, go, goBack } from './route.js';
 import { SessionPage } from './session/session.js';
+import { applySettings } from './settings.js';
 import { Setup } from './setup/setup.js';
-import { applySettings, openSettings, SettingsDialog } from './settings.js';
 import { Trends } from './trends/trends.js';
 
 function App(): VNode {
   const { pathname } = address.value;
-  return <><Header /><View path={pathname} />{pathname !== '/' && <Drawer />}<SettingsDialog /></>;
+  return <><Header />{pathname !== '/' && <Drawer />}<View path={pathname} /></>;
 }
 
 function View({ path }: { readonly path: string }): VNode {
-  if (needsKey.value) return <main class="nothing"><p>This browser needs a key. Open the address that <code>npx --no aep console</code> prints.</p></main>;
+  if (needsKey.value) return <main><p>This browser needs a key. Open the address that <code>npx --no aep console</code> prints.</p></main>;
   const session = /^\/s\/(\d+)$/.exec(path)?.[1];
   if (session !== undefined) return <SessionPage key={session} id={Number(session)} />;
   if (path === '/find') return <Find />;
@@ -37,17 +38,15 @@ listenToKeys({
   2: () => go('/find'),
   3: () => go('/trends'),
   '/': () => {
-    go('/find');
+    if (location.pathname !== '/find') go('/find');
     requestAnimationFrame(() => document.getElementById('words')?.focus());
   },
-  '?': openSettings,
+  '?': () => document.querySelector<HTMLElement>('.help')?.click(),
   a: focusOldest,
-  c: () => void navigator.clipboard.writeText(document.activeElement instanceof HTMLAnchorElement ? document.activeElement.href : location.href),
-  j: () => moveFocus(1),
-  k: () => moveFocus(-1),
+  c: () => void copy(document.activeElement instanceof HTMLAnchorElement ? document.activeElement.href : location.href),
   Escape: () => {
     if (isDrawerOpen.value) isDrawerOpen.value = false;
-    else if (location.pathname !== '/') history.back();
+    else if (location.pathname !== '/') goBack();
   },
 });
 announceQuestions();

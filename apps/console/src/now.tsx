@@ -4,18 +4,19 @@ import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
+import { Tabs } from './controls.js';
 import { useCosts } from './costs.js';
-import { clock, isSameDay, time, visible } from './format.js';
-import { agentName, hasOlder, loaded, loadOlder, now, ordered, questions, settled } from './live.js';
-import { answerWord, Requests } from './requests.js';
+import { clock, isSameDay, money, time, visible } from './format.js';
+import { agentName, hasOlder, loaded, loadOlder, now, ordered, settled } from './live.js';
+import { AllRequests, answerWord } from './requests.js';
 import { useHour } from './ribbon.js';
 import { seen, SinceYouLooked } from './since.js';
 import { Strip } from './strip.js';
-import { money } from './trends/numbers.js';
 
 /** Sessions without an Event for this long are listed under "Earlier", unless they work, ask or are pinned. */
 const RECENT_MS = 3_600_000;
 const SHOWN = ['asks-you', 'working', 'your-turn', 'failed'] as const;
+const TABS = [[undefined, 'All'], ...SHOWN.map((state) => [state, STATE_NAMES[state]] as const)] as const;
 const FIRST_EARLIER = 8;
 /** Strips that fill a high window. The others follow when these are in sight. */
 const FIRST_STRIPS = 24;
@@ -27,29 +28,25 @@ const hasPainted = signal(false);
 export function Now(): VNode {
   const recent = ordered.value.filter(isRecent);
   const earlier = ordered.value.filter((session) => !isRecent(session)).sort((a, b) => b.lastAt - a.lastAt);
-  const shown = filter.value === undefined ? recent : recent.filter(({ state }) => state === filter.value);
+  const inState = (wanted: Session['state'] | undefined): Session[] => recent.filter(({ state }) => wanted === undefined || state === wanted);
+  const shown = inState(filter.value);
   useHour();
   useEffect(() => {
     if (loaded.value) hasPainted.value = true;
   }, [loaded.value]);
   return (
-    <main class="now">
+    <main class="now stack">
       <aside class="asks" aria-label="Questions">
-        <div class="head"><h2>Asks you{loaded.value && <span>{questions.value.length}</span>}</h2></div>
-        {loaded.value && questions.value.length === 0 && <p class="nothing">Nobody waits for you.</p>}
-        <Requests />
+        <AllRequests />
         <Answered />
       </aside>
       <SinceYouLooked />
-      <section class="board" aria-label="Sessions">
-        <div class="head">
-          <div class="tabs" role="group" aria-label="Show">
-            <Tab of={undefined} label="All" count={recent.length} />
-            {SHOWN.map((state) => <Tab key={state} of={state} label={STATE_NAMES[state]} count={recent.filter((session) => session.state === state).length} />)}
-          </div>
+      <section aria-label="Sessions">
+        <div class="head line">
+          <Tabs label="Show" choices={TABS} value={filter.value} onChoose={(state) => (filter.value = state)} countOf={(state) => inState(state).length} />
           <Axis />
         </div>
-        {loaded.value ? <ol class="strips">{(hasPainted.value ? shown : shown.slice(0, FIRST_STRIPS)).map((session) => <Strip key={session.key} session={session} />)}</ol> : <Loading />}
+        {loaded.value ? <ol class="list">{(hasPainted.value ? shown : shown.slice(0, FIRST_STRIPS)).map((session) => <Strip key={session.key} session={session} />)}</ol> : <Loading />}
         {shown.length === 0 && loaded.value && <p class="nothing">{filter.value === undefined ? 'No agent was active in the last hour.' : `No session is "${STATE_NAMES[filter.value]}" now.`}</p>}
         {(earlier.length > 0 || hasOlder.value) && <Earlier sessions={earlier} />}
       </section>
@@ -66,27 +63,23 @@ function Loading(): VNode {
     const timer = setTimeout(() => (isLong.value = true), LOADING_MS);
     return () => clearTimeout(timer);
   }, []);
-  return <div class="strips" role="status">{[1, 2, 3, 4].map((strip) => <div key={strip} class="strip">{strip === 1 && isLong.value && <span class="quiet">Loading</span>}</div>)}</div>;
+  return <div class="list" role="status">{[1, 2, 3, 4].map((strip) => <div key={strip} class="strip sheet cells">{strip === 1 && isLong.value && <span class="quiet">Loading</span>}</div>)}</div>;
 }
 
 /** Times of the ribbons below it. */
 function Axis(): VNode {
   const looked = 1 - (now.value - (seen.value?.seenAt ?? 0)) / RECENT_MS;
   return (
-    <span class="axis" aria-hidden="true">
+    <span class="axis line push wide" aria-hidden="true">
       <span>{clock(now.value - RECENT_MS)}</span>
       {looked > 0.3 && looked < 0.7 && <span class="looked" style={{ left: `${looked * 100}%` }}>you looked</span>}
-      <span>now</span>
+      <span class="push">now</span>
     </span>
   );
 }
 
 function isRecent({ state, lastAt, pinned }: Session): boolean {
   return pinned === true || state === 'asks-you' || state === 'working' || (state !== 'ended' && now.value - lastAt < RECENT_MS);
-}
-
-function Tab({ of, label, count }: { readonly of: Session['state'] | undefined; readonly label: string; readonly count: number }): VNode {
-  return <button type="button" aria-pressed={filter.value === of} onClick={() => (filter.value = of)}>{label} <span>{count}</span></button>;
 }
 
 function Earlier({ sessions }: { readonly sessions: readonly Session[] }): VNode {
@@ -100,23 +93,27 @@ function Earlier({ sessions }: { readonly sessions: readonly Session[] }): VNode
   };
   return (
     <section class="log earlier" aria-labelledby="earlier">
-      <div class="sub">
+      <header class="line">
         <h2 id="earlier">Earlier</h2>
-        {shown.length < sessions.length && <button type="button" class="say" onClick={() => (isOpen.value = true)}>{hasOlder.value ? 'Show more' : `All ${sessions.length}`}</button>}
-      </div>
+        {shown.length < sessions.length && <button class="say push" onClick={() => (isOpen.value = true)}>{hasOlder.value ? 'Show more' : `All ${sessions.length}`}</button>}
+      </header>
       <ul>
         {shown.map(({ key, lastAt, name, turn, turns, calls, agent, startedAt }) => (
           <li key={key}>
-            <a data-row href={`/s/${key}`}>
+            <a data-row class="cells" href={`/s/${key}`}>
               <span class="quiet">{time(lastAt, now.value)}</span>
-              <span class="cut">{visible(name)}</span>
+              <span class="cut wide">{visible(name)}</span>
               <h3 class="cut">{visible(turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`)}</h3>
-              <div class="end"><span class="quiet">{agentName(agent)}</span><span>{formatDuration(lastAt - startedAt)}</span><span>{costs.has(key) ? money(costs.get(key) ?? 0) : ''}</span></div>
+              <div class="line wide">
+                <span class="quiet cut">{agentName(agent)}</span>
+                <span class="num push">{formatDuration(lastAt - startedAt)}</span>
+                <span class="num price">{costs.has(key) && money(costs.get(key))}</span>
+              </div>
             </a>
           </li>
         ))}
       </ul>
-      {hasOlder.value && shown.length === sessions.length && <button type="button" class="more" onClick={showOlder}>Show older ones</button>}
+      {hasOlder.value && shown.length === sessions.length && <button class="more" onClick={showOlder}>Show older ones</button>}
     </section>
   );
 }
@@ -125,21 +122,18 @@ function Answered(): VNode | null {
   const today = settled.value.filter(({ askedAt, settledAt, outcome }) => outcome === 'answered' && isSameDay(settledAt ?? askedAt, now.value)).slice(0, 8);
   if (today.length === 0) return null;
   return (
-    <section class="log answered" aria-labelledby="answered">
-      <div class="sub"><h2 id="answered">Answered today</h2></div>
+    <section class="log answered wide" aria-labelledby="answered">
+      <header class="line"><h2 id="answered">Answered today</h2></header>
       <ul>
         {today.map((question) => (
-          <li key={`${question.session} ${question.event}`}>
-            <div>
-              <time class="quiet">{clock(question.settledAt ?? question.askedAt)}</time>
-              <span>{answerWord(question)}</span>
-              <span class="cut">{visible(question.name)}</span>
-              <span class="mono cut">{visible(question.text ?? question.tool ?? '')}</span>
-            </div>
+          <li key={`${question.session} ${question.event}`} class="cells">
+            <time>{clock(question.settledAt ?? question.askedAt)}</time>
+            <span>{answerWord(question)}</span>
+            <span class="cut">{visible(question.name)}</span>
+            <span class="mono cut">{visible(question.text ?? question.tool ?? '')}</span>
           </li>
         ))}
       </ul>
     </section>
   );
 }
-

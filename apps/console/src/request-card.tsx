@@ -1,15 +1,21 @@
 import { formatCount, formatDuration, readPermission } from '@aepkit/activity';
-import { useEffect, useRef, useState } from 'preact/hooks';
 import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
 
-import { errorText, hasKey, type Payload, type Question } from './api.js';
-import { CopyButton } from './copy.js';
+import { hasKey, type Payload, type Question, stringAt } from './api.js';
+import { CopyButton, takeFocus, withValues } from './controls.js';
 import { visible } from './format.js';
-import { connection, holdAgents, now, sessions, settled } from './live.js';
+import { agents, connection, now, sessions, settled } from './live.js';
+import { useAction } from './load.js';
+import { beginning, More, Text } from './text.js';
 
 /** A card shows this much of a command, until a person asks for the rest. */
 const FIRST_LINES = 12;
 const FIRST_CHARS = 600;
+/** The agent words its reason freely. A long one must not push the command out of sight of the buttons. */
+const MAX_REASON_CHARS = 400;
+/** Form for a question that has neither options nor fields. */
+const FREE_TEXT = fieldsOf([{ id: 'text', label: 'Your answer', required: true }]);
 
 interface Option {
   readonly id: string;
@@ -33,13 +39,8 @@ interface RequestCardProps {
 
 /** One question of an agent, answered in place. */
 export function RequestCard({ question, onAnswer }: RequestCardProps): VNode {
-  const [state, setState] = useState<{ readonly busy?: boolean; readonly error?: string }>({});
+  const { run, isBusy, alert } = useAction();
   const [isOpen, setOpen] = useState(false);
-  const give = (given: Payload): void => {
-    if (state.busy === true) return;
-    setState({ busy: true });
-    onAnswer(given).catch((error: unknown) => setState({ error: errorText(error) }));
-  };
   const options = optionsOf(question.question?.options);
   const fields = fieldsOf(question.question?.fields);
   // Nobody can allow what they cannot read.
@@ -47,36 +48,32 @@ export function RequestCard({ question, onAnswer }: RequestCardProps): VNode {
   const mayAnswer = question.respondVia === 'control' && hasKey() && isReadable;
   const isPermission = question.kind === 'permission';
   const { what, why } = readPermission(textOf(question));
-  const shown = isOpen ? what : what.slice(0, FIRST_CHARS).split('\n', FIRST_LINES).join('\n');
+  const shown = isOpen ? what : beginning(what, FIRST_LINES, FIRST_CHARS);
   const rest = what.slice(shown.length);
   const failedCalls = sessions.value.get(question.session)?.turn?.failedCalls ?? 0;
+  const give = (given: Payload): void => run(() => onAnswer(given));
   return (
-    <article class={`card${isOpen ? ' whole' : ''}`} aria-busy={state.busy === true}>
-      <header>
-        <h3 class="cut"><a href={`/s/${question.session}`} tabIndex={-1}>{visible(question.name)}</a></h3>
+    <article class={`card box wrap${isOpen ? ' whole' : ''}`} tabIndex={-1} aria-busy={isBusy}>
+      <header class="line">
+        <h3 class="cut"><a class="link" href={`/s/${question.session}`} tabIndex={-1}>{visible(question.name)}</a></h3>
         <span class="quiet cut">{isPermission ? `wants to use ${visible(question.tool ?? 'a tool')}` : 'asks'}</span>
-        <time>{formatDuration(now.value - question.askedAt)}</time>
+        <b class="ask num push">{formatDuration(now.value - question.askedAt)}</b>
       </header>
-      {isPermission && isReadable ? <pre class="well">{visible(shown)}</pre> : !(mayAnswer && what === fields[0]?.label) && <p class="question">{visible(shown)}</p>}
-      {rest !== '' && <button type="button" class="more" onClick={() => setOpen(true)}>{sizeOf(rest)}</button>}
-      {why !== null && <p class="question">{visible(why)}</p>}
-      {failedCalls > 0 && <p class="ends before">Before this, {formatCount(failedCalls, 'call')} of the turn failed.</p>}
+      {!(mayAnswer && what === fields[0]?.label) && <p class={isPermission && isReadable ? 'well mono' : undefined}><Text text={shown} /></p>}
+      <More rest={rest} onClick={() => setOpen(true)} />
+      {why !== null && <p><Text text={why.length > MAX_REASON_CHARS ? `${why.slice(0, MAX_REASON_CHARS)} …` : why} /></p>}
+      {failedCalls > 0 && <p class="note before">Before this, {formatCount(failedCalls, 'call')} of the turn failed.</p>}
       {mayAnswer && (
-        <fieldset disabled={!connection.value.live}>
+        <fieldset class="stack" disabled={!connection.value.live}>
           {fields.length > 0 && <Form fields={fields} onAnswer={(values) => give({ values })} />}
           {options.length > 0 && <Options options={options} onAnswer={give} onShowRest={rest === '' ? undefined : () => setOpen(true)} />}
+          {!isPermission && fields.length + options.length === 0 && <Form fields={FREE_TEXT} onAnswer={give} />}
         </fieldset>
       )}
-      {state.error !== undefined && <p class="ends fail" role="alert">{state.error}</p>}
-      <p class="ends">{howToAnswer(question, isReadable)}</p>
+      {alert}
+      <p class="note">{howToAnswer(question, isReadable)}</p>
     </article>
   );
-}
-
-/** Returns how much of a question is not shown: `36 more lines`. */
-function sizeOf(rest: string): string {
-  const lines = rest.split('\n').length - 1;
-  return lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character');
 }
 
 function howToAnswer({ respondVia, expiresAt, agent }: Question, isReadable: boolean): VNode | string {
@@ -84,7 +81,7 @@ function howToAnswer({ respondVia, expiresAt, agent }: Question, isReadable: boo
   const command = `npx --no aep hooks install ${agent} --hold 60`;
   // After a wait that has run out, the person knows this command already.
   const hasWaited = settled.value.some((question) => question.agent === agent && question.respondVia === 'control');
-  if (respondVia !== 'control' && holdAgents.value.has(agent) && !hasWaited) return <>Answer it in its terminal. To answer such questions here, run <code>{command}</code> <CopyButton text={command} /></>;
+  if (respondVia !== 'control' && agents.value.get(agent)?.needsHold === true && !hasWaited) return <>Answer it in its terminal. To answer such questions here, run <code>{command}</code> <CopyButton text={command} /></>;
   if (respondVia !== 'control' || !isReadable) return 'Answer it in its terminal.';
   if (!connection.value.live) return 'Not connected. Answer it in its terminal.';
   return expiresAt === null ? 'Also asked in its terminal.' : `Its terminal asks in ${formatDuration(expiresAt - now.value)}.`;
@@ -98,62 +95,51 @@ interface OptionsProps {
 }
 
 function Options({ options, onAnswer, onShowRest }: OptionsProps): VNode {
-  const [reason, setReason] = useState<string>();
-  const input = useRef<HTMLInputElement>(null);
-  useEffect(() => input.current?.focus(), [reason === undefined]);
-  const deny = (event: SubmitEvent): void => {
-    event.preventDefault();
-    onAnswer({ option: 'deny', ...(reason === '' ? {} : { text: reason }) });
-  };
-  if (reason !== undefined) {
+  const [isExplaining, setExplaining] = useState(false);
+  if (isExplaining) {
     return (
-      <form class="reason" onSubmit={deny}>
-        <input ref={input} aria-label="Reason for the agent" placeholder="Tell the agent why, or what to do instead" value={reason} onInput={(event) => setReason(event.currentTarget.value)} />
-        <div class="acts"><button type="submit" class="btn main">Deny</button><button type="button" class="btn" onClick={() => setReason(undefined)}>Back</button></div>
+      <form class="wrap" onSubmit={withValues((values) => onAnswer({ option: 'deny', text: values.getAll('reason').find((reason) => reason !== '') }))}>
+        <input ref={takeFocus} class="field" name="reason" autoComplete="off" aria-label="Reason for the agent" placeholder="Tell the agent why, or what to do instead" />
+        <button class="btn main">Deny</button>
+        <button type="button" class="btn" onClick={() => setExplaining(false)}>Back</button>
       </form>
     );
   }
   return (
-    <div class="acts">
-      {onShowRest !== undefined && <button type="button" class="btn main" onClick={onShowRest}>Show the rest</button>}
+    <div class="wrap">
+      {onShowRest !== undefined && <button class="btn main" onClick={onShowRest}>Show the rest</button>}
       {options.filter(({ id }) => onShowRest === undefined || id === 'deny').map(({ id, label }) => (
-        <button key={id} type="button" class={`btn${id === 'allow' ? ' main' : ''}`} onClick={() => onAnswer({ option: id })}>{visible(label)}</button>
+        <button key={id} class={`btn${id === 'allow' ? ' main' : ''}`} onClick={() => onAnswer({ option: id })}>{visible(label)}</button>
       ))}
-      {options.some(({ id }) => id === 'deny') && <button type="button" class="btn" onClick={() => setReason('')}>Deny, and say why</button>}
+      {options.some(({ id }) => id === 'deny') && <button class="btn" onClick={() => setExplaining(true)}>Deny, and say why</button>}
     </div>
   );
 }
 
 function Form({ fields, onAnswer }: { readonly fields: readonly Field[]; readonly onAnswer: (values: Payload) => void }): VNode {
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget as HTMLFormElement);
-    onAnswer(Object.fromEntries(fields.flatMap((field) => {
-      const given = form.getAll(field.id).filter((value) => value !== '');
-      return given.length === 0 && field.type !== 'boolean' ? [] : [[field.id, valueOf(field, given as string[])]];
-    })));
-  };
+  const submit = (form: FormData): void => onAnswer(Object.fromEntries(fields.flatMap((field) => {
+    const given = form.getAll(field.id).filter((value) => value !== '');
+    return given.length === 0 && field.type !== 'boolean' ? [] : [[field.id, valueOf(field, given as string[])]];
+  })));
   return (
-    <form onSubmit={submit}>
-      {fields.map((field) => (
-        <fieldset key={field.id}>
-          <legend>{visible(field.label)}</legend>
-          {field.choices.length > 0 ? (
-            <div class="pick">
-              {field.choices.map(({ id, label }) => (
-                <label key={id}><input type={field.multi ? 'checkbox' : 'radio'} name={field.id} value={id} required={field.required && !field.multi && !field.other} />{visible(label)}</label>
-              ))}
-              {field.other && <input class="text" name={field.id} placeholder="Something else" aria-label={`${field.label}: something else`} />}
-            </div>
-          ) : field.type === 'boolean' ? (
-            <label class="check"><input type="checkbox" name={field.id} value="true" /> Yes</label>
-          ) : (
-            <input class="text" name={field.id} inputMode={field.type === 'number' ? 'decimal' : 'text'} required={field.required} aria-label={field.label} />
-          )}
-        </fieldset>
-      ))}
-      <div class="acts"><button type="submit" class="btn main">Answer</button></div>
+    <form class="stack" onSubmit={withValues(submit)}>
+      {fields.map((field) => <fieldset key={field.id} class="list" aria-label={field.label}><p><Text text={field.label} /></p>{inputsOf(field)}</fieldset>)}
+      <div class="wrap"><button class="btn main">Answer</button></div>
     </form>
+  );
+}
+
+function inputsOf({ id: name, label, type, required, multi, other, choices }: Field): VNode {
+  if (type === 'boolean') return <label class="line"><input type="checkbox" name={name} value="true" />Yes</label>;
+  if (type === 'number') return <input class="field" name={name} type="number" step="any" required={required} aria-label={label} />;
+  if (choices.length === 0) return <input class="field" name={name} required={required} aria-label={label} />;
+  return (
+    <>
+      {choices.map((choice) => (
+        <label key={choice.id} class="line"><input type={multi ? 'checkbox' : 'radio'} name={name} value={choice.id} required={required && !multi && !other} />{visible(choice.label)}</label>
+      ))}
+      {other && <input class="field" name={name} placeholder="Something else" aria-label={`${label}: something else`} />}
+    </>
   );
 }
 
@@ -166,7 +152,7 @@ function valueOf({ type, multi }: Field, given: readonly string[]): unknown {
 
 /** Text of a question: the whole one if it was stored. */
 function textOf({ question, text }: Question): string {
-  return typeof question?.prompt === 'string' ? question.prompt : (text ?? (hasKey() ? 'The question was not stored.' : ''));
+  return stringAt(question, 'prompt') ?? text ?? (hasKey() ? 'The question was not stored.' : '');
 }
 
 function optionsOf(value: unknown): Option[] {

@@ -2,9 +2,10 @@ import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { answer, type Payload, type Question } from './api.js';
+import { type Payload, type Question, send } from './api.js';
 import { time, visible } from './format.js';
-import { now, questions, settled } from './live.js';
+import { useListener } from './keys.js';
+import { loaded, now, questions, settled } from './live.js';
 import { RequestCard } from './request-card.js';
 
 /** After cards moved, clicks on them do nothing for this long: they may have been meant for another card. */
@@ -14,8 +15,9 @@ const SETTLE_MS = 500;
  * Questions that wait, the oldest first. While the pointer or the focus is among them, none of them moves: an answered one keeps its place.
  *
  * @param session only questions of this session
+ * @param rowsAbove number of rows above the questions. New ones can push them down
  */
-export function Requests({ session }: { readonly session?: number }): VNode {
+export function Requests({ session, rowsAbove }: { readonly session?: number; readonly rowsAbove?: number | undefined }): VNode {
   const waiting = session === undefined ? questions.value : questions.value.filter((question) => question.session === session);
   const [shown, setShown] = useState<readonly Question[]>(waiting);
   const [hasPointer, setPointer] = useState(false);
@@ -30,10 +32,15 @@ export function Requests({ session }: { readonly session?: number }): VNode {
       return kept.length === known.length && added.length === 0 ? known : [...kept, ...added];
     });
   }, [questions.value, isHeld]);
-  useLayoutEffect(() => (list.current === null ? undefined : disableAfterMoves(list.current)), [shown]);
+  const [top, setTop] = useState<number>();
+  useLayoutEffect(() => setTop(shown.length === 0 ? undefined : list.current?.getBoundingClientRect().top), [shown, rowsAbove]);
+  const [uncoveredAt, setUncoveredAt] = useState(0);
+  // Another site can open this page below its own window, and close that window in the middle of a double click.
+  useListener('focus', ({ target }) => target === window && !navigator.userActivation.hasBeenActive && setUncoveredAt(Date.now()));
+  useLayoutEffect(() => (list.current === null ? undefined : disableAfterMoves(list.current)), [shown, top, uncoveredAt]);
   return (
     <div
-      ref={list} class="requests" role="group" onPointerEnter={() => setPointer(true)} onPointerLeave={() => setPointer(false)} onFocusIn={() => setFocus(true)}
+      ref={list} class="requests stack" role="group" onPointerEnter={() => setPointer(true)} onPointerLeave={() => setPointer(false)} onFocusIn={() => setFocus(true)}
       onFocusOut={(event) => !event.currentTarget.contains(event.relatedTarget as Node | null) && setFocus(false)}
       onClickCapture={(event) => {
         if (event.currentTarget.ariaDisabled !== 'true') return;
@@ -75,7 +82,7 @@ function keyOf({ session, event }: Question): string {
 }
 
 /** Returns how a person answered: `Allowed`. */
-export function answerWord({ answer }: Question): string {
+export function answerWord({ answer }: Pick<Question, 'answer'>): string {
   return answer === 'allow' ? 'Allowed' : answer === 'deny' ? 'Denied' : 'Answered';
 }
 
@@ -104,14 +111,16 @@ function Slot({ question, current }: SlotProps): VNode {
   // The open card is still in the page while its result is rendered for the first time.
   if (current === undefined) height.current ||= slot.current?.offsetHeight ?? 0;
   const give = async (given: Payload): Promise<void> => {
+    // A second click can come between the response and the news that the question is settled.
+    if (isFromHere) return;
     setFromHere(true);
-    await answer(question, given).catch((error: unknown) => {
+    await send('POST', `sessions/${question.session}/requests/${encodeURIComponent(question.event)}/answer`, { answer: given }).catch((error: unknown) => {
       setFromHere(false);
       throw error;
     });
   };
   return (
-    <div class="slot-of-card" ref={slot} style={{ minHeight: current === undefined ? `${height.current}px` : '' }}>
+    <div ref={slot} style={{ minHeight: current === undefined ? `${height.current}px` : '' }}>
       {current === undefined ? <Settled question={question} isFromHere={isFromHere} takesFocus={hasFocus} /> : <RequestCard question={current} onAnswer={give} />}
     </div>
   );
@@ -125,31 +134,37 @@ function Settled({ question, isFromHere, takesFocus }: { readonly question: Ques
   }, []);
   const last = settled.value.find((each) => isSame(each, question));
   const result = resultOf(last, isFromHere);
-  return <article class="card settled" tabIndex={-1} ref={card}><header><h3 class="cut">{visible(question.name)}</h3><span class="quiet">{result} {time(last?.settledAt ?? now.value, now.value)}</span></header></article>;
+  return <article class="card box settled" tabIndex={-1} ref={card}><header class="line"><h3 class="cut">{visible(question.name)}</h3><span class="quiet">{result} {time(last?.settledAt ?? now.value, now.value)}</span></header></article>;
 }
 
+/** Whether {@link Drawer} is shown. */
 export const isDrawerOpen = signal(false);
 
 /** Brings the oldest question into focus. On other views than Now, it opens the drawer first. Its buttons need further keys. */
 export function focusOldest(): void {
   if (questions.value.length === 0) return;
   if (location.pathname !== '/') isDrawerOpen.value = true;
-  requestAnimationFrame(() => {
-    const card = document.querySelector<HTMLElement>(`${location.pathname === '/' ? '.asks' : '.drawer'} .card:not(.settled)`);
-    if (card === null) return;
-    card.tabIndex = -1;
-    card.focus();
-  });
+  requestAnimationFrame(() => document.querySelector<HTMLElement>('aside .card:not(.settled)')?.focus());
+}
+
+/** Questions of all sessions, under a heading that counts them. `children` are beside the heading. */
+export function AllRequests({ children }: { readonly children?: VNode }): VNode {
+  const count = loaded.value ? questions.value.length : undefined;
+  return (
+    <>
+      <div class="head line"><h2>Asks you <span class="ask">{count}</span></h2>{children}</div>
+      <Requests />
+      {count === 0 && <p class="quiet">Nobody waits for you.</p>}
+    </>
+  );
 }
 
 /** Questions beside any view. */
 export function Drawer(): VNode | null {
   if (!isDrawerOpen.value) return null;
   return (
-    <aside class="drawer" aria-label="Questions">
-      <div class="head"><h2>Asks you<span>{questions.value.length}</span></h2><button type="button" class="say" onClick={() => (isDrawerOpen.value = false)}>Close</button></div>
-      {questions.value.length === 0 && <p class="nothing">Nobody waits for you.</p>}
-      <Requests />
+    <aside class="drawer overlay" aria-label="Questions">
+      <AllRequests><button class="say push" onClick={() => (isDrawerOpen.value = false)}>Close</button></AllRequests>
     </aside>
   );
 }

@@ -4,19 +4,21 @@ import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
+import { bars, block, type Bucket, clamp, crosses, STEP } from './drawing.js';
 import { now, sessions } from './live.js';
 import { useLoad } from './load.js';
 import { seen } from './since.js';
 
-/** Calls per minute of the last hour: `[minute, calls, failed]`, by session. */
+/** Calls per minute of the last hour, by session. */
 interface Hour {
   readonly from: number;
-  readonly minutes: Readonly<Record<string, readonly (readonly [minute: number, calls: number, failed: number])[]>>;
+  readonly minutes: Readonly<Record<string, readonly Bucket[]>>;
 }
 
 const hour = signal<Hour>({ from: Date.now(), minutes: {} });
 const MINUTE_MS = 60_000;
 const RELOAD_MS = 15_000;
+const WIDTH = 60 * STEP;
 const HEIGHT = 18;
 
 /** Loads the last hour for the ribbons of a view: after the sessions, and again while they change. */
@@ -29,29 +31,24 @@ export function useHour(): void {
 export function Ribbon({ session }: { readonly session: Session }): VNode {
   const { from, minutes } = hour.value;
   const buckets = minutes[session.key] ?? [];
-  const most = Math.max(6, ...buckets.map(([, calls]) => calls));
-  const bar = ([minute, calls]: readonly [number, number, number]): string => {
-    const height = Math.max(2, Math.round((calls / most) * HEIGHT));
-    return `M${minute * 4} 26v-${height}h3v${height}z`;
-  };
-  const placeOf = (time: number): number => Math.min(236, Math.max(0, (time - from) / MINUTE_MS) * 4);
-  const asked = session.state === 'asks-you' ? placeOf(session.since) : undefined;
-  const looked = (((seen.value?.seenAt ?? 0) - from) / MINUTE_MS) * 4;
-  const failed = buckets.filter(([, , failures]) => failures > 0);
-  // Crosses of neighbouring minutes would overlap.
-  const crosses = new Set([...failed.map(([minute]) => minute * 4), ...(session.state === 'failed' ? [placeOf(session.since)] : [])].map((x) => x - (x % 8)));
+  const { state, since, lastAt, doing } = session;
+  const scale = HEIGHT / Math.max(6, ...buckets.map(([, calls]) => calls));
+  const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
+  const untilNow = (time: number, height: number): string => block(minuteOf(time) * STEP, WIDTH - 1, height);
+  const looked = minuteOf(seen.value?.seenAt ?? 0);
+  const failures = crosses(state === 'failed' ? [...buckets, [minuteOf(since), 0, 1]] : buckets);
   const calls = buckets.reduce((total, [, each]) => total + each, 0);
-  const label = `Last hour: ${formatCount(calls, 'call')}${failed.length === 0 ? '' : ', some failed'}${asked === undefined ? '' : ', waits for you'}`;
+  const label = `Last hour: ${formatCount(calls, 'call')}${failures === '' ? '' : ', with failures'}${state === 'asks-you' ? ', waits for you' : ''}`;
   return (
-    <svg class="ribbon" width="240" height="36" viewBox="0 0 240 36" role="img" aria-label={label}>
-      <path class="base" d="M0 26.5h240" />
-      <path class="old" d={buckets.filter(([minute]) => minute * 4 < looked).map(bar).join('')} />
-      <path class="new" d={buckets.filter(([minute]) => minute * 4 >= looked).map(bar).join('')} />
-      {looked > 0 && <path class="base" d={`M${Math.round(looked) + 0.5} 4v23`} />}
-      {session.state === 'working' && now.value - session.lastAt < MINUTE_MS && <path class="now" d="M236 26v-10h3v10z" />}
-      {session.state === 'working' && session.doing !== null && <path class="now" d={`M${placeOf(session.doing.startedAt)} 26v-5H239v5z`} />}
-      {asked !== undefined && <path class="ask" d={`M${asked + 0.5} 17.5H239.5V26.5H${asked + 0.5}z`} />}
-      <path class="bad" d={[...crosses].map((x) => `M${x + 1.5} 30l4 4m0-4l-4 4`).join('')} />
+    <svg class="ribbon wide" viewBox={`0 -26 ${WIDTH} 36`} role="img" aria-label={label}>
+      <path class="base" d={`M0 .5h${WIDTH}`} />
+      {looked > 0 && <path class="base" d={`M${looked * STEP - 0.5} 0v-22`} />}
+      <path data-tone="grey" d={bars(buckets.filter(([step]) => step < looked), scale)} />
+      <path data-tone="dark" d={bars(buckets.filter(([step]) => step >= looked), scale)} />
+      {state === 'working' && now.value - lastAt < MINUTE_MS && <path data-tone="live" d={untilNow(now.value, 10)} />}
+      {state === 'working' && doing !== null && <path data-tone="live" d={untilNow(doing.startedAt, 5)} />}
+      {state === 'asks-you' && <path data-tone="asks" d={untilNow(since, 9)} />}
+      <path class="crosses" d={failures} />
     </svg>
   );
 }

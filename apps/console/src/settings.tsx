@@ -1,7 +1,7 @@
 import { effect, signal } from '@preact/signals';
-import type { ComponentChildren, VNode } from 'preact';
+import type { VNode } from 'preact';
 
-import { closeDialog, Dialog } from './dialog.js';
+import { closeDialog, Dialog, Tabs } from './controls.js';
 
 /** Settings of this browser. */
 export interface Settings {
@@ -16,8 +16,8 @@ export interface Settings {
 const STORED = 'aepkit-settings';
 const DEFAULTS: Settings = { theme: 'system', density: 'comfortable', keys: true, notify: false };
 
+/** The settings in force. */
 export const settings = signal<Settings>(stored());
-const isOpen = signal(false);
 
 function stored(): Settings {
   try {
@@ -27,22 +27,26 @@ function stored(): Settings {
   }
 }
 
-/** Applies settings now and when they change. */
+/** Applies settings now and when they change, also in another tab. */
 export function applySettings(): void {
+  addEventListener('storage', () => (settings.value = stored()));
   effect(() => {
     const { theme, density } = settings.value;
     document.documentElement.dataset.theme = theme;
     document.documentElement.dataset.density = density;
-    localStorage.setItem(STORED, JSON.stringify(settings.value));
     // Lists measure the height of their rows again.
     dispatchEvent(new Event('resize'));
   });
 }
 
-export function openSettings(): void {
-  isOpen.value = true;
+function change(changes: Partial<Settings>): void {
+  settings.value = { ...settings.value, ...changes };
+  // Last, since it throws in a browser that stores nothing.
+  localStorage.setItem(STORED, JSON.stringify(settings.value));
 }
 
+const THEMES = [['system', 'As the system'], ['light', 'Light'], ['dark', 'Dark']] as const;
+const DENSITIES = [['comfortable', 'Comfortable'], ['compact', 'Compact']] as const;
 const KEYS: readonly (readonly [keys: readonly string[], does: string])[] = [
   [['1', '2', '3'], 'Now, Find, Trends'],
   [['/'], 'search'],
@@ -59,23 +63,19 @@ const KEYS: readonly (readonly [keys: readonly string[], does: string])[] = [
 /** Settings of this browser, and all keys. */
 export function SettingsDialog(): VNode | null {
   const { theme, density, keys, notify } = settings.value;
-  if (!isOpen.value) return null;
-  const set = (changes: Partial<Settings>): void => void (settings.value = { ...settings.value, ...changes });
   const mayNotify = 'Notification' in globalThis && Notification.permission !== 'denied';
-  const toggleNotify = async (): Promise<void> => set({ notify: !notify && (await Notification.requestPermission()) === 'granted' });
+  const toggleNotify = async (): Promise<void> => change({ notify: !notify && (await Notification.requestPermission()) === 'granted' });
   return (
-    <Dialog title="Settings of this browser" onClose={() => (isOpen.value = false)}>
-      <Choice title="Colours">{(['system', 'light', 'dark'] as const).map((value) => <button key={value} type="button" aria-pressed={theme === value} onClick={() => set({ theme: value })}>{value === 'system' ? 'As the system' : value === 'light' ? 'Light' : 'Dark'}</button>)}</Choice>
-      <Choice title="Rows">{(['comfortable', 'compact'] as const).map((value) => <button key={value} type="button" aria-pressed={density === value} onClick={() => set({ density: value })}>{value === 'compact' ? 'Compact' : 'Comfortable'}</button>)}</Choice>
-      <label class="check"><input type="checkbox" checked={notify} disabled={!mayNotify} onChange={() => void toggleNotify()} />Notify me when an agent asks</label>
-      {!mayNotify && <p class="quiet">Your browser does not allow notifications of this page.</p>}
-      <label class="check"><input type="checkbox" checked={keys} onChange={() => set({ keys: !keys })} />Single keys</label>
-      <dl class="keys">{KEYS.map(([names, does]) => <div key={does}><dt>{names.map((name) => <kbd key={name}>{name}</kbd>)}</dt><dd>{does}</dd></div>)}</dl>
-      <button type="button" class="btn" onClick={closeDialog}>Close</button>
+    <Dialog label={<>?<span class="sr">Settings and keys</span></>} look="help square" title="Settings of this browser">
+      <div class="setting cells">Colours<Tabs label="Colours" choices={THEMES} value={theme} onChoose={(value) => change({ theme: value })} /></div>
+      <div class="setting cells">Rows<Tabs label="Rows" choices={DENSITIES} value={density} onChoose={(value) => change({ density: value })} /></div>
+      <label class="line"><input type="checkbox" checked={notify} disabled={!mayNotify} onChange={() => void toggleNotify()} />Notify me when an agent asks</label>
+      {!mayNotify && <p class="note">Your browser does not allow notifications of this page.</p>}
+      <label class="line"><input type="checkbox" checked={keys} onChange={() => change({ keys: !keys })} />Single keys</label>
+      <dl class="well list">
+        {KEYS.map(([names, does]) => <div key={does} class="setting cells"><dt class="line">{names.map((name) => <kbd key={name}>{name}</kbd>)}</dt><dd>{does}</dd></div>)}
+      </dl>
+      <p><a href="/setup" onClick={closeDialog}>Connect agents, and choose what to keep</a></p>
     </Dialog>
   );
-}
-
-function Choice({ title, children }: { readonly title: string; readonly children: ComponentChildren }): VNode {
-  return <div class="choice"><span>{title}</span><div class="tabs" role="group" aria-label={title}>{children}</div></div>;
 }

@@ -6,7 +6,7 @@ import { useEffect } from 'preact/hooks';
 import { hasKey, send } from './api.js';
 import { time } from './format.js';
 import { changed, now } from './live.js';
-import { useLoad } from './load.js';
+import { useAction, useLoad } from './load.js';
 
 interface Seen {
   readonly seenAt: number;
@@ -29,15 +29,17 @@ export function SinceYouLooked(): VNode {
     ...(finished === 0 ? [] : [`${formatCount(finished, 'turn')} finished${failed === 0 ? '' : `, ${failed} failed`}.`]),
     ...(waitedMs < 1000 ? [] : [`Agents waited ${formatDuration(waitedMs)} for you.`]),
   ];
+  const { run, alert } = useAction();
   const mark = async (): Promise<void> => {
     const marked = await send<Pick<Seen, 'seenAt'>>('PUT', 'seen', { at: now.value });
     seen.value = { ...marked, finished: 0, failed: 0, waitedMs: 0 };
   };
   return (
-    <div class="since">
+    <div class="since wrap apart">
       {seen.value !== undefined && <h1>Since you looked at {time(seenAt, now.value)}</h1>}
       <p>{seen.value === undefined ? '' : facts.length === 0 ? 'Nothing new.' : facts.join(' ')}</p>
-      {facts.length > 0 && hasKey() && <button type="button" class="say" onClick={() => void mark().catch(() => undefined)}>Mark as seen</button>}
+      {facts.length > 0 && hasKey() && <button class="say" onClick={() => run(mark)}>Mark as seen</button>}
+      {alert}
     </div>
   );
 }

@@ -1,8 +1,8 @@
-import { formatDuration, STATE_NAMES, formatCount } from '@aepkit/activity';
+import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
 import type { Session } from './api.js';
-import { visible } from './format.js';
+import { callCount, visible } from './format.js';
 import { Icon } from './icons.js';
 import { agentName, now } from './live.js';
 import { Ribbon } from './ribbon.js';
@@ -20,19 +20,18 @@ export function Strip({ session }: { readonly session: Session }): VNode {
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);
   return (
     <li>
-      <a data-row class={`strip is-${state}${isNew ? ' new' : ''}`} href={`/s/${key}`}>
+      <a data-row class={`strip sheet cells is-${state}${isNew ? ' new' : ''}`} href={`/s/${key}`}>
         <div class="state">
-          <Icon shape={state} />
-          <b>{STATE_NAMES[state]}</b>
-          <small>{isSilent ? `no sign ${formatDuration(Math.floor((now.value - session.lastAt) / MINUTE_MS) * MINUTE_MS)}` : formatDuration(now.value - since)}</small>
+          <p class="line"><Icon shape={state} /><span>{STATE_NAMES[state]}</span></p>
+          <small class="wide">{isSilent ? `no sign ${formatDuration(Math.floor((now.value - session.lastAt) / MINUTE_MS) * MINUTE_MS)}` : formatDuration(now.value - since)}</small>
         </div>
-        <div>
-          <h3 class="cut">{pinned === true && <Icon shape="pin" label="Pinned" />}{visible(name)}</h3>
+        <div class="name">
+          <h3 class="line">{pinned === true && <Icon shape="pin" label="Pinned" />}<span class="cut">{visible(name)}</span></h3>
           <small class="cut">{agentName(agent)}</small>
         </div>
-        <div>
-          <p class="title-line cut">{visible(turn?.prompt ?? titleWithoutPrompt(session))}</p>
-          <Doing session={session} />
+        <div class="work">
+          <p class="prompt cut">{visible(turn?.prompt ?? titleWithoutPrompt(session))}</p>
+          <p class="doing cut">{doingOf(session)}</p>
         </div>
         <Ribbon session={session} />
       </a>
@@ -44,20 +43,23 @@ function titleWithoutPrompt({ turns, turn }: Session): string {
   return turns === 0 ? 'No prompt yet' : `Turn ${turns}, ${formatCount(turn?.calls ?? 0, 'call')}`;
 }
 
-function Doing({ session: { state, asks, doing, turn, lastAt, inferred } }: { readonly session: Session }): VNode {
-  const shown = state === 'asks-you' ? asks : state === 'working' ? doing : null;
-  if (shown !== null) {
-    const usualMs = state === 'working' ? (doing?.usualMs ?? 0) : 0;
-    return (
-      <p class={shown.tool === null ? 'last cut' : 'mono cut'}>
-        {shown.tool !== null && <span class="tool">{visible(shown.tool)}</span>}
-        {shown.text === null && state === 'working' && doing !== null ? <small>for {formatDuration(now.value - doing.startedAt)}</small> : visible(shown.text ?? '')}
-        {usualMs >= LONG_CALL_MS && <small> · last time {formatDuration(usualMs)}</small>}
-      </p>
-    );
+/** Returns the second line of a strip: the question, the call that runs, or how the turn went. */
+function doingOf({ state, asks, doing, turn, lastAt, inferred }: Session): VNode | string {
+  if (state === 'asks-you' && asks !== null) return asks.tool === null ? visible(asks.text ?? '') : callOf(asks.tool, asks.text);
+  if (state === 'working' && doing !== null) {
+    const age = doing.text === null && `for ${formatDuration(now.value - doing.startedAt)}`;
+    const usualMs = doing.usualMs ?? 0;
+    return <>{callOf(doing.tool, doing.text)}<span class="note">{age}{usualMs >= LONG_CALL_MS && ` · last time ${formatDuration(usualMs)}`}</span></>;
   }
-  if (state === 'quiet' && inferred) return <p class="last cut">No sign for {formatDuration(now.value - lastAt)}. The end was not reported.</p>;
-  const last = state === 'failed' ? turn?.error : turn?.answer;
-  if (last !== null && last !== undefined) return <p class="last cut">{visible(last)}</p>;
-  return <p class="last cut">{turn === null ? '' : turn.calls === 0 ? 'No call yet' : turn.prompt === null && turn.failedCalls === 0 ? 'No call failed' : `${formatCount(turn.calls, 'call')}${turn.failedCalls === 0 ? '' : `, ${turn.failedCalls} failed`}`}</p>;
+  if (state === 'quiet' && inferred) return `No sign for ${formatDuration(now.value - lastAt)}. The end was not reported.`;
+  if (turn === null) return '';
+  const last = state === 'failed' ? turn.error : turn.answer;
+  if (last !== null) return visible(last);
+  if (turn.calls === 0) return 'No call yet';
+  // Without a prompt, the first line has the number of calls.
+  return turn.prompt === null && turn.failedCalls === 0 ? 'No call failed' : callCount(turn);
+}
+
+function callOf(tool: string, text: string | null): VNode {
+  return <code><span class="quiet">{visible(tool)}</span> {visible(text ?? '')}</code>;
 }

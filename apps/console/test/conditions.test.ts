@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 
-import { apiQuery, commandOf, withCondition } from '../src/find/conditions.js';
+import { apiQuery, commandOf } from '../src/find/conditions.js';
+import { withQuery } from '../src/format.js';
 
 it('commandOf returns an aep search command that finds the same', () => {
   expect(commandOf("?text=it's+slow&tool=Bash&outcome=failed&session=12&time=7d", 'f3a1')).toBe("npx --no aep search 'it'\\''s' slow --tool Bash --outcome failed --session f3a1 --since 7d");
@@ -12,8 +13,12 @@ it('apiQuery turns a time range into a time, and counts each call once if the qu
   expect(apiQuery('?tool=Bash', 0).get('filter')).toContain('tool.requested');
 });
 
-it('withCondition changes one condition of an address, and removes empty ones', () => {
-  const address = new URL('http://localhost/find?text=a&tool=Bash');
-  expect(withCondition(address, { tool: null, agent: 'codex' })).toBe('/find?text=a&agent=codex');
-  expect(withCondition(address, { tool: '', text: null })).toBe('/find');
+it('commandOf lets no link smuggle a second command into a terminal', () => {
+  expect(commandOf('?text=a%03&time=1d;reboot&until=never', undefined)).toBe("npx --no aep search 'a\\u0003' --since '1d;reboot'");
+});
+
+it('withQuery changes one parameter of an address, and removes empty ones', () => {
+  const address = '/find?text=a&tool=Bash';
+  expect(withQuery(address, { tool: null, agent: 'codex' })).toBe('/find?text=a&agent=codex');
+  expect(withQuery(address, { tool: '', text: null })).toBe('/find');
 });

@@ -1,7 +1,10 @@
 import type { TextPlace } from '@aepkit/activity';
 
+import { visible } from '../format.js';
+
 /** Names of the conditions in the address of the page. `GET /api/find` has parameters of the same names, except for `time`. */
 export const CONDITIONS = ['time', 'since', 'until', 'session', 'agent', 'place', 'tool', 'outcome'] as const;
+/** One of {@link CONDITIONS}. */
 export type Condition = (typeof CONDITIONS)[number];
 
 /** Where words were found, in words for people. */
@@ -17,52 +20,41 @@ export const ENDS: Readonly<Record<string, string>> = {
   unfinished: 'no end reported',
 };
 
-/** Time ranges that a click offers, in milliseconds. */
-export const TIMES: Readonly<Record<string, readonly [name: string, ms: number]>> = {
-  '1d': ['last 24 hours', 86_400_000],
-  '7d': ['last 7 days', 7 * 86_400_000],
-  '30d': ['last 30 days', 30 * 86_400_000],
-};
+/** Time ranges that a click offers. A key is a number of days. */
+export const TIMES: Readonly<Record<string, string>> = { '1d': 'last 24 hours', '7d': 'last 7 days', '30d': 'last 30 days' };
 
-/** Returns the address of the view with a condition changed. Null removes it. */
-export function withCondition(address: URL, changes: Readonly<Partial<Record<Condition | 'text', string | null>>>): string {
-  const query = new URLSearchParams(address.search);
-  for (const [name, value] of Object.entries(changes)) {
-    if (value === null || value === '') query.delete(name);
-    else query.set(name, value);
-  }
-  return `/find${query.size === 0 ? '' : `?${query.toString()}`}`;
-}
+const DAY_MS = 86_400_000;
 
 /** Returns the parameters of `GET /api/find` for the address of the view. Without words, calls count once, and other Events do not count. */
 export function apiQuery(search: string, now: number): URLSearchParams {
   const query = new URLSearchParams(search);
-  const time = TIMES[query.get('time') ?? ''];
+  const days = Number.parseInt(query.get('time') ?? '', 10);
   query.delete('time');
-  if (time !== undefined) query.set('since', String(now - time[1]));
-  if (!query.has('text')) query.set('filter', '{"type":["run.started","tool.requested","attention.requested"]}');
+  if (days > 0) query.set('since', String(now - days * DAY_MS));
+  const type = query.has('tool') ? ['tool.requested'] : ['run.started', 'tool.requested', 'attention.requested'];
+  if (!query.has('text')) query.set('filter', JSON.stringify({ type }));
   return query;
 }
 
 /** Returns the `aep search` command that finds the same. `session` is the id of the session, if the address has one. */
 export function commandOf(search: string, session: string | undefined): string {
   const query = new URLSearchParams(search);
-  if (session !== undefined) query.set('session', session);
-  const flags = ['agent', 'tool', 'outcome', 'place', 'session'].flatMap((name) => (query.has(name) ? [`--${name}`, quote(query.get(name) ?? '')] : []));
-  const since = query.get('time') ?? isoOf(query.get('since'));
-  const until = isoOf(query.get('until'));
-  flags.push(...(since === undefined ? [] : ['--since', since]), ...(until === undefined ? [] : ['--until', until]));
+  const given = Object.fromEntries(query);
+  const { agent, tool, outcome, place } = given;
+  const values = { agent, tool, outcome, place, session: session ?? given.session, since: given.time ?? isoOf(given.since), until: isoOf(given.until) };
+  // Any site can link to an address, so every value is quoted.
+  const flags = Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, quote(value)]));
   // As in the search itself, words in double quotes follow each other. The command takes such words as one argument.
   const words = Array.from((query.get('text') ?? '').matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, phrase]) => quote(phrase ?? word));
   const isFlag = words.some((word) => word.startsWith('-'));
   return ['npx --no aep search', ...(isFlag ? [...flags, '--', ...words] : [...words, ...flags])].join(' ');
 }
 
-function isoOf(ms: string | null): string | undefined {
-  return ms === null ? undefined : new Date(Number(ms)).toISOString();
+function isoOf(ms = ''): string | undefined {
+  return /^\d{1,14}$/.test(ms) ? new Date(Number(ms)).toISOString() : undefined;
 }
 
-/** Quotes a word for a shell, where it needs quotes. */
+/** Quotes a word for a shell, where it needs quotes. A control character would act in the terminal, so it becomes a code. */
 function quote(text: string): string {
-  return /^[\w.,/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  return /^[\w.,:/-]+$/.test(text) ? text : `'${visible(text).replaceAll("'", "'\\''")}'`;
 }

@@ -1,9 +1,10 @@
 import type { VNode } from 'preact';
 
+import { Meter } from '../drawing.js';
 import { time, visible } from '../format.js';
 import { agentName, now } from '../live.js';
-import { address, go } from '../route.js';
-import { type Condition, ENDS, PLACES, withCondition } from './conditions.js';
+import { address, setQuery } from '../route.js';
+import { type Condition, ENDS, PLACES } from './conditions.js';
 import type { Counts, Tally } from './search.js';
 
 const SHOWN = 6;
@@ -12,7 +13,7 @@ const SHOWN = 6;
 export function Facets({ counts }: { readonly counts: Counts }): VNode {
   const { place, session, agent, tool, outcome } = counts.by;
   return (
-    <aside class="facets" aria-label="Narrow down">
+    <aside class="facets stack" aria-label="Narrow down">
       <Facet title="Found in" name="place" tally={place} label={(key) => `${PLACES[key as keyof typeof PLACES]}s`} />
       <Facet title="Session" name="session" tally={session} label={(key) => sessionName(counts.sessions, key)} />
       <Facet title="Agent" name="agent" tally={agent} label={agentName} />
@@ -50,14 +51,13 @@ function Facet({ title, name, tally, label = (key) => key }: FacetProps): VNode 
   if (rows.length === 0) return null;
   return (
     <section>
-      <h2>{title}</h2>
+      <h2 class="note">{title}</h2>
       <ul>
         {rows.map(([key, count]) => (
           <li key={key}>
-            <button type="button" aria-pressed={key === chosen} onClick={() => go(withCondition(address.value, { [name]: key === chosen ? null : key }))}>
-              <svg viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true"><path d={`M0 0h${(100 * count) / most}v1H0z`} /></svg>
-              <span class="cut">{visible(label(key))}</span>
-              <span class="num">{count.toLocaleString('en')}</span>
+            <button class="link" aria-pressed={key === chosen} onClick={() => setQuery({ [name]: key === chosen ? null : key })}>
+              <span class="line"><span class="cut">{visible(label(key))}</span><span class="num push">{count.toLocaleString('en')}</span></span>
+              <Meter part={count / most} tone={key === chosen ? 'dark' : 'grey'} />
             </button>
           </li>
         ))}

@@ -1,19 +1,20 @@
 import { formatCount } from '@aepkit/activity';
 import { useSignal } from '@preact/signals';
 import type { VNode } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { CopyButton, save } from '../copy.js';
+import { CopyButton } from '../controls.js';
 import { time, visible } from '../format.js';
 import { Icon } from '../icons.js';
-import { agentName, agents, now, sessions } from '../live.js';
-import { LoadError } from '../load.js';
-import { address, go } from '../route.js';
-import { type Condition, CONDITIONS, commandOf, ENDS, PLACES, TIMES, withCondition } from './conditions.js';
+import { useKeys, useListener } from '../keys.js';
+import { agents, now, sessions } from '../live.js';
+import { LoadError, useAction } from '../load.js';
+import { address, setQuery } from '../route.js';
+import { commandOf, type Condition, CONDITIONS, ENDS, PLACES, TIMES } from './conditions.js';
 import { Facets } from './facets.js';
 import { Histogram } from './histogram.js';
 import { byTurn, HitGroup, turnKey } from './hits.js';
-import { allHits, type Counts, type Found, useSearch } from './search.js';
+import { type Counts, type Found, saveHits, useSearch } from './search.js';
 
 const TYPING_MS = 250;
 
@@ -23,30 +24,31 @@ export function Find(): VNode {
   const follow = useSignal(false);
   const { found, more, countMore, retry } = useSearch(search, follow.value);
   const hasMore = found?.next !== undefined;
+  const counts = found?.counts?.hits === 0 ? undefined : found?.counts;
+  const saving = useAction();
   return (
-    <main class="find">
-      <Conditions named={found?.counts?.sessions ?? {}} />
-      {found?.counts !== undefined && found.counts.hits > 0 ? <Facets counts={found.counts} /> : <aside class="facets" aria-label="Narrow down" />}
-      <section class="hits" aria-label="Found" aria-busy={found?.search !== search}>
-        <div class="sum">
+    <main class="find stack">
+      <Conditions named={counts?.sessions ?? {}} />
+      <section class="hits stack" aria-label="Found" aria-busy={found?.search !== search}>
+        <div class="wrap apart">
           <h1>{found === undefined ? 'Searching …' : sumOf(found)}</h1>
-          {found?.counts?.from !== undefined && <span class="quiet">since {time(found.counts.from, now.value)} <button type="button" class="say" onClick={countMore}>Count further back</button></span>}
-          <span class="acts">
-            <button type="button" class="say" aria-pressed={follow.value} onClick={() => (follow.value = !follow.value)}>{follow.value ? 'Following new ones' : 'Follow new ones'}</button>
-            {searchParams.has('text') && <CopyButton text={commandOf(search, found?.sessions.get(Number(searchParams.get('session')))?.session)} label="Copy as command" />}
-            {found !== undefined && found.hits.length > 0 && <button type="button" class="say" onClick={() => void allHits(search).then((lines) => save('found.jsonl', lines), () => undefined)}>Save</button>}
-          </span>
+          {found?.counts?.from !== undefined && <span class="quiet">since {time(found.counts.from, now.value)} <button class="say" onClick={countMore}>Count further back</button></span>}
+          <button class="say push" aria-pressed={follow.value} onClick={() => (follow.value = !follow.value)}>{follow.value ? 'Following new ones' : 'Follow new ones'}</button>
+          {searchParams.has('text') && <CopyButton text={commandOf(search, found?.sessions.get(Number(searchParams.get('session')))?.session)} label="Copy as command" />}
+          {counts !== undefined && <button class="say" onClick={() => saving.run(() => saveHits(search))}>{saving.isBusy ? 'Saving …' : 'Save'}</button>}
         </div>
+        {saving.alert}
         <LoadError error={found?.error} reload={retry} />
-        {found?.counts !== undefined && found.counts.hits > 0 && <Histogram counts={found.counts} />}
+        {counts !== undefined && <Histogram counts={counts} />}
         {found !== undefined && byTurn(found.hits).map(([key, hits]) => (
           <HitGroup key={key} hits={hits} session={found.sessions.get(hits[0]?.session ?? -1)} count={found.counts?.by.turn[turnKey(hits[0]?.session, hits[0]?.turn?.number)]} />
         ))}
-        {hasMore && <button type="button" class="btn" onClick={more}>Show older ones</button>}
+        {hasMore && <button class="btn" onClick={more}>Show older ones</button>}
         {found?.hits.length === 0 && !hasMore && found.error === undefined && (
-          <p class="nothing">Nothing fits. Words can be parts of others, and capitals do not matter. {searchParams.size > 1 && <a href="/find">Remove all conditions</a>}</p>
+          <p class="quiet">Nothing fits. Words can be parts of others, and capitals do not matter. {searchParams.size > 1 && <a href="/find">Remove all conditions</a>}</p>
         )}
       </section>
+      {counts !== undefined && <Facets counts={counts} />}
     </main>
   );
 }
@@ -67,48 +69,66 @@ function Conditions({ named }: { readonly named: Counts['sessions'] }): VNode {
     // While you type, the address follows the input, not the other way round.
     if (input.current !== null && document.activeElement !== input.current) input.current.value = text;
   }, [text]);
-  const apply = (): void => {
+  useEffect(() => () => clearTimeout(timer.current), []);
+  const applySoon = (): void => {
     clearTimeout(timer.current);
-    go(withCondition(address.value, { text: input.current?.value.trim() ?? '' }), { replace: true });
+    timer.current = setTimeout(() => setQuery({ text: input.current?.value.trim() }, { replace: true }), TYPING_MS);
   };
   const labelOf = (name: Condition, value: string): string => {
     if (name === 'session') return sessions.value.get(Number(value))?.name ?? named[value]?.name ?? value;
-    if (name === 'agent') return agentName(value);
     if (name === 'since' || name === 'until') return time(Number(value), now.value);
-    return (name === 'place' ? PLACES[value as keyof typeof PLACES] : name === 'outcome' ? ENDS[value] : name === 'time' ? TIMES[value]?.[0] : undefined) ?? value;
+    return new Map(offered().find((group) => group.name === name)?.choices).get(value) ?? value;
   };
   return (
-    <form class="ask-line" role="search" onSubmit={(event) => { event.preventDefault(); apply(); }}>
+    <div class="query sheet wrap" role="search">
       <Icon shape="find" />
-      <label class="sr" for="words">Words</label>
-      <input id="words" ref={input} defaultValue={text} autoComplete="off" spellcheck={false} placeholder="Prompt, command, file, error" onInput={() => { clearTimeout(timer.current); timer.current = setTimeout(apply, TYPING_MS); }} />
-      {CONDITIONS.flatMap((name) => {
-        const value = searchParams.get(name);
-        return value === null ? [] : [<button key={name} type="button" class="cond" aria-label={`Remove ${name} ${labelOf(name, value)}`} onClick={() => go(withCondition(address.value, { [name]: null }))}>{name === 'outcome' ? 'ended' : name} <b>{visible(labelOf(name, value))}</b><span aria-hidden="true">×</span></button>];
-      })}
+      <input id="words" aria-label="Words" ref={input} defaultValue={text} autoComplete="off" spellcheck={false} placeholder="Prompt, command, file, error" onInput={applySoon} />
+      {CONDITIONS.filter((name) => searchParams.has(name)).map((name) => (
+        <button key={name} class="condition chip" onClick={() => setQuery({ [name]: null })}>
+          <span class="sr">Remove</span> {name === 'outcome' ? 'ended' : name} <b class="cut">{visible(labelOf(name, searchParams.get(name) ?? ''))}</b><Icon shape="close" />
+        </button>
+      ))}
       <AddCondition />
-    </form>
+    </div>
   );
 }
 
-function AddCondition(): VNode {
-  const groups: readonly (readonly [name: Condition, title: string, values: readonly (readonly [value: string, label: string])[]])[] = [
-    ['time', 'Time', Object.entries(TIMES).map(([value, [label]]) => [value, label])],
-    ['agent', 'Agent', [...agents.value]],
-    ['place', 'Found in', Object.entries(PLACES)],
-    ['outcome', 'How it ended', Object.entries(ENDS)],
+/** Returns the conditions that the menu offers. A choice is a value and its label. */
+function offered(): readonly { readonly name: Condition; readonly title: string; readonly choices: readonly (readonly [string, string])[] }[] {
+  return [
+    { name: 'time', title: 'Time', choices: Object.entries(TIMES) },
+    { name: 'agent', title: 'Agent', choices: [...agents.value].map(([id, { title }]) => [id, title]) },
+    { name: 'place', title: 'Found in', choices: Object.entries(PLACES) },
+    { name: 'outcome', title: 'How it ended', choices: Object.entries(ENDS) },
   ];
+}
+
+function AddCondition(): VNode {
+  const [isOpen, setOpen] = useState(false);
+  const opener = useRef<HTMLButtonElement>(null);
+  const close = (): void => {
+    setOpen(false);
+    opener.current?.focus();
+  };
+  useKeys({ Escape: isOpen ? close : undefined });
+  useListener('pointerdown', ({ target }) => (target as Element).closest('.menu') ?? setOpen(false));
+  const add = (name: Condition, value: string): void => {
+    setQuery(name === 'time' ? { time: value, since: null, until: null } : { [name]: value });
+    close();
+  };
   return (
-    <details class="menu" onClick={(event) => (event.target as Element).closest('button') !== null && event.currentTarget.removeAttribute('open')}>
-      <summary class="say">Add a condition</summary>
-      <div class="sheet">
-        {groups.map(([name, title, values]) => (
-          <section key={name}>
-            <h2>{title}</h2>
-            {values.map(([value, label]) => <button key={value} type="button" onClick={() => go(withCondition(address.value, { [name]: value, ...(name === 'time' ? { since: null, until: null } : {}) }))}>{label}</button>)}
-          </section>
-        ))}
-      </div>
-    </details>
+    <div class="menu">
+      <button ref={opener} class="say" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>Add a condition</button>
+      {isOpen && (
+        <div class="overlay box wrap">
+          {offered().map(({ name, title, choices }) => (
+            <section key={name} class="list">
+              <h2 class="note">{title}</h2>
+              {choices.map(([value, label]) => <button key={value} class="link" onClick={() => add(name, value)}>{label}</button>)}
+            </section>
+          ))}
+        </div>
+      )}
+    </div>
   );
 }

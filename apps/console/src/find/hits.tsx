@@ -3,10 +3,10 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { Session } from '../api.js';
-import { callLength, time, timeWithSeconds, visible } from '../format.js';
+import { callLength, time, timeWithSeconds, visible, withQuery } from '../format.js';
 import { Icon } from '../icons.js';
 import { now, questions } from '../live.js';
-import { PLACES } from './conditions.js';
+import { ENDS, PLACES } from './conditions.js';
 import type { Hit } from './search.js';
 
 /** Rows of one turn that show before a click. */
@@ -26,6 +26,7 @@ export function byTurn(hits: readonly Hit[]): (readonly [key: string, hits: read
   return [...Map.groupBy(latestFirst, ({ session, turn }) => turnKey(session, turn?.number))];
 }
 
+/** Returns the key of a turn in the counts. */
 export function turnKey(session: number | undefined, turn: number | undefined): string {
   return `${session ?? ''} ${turn ?? ''}`;
 }
@@ -37,15 +38,15 @@ export function HitGroup({ hits, session, count }: GroupProps): VNode {
   const prompt = hits.find(({ place }) => place === 'prompt');
   const shown = open ? hits : hits.slice(0, FIRST_HITS);
   return (
-    <section class="hit-group">
-      <header>
+    <section class="hit-group sheet">
+      <header class="line">
         <h2 class="cut">{visible(session?.name ?? 'No session')}</h2>
-        <a class="cut" href={first === undefined ? '/find' : addressOf(first, false)}>{prompt === undefined ? visible(first?.turn?.prompt ?? turnName(first)) : <Marked hit={prompt} />}</a>
-        <span>{formatCount(Math.max(count ?? 0, hits.length), 'place')}</span>
-        <time>{time(first?.time ?? 0, now.value)}</time>
+        <a class="link quiet cut" href={first === undefined ? '/find' : addressOf(first, false)}>{prompt === undefined ? visible(first?.turn?.prompt ?? turnName(first)) : <Marked hit={prompt} />}</a>
+        <small class="push wide">{formatCount(Math.max(count ?? 0, hits.length), 'place')}</small>
+        <time class="num wide">{time(first?.time ?? 0, now.value)}</time>
       </header>
       <ul>{shown.map((hit) => <li key={`${hit.event} ${hit.place ?? ''}`}><Row hit={hit} /></li>)}</ul>
-      {hits.length > shown.length && <button type="button" class="more" onClick={() => setOpen(true)}>{hits.length - shown.length} more here</button>}
+      {hits.length > shown.length && <button class="more" onClick={() => setOpen(true)}>{hits.length - shown.length} more here</button>}
     </section>
   );
 }
@@ -55,32 +56,32 @@ function turnName(hit: Hit | undefined): string {
 }
 
 function addressOf({ session, turn, call }: Hit, withCall = true): string {
-  if (session === undefined) return '/find';
-  const place = [...(turn === undefined ? [] : [`turn=${turn.number}`]), ...(call === undefined || !withCall ? [] : [`call=${call.number}`])];
-  return `/s/${session}${place.length === 0 ? '' : `?${place.join('&')}`}`;
+  return session === undefined ? '/find' : withQuery(`/s/${session}`, { turn: turn?.number, call: withCall ? call?.number : undefined });
 }
 
 function Row({ hit }: { readonly hit: Hit }): VNode {
   const { time: at, place, call, turn } = hit;
+  const isQuestion = hit.type === 'attention.requested';
+  // A search without words has no text of its own.
+  const text = isQuestion ? 'The agent asked you' : call === undefined ? turn?.prompt : call.text;
   const isCode = place === undefined ? call !== undefined : place === 'command' || place === 'path' || place === 'output' || place === 'error';
   return (
-    <a class="hit" data-row href={addressOf(hit)}>
-      <time>{timeWithSeconds(at)}</time>
-      <span class="kind">{place === undefined ? visible(call?.tool ?? (hit.type === 'attention.requested' ? PLACES.question : PLACES.prompt)) : PLACES[place]}</span>
-      <span class={`cut${isCode ? ' mono' : ''}`}>{hit.text === undefined ? visible(call?.text ?? (call === undefined ? (turn?.prompt ?? '') : '')) : <Marked hit={hit} />}</span>
-      <Ending hit={hit} />
+    <a class="hit cells" data-row href={addressOf(hit)}>
+      <time class="wide">{timeWithSeconds(at)}</time>
+      <small class="cut">{place === undefined ? visible(call?.tool ?? (isQuestion ? PLACES.question : PLACES.prompt)) : PLACES[place]}</small>
+      <span class={`cut${isCode ? ' mono' : ''}`}>{hit.text === undefined ? visible(text ?? '') : <Marked hit={hit} />}</span>
+      <small class="wide">{endingOf(hit)}</small>
     </a>
   );
 }
 
 /** How the call ended. Only the command says it, so that people read it once. */
-function Ending({ hit: { place, event, call } }: { readonly hit: Hit }): VNode {
-  if (questions.value.some((question) => question.event === event)) return <small class="ask"><Icon shape="asks-you" />waits</small>;
-  if (call === undefined || place === 'output' || place === 'error') return <small />;
-  if (call.outcome === 'failed') return <small class="fail"><Icon shape="failed" />{call.timesSeen > 1 ? `attempt ${call.timesSeen} failed` : 'failed'}</small>;
-  if (call.outcome === 'running') return <small><Icon shape="working" />runs</small>;
-  if (call.outcome !== 'completed') return <small>{call.outcome === 'denied' ? 'denied' : 'no end reported'}</small>;
-  return <small>{call.ms === null ? '' : callLength(call.ms)}</small>;
+function endingOf({ place, event, call }: Hit): VNode | string {
+  if (questions.value.some((question) => question.event === event)) return <span class="line ask"><Icon shape="asks-you" />waits</span>;
+  if (call === undefined || place === 'output' || place === 'error') return '';
+  if (call.outcome === 'failed') return <span class="line fail"><Icon shape="failed" />{call.timesSeen > 1 ? `attempt ${call.timesSeen} failed` : 'failed'}</span>;
+  if (call.outcome === 'running') return <span class="line"><Icon shape="working" />runs</span>;
+  return ENDS[call.outcome] ?? (call.ms === null ? '' : callLength(call.ms));
 }
 
 /** The text around the words that were found, with these marked. */

@@ -1,7 +1,8 @@
-import type { Call, TextPlace, Turn } from '@aepkit/activity';
+import { type Call, formatCount, type TextPlace, type Turn } from '@aepkit/activity';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { get, type Session } from '../api.js';
+import { ApiError, get, type Session } from '../api.js';
+import { withQuery } from '../format.js';
 import { changed, now } from '../live.js';
 import { apiQuery } from './conditions.js';
 
@@ -37,6 +38,7 @@ export interface Counts {
   readonly by: Readonly<Record<'session' | 'agent' | 'tool' | 'outcome' | 'place' | 'turn' | 'time', Tally>>;
 }
 
+/** Results of a search, as far as they are loaded. */
 export interface Found {
   /** Address whose results these are. Until new ones are there, they are those of the search before. */
   readonly search: string;
@@ -48,6 +50,7 @@ export interface Found {
 }
 
 const PAGE_HITS = 100;
+const MAX_SAVED = 20_000;
 /** Answers of the collector that are added up before the page asks whether to continue. */
 const COUNT_ANSWERS = 10;
 const FOLLOW_MS = 2000;
@@ -58,13 +61,9 @@ export function useSearch(search: string, follow: boolean): { readonly found: Fo
   const [found, setFound] = useState<Found>();
   const [attempt, setAttempt] = useState(0);
   const current = useRef('');
-  const query = (): URLSearchParams => apiQuery(search, now.peek());
 
   const load = async (before?: number): Promise<void> => {
-    const asked = query();
-    asked.set('limit', String(PAGE_HITS));
-    if (before !== undefined) asked.set('before', String(before));
-    const page = await get<Page>(`find?${asked.toString()}`);
+    const page = await ask<Page>('find', search, { limit: PAGE_HITS, before });
     if (current.current !== search) return;
     setFound((known = NOTHING) => {
       const sessions = new Map([...known.sessions, ...page.sessions.map((session) => [session.key, session] as const)]);
@@ -76,9 +75,7 @@ export function useSearch(search: string, follow: boolean): { readonly found: Fo
   const count = async (from?: Counts): Promise<void> => {
     let counts = from;
     for (let answers = 0; answers < COUNT_ANSWERS && (counts === undefined || counts.next !== undefined); answers += 1) {
-      const asked = query();
-      if (counts?.next !== undefined) asked.set('before', String(counts.next));
-      const answer = await get<Counts>(`find/counts?${asked.toString()}`);
+      const answer = await ask<Counts>('find/counts', search, { before: counts?.next });
       if (current.current !== search) return;
       counts = counts === undefined ? answer : add(counts, answer);
       const sum = counts;
@@ -119,21 +116,27 @@ function add(sum: Counts, answer: Counts): Counts {
 }
 
 function merge(a: Tally, b: Tally): Tally {
-  const sum: Record<string, number> = { ...a };
-  for (const [key, count] of Object.entries(b)) sum[key] = (sum[key] ?? 0) + count;
-  return sum;
+  // A tool can have any name, also `constructor`.
+  const sum = new Map(Object.entries(a));
+  for (const [key, count] of Object.entries(b)) sum.set(key, (sum.get(key) ?? 0) + count);
+  return Object.fromEntries(sum);
 }
 
-/** Returns all hits as JSON lines, up to a limit. */
-export async function allHits(search: string): Promise<string> {
+function ask<T>(route: string, search: string, page: { readonly limit?: number; readonly before: number | undefined }): Promise<T> {
+  return get<T>(withQuery(`${route}?${apiQuery(search, now.peek()).toString()}`, page));
+}
+
+/** Saves the hits as a file of JSON lines. If there are too many, it saves the latest ones, and rejects with ApiError `too-many` to say so. */
+export async function saveHits(search: string): Promise<void> {
   const lines: string[] = [];
-  const query = apiQuery(search, now.peek());
-  query.set('limit', '200');
-  for (let pages = 0; pages < 100; pages += 1) {
-    const { hits, next } = await get<Page>(`find?${query.toString()}`);
+  let before: number | undefined;
+  do {
+    const { hits, next }: Page = await ask<Page>('find', search, { limit: PAGE_HITS, before });
     lines.push(...hits.map((hit) => `${JSON.stringify(hit)}\n`));
-    if (next === undefined) break;
-    query.set('before', String(next));
-  }
-  return lines.join('');
+    before = next;
+  } while (before !== undefined && lines.length < MAX_SAVED);
+  const href = URL.createObjectURL(new Blob(lines, { type: 'application/x-ndjson' }));
+  Object.assign(document.createElement('a'), { href, download: 'found.jsonl' }).click();
+  URL.revokeObjectURL(href);
+  if (before !== undefined) throw new ApiError(413, 'too-many', `the file has only the latest ${formatCount(lines.length, 'place')}. Narrow the time to save older ones`);
 }

@@ -1,25 +1,17 @@
 import type { Call, Turn } from '@aepkit/activity';
 import type { VNode } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 
-import { get, type Payload } from '../api.js';
-import { CopyButton } from '../copy.js';
-import { callLength, timeWithSeconds, visible } from '../format.js';
+import { eventPath, type Payload, stringAt } from '../api.js';
+import { CopyButton } from '../controls.js';
+import { callLength, money, percent, timeWithSeconds, visible, withQuery } from '../format.js';
 import { Icon } from '../icons.js';
-import { money } from '../trends/numbers.js';
-import { CallText, EditText } from './call-text.js';
+import { LoadError, useLoad } from '../load.js';
+import { Output } from '../text.js';
 import type { HrefOf } from './rows.js';
 
 interface StoredEvent {
   readonly data?: Payload;
-}
-
-interface Loaded {
-  readonly call: Call;
-  readonly start: StoredEvent;
-  readonly end: StoredEvent;
-  /** Calls with the same input. */
-  readonly same: readonly Call[];
 }
 
 const OUTCOMES: Readonly<Record<Call['outcome'], string>> = { running: 'runs', completed: 'took', failed: 'failed after', denied: 'denied', unfinished: 'no end reported' };
@@ -39,42 +31,49 @@ interface CallDetailsProps {
 
 /** One call in full: its input and output as far as they were stored, and when the agent gave the same input. */
 export function CallDetails({ session, number, turn, cost, revision, hrefOf, onClose }: CallDetailsProps): VNode {
-  const [loaded, setLoaded] = useState<Loaded | 'failed'>();
-  const settled = typeof loaded === 'object' && loaded.call.endedAt !== null;
-  useEffect(() => {
-    load(session, number).then(setLoaded, () => setLoaded((known) => known ?? 'failed'));
-  }, [number, settled || revision]);
-  if (typeof loaded !== 'object') return <aside class="details" aria-label="Call"><p class="nothing">{loaded === 'failed' ? 'This call cannot be loaded.' : ''}</p></aside>;
-  const { call, start, end, same } = loaded;
+  const calls = useLoad<{ rows: Call[] }>(`sessions/${session}/calls?after=${number - 1}&limit=1`, revision);
+  const call = calls.data?.rows.find((each) => each.number === number);
+  const input = call?.inputDigest ?? undefined;
+  const repeats = useLoad<{ rows: Call[] }>(input && withQuery(`sessions/${session}/calls`, { input, limit: MAX_REPEATS }), call?.outcome);
+  const start = useLoad<StoredEvent>(eventPath(session, call?.startEvent));
+  const end = useLoad<StoredEvent>(eventPath(session, call?.endEvent));
+  const [showsEvents, setShowsEvents] = useState(false);
+  const same = repeats.data?.rows.filter(({ tool }) => tool === call?.tool) ?? [];
+  const failed = [calls, start, end].find(({ error }) => error !== undefined);
   return (
-    <aside class="details" aria-label="Call">
-      <header>
-        {call.outcome === 'failed' && <Icon shape="failed" />}
-        <h2 class="mono cut">{visible(call.tool)}</h2>
-        <span class={call.outcome === 'failed' ? 'fail' : 'quiet'}>{OUTCOMES[call.outcome]} {call.ms === null ? '' : callLength(call.ms)}</span>
-        <time>{timeWithSeconds(call.startedAt)}</time>
-        <button type="button" class="close" aria-label="Close" onClick={onClose}><Icon shape="close" /></button>
+    <aside class="details box stack" aria-label="Call">
+      <header class="line">
+        {call === undefined ? <p class="quiet">{calls.data !== undefined && 'This call does not exist.'}</p> : <Heading call={call} />}
+        <time class="push">{call && timeWithSeconds(call.startedAt)}</time>
+        <button class="square" aria-label="Close" onClick={onClose}><Icon shape="close" /></button>
       </header>
-      {call.helper !== null && <p class="quiet">Called by helper <span class="mono">{visible(call.helper)}</span></p>}
-      {same.length > 1 && <Repeats call={call} same={same} hrefOf={hrefOf} />}
-      <Texts call={call} start={start} end={end} />
-      {turn !== undefined && turn.inputTokens + turn.outputTokens > 0 && <TurnTokens turn={turn} cost={cost} />}
-      <footer>
-        <CopyButton text={new URL(hrefOf(call), location.href).href} label="Copy link" look="btn small" />
-        <a class="btn small" href={`/find?tool=${encodeURIComponent(call.tool)}&session=${session}`}>Find others</a>
-        <ShowEvent events={[start, end]} />
-      </footer>
+      {failed && <LoadError {...failed} />}
+      {call !== undefined && (call.startEvent === null || start.data !== undefined) && (
+        <>
+          {call.helper !== null && <p class="quiet">Called by helper <code>{visible(call.helper)}</code></p>}
+          {same.length > 1 && <Repeats call={call} same={same} hrefOf={hrefOf} />}
+          <Texts call={call} start={start.data?.data ?? {}} end={end.data?.data ?? {}} />
+          {turn !== undefined && turn.inputTokens + turn.outputTokens > 0 && <TurnTokens turn={turn} cost={cost} />}
+          <footer class="wrap">
+            <CopyButton text={new URL(hrefOf(call), location.href).href} label="Copy link" look="btn small" />
+            <a class="btn small" href={withQuery('/find', { tool: call.tool, session })}>Find others</a>
+            <button class="btn small" aria-expanded={showsEvents} onClick={() => setShowsEvents(!showsEvents)}>{showsEvents ? 'Hide events' : 'Show events'}</button>
+          </footer>
+          {showsEvents && <Part title="Events" text={[start, end].map(({ data }) => JSON.stringify(data, null, 2)).join('\n')} />}
+        </>
+      )}
     </aside>
   );
 }
 
-async function load(session: number, number: number): Promise<Loaded> {
-  const { rows: [call] } = await get<{ rows: Call[] }>(`sessions/${session}/calls?after=${number - 1}&limit=1`);
-  if (call?.number !== number) throw new Error('there is no such call');
-  const event = (id: string | null): Promise<StoredEvent> => (id === null ? Promise.resolve({}) : get<StoredEvent>(`sessions/${session}/events/${encodeURIComponent(id)}`));
-  const repeats = call.inputDigest === null ? { rows: [] } : get<{ rows: Call[] }>(`sessions/${session}/calls?input=${encodeURIComponent(call.inputDigest)}&limit=${MAX_REPEATS}`);
-  const [start, end, { rows: same }] = await Promise.all([event(call.startEvent), event(call.endEvent), repeats]);
-  return { call, start, end, same: same.filter(({ tool }) => tool === call.tool) };
+function Heading({ call: { outcome, tool, ms } }: { readonly call: Call }): VNode {
+  return (
+    <>
+      {outcome === 'failed' && <Icon shape="failed" />}
+      <h2 class="mono cut">{visible(tool)}</h2>
+      <span class={outcome === 'failed' ? 'num fail' : 'num quiet'}>{OUTCOMES[outcome]} {ms === null ? '' : callLength(ms)}</span>
+    </>
+  );
 }
 
 /** The agent gave the same input before or after: it may be going in circles. */
@@ -82,54 +81,52 @@ function Repeats({ call, same, hrefOf }: { readonly call: Call; readonly same: r
   const isSameError = call.outcome === 'failed' && same.every(({ outcome, error }) => outcome === 'failed' && error === call.error);
   const times = same.length === MAX_REPEATS ? `${MAX_REPEATS} times or more` : same.length === 2 ? 'twice' : `${same.length} times`;
   return (
-    <div class="echo">
-      <p>Same input{isSameError ? ', same error' : ''}, {times}</p>
-      <p class="times">{same.map((each) => (each.number === call.number ? <b key={each.number} aria-current="true">{timeWithSeconds(each.startedAt)}</b> : <a key={each.number} data-replace href={hrefOf(each)}>{timeWithSeconds(each.startedAt)}</a>))}</p>
+    <div class="echo well">
+      <b>Same input{isSameError ? ', same error' : ''}, {times}</b>
+      <p class="wrap apart">{same.map((each) => (each.number === call.number ? <b key={each.number} aria-current="true">{timeWithSeconds(each.startedAt)}</b> : <a key={each.number} data-replace href={hrefOf(each)}>{timeWithSeconds(each.startedAt)}</a>))}</p>
     </div>
   );
 }
 
-function Texts({ call, start, end }: Pick<Loaded, 'call' | 'start' | 'end'>): VNode {
-  const input = start.data?.args ?? start.data?.args_redacted;
-  const output = textOf(end.data?.result ?? end.data?.result_redacted);
-  const { old_string: before, new_string: after, command } = (typeof input === 'object' && input !== null ? input : {}) as Payload;
-  const isEdit = typeof before === 'string' && typeof after === 'string';
-  const exit = /^Exit code (\d+)\n?/.exec(call.error ?? '');
+/** Input and output, from the payloads of the Events that started and ended the call. */
+function Texts({ call, start, end }: { readonly call: Call; readonly start: Payload; readonly end: Payload }): VNode {
+  const input = start.args ?? start.args_redacted;
+  const output = textOf(end.result ?? end.result_redacted);
+  const [before, after, command] = ['old_string', 'new_string', 'command'].map((name) => stringAt(input, name));
+  const isEdit = before !== undefined && after !== undefined;
   const inputText = isEdit ? call.text : textOf(input);
   // The Event has the whole error.
-  const error = ((end.data?.error as Payload | undefined)?.message as string | undefined) ?? call.error;
+  const error = stringAt(end.error, 'message') ?? call.error;
+  const [exitLine = '', exitCode] = /^Exit code (\d+)\n?/.exec(error ?? '') ?? [];
   return (
     <>
-      {inputText !== null && <CallText title={typeof command === 'string' ? 'Command' : isEdit ? 'File' : 'Input'} text={inputText} />}
-      {isEdit && <EditText before={before} after={after} />}
-      {error !== null && <CallText title={exit === null ? 'Error' : 'Output'} {...(exit === null ? {} : { note: `exit code ${exit[1]}` })} text={error.slice(exit?.[0].length ?? 0)} />}
-      {output === '' ? <p class="quiet">No output.</p> : output !== null && <CallText title="Output" text={output} />}
+      {inputText !== null && <Part title={isEdit ? 'File' : command === undefined ? 'Input' : 'Command'} text={inputText} />}
+      {isEdit && before !== '' && <Part title="Removed" text={before} />}
+      {isEdit && after !== '' && <Part title="Added" text={after} />}
+      {error !== null && <Part title={exitCode === undefined ? 'Error' : `Output, exit code ${exitCode}`} text={error.slice(exitLine.length)} />}
+      {output === '' ? <p class="quiet">No output.</p> : output !== null && <Part title="Output" text={output} />}
       {inputText === null && output === null && <p class="quiet">Input and output were not stored. <a href="/setup">Choose what to keep from now on</a></p>}
     </>
   );
 }
 
-function TurnTokens({ turn, cost }: { readonly turn: Turn; readonly cost: number | undefined }): VNode {
-  const { inputTokens: input, outputTokens, cacheReadTokens } = turn;
+function Part({ title, text }: { readonly title: string; readonly text: string }): VNode {
   return (
-    <section>
-      <h3>{turn.endedAt === null ? 'This turn so far' : 'This turn'}{cost !== undefined && <small>estimate at list prices</small>}</h3>
-      <dl class="sums">
-        <div><dt>Tokens</dt><dd>{(input + outputTokens).toLocaleString('en')}</dd></div>
-        <div><dt>From cache</dt><dd>{input === 0 ? '–' : `${Math.round((100 * cacheReadTokens) / input)} %`}</dd></div>
-        {cost !== undefined && <div><dt>Cost</dt><dd>{money(cost)}</dd></div>}
-      </dl>
+    <section class="list">
+      <h3 class="note line">{title}<CopyButton text={text} look="say push" /></h3>
+      <div class={title === 'Removed' ? 'well fail' : 'well'}><Output text={text} /></div>
     </section>
   );
 }
 
-function ShowEvent({ events }: { readonly events: readonly StoredEvent[] }): VNode {
-  const [open, setOpen] = useState(false);
+function TurnTokens({ turn, cost }: { readonly turn: Turn; readonly cost: number | undefined }): VNode {
+  const { inputTokens, outputTokens, cacheReadTokens } = turn;
+  const sums = { Tokens: (inputTokens + outputTokens).toLocaleString('en'), 'From cache': percent(cacheReadTokens, inputTokens), Cost: money(cost) };
   return (
-    <>
-      <button type="button" class="btn small" aria-expanded={open} onClick={() => setOpen(!open)}>{open ? 'Hide events' : 'Show events'}</button>
-      {open && <pre class="well">{visible(events.filter((event) => event.data !== undefined).map((event) => JSON.stringify(event, null, 2)).join('\n').slice(0, 100_000))}</pre>}
-    </>
+    <section class="list">
+      <h3 class="note line">{turn.endedAt === null ? 'This turn so far' : 'This turn'}{cost !== undefined && <span class="push">estimate at list prices</span>}</h3>
+      <dl class="even">{Object.entries(sums).map(([name, sum]) => <div key={name} class="cells"><dt class="note">{name}</dt><dd><b>{sum}</b></dd></div>)}</dl>
+    </section>
   );
 }
 

@@ -2,15 +2,17 @@ import { formatDuration, type Turn } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
 import type { Session } from '../api.js';
+import { bars, block, type Bucket, clamp, crosses, pointerPlace, STEP } from '../drawing.js';
 import { time } from '../format.js';
 import { minute } from '../live.js';
 import { useLoad } from '../load.js';
 import { windowSize } from './virtual-list.js';
 
 interface Data {
+  /** Places of times, from 0 to 1. Long pauses are shortened. */
   readonly axis: readonly (readonly [time: number, x: number])[];
   readonly bars: number;
-  readonly calls: readonly (readonly [bar: number, calls: number, failed: number])[];
+  readonly calls: readonly Bucket[];
   readonly waits: readonly (readonly [from: number, until: number | null])[];
 }
 
@@ -24,7 +26,6 @@ interface OverviewProps {
 }
 
 const RELOAD_MS = 5000;
-const PITCH = 4;
 const HEIGHT = 24;
 /** Width of the longest label of a turn, such as `Wed 13:02`, in pixels. */
 const LABEL_PX = 76;
@@ -32,27 +33,24 @@ const LABEL_PX = 76;
 /** The whole session: calls as bars, failures below the line, waiting as blocks. The window shows which rows are in sight; drag it to move. */
 export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps): VNode {
   const { data } = useLoad<Data>(`sessions/${session.key}/overview`, `${session.lastAt} ${session.state}`, RELOAD_MS);
-  if (data === undefined || data.axis.length < 2) return <div class="overview" />;
-  const { axis, bars, calls, waits } = data;
-  const width = bars * PITCH;
-  const at = (moment: number): number => placeOf(axis, moment) * width;
-  const most = Math.max(4, ...calls.map(([, count]) => count));
-  const ends = waits.map(([from, until]) => [at(from), Math.max(at(from) + 6, at(until ?? Infinity)), until === null] as const);
-  const block = (open: boolean): string => ends.filter(([, , isOpen]) => isOpen === open).map(([from, to]) => `M${from.toFixed(1)} 43.5H${Math.min(width - 0.5, to).toFixed(1)}V52.5H${from.toFixed(1)}z`).join('');
+  if (data === undefined || data.axis.length < 2) return <div class="overview sheet" />;
+  const { axis, calls, waits } = data;
+  const width = data.bars * STEP;
+  const at = (moment: number): number => interpolate(axis, moment) * width;
+  const scale = HEIGHT / Math.max(4, ...calls.map(([, count]) => count));
+  const waitPath = ([from, until]: Data['waits'][number]): string => block(Math.min(at(from), width - 6), Math.max(at(from) + 6, at(until ?? Infinity)), 9);
   const labels: { readonly x: number; readonly turn: Turn }[] = [];
   for (const turn of [...turns].reverse()) {
-    const x = placeOf(axis, turn.startedAt);
+    const x = interpolate(axis, turn.startedAt);
     if (Math.min(x - (labels.at(-1)?.x ?? -1), 1 - x) * windowSize.value.width >= LABEL_PX) labels.push({ x, turn });
   }
   const [from, to] = sight === undefined ? [0, 0] : [at(sight[0]), Math.max(at(sight[0]) + 8, at(sight[1]))];
-  const seek = (event: PointerEvent): void => {
-    const box = (event.currentTarget as Element).getBoundingClientRect();
-    onSeek(timeAt(axis, (event.clientX - box.left) / box.width));
-  };
+  const inSight = turnAt(turns, sight?.[0])?.number ?? 1;
+  const seek = (event: PointerEvent): void => onSeek(interpolate(axis.map(([moment, x]) => [x, moment]), pointerPlace(event)));
   return (
     <div
-      class="overview" role="slider" tabIndex={0} aria-label="Turn in sight" aria-valuemin={1} aria-valuemax={session.turns} aria-valuenow={turnAt(turns, sight?.[0])}
-      aria-valuetext={`Turn ${turnAt(turns, sight?.[0])} of ${session.turns}, ${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`}
+      class="overview sheet" role="slider" tabIndex={0} aria-label="Turn in sight" aria-valuemin={1} aria-valuemax={session.turns} aria-valuenow={inSight}
+      aria-valuetext={`Turn ${inSight} of ${session.turns}, ${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`}
       onPointerDown={(event) => { event.currentTarget.setPointerCapture(event.pointerId); seek(event); }}
       onPointerMove={(event) => event.currentTarget.hasPointerCapture(event.pointerId) && seek(event)}
       onKeyDown={(event) => {
@@ -62,39 +60,29 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
         onStep(step);
       }}
     >
-      <svg class="ribbon" viewBox={`0 0 ${width} 68`} preserveAspectRatio="none" aria-hidden="true">
-        {sight !== undefined && <rect class="window" x={from} y="0" width={to - from} height="68" />}
-        <path class="base" d={`M0 52.5h${width}`} />
-        <path class="turn" d={turns.map(({ startedAt }) => `M${at(startedAt).toFixed(1)} 0v52`).join('')} />
-        <path class="new" d={calls.map(([bar, count]) => barPath(bar, Math.max(3, Math.round((count / most) * HEIGHT)))).join('')} />
-        <path class="past" d={block(false)} />
-        <path class="ask" d={block(true)} />
-        <path class="bad" d={calls.filter(([, , failed]) => failed > 0).map(([bar]) => `M${bar * PITCH - 0.5} 58l4 4m0-4l-4 4`).join('')} />
-        {sight !== undefined && <path class="grip" d={`M${from.toFixed(1)} 0v68`} />}
+      <svg class="ribbon" height="68" viewBox={`0 -52 ${width} 68`} preserveAspectRatio="none" aria-hidden="true">
+        <path class="base" d={`M0 .5h${width}`} />
+        <path data-tone="pale" d={turns.map(({ startedAt }) => `M${at(startedAt)} 0v-52`).join('')} />
+        {sight !== undefined && <rect class="window" x={Math.min(from, width - 8)} y="-54" width={to - from} height="72" />}
+        <path data-tone="dark" d={bars(calls, scale)} />
+        <path data-tone="waited" d={waits.filter(([, until]) => until !== null).map(waitPath).join('')} />
+        <path data-tone="asks" d={waits.filter(([, until]) => until === null).map(waitPath).join('')} />
+        <path class="crosses" d={crosses(calls)} />
       </svg>
-      {labels.map(({ x, turn }) => <time key={turn.number} style={{ left: `${x * 100}%` }} aria-hidden="true">{time(turn.startedAt, minute.value)}</time>)}
+      {labels.map(({ x, turn }) => <time key={turn.number} class="axis" style={{ left: `${x * 100}%` }} aria-hidden="true">{time(turn.startedAt, minute.value)}</time>)}
     </div>
   );
 }
 
-function barPath(bar: number, height: number): string {
-  return `M${bar * PITCH} 52v-${height}h3v${height}z`;
+/** Returns the turn at a time. `turns` has the latest one first. */
+export function turnAt(turns: readonly Turn[], moment = Infinity): Turn | undefined {
+  return turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1);
 }
 
-/** Returns the number of the turn at a time. */
-function turnAt(turns: readonly Turn[], moment = Infinity): number {
-  return (turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1))?.number ?? 1;
-}
-
-function placeOf(axis: Data['axis'], moment: number): number {
-  const next = axis.findIndex(([at]) => at > moment);
-  if (next <= 0) return next === 0 ? 0 : 1;
-  const [[from, start] = [0, 0], [to, end] = [1, 1]] = axis.slice(next - 1);
-  return start + ((moment - from) / (to - from)) * (end - start);
-}
-
-function timeAt(axis: Data['axis'], x: number): number {
-  const next = Math.max(1, axis.findIndex(([, at]) => at >= x));
-  const [[from, start] = [0, 0], [to, end] = [1, 1]] = axis.slice(next - 1);
-  return from + (Math.min(1, Math.max(0, (x - start) / Math.max(1e-9, end - start)))) * (to - from);
+/** Returns the y for an x on the lines between points, which are sorted by x. Beyond them, it is the y of the nearest point. */
+function interpolate(points: readonly (readonly [x: number, y: number])[], x: number): number {
+  const before = Math.max(0, points.findLastIndex(([at]) => at <= x));
+  const [x1 = 0, y1 = 0] = points[before] ?? [];
+  const [x2, y2] = points[before + 1] ?? [x1, y1];
+  return x1 === x2 ? y1 : y1 + clamp((x - x1) / (x2 - x1), 0, 1) * (y2 - y1);
 }

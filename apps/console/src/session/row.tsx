@@ -1,9 +1,11 @@
 import { formatCount, formatDuration } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
+import { block, clamp } from '../drawing.js';
 import { callLength, timeWithSeconds, visible } from '../format.js';
 import { Icon } from '../icons.js';
 import { now } from '../live.js';
+import { answerWord } from '../requests.js';
 import type { HrefOf, Row } from './rows.js';
 
 const BAR = 144;
@@ -22,17 +24,17 @@ interface RowProps {
 /** A row of a turn. */
 export function TurnRow({ row, span, picked, isOpen, hrefOf, onFold }: RowProps): VNode {
   if (row === undefined) return <div class="row" aria-busy="true" />;
-  if (row.kind === 'pause') return <div class="row pause"><time>{timeWithSeconds(row.at)}</time><i /><span>{formatDuration(row.ms)} quiet</span></div>;
-  if (row.kind === 'gap') return <div class="row pause gap"><time>{timeWithSeconds(row.at)}</time><i /><span>{formatCount(row.events, 'event')} missing until {timeWithSeconds(row.until)}</span></div>;
+  if (row.kind === 'pause') return <div class="row cells"><time class="wide">{timeWithSeconds(row.at)}</time><i /><span class="note">{formatDuration(row.ms)} quiet</span></div>;
+  if (row.kind === 'gap') return <div class="row cells gap"><time class="wide">{timeWithSeconds(row.at)}</time><i /><span class="note">{formatCount(row.events, 'event')} missing until {timeWithSeconds(row.until)}</span></div>;
   if (row.kind === 'request') return <Answered row={row} />;
   if (row.kind === 'fold') {
     return (
-      <button type="button" data-row class={`row is-completed${(row.calls[0]?.helper ?? null) === null ? '' : ' in'}`} aria-expanded={isOpen} onClick={() => onFold(row.number)}>
-        <time>{timeWithSeconds(row.at)}</time>
+      <button data-row class={`row cells${(row.calls[0]?.helper ?? null) === null ? '' : ' of-helper'}`} aria-expanded={isOpen} onClick={() => onFold(row.number)}>
+        <time class="wide">{timeWithSeconds(row.at)}</time>
         <Icon shape={isOpen ? 'open' : 'fold'} />
-        <span class="mono cut">{visible(row.calls[0]?.tool ?? '')}</span>
-        <span class="what">{foldText(row)}</span>
-        <span class="len">{callLength(row.ms)}</span>
+        <span class="mono quiet cut">{visible(row.calls[0]?.tool ?? '')}</span>
+        <span class="what line">{foldText(row)}</span>
+        <span class="num note">{callLength(row.ms)}</span>
         <Bar from={row.at} to={row.until} span={span} />
       </button>
     );
@@ -40,11 +42,11 @@ export function TurnRow({ row, span, picked, isOpen, hrefOf, onFold }: RowProps)
   const { call, sameAs } = row;
   const { startedAt, endedAt, outcome, tool, text, helper, ms, linesAdded, linesRemoved } = call;
   return (
-    <a data-row data-replace class={`row is-${outcome}${helper === null ? '' : ' in'}${picked ? ' picked' : ''}`} aria-current={picked ? 'true' : undefined} href={hrefOf(call)}>
-      <time>{timeWithSeconds(startedAt)}</time>
+    <a data-row data-replace class={`row cells${helper === null ? '' : ' of-helper'}`} aria-current={picked ? 'true' : undefined} href={hrefOf(call)}>
+      <time class="wide">{timeWithSeconds(startedAt)}</time>
       {outcome === 'failed' || outcome === 'denied' ? <Icon shape="failed" label={outcome} /> : outcome === 'running' ? <Icon shape="working" label="running" /> : <i />}
-      <span class="mono cut">{visible(tool)}</span>
-      <span class="what">
+      <span class="mono quiet cut" title={visible(tool)}>{visible(tool)}</span>
+      <span class="what line">
         {text !== null && <span class="mono cut">{visible(text)}</span>}
         {linesAdded !== null && <small>+{linesAdded} −{linesRemoved}</small>}
         {sameAs !== undefined && <small>same as {timeWithSeconds(sameAs)}</small>}
@@ -52,7 +54,7 @@ export function TurnRow({ row, span, picked, isOpen, hrefOf, onFold }: RowProps)
         {outcome === 'denied' && <small>denied</small>}
         {outcome === 'unfinished' && <small>no end reported</small>}
       </span>
-      <span class="len">{ms === null ? (outcome === 'running' ? formatDuration(now.value - startedAt) : '') : callLength(ms)}</span>
+      <span class="num note">{ms === null ? (outcome === 'running' ? formatDuration(now.value - startedAt) : '') : callLength(ms)}</span>
       <Bar from={startedAt} to={endedAt ?? (outcome === 'running' ? now.value : startedAt)} span={span} failed={outcome === 'failed'} />
     </a>
   );
@@ -65,16 +67,14 @@ function foldText({ count, different, calls }: Row & { readonly kind: 'fold' }):
   return <><span class="mono cut">{texts.join(', ')}</span><small title={`${count} calls, ${inputs}`}>{count > texts.length ? `${count - texts.length} more` : ''}</small></>;
 }
 
-const ANSWERS: Readonly<Record<string, string>> = { allow: 'You allowed', deny: 'You denied' };
-
 function Answered({ row: { at, request } }: { readonly row: Row & { readonly kind: 'request' } }): VNode {
-  const said = request.outcome === 'answered' ? (ANSWERS[request.answer ?? ''] ?? 'You answered') : request.outcome === 'expired' ? 'Nobody answered' : 'Asked you';
+  const said = request.outcome === 'answered' ? `You ${answerWord(request).toLowerCase()}` : request.outcome === 'expired' ? 'Nobody answered' : 'Asked you';
   return (
-    <div class="row asked">
-      <time>{timeWithSeconds(at)}</time>
+    <div class="row cells">
+      <time class="wide">{timeWithSeconds(at)}</time>
       <Icon shape="asks-you" />
-      <span class="cut said">{said} <span class="mono">{visible(request.text ?? request.tool ?? '')}</span></span>
-      <span class="len">{request.settledAt === null ? '' : callLength(request.settledAt - request.askedAt)}</span>
+      <span class="note cut">{said} <span class="mono">{visible(request.text ?? request.tool ?? '')}</span></span>
+      <span class="num note">{request.settledAt === null ? '' : callLength(request.settledAt - request.askedAt)}</span>
     </div>
   );
 }
@@ -88,7 +88,12 @@ interface BarProps {
 
 function Bar({ from, to, span: [start, end], failed = false }: BarProps): VNode {
   const whole = Math.max(1, end - start);
-  const x = Math.min(BAR - 2, Math.max(0, ((from - start) / whole) * BAR));
-  const width = Math.min(BAR - x, Math.max(2, ((to - from) / whole) * BAR));
-  return <svg class="bar" viewBox={`0 0 ${BAR} 30`} aria-hidden="true"><path class="g" d="M36.5 0v30M72.5 0v30M108.5 0v30" /><path class={failed ? 'bx' : 'b'} d={`M${x.toFixed(1)} 11h${width.toFixed(1)}v8h-${width.toFixed(1)}z`} /></svg>;
+  const x = clamp(((from - start) / whole) * BAR, 0, BAR - 2);
+  const width = clamp(((to - from) / whole) * BAR, 2, BAR - x);
+  return (
+    <svg class="ribbon wide" viewBox={`0 -19 ${BAR} 30`} preserveAspectRatio="none" aria-hidden="true">
+      <path class="base" d="M36 11v-30M72 11v-30M108 11v-30" />
+      <path data-tone={failed ? 'failed' : 'grey'} d={block(Math.round(x), Math.round(x + width), 8)} />
+    </svg>
+  );
 }

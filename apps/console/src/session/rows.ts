@@ -1,7 +1,8 @@
 import type { Call, Request } from '@aepkit/activity';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
 import { get } from '../api.js';
+import { withQuery } from '../format.js';
 
 /** Filters of the rows of a turn. */
 export type Filter = 'failed' | 'repeated' | 'slow';
@@ -30,7 +31,9 @@ export interface Rows {
   /** Undefined until the first answer. */
   readonly total: number | undefined;
   readonly counts: Readonly<Record<Filter, number>> | undefined;
-  readonly failed: boolean;
+  /** Why the last request failed. */
+  readonly error: unknown;
+  readonly reload: () => void;
   at(index: number): Row | undefined;
   /** Says which rows are in sight. */
   show(first: number, last: number): void;
@@ -40,64 +43,70 @@ const PAGE = 200;
 /** Pages that stay loaded: 2,000 rows. */
 const MAX_PAGES = 10;
 
+/** The loaded pages of one list of rows. */
+class Pages {
+  readonly rows = new Map<number, readonly Row[]>();
+  /** Number of the latest request for each page that is in flight. */
+  readonly inFlight = new Map<number, number>();
+  /** Number of the request whose answer each page shows. */
+  readonly shown = new Map<number, number>();
+  requests = 0;
+  /** Pages in sight. A window is never as high as a page, so these are one or two. */
+  sight: ReadonlySet<number> = new Set([0]);
+  total: number | undefined;
+  error: unknown;
+}
+
 /** Loads the rows of a turn in pages around those in sight, and again when `revision` changes. */
 export function useRows(path: string, revision: unknown): Rows {
-  const [state, setState] = useState<{ readonly path: string; readonly total?: number; readonly counts?: Page['counts']; readonly failed: boolean }>({ path, failed: false });
-  const pages = useRef(new Map<number, readonly Row[]>());
-  const busy = useRef(new Map<number, number>());
-  const loads = useRef({ started: 0, shown: new Map<number, number>() });
-  const sight = useRef<readonly [number, number]>([0, 0]);
-  const latest = useRef(path);
-  if (latest.current !== path) {
-    latest.current = path;
-    pages.current = new Map();
-    busy.current = new Map();
-    sight.current = [0, 0];
-  }
-
-  /** Whether rows can still change: a call runs, or there is room for more. */
-  const canChange = (page: number): boolean => {
-    const rows = pages.current.get(page);
-    return rows === undefined || rows.length < PAGE || rows.some((row) => row.kind === 'call' && row.call.endedAt === null);
+  const pages = useMemo(() => new Pages(), [path]);
+  const [{ counts }, setLatest] = useState<{ readonly counts?: Page['counts'] }>({});
+  const keepAtMost = (count: number): void => {
+    for (const page of pages.rows.keys()) if (pages.rows.size > count && !pages.sight.has(page)) pages.rows.delete(page);
   };
-  const load = async (page: number, count = PAGE): Promise<void> => {
-    const loading = ++loads.current.started;
-    busy.current.set(page, loading);
+  const load = async (page: number): Promise<void> => {
+    const number = ++pages.requests;
+    // For rows that stay as they are, the new total is enough.
+    const count = canChange(pages.rows.get(page)) ? PAGE : 1;
+    if (count === PAGE) pages.inFlight.set(page, number);
     try {
-      const { total, rows, counts } = await get<Page>(`${path}&from=${page * PAGE}&count=${count}`);
+      const answer = await get<Page>(withQuery(path, { from: page * PAGE, count }));
+      if (pages.inFlight.get(page) === number) pages.inFlight.delete(page);
       // A slow answer counts although a later request is in flight. Otherwise a busy session would never show its rows.
-      if (latest.current !== path || loading < (loads.current.shown.get(page) ?? 0)) return;
-      loads.current.shown.set(page, loading);
-      if (count === PAGE) {
-        pages.current.delete(page);
-        pages.current.set(page, rows);
-      }
-      const [first, last] = sight.current;
-      for (const known of pages.current.keys()) if (pages.current.size > MAX_PAGES && (known < first - 1 || known > last + 1)) pages.current.delete(known);
-      setState({ path, total, counts, failed: false });
-    } catch {
-      if (latest.current === path) setState((known) => ({ ...known, path, failed: true }));
-    } finally {
-      if (busy.current.get(page) === loading) busy.current.delete(page);
+      if (number < (pages.shown.get(page) ?? 0)) return;
+      pages.shown.set(page, number);
+      if (count === PAGE) pages.rows.set(page, answer.rows);
+      pages.total = answer.total;
+      pages.error = undefined;
+      keepAtMost(MAX_PAGES);
+      setLatest(answer);
+    } catch (error) {
+      // The page stays marked as in flight until `reload`. Otherwise drawing the error would ask again, without end.
+      pages.error = error;
+      setLatest((latest) => ({ ...latest }));
     }
   };
-  useEffect(() => {
-    const [first, last] = sight.current;
-    // For rows that stay as they are, the new total is enough.
-    for (let page = first; page <= last; page += 1) if (page === first || canChange(page)) void load(page, canChange(page) ? PAGE : 1);
+  const reload = (): void => {
     // Rows out of sight may have changed as well.
-    for (const known of pages.current.keys()) if (known < first || known > last) pages.current.delete(known);
-  }, [path, revision]);
-
-  const known = state.path === path ? state : undefined;
+    keepAtMost(0);
+    pages.inFlight.clear();
+    for (const page of pages.sight) void load(page);
+  };
+  useLayoutEffect(reload, [path, revision]);
   return {
-    total: known?.total,
-    counts: state.counts,
-    failed: known?.failed === true,
-    at: (index) => pages.current.get(Math.floor(index / PAGE))?.[index % PAGE],
+    total: pages.total,
+    counts,
+    error: pages.error,
+    reload,
+    at: (index) => pages.rows.get(Math.floor(index / PAGE))?.[index % PAGE],
     show(first, last) {
-      sight.current = [Math.floor(Math.max(0, first) / PAGE), Math.floor(Math.max(0, last) / PAGE)];
-      for (let page = sight.current[0]; page <= sight.current[1]; page += 1) if (!pages.current.has(page) && !busy.current.has(page)) void load(page);
+      pages.sight = new Set([first, last].map((index) => Math.floor(index / PAGE)));
+      for (const page of pages.sight) if (!pages.rows.has(page) && !pages.inFlight.has(page)) void load(page);
     },
   };
+}
+
+/** Returns whether the rows of a page can still change: a call runs, or there is room for more. */
+function canChange(rows: readonly Row[] = []): boolean {
+  return rows.length < PAGE || rows.some((row) => row.kind === 'call' && row.call.endedAt === null);
 }

@@ -1,17 +1,17 @@
-import { formatCount, type Turn } from '@aepkit/activity';
+import type { Turn } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
 import { ApiError, hasKey, send, type SessionDetails } from '../api.js';
 import { useCosts } from '../costs.js';
-import { time, visible } from '../format.js';
+import { callCount, money, time, visible, withQuery } from '../format.js';
 import { useKeys } from '../keys.js';
 import { changed, minute, now } from '../live.js';
 import { LoadError, useLoad } from '../load.js';
+import { isDrawerOpen } from '../requests.js';
 import { address, go } from '../route.js';
-import { money } from '../trends/numbers.js';
 import { CallDetails } from './call-details.js';
-import { Overview } from './overview.js';
+import { Overview, turnAt } from './overview.js';
 import type { HrefOf } from './rows.js';
 import { Title } from './title.js';
 import { TurnFlow } from './turn-flow.js';
@@ -35,8 +35,7 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
   }, [id, mayMark]);
   const index = Math.max(0, details?.turns.findIndex(({ number }) => String(number) === searchParams.get('turn')) ?? 0);
   const call = Number(searchParams.get('call') ?? 0) || undefined;
-  const hrefOf: HrefOf = (place) =>
-    `/s/${id}?${new URLSearchParams({ ...((place.turn ?? null) === null ? {} : { turn: String(place.turn) }), ...(place.number === undefined ? {} : { call: String(place.number) }) }).toString()}`;
+  const hrefOf: HrefOf = (place) => withQuery(`/s/${id}`, { turn: place.turn, call: place.number });
   const show = (turn: Turn | undefined): void => {
     setSeek(undefined);
     if (turn !== undefined) go(hrefOf({ turn: turn.number }), { replace: true });
@@ -46,22 +45,22 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
   useKeys({
     '[': () => show(details?.turns[index + 1]),
     ']': () => show(details?.turns[index - 1]),
-    ...(call === undefined ? {} : { Escape: () => show(details?.turns[index]) }),
+    Escape: call === undefined || isDrawerOpen.value ? undefined : () => show(details?.turns[index]),
   });
-  if (error instanceof ApiError && error.status === 404) return <main class="nothing"><p>This session does not exist, or it was deleted. <a href="/">See all sessions</a></p></main>;
-  if (details === undefined) return <main class="nothing"><LoadError error={error} reload={reload} /></main>;
+  if (error instanceof ApiError && error.status === 404) return <main><p>This session does not exist, or it was deleted. <a href="/">See all sessions</a></p></main>;
+  if (details === undefined) return <main><LoadError error={error} reload={reload} /></main>;
   const { session, turns } = details;
   const turn = turns[index];
   const seekTo = (moment: number): void => {
-    const there = turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1);
+    const there = turnAt(turns, moment);
     if (there !== turn && there !== undefined) go(hrefOf({ turn: there.number }), { replace: true });
     setSeek(moment);
   };
   return (
-    <main class="session-view">
+    <main class="session-view stack">
       <Title session={session} cost={costs.size === 0 ? undefined : [...costs.values()].reduce((sum, cost) => sum + cost, 0)} onChange={reload} />
       <Overview session={session} turns={turns} sight={sight} onSeek={seekTo} onStep={(step) => show(turns[index - step])} />
-      <div class={`session${call === undefined ? '' : ' has-call'}`}>
+      <div class="session stack">
         <Turns turns={turns} costs={costs} total={session.turns} chosen={turn} onChoose={show} />
         <section class="flow" aria-label="Calls">
           {turn === undefined ? <p class="nothing">No prompt yet.</p> : (
@@ -71,7 +70,7 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
             />
           )}
         </section>
-        {call === undefined ? <aside class="details empty"><p class="nothing">Choose a call to see its input and output.</p></aside> : (
+        {call === undefined ? <aside class="details box empty"><p class="quiet">Choose a call to see its input and output.</p></aside> : (
           <CallDetails key={call} session={id} number={call} turn={turn} cost={costs.get(turn?.number ?? 0)} revision={details} hrefOf={hrefOf} onClose={() => show(turn)} />
         )}
       </div>
@@ -93,9 +92,13 @@ function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps): VNode {
       <ol reversed>
         {turns.map((turn) => (
           <li key={turn.number}>
-            <button type="button" aria-current={turn === chosen} onClick={() => onChoose(turn)}>
-              <b>{visible(turn.prompt ?? `Turn ${turn.number}`)}</b>
-              <small><span>{time(turn.startedAt, minute.value)}</span><span>{formatCount(turn.calls, 'call')}{turn.failedCalls === 0 ? '' : `, ${turn.failedCalls} failed`}</span>{costs.has(turn.number) && <span class="cost">{money(costs.get(turn.number) ?? 0)}</span>}</small>
+            <button class="choice" ref={turn === chosen ? bringIntoSight : null} aria-current={turn === chosen} onClick={() => onChoose(turn)}>
+              <span>{visible(turn.prompt ?? `Turn ${turn.number}`)}</span>
+              <small class="line">
+                {time(turn.startedAt, minute.value)}
+                <span class="cut">{callCount(turn)}</span>
+                {costs.has(turn.number) && <span class="num push">{money(costs.get(turn.number))}</span>}
+              </small>
             </button>
           </li>
         ))}
@@ -103,4 +106,8 @@ function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps): VNode {
       {total > turns.length && <p class="nothing">The latest {turns.length} of {total} turns. <a href="/find">Find</a> looks through all.</p>}
     </nav>
   );
+}
+
+function bringIntoSight(element: Element | null): void {
+  element?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
 }

@@ -2,6 +2,9 @@ import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
+import { clamp } from '../drawing.js';
+import { useListener } from '../keys.js';
+
 /** Rows beyond those in sight, so that a short way needs no new ones. */
 const EXTRA = 16;
 /** Browsers cannot lay out much higher elements. In a longer list, the rows move faster than the scrollbar. */
@@ -35,26 +38,22 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
   const measure = (): void => {
     if (list.current === null) return;
     const listTop = list.current.getBoundingClientRect().top;
-    const sight = sightOf(scrollerOf(list.current));
+    const sight = rowWindow();
     const skipped = Math.min(excessPx, Math.round(Math.max(0, sight.top - listTop) * skipRate));
     const top = listTop - skipped;
     setSkippedPx(skipped);
-    const from = Math.max(0, Math.min(total - 1, Math.floor((sight.top - top) / height)));
-    const to = Math.max(from, Math.min(total - 1, Math.floor((sight.bottom - top) / height)));
+    const from = clamp(Math.floor((sight.top - top) / height), 0, total - 1);
+    const to = clamp(Math.floor((sight.bottom - top) / height), from, total - 1);
     onSight(from, to);
     setRange((range) => (from - range[0] >= EXTRA / 2 && range[1] - to >= EXTRA / 2 && from - range[0] <= 2 * EXTRA && range[1] - to <= 2 * EXTRA ? range : [from - EXTRA, to + EXTRA]));
   };
-  useEffect(() => {
-    measure();
-    addEventListener('scroll', measure, ANY_SCROLL);
-    return () => removeEventListener('scroll', measure, ANY_SCROLL);
-  });
+  useEffect(measure);
+  useListener('scroll', measure);
   useLayoutEffect(() => {
     if (target === undefined || list.current === null) return;
-    const scroller = scrollerOf(list.current);
-    const sight = sightOf(scroller);
+    const sight = rowWindow();
     const top = list.current.getBoundingClientRect().top + target * height - skippedPx;
-    if (top < sight.top || top > sight.bottom - height) scroller.scrollBy(0, (top - (sight.top + sight.bottom) / 2) / (1 + skipRate));
+    if (top < sight.top || top > sight.bottom - height) scroller().scrollBy(0, (top - (sight.top + sight.bottom) / 2) / (1 + skipRate));
   }, [target]);
 
   const shown = new Set<number>();
@@ -63,26 +62,25 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
   if (focused !== undefined && focused < total) shown.add(focused);
   return (
     <ol class="rows" ref={list} style={{ height: `${total * height - excessPx}px`, overflowY: excessPx > 0 ? 'clip' : '' }} onFocusOut={() => setFocused(undefined)}>
-      {[...shown].map((index) => (
+      {[...shown].sort((a, b) => a - b).map((index) => (
         <li key={index} aria-setsize={total} aria-posinset={index + 1} style={{ top: `${index * height - skippedPx}px` }} onFocusIn={() => setFocused(index)}>{row(index)}</li>
       ))}
     </ol>
   );
 }
 
-/** Scroll events of elements do not bubble. */
-export const ANY_SCROLL = { capture: true, passive: true } as const;
+/** In such a window the rows scroll in their panel, and following them hides nothing else. */
+export const WIDE = matchMedia('(width >= 900px) and (height >= 560px)');
 
-/** Returns the element that scrolls a list: the panel around it, or the page if the window is narrow. */
-export function scrollerOf(list: Element): Element {
-  const panel = list.closest('.flow');
-  return panel !== null && getComputedStyle(panel).overflowY === 'auto' ? panel : (document.scrollingElement ?? document.body);
+/** Returns the element that scrolls the rows: their panel, or the page if the window is small. */
+export function scroller(): Element {
+  return (WIDE.matches ? document.querySelector('.flow') : null) ?? document.documentElement;
 }
 
 /** Returns the part of the window in which rows show. The head of the panel covers some of it. */
-function sightOf(scroller: Element): { readonly top: number; readonly bottom: number } {
+function rowWindow(): { readonly top: number; readonly bottom: number } {
   const covered = document.querySelector('.flow-head')?.getBoundingClientRect().bottom ?? 0;
-  const { top, bottom } = scroller.getBoundingClientRect();
+  const { top, bottom } = scroller().getBoundingClientRect();
   return { top: Math.max(covered, top, 0), bottom: Math.min(bottom, innerHeight) };
 }
 

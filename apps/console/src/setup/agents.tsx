@@ -1,10 +1,11 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { errorText, get, send } from '../api.js';
+import { get, send } from '../api.js';
 import { sentence, visible } from '../format.js';
 import { Icon } from '../icons.js';
-import { agentLimits } from '../live.js';
+import { agents } from '../live.js';
+import { useAction } from '../load.js';
 import { Step } from './parts.js';
 
 /** An agent, and whether it is connected. */
@@ -21,13 +22,13 @@ export interface Agent {
 }
 
 /** Connects agents. The change to their settings is shown first. */
-export function Agents({ agents, onChange }: { readonly agents: readonly Agent[]; readonly onChange: (agent: Agent) => void }): VNode {
-  const found = agents.filter((agent) => agent.found || agent.connected);
-  const others = agents.filter((agent) => !found.includes(agent));
+export function Agents({ all, onChange }: { readonly all: readonly Agent[]; readonly onChange: () => Promise<void> }): VNode {
+  const found = all.filter((agent) => agent.found || agent.connected);
+  const others = all.filter((agent) => !found.includes(agent));
   return (
-    <Step number={1} title="Connect your agents" text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back.">
-      <ul class="founds">{(found.length === 0 ? agents : found).map((agent) => <AgentRow key={agent.agent} agent={agent} onChange={onChange} />)}</ul>
-      {found.length > 0 && others.length > 0 && <p class="quiet others">Not found on this machine: {others.map(({ title }) => title).join(', ')}</p>}
+    <Step title="Connect your agents" text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back.">
+      <ul class="list">{(found.length === 0 ? all : found).map((agent) => <AgentRow key={agent.agent} agent={agent} onChange={onChange} />)}</ul>
+      {found.length > 0 && others.length > 0 && <p class="note">Not found on this machine: {others.map(({ title }) => title).join(', ')}</p>}
     </Step>
   );
 }
@@ -43,43 +44,36 @@ const WORDS = {
   disconnect: { lines: 'These lines are removed from', button: 'Remove them' },
 } as const;
 
-function AgentRow({ agent: { agent, title, file, connected, outdated, problems, notes }, onChange }: { readonly agent: Agent; readonly onChange: (agent: Agent) => void }): VNode {
+function AgentRow({ agent: { agent, title, file, connected, outdated, problems, notes }, onChange }: { readonly agent: Agent; readonly onChange: () => Promise<void> }): VNode {
   const [preview, setPreview] = useState<Preview>();
-  const [error, setError] = useState<string>();
-  const [busy, setBusy] = useState(false);
+  const { run, isBusy, alert } = useAction();
   const words = WORDS[connected && preview?.change === 'connect' ? 'renew' : (preview?.change ?? 'connect')];
-  const attempt = async (work: () => Promise<void>): Promise<void> => {
-    if (busy) return;
-    setBusy(true);
-    setError(undefined);
-    await work().catch((failure: unknown) => setError(errorText(failure)));
-    setBusy(false);
-  };
-  const look = (change: Preview['change']): Promise<void> => attempt(async () => setPreview({ change, diff: (await get<{ diff: string }>(`setup/agents/${agent}/${change}`)).diff }));
-  const confirm = ({ change }: Preview): Promise<void> =>
-    attempt(async () => {
-      onChange((await send<{ agent: Agent }>('POST', `setup/agents/${agent}/${change}`)).agent);
-      setPreview(undefined);
-    });
+  const look = (change: Preview['change']): void => run(async () => setPreview({ change, diff: (await get<{ diff: string }>(`setup/agents/${agent}/${change}`)).diff }));
+  const confirm = ({ change }: Preview): void => run(() => send('POST', `setup/agents/${agent}/${change}`).then(onChange).then(() => setPreview(undefined)));
   return (
-    <li class="found" aria-busy={busy}>
-      <b>{title}</b>
-      <span class="mono quiet cut">{inHome(file)}</span>
-      {connected && <span class="on"><Icon shape="your-turn" />Connected</span>}
-      <button type="button" class={connected ? 'say' : 'btn small'} aria-expanded={preview !== undefined} onClick={() => void (preview === undefined ? look(connected ? 'disconnect' : 'connect') : setPreview(undefined))}>
-        {preview !== undefined ? 'Cancel' : connected ? 'Disconnect' : 'Connect'}<span class="sr"> {title}</span>
-      </button>
+    <li class="found box stack" aria-busy={isBusy}>
+      <div class="line apart">
+        <p class="words wrap apart">
+          <b>{title}</b>
+          <code class="quiet cut">{inHome(file)}</code>
+          {connected && <span class="line"><Icon shape="your-turn" />Connected</span>}
+        </p>
+        <button class={connected ? 'say' : 'btn small'} aria-expanded={preview !== undefined} onClick={() => (preview === undefined ? look(connected ? 'disconnect' : 'connect') : setPreview(undefined))}>
+          {preview !== undefined ? 'Cancel' : connected ? 'Disconnect' : 'Connect'}<span class="sr"> {title}</span>
+        </button>
+      </div>
       {preview !== undefined && (
-        <div class="change">
+        <>
           <p>{words.lines} <code>{inHome(file)}</code>. All others stay.</p>
-          <pre class="well" tabIndex={0}>{changedLines(preview.diff)}</pre>
-          {!connected && <p class="quiet">{agentLimits.value.get(agent)?.join(' ')}</p>}
-          <button type="button" class="btn main" onClick={() => void confirm(preview)}>{words.button}</button>
-        </div>
+          <pre class="well scroll" tabIndex={0}>{changedLines(preview.diff)}</pre>
+          {!connected && <p class="note">{agents.value.get(agent)?.limits.join(' ')}</p>}
+          <button class="btn main" onClick={() => confirm(preview)}>{words.button}</button>
+        </>
       )}
-      {[...(error === undefined ? [] : [error]), ...problems].map((text) => <p key={text} class="note fail" role="alert">{sentence(text)}</p>)}
-      {outdated && preview === undefined && <p class="note"><button type="button" class="say" onClick={() => void look('connect')}>Renew its hooks<span class="sr"> in {title}</span></button></p>}
-      {notes.map((text) => <p key={text} class="note quiet">{sentence(text)}</p>)}
+      {alert}
+      {problems.map((text) => <p key={text} class="note fail" role="alert">{sentence(text)}</p>)}
+      {outdated && preview === undefined && <button class="btn small" onClick={() => look('connect')}>Renew its hooks<span class="sr"> in {title}</span></button>}
+      {notes.map((text) => <p key={text} class="note">{sentence(text)}</p>)}
     </li>
   );
 }

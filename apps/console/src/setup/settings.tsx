@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { errorText, send } from '../api.js';
 import { visible } from '../format.js';
-import { Step } from './parts.js';
+import { useAction } from '../load.js';
+import { Option, Step } from './parts.js';
 
 /** A setting, and where its value comes from. `default`: nobody has chosen yet. */
 export interface Choice<T> {
@@ -19,70 +19,51 @@ export interface Settings {
 
 interface SettingProps<T> {
   readonly choice: Choice<T>;
-  readonly onChange: (settings: Settings) => void;
-}
-
-/** Saves one setting, and says what went wrong. */
-function useSaving(onChange: (settings: Settings) => void): readonly [error: string | undefined, save: (changes: object) => void] {
-  const [error, setError] = useState<string>();
-  const save = (changes: object): void => {
-    setError(undefined);
-    send<{ settings: Settings }>('PUT', 'setup/settings', changes).then(({ settings }) => onChange(settings), (failure: unknown) => setError(errorText(failure)));
-  };
-  return [error, save];
+  /** Saves settings, and loads them again. */
+  readonly save: (changes: object) => Promise<void>;
 }
 
 const LEVELS = [
-  { value: 'redacted', title: 'Readable, secrets removed', hint: 'recommended', sample: <>curl -H "Authorization: <i>removed</i>" api.test/refunds</> },
+  { value: 'redacted', title: 'Readable, secrets removed', hint: 'recommended', sample: <>curl -H "Authorization: <i class="main">removed</i>" api.test/refunds</> },
   { value: 'default', title: 'Names and numbers only', hint: 'questions for you stay readable', sample: null },
 ] as const;
 
 /** Asks what to keep. Nothing readable is stored before a click. */
-export function Keep({ choice, onChange }: SettingProps<string>): VNode {
+export function Keep({ choice, save }: SettingProps<string>): VNode {
   const isChosen = choice.origin !== 'default';
   const [picked, setPicked] = useState<string>();
-  const [error, save] = useSaving((settings) => {
-    setPicked(undefined);
-    onChange(settings);
-  });
+  const { run, isBusy, alert } = useAction();
   const shown = picked ?? (isChosen ? choice.value : LEVELS[0].value);
+  // Afterwards the page shows the level in force, also if saving has failed.
+  const keep = (capture: string): void => run(() => save({ capture }).finally(() => setPicked(undefined)));
   const pick = (value: string): void => {
     setPicked(value);
     // The first choice needs a click of its own, since one is selected already.
-    if (isChosen) save({ capture: value });
+    if (isChosen) keep(value);
   };
   return (
-    <Step number={2} title="What to keep" text="Keys, tokens and passwords are removed before anything is written. You can change this later.">
-      <fieldset class="keep">
-        <legend class="sr">What to keep</legend>
+    <Step title="What to keep" text="Keys, tokens and passwords are removed before anything is written. You can change this later.">
+      <div class="list" aria-busy={isBusy}>
         {LEVELS.map(({ value, title, hint, sample }) => (
-          <label key={value}>
-            <input type="radio" name="keep" checked={shown === value} onChange={() => pick(value)} />
-            <b>{title}</b><em>{hint}</em>
-            <span class="sample"><span class="mono">Bash</span><span class="mono cut">{sample}</span><span class="num">0.8 s</span></span>
-          </label>
+          <Option key={value} group="keep" title={title} hint={hint} checked={shown === value} onChange={() => pick(value)}>
+            <span class="sample well line"><code class="words">Bash {sample}</code><span class="num">0.8 s</span></span>
+          </Option>
         ))}
-      </fieldset>
-      {!isChosen && <p class="confirm"><button type="button" class="btn main" onClick={() => save({ capture: shown })}>Keep it like this</button><span class="quiet">Until you choose, aepkit keeps names and numbers only.</span></p>}
-      {isChosen && !LEVELS.some(({ value }) => value === shown) && <p class="note quiet">Your settings say <code>capture = "{visible(shown)}"</code>.</p>}
-      {error !== undefined && <p class="note fail" role="alert">{error}</p>}
+      </div>
+      {!isChosen && <p class="wrap"><button class="btn main" onClick={() => keep(shown)}>Keep it like this</button><span class="quiet">Until you choose, aepkit keeps names and numbers only.</span></p>}
+      {!LEVELS.some(({ value }) => value === shown) && <p class="note">Your settings say <code>capture = "{visible(shown)}"</code>.</p>}
+      {alert}
     </Step>
   );
 }
 
 /** Asks whether hooks start the collector. */
-export function Running({ number, choice, onChange }: SettingProps<boolean> & { readonly number: number }): VNode {
-  const [error, save] = useSaving(onChange);
+export function Running({ choice: { value }, save }: SettingProps<boolean>): VNode {
+  const { run, alert } = useAction();
   return (
-    <Step number={number} title="Keep it running" text="If aepkit does not run, what your agents do waits on disk.">
-      <fieldset class="keep">
-        <legend class="sr">Keep it running</legend>
-        <label>
-          <input type="checkbox" checked={choice.value} onChange={({ currentTarget }) => save({ autostart: currentTarget.checked })} />
-          <b>Start aepkit with your agents</b><em>in the background, never in CI</em>
-        </label>
-      </fieldset>
-      {error !== undefined && <p class="note fail" role="alert">{error}</p>}
+    <Step title="Keep it running" text="If aepkit does not run, what your agents do waits on disk.">
+      <Option title="Start aepkit with your agents" hint="in the background, never in CI" checked={value} onChange={() => run(() => save({ autostart: !value }))} />
+      {alert}
     </Step>
   );
 }

@@ -1,39 +1,36 @@
 import type { VNode } from 'preact';
 
-/** Looks of the parts of a bar: tones of ink for models, `w` for waiting, `x` for failures. */
-export type Look = 'a' | 'b' | 'c' | 'w' | 'x';
+import { Meter, type Tone } from '../drawing.js';
+import { visible } from '../format.js';
+import { minute } from '../live.js';
+import { dayName } from './numbers.js';
 
-export interface Column {
-  readonly key: string;
-  readonly label: string;
-  /** Value in words. */
-  readonly value: string;
-  /** From the bottom up. */
-  readonly parts: readonly (readonly [look: Look, value: number])[];
+interface ColumnsProps<Day> {
+  readonly days: readonly Day[];
+  /** Returns the parts of the bar of a day, from the bottom up. */
+  readonly partsOf: (day: Day) => readonly (readonly [tone: Tone, value: number])[];
+  /** Returns the sum of a day in words. */
+  readonly format: (sum: number) => string;
 }
 
-/** More columns than this leave no room for a value on each. */
-const MAX_VALUES = 10;
+/** More columns than this leave no room for a value and a name on each. */
+const MAX_LABELS = 10;
 
 /** A bar per day. The same numbers are in the table of the panel. */
-export function Columns({ columns }: { readonly columns: readonly Column[] }): VNode {
-  const most = Math.max(Number.MIN_VALUE, ...columns.map(({ parts }) => parts.reduce((sum, [, value]) => sum + value, 0)));
-  const isDense = columns.length > MAX_VALUES;
+export function Columns<Day extends { readonly since: number }>({ days, partsOf, format }: ColumnsProps<Day>): VNode {
+  const sumOf = (day: Day): number => partsOf(day).reduce((sum, [, value]) => sum + value, 0);
+  const most = Math.max(...days.map(sumOf));
+  const isDense = days.length > MAX_LABELS;
   return (
-    <ol class={`cols${isDense ? ' dense' : ''}`} style={{ gridTemplateColumns: `repeat(${columns.length}, minmax(0, 1fr))` }} aria-hidden="true">
-      {columns.map(({ key, label, value, parts }, index) => {
-        let top = 100;
+    <ol class="cols even" aria-hidden="true">
+      {days.map((day, index) => {
+        const name = dayName(day.since, minute.value, days.length);
+        const sum = sumOf(day) === 0 ? '–' : format(sumOf(day));
         return (
-          <li key={key} title={`${label}: ${value}`}>
-            <span class="num">{isDense ? '' : value}</span>
-            <svg viewBox="0 0 1 100" preserveAspectRatio="none">
-              {parts.filter(([, part]) => part > 0).map(([look, part]) => {
-                const height = (100 * part) / most;
-                top -= height;
-                return <rect key={`${look}${top}`} class={look} x="0" y={top} width="1" height={Math.max(0.5, height - 0.4)} />;
-              })}
-            </svg>
-            <span class="day">{isDense && (columns.length - 1 - index) % 5 !== 0 ? '' : label}</span>
+          <li key={day.since} title={`${name}: ${sum}`}>
+            <span class="num">{!isDense && sum}</span>
+            <div class="column">{partsOf(day).map(([tone, value]) => value > 0 && <i data-tone={tone} style={{ height: `${(100 * value) / most}%` }} />)}</div>
+            <span class="axis">{(!isDense || (days.length - 1 - index) % 5 === 0) && name}</span>
           </li>
         );
       })}
@@ -41,7 +38,7 @@ export function Columns({ columns }: { readonly columns: readonly Column[] }): V
   );
 }
 
-export interface Line {
+interface Line {
   readonly key: string;
   readonly value: string;
   readonly note: string;
@@ -49,18 +46,23 @@ export interface Line {
 }
 
 /** A bar per tool. */
-export function Lines({ lines, look }: { readonly lines: readonly Line[]; readonly look: Look }): VNode {
-  const most = Math.max(Number.MIN_VALUE, ...lines.map(({ size }) => size));
+export function Lines({ lines, tone }: { readonly lines: readonly Line[]; readonly tone: Tone }): VNode {
+  const most = Math.max(...lines.map(({ size }) => size));
   return (
     <ol class="lines">
       {lines.map(({ key, value, note, size }) => (
-        <li key={key}>
+        <li key={key} class="cells">
           <span class="mono cut" title={key}>{key}</span>
-          <svg viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true"><rect class={look} width={Math.max(0.8, (100 * size) / most)} height="1" /></svg>
+          <Meter part={size / most} tone={tone} />
           <span class="num">{value}</span>
-          <small>{note}</small>
+          <small class="num wide">{note}</small>
         </li>
       ))}
     </ol>
   );
+}
+
+/** Names a tone of a chart. */
+export function Legend({ tone, name }: { readonly tone: Tone; readonly name: string }): VNode {
+  return <span class="line"><i class="legend" data-tone={tone} /><span class="cut">{visible(name)}</span></span>;
 }

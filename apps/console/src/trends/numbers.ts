@@ -15,11 +15,6 @@ export function shortDuration(ms: number): string {
   return formatDuration(ms < 3_600_000 && ms >= 60_000 ? Math.round(ms / 60_000) * 60_000 : ms).replaceAll('min', 'm');
 }
 
-/** Returns US dollars. Small amounts keep two digits that say something. */
-export function money(usd: number): string {
-  return usd > 0 && usd < 0.01 ? '< $0.01' : `$${usd.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`;
-}
-
 /** Returns a number of tokens: `840`, `12 k`, `5.7 M`. */
 export function tokens(count: number): string {
   if (count < 1000) return String(count);

@@ -7,7 +7,7 @@ import { type Loaded, LoadError } from '../load.js';
 /** A table with the numbers of a chart. */
 export interface TableData {
   readonly head: readonly string[];
-  readonly rows: readonly (readonly string[])[];
+  readonly rows: readonly (readonly (VNode | string | number)[])[];
 }
 
 interface PanelProps<T> {
@@ -24,32 +24,28 @@ export function Panel<T>({ title, name, loaded, show }: PanelProps<T>): VNode {
   const [asTable, setAsTable] = useState(false);
   const shown = loaded.data === undefined || loaded.error !== undefined ? undefined : show(loaded.data);
   return (
-    <section class={`panel ${name}`} aria-labelledby={`q-${name}`}>
+    <section class={`panel box stack ${name}`} aria-label={title}>
       <header>
-        <h2 id={`q-${name}`}>{title}</h2>
-        {shown?.table !== undefined && <button type="button" class="say" aria-pressed={asTable} onClick={() => setAsTable(!asTable)}>{asTable ? 'Chart' : 'Table'}</button>}
+        <div class="line">
+          <h2>{title}</h2>
+          {shown?.table !== undefined && <button class="say push" onClick={() => setAsTable(!asTable)}>{asTable ? 'Chart' : 'Table'}</button>}
+        </div>
+        <p class="large">{shown?.answer}</p>
+        <p class="note wrap apart">{shown?.note}</p>
       </header>
       <LoadError {...loaded} />
-      {shown !== undefined && (
-        <>
-          <p class="answer">{shown.answer}</p>
-          {shown.note !== undefined && <p class="sub">{shown.note}</p>}
-          {asTable && shown.table !== undefined ? <Table {...shown.table} title={title} /> : shown.chart}
-        </>
-      )}
+      {asTable && shown?.table !== undefined ? <div class="scroll" tabIndex={0} role="group" aria-label="Table"><Table {...shown.table} /></div> : shown?.chart}
     </section>
   );
 }
 
 /** A table of numbers. The first column names the row. */
-export function Table({ head, rows, title }: TableData & { readonly title: string }): VNode {
+export function Table({ head, rows }: TableData): VNode {
+  const cellOf = (cell: VNode | string | number = ''): VNode | string => (typeof cell === 'object' ? cell : visible(cell.toLocaleString('en')));
   return (
-    <div class="scroll" tabIndex={0} role="region" aria-label={title}>
-      <table>
-        <caption class="sr">{title}</caption>
-        <thead><tr>{head.map((cell) => <th key={cell} scope="col">{cell}</th>)}</tr></thead>
-        <tbody>{rows.map(([first = '', ...cells], index) => <tr key={index}><th scope="row">{visible(first)}</th>{cells.map((cell, at) => <td key={at}>{cell}</td>)}</tr>)}</tbody>
-      </table>
-    </div>
+    <table>
+      <thead class="quiet"><tr>{head.map((cell, index) => <th key={cell} scope="col" class={index === 0 ? 'cut' : 'num'}>{cellOf(cell)}</th>)}</tr></thead>
+      <tbody>{rows.map(([first, ...cells]) => <tr><th scope="row" class="cut">{cellOf(first)}</th>{cells.map((cell) => <td>{cellOf(cell)}</td>)}</tr>)}</tbody>
+    </table>
   );
 }

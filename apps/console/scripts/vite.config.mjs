@@ -1,0 +1,32 @@
+// Builds the page into dist/page.
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { brotliCompressSync, gzipSync } from 'node:zlib';
+
+export default {
+  root: 'src',
+  plugins: [{ name: 'icons', writeBundle: writeIcons }, { name: 'compress', writeBundle: compress }],
+  build: {
+    outDir: '../dist/page',
+    emptyOutDir: true,
+    target: ['es2023', 'chrome125', 'firefox128', 'safari18'],
+    modulePreload: false,
+    // The names need no hash: browsers ask the collector each time whether a file has changed.
+    rolldownOptions: { output: { entryFileNames: 'assets/main.mjs', assetFileNames: 'assets/main[extname]' } },
+  },
+};
+
+/** The icon of the tab counts questions that wait. */
+function writeIcons() {
+  const icon = readFileSync('src/public/assets/icon.svg', 'utf8');
+  for (let count = 1; count <= 9; count += 1) {
+    const badge = `<circle cx="21" cy="21" r="11" fill="#f2a60d"/><text x="21" y="27" font-family="sans-serif" font-size="17" font-weight="700" text-anchor="middle" fill="#1e1400">${count}</text>`;
+    writeFileSync(`dist/page/assets/icon-${count}.svg`, icon.replace('</svg>', `${badge}</svg>`));
+  }
+}
+
+function compress() {
+  for (const file of globSync('dist/page/**/*.{css,html,mjs}')) {
+    writeFileSync(`${file}.gzip`, gzipSync(readFileSync(file), { level: 9 }));
+    writeFileSync(`${file}.br`, brotliCompressSync(readFileSync(file)));
+  }
+}

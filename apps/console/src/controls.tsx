@@ -1,0 +1,91 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useState } from 'preact/hooks';
+
+const COPIED_MS = 2000;
+
+interface TabsProps<T> {
+  /** Name of the group for screen readers. */
+  readonly label: string;
+  readonly choices: readonly (readonly [value: T, label: string])[];
+  readonly value: T;
+  readonly onChoose: (value: T) => void;
+  /** Returns a number to show after the label of a choice. */
+  readonly countOf?: (value: T) => number | undefined;
+}
+
+/** Buttons of which one is pressed. */
+export function Tabs<T>({ label, choices, value, onChoose, countOf }: TabsProps<T>): VNode {
+  return (
+    <div class="tabs" role="group" aria-label={label}>
+      {choices.map(([choice, name]) => <button key={name} class="chip" aria-pressed={choice === value} onClick={() => onChoose(choice)}>{name} {countOf?.(choice)}</button>)}
+    </div>
+  );
+}
+
+/** Copies a string, and returns whether that worked. Browsers offer the clipboard only to pages that are local or encrypted. */
+export async function copy(text: string): Promise<boolean> {
+  return isSecureContext && (await navigator.clipboard.writeText(text).then(() => true, () => false));
+}
+
+/** Copies a string. The button says so for two seconds. */
+export function CopyButton({ text, label = 'Copy', look = 'say' }: { readonly text: string; readonly label?: string; readonly look?: string }): VNode {
+  const [result, setResult] = useState<string>();
+  const report = (isCopied: boolean): void => {
+    setResult(isCopied ? 'Copied' : 'Not allowed');
+    setTimeout(() => setResult(undefined), COPIED_MS);
+  };
+  return <button class={look} onClick={() => void copy(text).then(report)}>{result ?? label}</button>;
+}
+
+interface DialogProps {
+  /** Content of the button that opens the dialog. */
+  readonly label: ComponentChildren;
+  /** Classes of that button. */
+  readonly look?: string;
+  readonly title: string;
+  /** Button for the action that the dialog asks about. */
+  readonly confirm?: VNode;
+  readonly children: ComponentChildren;
+}
+
+/** A button, and the dialog that it opens. Escape and a click beside the dialog close it, too. */
+export function Dialog({ label, look = 'say', title, confirm, children }: DialogProps): VNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button class={look} aria-haspopup="dialog" onClick={() => setOpen(true)}>{label}</button>
+      {isOpen && (
+        <dialog ref={showModal} class="overlay" aria-label={title} onClose={() => setOpen(false)} onClick={(event) => event.target === event.currentTarget && closeDialog(event)}>
+          <div class="box stack">
+            <h2>{title}</h2>
+            {children}
+            <div class="wrap">{confirm}<button class="btn" autofocus={confirm !== undefined} onClick={closeDialog}>{confirm === undefined ? 'Close' : 'Cancel'}</button></div>
+          </div>
+        </dialog>
+      )}
+    </>
+  );
+}
+
+function showModal(dialog: HTMLDialogElement | null): void {
+  dialog?.showModal();
+}
+
+/** Closes the dialog around a button or link. The focus returns to where it was before. */
+export function closeDialog({ currentTarget }: { readonly currentTarget: Element }): void {
+  currentTarget.closest('dialog')?.close();
+}
+
+/** Use it as `ref` of an input: the input gets the focus when it appears, and its text is selected. */
+export function takeFocus(input: HTMLInputElement | null): void {
+  input?.focus();
+  input?.select();
+}
+
+/** Returns a function for `onSubmit` that passes the values of the form on, and does not leave the page. */
+export function withValues(submit: (values: FormData) => void): (event: SubmitEvent) => void {
+  return (event) => {
+    event.preventDefault();
+    submit(new FormData(event.currentTarget as HTMLFormElement));
+  };
+}

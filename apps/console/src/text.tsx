@@ -1,0 +1,73 @@
+import { formatCount } from '@aepkit/activity';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+
+import { visible } from './format.js';
+
+/** Size of the first page of an output, and of each further one. A line can have a megabyte. */
+const FIRST = { lines: 30, chars: 4000 };
+const MORE = { lines: 500, chars: 60_000 };
+const LONG_WORD = /(\S{400})/;
+/** Lines that say what went wrong. */
+const ERROR_LINE = /^([ \t]*(?:\w*error|fatal|panic)\b.*)/im;
+/** Code between two lines of three backticks. An agent may leave out the second line. */
+const CODE_BLOCK = /^```.*\n([\s\S]*?)(?:\n```[ \t]*$|(?![\s\S]))/m;
+const LIST_ITEM = /^( {0,8})(?:[-*•]|(\d{1,4}[.)])) +/;
+const CODE_OR_STRONG = /(`[^`\n]+`|\*\*[^*\n]+\*\*)/;
+/** A longer answer is shown without structure, since each line and mark becomes an element. */
+const MAX_PROSE_CHARS = 50_000;
+
+interface TextProps {
+  readonly text: string;
+}
+
+/** Splits a string by a pattern with one group. Draws the matches of the group in one way, and the text between them in another. */
+function split(text: string, pattern: RegExp, match: (part: string) => VNode, between: (part: string) => VNode | string): VNode {
+  return <>{text.split(pattern).map((part, index) => (index % 2 === 1 ? match(part) : between(part)))}</>;
+}
+
+/** Any text of an agent. Long words can break: without that, browsers need half a minute for a line of 200,000 characters. */
+export function Text({ text }: TextProps): VNode {
+  return split(visible(text), LONG_WORD, (part) => <>{part}<wbr /></>, (part) => part);
+}
+
+/** Returns the beginning of a string, with up to `lines` lines and `chars` characters. */
+export function beginning(text: string, lines: number, chars: number): string {
+  return text.slice(0, chars).split('\n', lines).join('\n');
+}
+
+/** A button that says how much of a string is not shown: `36 more lines`. */
+export function More({ rest, onClick }: { readonly rest: string; readonly onClick: () => void }): VNode | null {
+  if (rest === '') return null;
+  const lines = rest.split('\n').length - 1;
+  return <button class="more" onClick={onClick}>{lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character')}</button>;
+}
+
+/** Input or output of a call, in pages. Lines that report an error are marked. */
+export function Output({ text }: TextProps): VNode {
+  const [pages, setPages] = useState(0);
+  const shown = beginning(text, FIRST.lines + pages * MORE.lines, FIRST.chars + pages * MORE.chars);
+  return (
+    <>
+      <pre>{split(shown, ERROR_LINE, (line) => <span class="fail"><Text text={line} /></span>, (part) => <Text text={part} />)}</pre>
+      <More rest={text.slice(shown.length)} onClick={() => setPages(pages + 1)} />
+    </>
+  );
+}
+
+/** Text of a person or an agent, with the structure that people see in Markdown: paragraphs, lists, code. It never becomes HTML. */
+export function Prose({ text }: TextProps): VNode {
+  if (text.length > MAX_PROSE_CHARS) return <p><Text text={text} /></p>;
+  return split(text, CODE_BLOCK, (code) => <pre class="well"><Text text={code} /></pre>, (part) => <>{part.split('\n').map(paragraph)}</>);
+}
+
+function paragraph(line: string): VNode {
+  const [sign, indent, number = '–'] = LIST_ITEM.exec(line) ?? [];
+  if (sign === undefined) return <p>{words(line.replace(/^#{1,6} (.*)/, '**$1**'))}</p>;
+  return <p class="item cells"><span class="quiet">{indent}{number}</span><span>{words(line.slice(sign.length))}</span></p>;
+}
+
+function words(text: string): VNode {
+  const marked = (part: string): VNode => (part.startsWith('`') ? <code><Text text={part.slice(1, -1)} /></code> : <b><Text text={part.slice(2, -2)} /></b>);
+  return split(text, CODE_OR_STRONG, marked, (part) => <Text text={part} />);
+}
