@@ -280,9 +280,11 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await first.getByText('First tab').waitFor();
       const streams: string[] = [];
       context.on('request', (request) => request.url().includes('/api/changes') && streams.push(request.url()));
-      const tabs = await Promise.all(Array.from({ length: 7 }, () => context.newPage()));
       // A page without much in it, but with the same header.
-      await Promise.all(tabs.map((tab) => tab.goto(`${test.collector.url}/s/0`)));
+      await first.evaluate(`for (let tab = 1; tab < 8; tab += 1) open('/s/0')`);
+      await expect.poll(() => context.pages().length).toBe(8);
+      const tabs = context.pages().slice(1);
+      await Promise.all(tabs.map((tab) => tab.getByText('Live', { exact: true }).waitFor()));
       const agents = Number.parseInt(await first.getByRole('link', { name: /agents$/ }).innerText(), 10);
       await test.tell('tabs', 'run.started', {}, 0, { agent: 'another' });
       for (const tab of [first, ...tabs]) await tab.getByRole('link', { name: `${agents + 1} agents` }).waitFor();
@@ -343,6 +345,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000 });
     // Timers stand still during sleep.
     await page.clock.setSystemTime(Date.now());
+    await page.clock.runFor(1000);
     await strip.waitFor({ state: 'detached' });
     const rows = (of: Page): Promise<string[]> => of.locator('[data-row] :is(h3, .state span)').allTextContents();
     const before = await rows(page);

@@ -187,7 +187,7 @@ export async function accessibilityIssues(page: Page, selector = 'html'): Promis
     await resize(width, 900);
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
-      const options = JSON.stringify({ runOnly: rules[colorScheme], resultTypes: ['violations'], preload: false });
+      const options = JSON.stringify({ runOnly: rules[colorScheme], resultTypes: ['violations'], preload: false, selectors: false, iframes: false });
       const violations = await page.evaluate<Violation[]>(`axe.run('${selector}', ${options}).then(({ violations }) => violations)`);
       issues.push(...violations.map(({ id, nodes: [node] }) => `${width} px, ${colorScheme}: ${id} ${node?.html.slice(0, 200)} ${node?.failureSummary}`));
     }

@@ -9,7 +9,7 @@ export type Bucket = readonly [step: number, calls: number, failed?: number];
 /** Width of one step, in the units of the SVG. */
 export const STEP = 4;
 
-/** Returns the path of a block that stands on the line y = 0. */
+/** Returns the path of a block above the line y = 0. */
 export function block(from: number, to: number, height: number): string {
   return `M${from} 0v-${height}H${to}V0z`;
 }

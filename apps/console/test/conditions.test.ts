@@ -13,7 +13,7 @@ it('apiQuery turns a time range into a time, and counts each call once if the qu
   expect(apiQuery('?tool=Bash', 0).get('filter')).toContain('tool.requested');
 });
 
-it('commandOf lets no link smuggle a second command into a terminal', () => {
+it('commandOf does not let a link smuggle a second command into a terminal', () => {
   expect(commandOf('?text=a%03&time=1d;reboot&until=never', undefined)).toBe("npx --no aep search 'a\\u0003' --since '1d;reboot'");
 });
 
