@@ -35,7 +35,7 @@ export async function runEndpoint<T extends Settings, E extends Endpoint>({ name
     return isGreeted && origins['log-level'] === 'default' ? 'warn' : level;
   };
   // Programs that only read a history import this package, too.
-  const { pino } = await import('pino');
+  const { default: pino } = await import('pino');
   const log = pino({ level: levelOf(resolved), base: null }, pino.destination({ dest: 2, sync: true }));
   const say = (text: string): void => void process.stderr.write(`${name} ${text}\n`);
   for (const warning of resolved.warnings) say(`warning: ${warning}`);
