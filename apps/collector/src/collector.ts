@@ -106,12 +106,19 @@ function startCommand({ sources, main }: CollectorProgram): readonly [string, ..
   return [nodePath(), main, 'collector', ...(file === undefined || file === sources.userConfig ? [] : ['--config', resolve(file)])];
 }
 
-/** Runs a collector as a program; see `runEndpoint`. If one runs already, it says so and ends. It replaces one from before an upgrade. */
+/**
+ * Runs a collector as a program; see `runEndpoint`. It replaces one from before an upgrade. If another one runs already, it says so and ends, or throws
+ * EndpointError `data-unusable` if flags would have no effect.
+ */
 export async function runCollector(program: CollectorProgram): Promise<number> {
   const wanted = loadSettings(collectorSettings, program.sources).values;
   const other = await findCollector(wanted.data, program.hookCommand);
   if (other?.isOutdated === true) await stopCollector(wanted.data);
   else if (other !== undefined) {
+    const isMet = (key: string): boolean => key === 'data' || (key === 'port' && String(wanted.port) === new URL(other.url).port);
+    const ignored = Object.keys(program.sources.flags ?? {}).filter((key) => !isMet(key)).map((key) => `--${key}`);
+    const advice = `Stop it first: kill ${other.pid}. To run a second collector, name another folder with --data`;
+    if (ignored.length > 0) throw new EndpointError('data-unusable', `cannot apply ${ignored.join(', ')}: aepkit runs already at ${other.url}. ${advice}`);
     process.stderr.write(`${await greeting('aepkit runs already', other)}It runs as process ${other.pid}. To stop it: kill ${other.pid}\n`);
     return 0;
   }

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { hookFolder } from '@aepkit/config/folders';
 import { type OwnerToken, readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { bearer } from '@aepkit/envelope/internal';
 
 import { ownerTokenFile } from './data-folder.js';
 
@@ -37,6 +38,8 @@ export async function findCollector(data: string, builtFile?: string): Promise<R
   const socket = await socketState(join(hookFolder(data), 'socket'));
   const version = socket === 'abandoned' ? undefined : await versionOf(owner.url);
   if (version === undefined && socket !== 'open') return undefined;
+  // Only this user can open the socket. The port may belong to another collector by now.
+  if (socket === 'missing' && !(await acceptsToken(owner))) return undefined;
   const { VERSION } = await loadEndpoint();
   const order = version?.localeCompare(VERSION, 'en', { numeric: true }) ?? 0;
   const isRebuilt = builtFile !== undefined && (await changedAt(builtFile)) > (await changedAt(ownerTokenFile(data)));
@@ -96,9 +99,20 @@ function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
   });
 }
 
+/** Each start creates a new token, so only the collector that wrote it accepts it. */
+async function acceptsToken({ url, token }: OwnerToken): Promise<boolean> {
+  const response = await get(new URL('/stream?live=0', url), bearer(token)).catch(() => undefined);
+  await response?.body?.cancel();
+  return response !== undefined && response.status !== 401;
+}
+
+function get(url: URL, headers: Record<string, string> = {}): Promise<Response> {
+  return fetch(url, { headers, signal: AbortSignal.timeout(MAX_ANSWER_MS), redirect: 'error' });
+}
+
 async function versionOf(url: string): Promise<string | undefined> {
   try {
-    const response = await fetch(new URL('/healthz', url), { signal: AbortSignal.timeout(MAX_ANSWER_MS), redirect: 'error' });
+    const response = await get(new URL('/healthz', url));
     const { version } = (await response.json()) as { readonly version?: unknown };
     return typeof version === 'string' ? version : undefined;
   } catch {
