@@ -11,4 +11,11 @@ if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
 }
 // Agents wait for a hook command before each tool call, so it loads nothing but itself.
 if (isHook) await import('../dist/run-hook.js');
-else await import('../dist/program/main.js');
+else {
+  const { createRequire, enableCompileCache } = process.getBuiltinModule('node:module');
+  // Not in the default folder: other users can write there, and it would outlast this package. Node ignores a read-only folder.
+  enableCompileCache(`${import.meta.dirname}/../node_modules/.cache`);
+  const require = createRequire(import.meta.url);
+  if (command === '--version') process.stdout.write(`${require('../package.json').version}\n`);
+  else require('../dist/program/main.js');
+}

@@ -1,4 +1,4 @@
-// Bundles the commands into `dist/program`. Node needs about a millisecond for each module, and a collector has 500. Each command still loads
+// Bundles the commands into `dist/program`. Node needs about a millisecond for each module, and a collector has 500. Each command still runs
 // only its own parts. The files are not minified, for readable stack traces.
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -15,9 +15,9 @@ const ownAddresses = {
   setup({ onLoad }) {
     onLoad({ filter: /(?:apps|packages).[\w-]+.dist.*\.js$/ }, async ({ path }) => {
       const [, name, file] = /.*\/([\w-]+)\/(dist\/.*)/.exec(pathToFileURL(path).pathname);
-      // Its thread is in the bundle, since each start waits for it.
-      if (name === 'history') return undefined;
-      const address = `new URL('${file}', import.meta.resolve('@aepkit/${name}/package.json')).href`;
+      const manifest = name === 'cli' ? '../../package.json' : `@aepkit/${name}/package.json`;
+      // The thread of the history is in the bundle, since each start waits for it.
+      const address = name === 'history' ? 'resolveUrl(__filename)' : `new URL('${file}', resolveUrl('${manifest}')).href`;
       return { contents: (await readFile(path, 'utf8')).replaceAll('import.meta.url', address) };
     });
   },
@@ -29,15 +29,18 @@ const { metafile } = await build({
   entryPoints: { main: 'dist/main.js', 'writer-thread': '../../packages/history/dist/writer-thread.js' },
   outdir: fileURLToPath(OUTPUT),
   bundle: true,
-  splitting: true,
-  format: 'esm',
+  // Unlike ES modules, CommonJS loads a module of Node only when it is needed, and without the parts that Node loads lazily.
+  format: 'cjs',
+  target: 'node22',
+  supported: { 'dynamic-import': false },
   platform: 'node',
   mainFields: ['module', 'main'],
   // These are large, and rarely loaded. weida has a native addon.
   external: ['pg', '@aepkit/prices', '@aepkit/weida', '@aepkit/weida-codec'],
-  // Libraries in CommonJS need `require` for the modules of Node.
-  banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+  banner: { js: "'use strict';\nconst resolveUrl = (name) => require('node:url').pathToFileURL(require.resolve(name)).href;" },
+  define: { 'import.meta.resolve': 'resolveUrl' },
   plugins: [ownAddresses],
   metafile: true,
 });
 await writeFile(new URL('licenses.txt', OUTPUT), licences(Object.keys(metafile.inputs)));
+await writeFile(new URL('package.json', OUTPUT), JSON.stringify({ type: 'commonjs' }));

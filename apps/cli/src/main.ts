@@ -1,14 +1,8 @@
 // Entry of all `aep` commands except `aep hook`.
-const [command, ...rest] = process.argv.slice(2);
+import { runProgram } from './program.js';
+import { bypassProxyForLoopback } from './proxy.js';
+import { quietPipes } from './terminal.js';
 
-if ((command === '--version' || command === '-V') && rest.length === 0) {
-  const { VERSION } = await import('./version.js');
-  process.stdout.write(`${VERSION}\n`);
-} else {
-  const { quietPipes } = await import('./terminal.js');
-  quietPipes();
-  const { bypassProxyForLoopback } = await import('./proxy.js');
-  bypassProxyForLoopback();
-  const { runProgram } = await import('./program.js');
-  process.exitCode = await runProgram(process.argv);
-}
+quietPipes();
+bypassProxyForLoopback();
+void runProgram(process.argv).then((code) => (process.exitCode = code));

@@ -24,7 +24,8 @@ export function formatDuration(ms: number): string {
 
 /** Returns a count with its noun: `1 call`, `12 calls`. */
 export function formatCount(count: number, noun: string): string {
-  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+  // The first use of a locale takes 20 ms, which is a quarter of `aep status`.
+  return `${count < 1000 ? count : count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 /** Returns a string with codes such as `\u202e` for control and format characters, which could hide what a command does. Line feeds and tabs stay. */
