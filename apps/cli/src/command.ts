@@ -24,6 +24,11 @@ export class CliError extends Error {
   }
 }
 
+/** Returns the error for a file or folder that cannot be read. */
+export function unreadable(path: string, error: unknown): CliError {
+  return new CliError(`cannot read ${path}: ${(error as Error).message}. Check the path, and your right to read it`, EXIT.usage);
+}
+
 /** Values of the flags of a command. */
 export type FlagsOf<T extends { opts(): object }> = Readonly<ReturnType<T['opts']>>;
 
@@ -34,18 +39,11 @@ export function withExitCode<Args extends unknown[]>(work: (...args: Args) => Pr
   };
 }
 
-/** Runs a function with a signal that Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program immediately. */
-export async function interruptible<T>(run: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const stopping = new AbortController();
-  const stop = (): void => {
-    stopping.abort();
-  };
-  process.once('SIGINT', stop);
-  process.once('SIGTERM', stop);
-  try {
-    return await run(stopping.signal);
-  } finally {
-    process.off('SIGINT', stop);
-    process.off('SIGTERM', stop);
-  }
+const interruption = new AbortController();
+const interrupt = (): void => interruption.abort();
+
+/** Returns a signal that the next Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program immediately. */
+export function interruptSignal(): AbortSignal {
+  for (const name of ['SIGINT', 'SIGTERM']) process.off(name, interrupt).once(name, interrupt);
+  return interruption.signal;
 }

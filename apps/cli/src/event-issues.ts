@@ -1,4 +1,5 @@
 import type { AepEvent } from '@aepkit/envelope';
+import { isObject, memberPath } from '@aepkit/envelope/internal';
 import { checkEmission, type PayloadIssue, payloadSchemas, validatePayload } from '@aepkit/taxonomy';
 
 /** Returns the problems of a single Event: an invalid payload, and members that an emitter must not send. */
@@ -26,9 +27,9 @@ export function unknownMembers({ type, data }: AepEvent): string[] {
 }
 
 function below(value: unknown, { properties }: Members, path: string): string[] {
-  if (properties === undefined || typeof value !== 'object' || value === null || Array.isArray(value)) return [];
+  if (properties === undefined || !isObject(value)) return [];
   return Object.entries(value).flatMap(([name, member]) => {
-    const at = /^[A-Za-z_]\w*$/.test(name) ? `${path}.${name}` : `${path}[${JSON.stringify(name)}]`;
+    const at = memberPath(name, path);
     const known = Object.hasOwn(properties, name) ? properties[name] : undefined;
     return known === undefined ? [at] : below(member, known, at);
   });

@@ -1,5 +1,6 @@
 import { isRfc3339, type JsonObject, SEVERITIES } from '@aepkit/envelope';
-import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
+import { ignoreErrors, isObject, timeMs } from '@aepkit/envelope/internal';
+import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf } from './command.js';
 
@@ -9,43 +10,43 @@ export const URL_FLAG = ['--url <url>', 'URL of the collector (default: AEP_URL,
 export const TOKEN_FLAG = ['--token-file <file>', 'File with a token that has the scope control (default: the key of your own collector, or AEP_TOKEN)'] as const;
 /** Flag that selects a data folder. */
 export const DATA_FLAG = ['--data <folder>', 'Data folder (default: the one of your collector)'] as const;
-/** Help for flags that take a time. */
-export const TIMES = '2026-01-31T08:00:00Z, 2026-01-31, or how long ago, such as 2h or 7d';
+/** Flags that select a period. */
+export const SINCE_FLAG = ['--since <time>', 'Only this time and later: 2026-01-31T08:00:00Z, 2026-01-31, or how long ago, such as 2h or 7d', pastTime] as const;
+/** See {@link SINCE_FLAG}. */
+export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
 
-/** Parses the value of a flag: a whole number of at least 1. */
-export function positive(text: string): number {
-  return wholeNumber(text, 1);
-}
-
-/** Parses the value of a flag: a whole number of at least 0. */
-export function whole(text: string): number {
-  return wholeNumber(text, 0);
-}
-
-function wholeNumber(text: string, least: number): number {
+const atLeast = (least: number) => (text: string): number => {
   const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
   if (!(value >= least && Number.isSafeInteger(value))) throw new InvalidArgumentError(`Use a whole number of at least ${least}.`);
   return value;
-}
+};
+
+/** Parses the value of a flag: a whole number of at least 1. */
+export const positive = atLeast(1);
+/** Parses the value of a flag: a whole number of at least 0. */
+export const whole = atLeast(0);
 
 const UNITS_MS: Readonly<Record<string, number | undefined>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
 
-/**
- * Returns the time of a flag in milliseconds since 1970. The flag has an RFC 3339 time, a date (from midnight, local time), or how long ago:
- * `90s`, `30m`, `2h`, `7d`, `1w`. With `direction` 1, such a duration leads into the future. Throws CliError.
- */
-export function timeOfFlag(flag: string, text: string, now: number = Date.now(), direction: -1 | 1 = -1): number {
-  const ago = /^(\d{1,9})([smhdw])$/.exec(text);
-  const date = /^\d{4}-\d{2}-\d{2}$/.test(text);
-  const time = ago !== null ? now + direction * Number(ago[1]) * (UNITS_MS[ago[2] ?? ''] ?? NaN) : date ? Date.parse(`${text}T00:00:00`) : isRfc3339(text) ? Date.parse(text) : NaN;
-  if (Number.isNaN(time)) throw new CliError(`--${flag} must be a time such as 2026-01-31T08:00:00Z or 2026-01-31, or how long ${direction === 1 ? 'from now' : 'ago'}: 90s, 30m, 2h, 7d`, EXIT.usage);
-  return Math.max(0, Math.floor(time));
+/** Parses the value of a flag: an RFC 3339 time, a date (from midnight, local time), or how long ago. Returns milliseconds since 1970. */
+export function pastTime(text: string): number {
+  return Math.max(0, timeOf(text, -1));
 }
 
-/** Returns the value of `--severity`. Throws CliError if it is not a severity. */
-export function severityFlag(text: string): string {
-  if (!SEVERITIES.some((level) => level === text)) throw new CliError(`--severity must be one of ${SEVERITIES.join(', ')}`, EXIT.usage);
-  return text;
+/** Like {@link pastTime}, but a duration leads into the future, and a past time is an error. */
+export function futureTime(text: string): number {
+  const time = timeOf(text, 1);
+  if (time <= Date.now()) throw new InvalidArgumentError('Use a time in the future, such as 90d.');
+  return time;
+}
+
+function timeOf(text: string, direction: -1 | 1): number {
+  const [, count, unit = ''] = /^(\d{1,9})(\w)$/.exec(text) ?? [];
+  const unitMs = UNITS_MS[unit];
+  if (unitMs !== undefined) return Date.now() + direction * Number(count) * unitMs;
+  if (isRfc3339(text)) return timeMs(text);
+  if (isRfc3339(`${text}T00:00:00Z`)) return Date.parse(`${text}T00:00:00`);
+  throw new InvalidArgumentError('Use a time such as 2026-01-31T08:00:00Z or 2026-01-31, or a duration: 90s, 30m, 2h, 7d.');
 }
 
 /** Creates a command with the flags that filter Events. */
@@ -55,7 +56,7 @@ export function filterCommand(name: string) {
     .option('--session <session...>', 'Only these sessions: their ids, or at least four first characters')
     .option('--agent <agent...>', 'Only these agents, such as claude-code')
     .option('--source <source...>', 'Only these sources (URIs)')
-    .option('--severity <level>', 'Only this severity and higher: debug, info, notice, warning, error or critical')
+    .addOption(new Option('--severity <level>', 'Only this severity and higher').choices(SEVERITIES))
     .option('--filter <json>', 'Filter in attr-match. Other filter flags add conditions to it')
     .option(...URL_FLAG);
 }
@@ -69,10 +70,9 @@ export function filterOf(flags: FlagsOf<ReturnType<typeof filterCommand>>): stri
     const values = flags[key];
     if (values !== undefined) clauses[key] = values.length === 1 ? (values[0] ?? '') : [...values];
   }
-  if (flags.severity !== undefined) clauses.severity = { gte: severityFlag(flags.severity) };
-  if (flags.filter === undefined) return Object.keys(clauses).length === 0 ? undefined : JSON.stringify(clauses);
+  if (flags.severity !== undefined) clauses.severity = { gte: flags.severity };
   if (Object.keys(clauses).length === 0) return flags.filter;
-  const base = jsonObjectFlag('filter', flags.filter);
+  const base = jsonObjectFlag('filter', flags.filter ?? '{}');
   for (const key of Object.keys(clauses)) {
     if (Object.hasOwn(base, key)) throw new CliError(`--filter and --${key} both filter by ${key}. Use one of them`, EXIT.usage);
   }
@@ -81,11 +81,7 @@ export function filterOf(flags: FlagsOf<ReturnType<typeof filterCommand>>): stri
 
 /** Parses the value of a flag: a JSON object. Throws CliError. */
 export function jsonObjectFlag(flag: string, text: string): JsonObject {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as JsonObject;
-  } catch {
-    // Same error as for JSON that is not an object.
-  }
-  throw new CliError(`--${flag} must be a JSON object`, EXIT.usage);
+  const value = ignoreErrors((): unknown => JSON.parse(text));
+  if (!isObject(value)) throw new CliError(`--${flag} must be a JSON object, such as '{"name":"value"}'`, EXIT.usage);
+  return value;
 }

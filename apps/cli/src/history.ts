@@ -6,15 +6,14 @@ import type { SessionOverview } from '@aepkit/activity';
 import { historyFile } from '@aepkit/collector/data-folder';
 
 import { CliError, EXIT } from './command.js';
-import { type EndpointFlags, fetchJson, findEndpoint, NotReachedError, responseError, usersCollector } from './endpoint.js';
+import { type EndpointFlags, findEndpoint, usersCollector } from './endpoint.js';
+import { fetchJson, NotReachedError, type Query, responseError, withQuery } from './request.js';
 import { escapeText, say } from './terminal.js';
 
 /** A session of the collector. */
 export interface Session extends SessionOverview {
   readonly key: number;
 }
-
-type Query = Readonly<Record<string, string | number | undefined>>;
 
 /** Maximum number of rows that one request returns. */
 export const MAX_PAGE = 500;
@@ -39,8 +38,7 @@ export class HistoryClient {
 
   /** Returns the answer of a route under `/api/`. */
   async get<Answer extends object>(route: string, query: Query = {}): Promise<Answer> {
-    const parameters = Object.entries(query).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, String(value)]]));
-    const path = `api/${route}?${new URLSearchParams(parameters).toString()}`;
+    const path = withQuery(`api/${route}`, query);
     const { data } = this.#flags;
     return (data === undefined ? await this.#askCollector(path) : await askFolder(data, path)) as Answer;
   }
@@ -77,7 +75,6 @@ export class HistoryClient {
     const endpoint = await findEndpoint(this.#flags);
     try {
       const answer = await fetchJson(endpoint, path, { missing: 'has no history' });
-      if (typeof answer !== 'object' || answer === null) throw new CliError(`${endpoint.url} is not a collector. Check --url`);
       this.isOffline = false;
       return answer;
     } catch (error) {
@@ -100,7 +97,7 @@ export async function withWholeIds<Flags extends EndpointFlags & { readonly sess
 async function askFolder(folder: string, path: string): Promise<unknown> {
   const { askData } = await import('@aepkit/collector/stored-events');
   const response = await askData(folder, `/${path}`);
-  if (!response.ok) throw await responseError({ url: 'the history', token: undefined }, response);
+  if (!response.ok) throw responseError('the history', response.status, await response.json());
   return await response.json();
 }
 
@@ -108,7 +105,7 @@ function meantBy(id: string, found: readonly Session[]): readonly Session[] {
   const ids = new Set(found.map(({ session }) => session));
   if (ids.has(id)) return found.filter(({ session }) => session === id);
   if (ids.size <= 1) return found;
-  throw new CliError(escapeText(`the ids of ${ids.size} sessions start with ${id}. Use more characters: ${[...ids].slice(0, MAX_SUGGESTIONS).join(', ')}`), EXIT.usage);
+  throw new CliError(`the ids of ${ids.size} sessions start with ${id}. Use more characters: ${[...ids].slice(0, MAX_SUGGESTIONS).join(', ')}`, EXIT.usage);
 }
 
 /** Returns the names that sessions can have for a folder: with `~` for the home folder, and with the whole path at the capture level `full`. */

@@ -1,8 +1,8 @@
 import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from './command.js';
-import { escapeText, say } from './terminal.js';
-import { VERSION } from './version.js';
+import { VERSION } from './package-files.js';
+import { say } from './terminal.js';
 
 /** All commands, by their heading in the help. The file of a command has its flags, its help and its work. */
 const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>> = {
@@ -102,24 +102,24 @@ async function createProgram(names: readonly string[]): Promise<CommandUnknownOp
   return program;
 }
 
-function configure(command: CommandUnknownOpts): void {
-  command.helpOption('-h, --help', 'Print help').exitOverride().showHelpAfterError('(aep --help lists the commands)');
-  command.commands.forEach(configure);
+function configure(command: CommandUnknownOpts, words = 'aep'): void {
+  command.helpOption('-h, --help', 'Print help').exitOverride().showHelpAfterError(`For help, run: ${words} --help`);
+  for (const inner of command.commands) configure(inner, `${words} ${inner.name()}`);
 }
 
 /** Reports an error in one line, without a stack. Returns the exit code. */
 function report(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-  if (error instanceof CliError) {
-    say(`aep: ${escapeText(error.message)}`);
-    return error.exitCode;
-  }
   const { name = '', code = '', message = String(error) } = error instanceof Error ? (error as Error & { code?: string }) : {};
   const hint = name === 'AccessConfigError' ? HINTS[code] : undefined;
-  say(`aep: ${escapeText(hint ?? message)}`);
-  const isUsage = name === 'ConfigError' || name === 'AccessConfigError' || UNUSABLE_SETTINGS.has(code) || (name === 'HookError' && code !== 'unwritable' && code !== 'changed');
+  say(`aep: ${hint ?? message}`);
+  if (error instanceof CliError) return error.exitCode;
+  const isUsage = USAGE_ERRORS.has(name) || UNUSABLE_SETTINGS.has(code) || (name === 'HookError' && code !== 'unwritable' && code !== 'changed');
   return isUsage ? EXIT.usage : EXIT.failure;
 }
+
+/** Errors of packages for a wrong flag or setting. */
+const USAGE_ERRORS: ReadonlySet<string> = new Set(['ConfigError', 'AccessConfigError', 'EnvelopeError', 'ControlError']);
 
 /** Errors of `@aepkit/access` in the names of the settings. */
 const HINTS: Readonly<Record<string, string | undefined>> = {

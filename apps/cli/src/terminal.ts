@@ -2,9 +2,10 @@ import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { styleText } from 'node:util';
 
-/** Writes text and a line feed to standard output. Waits if the reader is slow. */
-export async function print(text: string): Promise<void> {
-  if (!process.stdout.write(`${text}\n`)) await once(process.stdout, 'drain');
+/** Writes lines to standard output. If the reader is slow, it waits, or rejects when the signal aborts. */
+export async function print(lines: string | readonly string[], signal?: AbortSignal): Promise<void> {
+  const text = typeof lines === 'string' ? `${lines}\n` : lines.map((line) => `${line}\n`).join('');
+  if (!process.stdout.write(text)) await once(process.stdout, 'drain', { signal });
 }
 
 /**
@@ -20,9 +21,18 @@ export function quietPipes(): void {
   });
 }
 
-/** Writes one line for people to standard error. */
+/** Writes one line for people to standard error. It escapes control characters. */
 export function say(text: string): void {
-  process.stderr.write(`${text}\n`);
+  showProgress('');
+  process.stderr.write(`${escapeText(text)}\n`);
+}
+
+let progress = '';
+
+/** Shows the progress of a command in one line, in a terminal only. An empty text removes the line, and so does {@link say}. */
+export function showProgress(text: string): void {
+  if (text !== progress && process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
+  progress = text;
 }
 
 // A terminal obeys control characters, and other programs write the Events. So these are escaped: C0, DEL, C1, line and paragraph separators,
@@ -66,38 +76,10 @@ export function column(text: string, columns: number): string {
   return cut + ' '.repeat(Math.max(0, columns - stringWidth(cut)));
 }
 
-/** Functions that colour a string, or return it unchanged if colours are off. */
-export type Paint = Record<'dim' | 'bold' | 'yellow' | 'red' | 'green' | 'cyan', (text: string) => string>;
+const style = (name: Parameters<typeof styleText>[0]) => (text: string) => styleText(name, text);
 
-/** Returns colours for a terminal, unless `NO_COLOR` is set. */
-export function painter(stream: { isTTY?: boolean }, env: Readonly<Record<string, string | undefined>> = process.env): Paint {
-  const on = stream.isTTY === true && (env.NO_COLOR ?? '') === '';
-  const style = (name: keyof Paint) => (text: string) => (on ? styleText(name, text, { validateStream: false }) : text);
-  return { dim: style('dim'), bold: style('bold'), yellow: style('yellow'), red: style('red'), green: style('green'), cyan: style('cyan') };
-}
-
-/** Shows the progress of a command in one line, in a terminal only. */
-export class Progress {
-  #last = -Infinity;
-  #shown = false;
-
-  /** Replaces the line, at most every 200 ms. */
-  show(text: () => string): void {
-    if (!process.stderr.isTTY || performance.now() - this.#last < REFRESH_MS) return;
-    this.#last = performance.now();
-    this.#shown = true;
-    process.stderr.write(`\r\u001b[K${text()}`);
-  }
-
-  /** Removes the line, so that other output can follow. */
-  clear(): void {
-    if (this.#shown) process.stderr.write('\r\u001b[K');
-    this.#shown = false;
-    this.#last = -Infinity;
-  }
-}
-
-const REFRESH_MS = 200;
+/** Functions that colour a string if standard output is a terminal, and `NO_COLOR` is not set. */
+export const paint = { dim: style('dim'), bold: style('bold'), yellow: style('yellow'), red: style('red'), green: style('green'), cyan: style('cyan') };
 
 /** Returns JSON text with all digits of integers beyond 2^53, which are `bigint` values here. */
 export function exactJson(value: object): string {
@@ -106,16 +88,6 @@ export function exactJson(value: object): string {
   return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? rawJSON(member.toString()) : member));
 }
 
-/** Asks a question in the terminal. Returns whether the answer is yes. */
-export async function confirm(question: string): Promise<boolean> {
-  const { createInterface } = await import('node:readline/promises');
-  const reader = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return /^y(?:es)?$/i.test((await reader.question(question)).trim());
-  } finally {
-    reader.close();
-  }
-}
 
 /** Returns text of people and agents for a cell of a table: on one line, and escaped. */
 export function oneLine(text: string): string {

@@ -3,15 +3,12 @@ import { once } from 'node:events';
 import { createWriteStream, existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { fileURLToPath } from 'node:url';
 
 import { buildSession, buildWire, launch, type Launched, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { treeOf } from './corpus.js';
-import { aepIn, cleanEnv, lines, startCollector } from './support.js';
-
-const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
+import { aepIn, bin, cleanEnv, lines, startCollector } from './support.js';
 
 type Answer = (response: ServerResponse, request: IncomingMessage) => void;
 
@@ -80,14 +77,14 @@ describe('an incomplete export', () => {
   it('a killed export leaves only a partial folder, which the next one reports, and an interrupted one leaves nothing', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const large = buildSession(9000, { data: { text: 'x'.repeat(500) } }).map(({ json }) => `${json}\n`).join('');
+    const large = buildSession(90, { data: { text: 'x'.repeat(50_000) } }).map(({ json }) => `${json}\n`).join('');
     const started = async (): Promise<{ fake: Awaited<ReturnType<typeof fakeCollector>>; run: Launched }> => {
       let seen = (): void => undefined;
       const second = new Promise<void>((resolve) => {
         seen = resolve;
       });
       // When it requests the second page, it has written most of the first one.
-      const fake = await fakeCollector(page({ 'aep-next': '3', 'aep-count': '9000' }, large), (response, request) => {
+      const fake = await fakeCollector(page({ 'aep-next': '3', 'aep-count': '90' }, large), (response, request) => {
         half(response, request);
         seen();
       });
@@ -148,8 +145,8 @@ describe('an incomplete export', () => {
 
   it('export ends without an error when its reader closes the pipe', async () => {
     await using home = await tempDir();
-    const events = buildSession(2000, { data: { text: 'x'.repeat(500) } });
-    await using fake = await fakeCollector(page({ 'aep-count': '2000' }, events.map(({ json }) => `${json}\n`).join('')));
+    const events = buildSession(20, { data: { text: 'x'.repeat(50_000) } });
+    await using fake = await fakeCollector(page({ 'aep-count': '20' }, events.map(({ json }) => `${json}\n`).join('')));
     const run = aepIn(home.path).start(['export', '--url', fake.url]);
     await run.output(/\n/);
     run.child.stdout?.destroy();
@@ -162,18 +159,20 @@ describe('an incomplete import', () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const { url, process } = await startCollector(aep, ['--data', home.file('data')]);
-    const events = buildSession(30_000, { session: 's', data: { text: 'x'.repeat(300) } }).map(({ json }) => `${json}\n`).join('');
+    const events = buildSession(2500, { session: 's', data: { text: 'x'.repeat(300) } }).map(({ json }) => `${json}\n`).join('');
     mkdirSync(home.file('logs', 'a1'), { recursive: true });
     writeFileSync(home.file('logs', 'a1', 's.jsonl'), events);
-    const run = aep.start(['import', home.file('logs'), '--url', url]);
+    // Its input stays open, so it cannot send the last batch.
+    const run = aep.start(['import', '-', '--url', url]);
+    run.child.stdin?.write(events);
     const kept = async (): Promise<number> => Number((await fetch(`${url}/api/export?after=999999999`)).headers.get('aep-through'));
-    while ((await kept()) === 0) expect(run.child.exitCode).toBe(null);
+    await expect.poll(kept).toBeGreaterThan(0);
     await run.stop('SIGKILL');
     const before = await kept();
-    expect(before).toBeLessThan(30_000);
+    expect(before).toBeLessThan(2500);
     const again = await aep.run(['import', home.file('logs'), '--json', '--url', url]);
     const receipt = JSON.parse(again.stdout) as { accepted: number; new: number; duplicates: number };
-    expect([again.code, receipt.accepted]).toEqual([0, 30_000]);
+    expect([again.code, receipt.accepted]).toEqual([0, 2500]);
     expect(receipt.duplicates).toBeGreaterThan(0);
     expect((await aep.run(['export', home.file('out'), '--url', url])).code).toBe(0);
     expect(readFileSync(home.file('out', 'a1', 's.jsonl'), 'utf8') === events).toBe(true);
@@ -194,7 +193,7 @@ describe('an incomplete import', () => {
   });
 });
 
-const TOTAL = Number(process.env.AEPKIT_EVENTS ?? 18_000);
+const TOTAL = Number(process.env.AEPKIT_EVENTS ?? 3000);
 
 describe(`${TOTAL.toLocaleString('en')} Events`, () => {
   it('are imported and exported with less memory than their size, over many files', { timeout: 600_000 }, async () => {
@@ -206,7 +205,7 @@ describe(`${TOTAL.toLocaleString('en')} Events`, () => {
     for (let at = 0; at < total; at += 1000) {
       const part = Array.from({ length: 1000 }, (_, n) => {
         const session = `s${(at + n) % 300}`;
-        return `{"aep":"0.1","id":"m-${at + n}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/${session}","agent":"a","session":"${session}","seq":${at + n},"data":{"tool":{"name":"shell"},"pad":"${'p'.repeat(2800)}"}}\n`;
+        return `{"aep":"0.1","id":"m-${at + n}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/${session}","agent":"a","session":"${session}","seq":${at + n},"data":{"tool":{"name":"shell"},"pad":"${'p'.repeat(17_800)}"}}\n`;
       });
       if (!file.write(part.join(''))) await once(file, 'drain');
     }

@@ -3,12 +3,16 @@ import { join } from 'node:path';
 
 import { logPath } from '@aepkit/binding-jsonl/writer';
 import { buildSession, tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 
 import { mixedCorpus, NAMES, treeOf } from './corpus.js';
 import { type Aep, aepIn, lines, startCollector } from './support.js';
 
 const collectorIn = (aep: Aep, data: string): ReturnType<typeof startCollector> => startCollector(aep, ['--data', data, '--buffer', '3']);
+
+const data = await tempDir();
+const { url, process: shared } = await startCollector(aepIn(data.path), ['--data', data.path, '--buffer', '3', '--max-event-bytes', '2000', '--max-batch', '3']);
+afterAll(() => shared.stop().then(data.remove));
 
 /** Returns the replay of a session, which shows the Events that commands refer to. */
 async function replay(url: string, session: string): Promise<string[]> {
@@ -66,13 +70,12 @@ describe('aep export', () => {
   it('export filters by attribute and time, with a collector and with its data folder', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { url, process } = await collectorIn(aep, home.file('data'));
     const old = buildSession(3, { session: 'old', agent: 'x', time: '2020-05-05T00:00:00.000Z' });
     const now = buildSession(3, { session: 'new', agent: 'y', time: new Date().toISOString(), type: 'run.started', data: undefined });
     await aep.run(['emit', '-', '--url', url], { input: [...old, ...now].map(({ json }) => `${json}\n`).join('') });
     const both = async (...args: string[]): Promise<string[]> => {
       const live = await aep.run(['export', '-', ...args, '--url', url]);
-      const stored = await aep.run(['export', '-', ...args, '--data', home.file('data')]);
+      const stored = await aep.run(['export', '-', ...args, '--data', data.path]);
       expect([live.code, stored.code, stored.stdout]).toEqual([0, 0, live.stdout]);
       return lines(live.stdout);
     };
@@ -85,13 +88,11 @@ describe('aep export', () => {
     expect(await both('--session', 'none')).toEqual([]);
     expect((await aep.run(['export', home.file('none'), '--session', 'none', '--url', url])).code).toBe(0);
     expect(readdirSync(home.file('none'))).toEqual([]);
-    await process.stop();
   });
 
   it('export rejects a folder with other files, and does not change it', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { url, process } = await collectorIn(aep, home.file('data'));
     await aep.run(['emit', '-', '--url', url], { input: `${buildSession(1)[0]?.json ?? ''}\n` });
     mkdirSync(home.file('empty'));
     expect((await aep.run(['export', home.file('empty'), '--url', url])).code).toBe(0);
@@ -105,16 +106,15 @@ describe('aep export', () => {
     expect(readFileSync(home.file('photos', 'summer', 'sea.jpg'), 'utf8')).toBe('sea');
     const file = await aep.run(['export', home.file('photos', 'summer', 'sea.jpg'), '--url', url]);
     const name = await aep.run(['export', home.file('all.jsonl'), '--url', url]);
-    const both = await aep.run(['export', '-', '--url', url, '--data', home.file('data')]);
+    const both = await aep.run(['export', '-', '--url', url, '--data', data.path]);
     const time = await aep.run(['export', '-', '--since', 'yesterday']);
     expect([file.code, name.code, both.code, time.code]).toEqual([2, 2, 2, 2]);
     const here = aep.start(['export', '.', '--url', url], undefined, home.file('empty'));
-    expect(await here.exit).toMatchObject({ code: 2, stderr: expect.stringContaining('while you are in it') as string });
+    expect(await here.exit).toMatchObject({ code: 2, stderr: expect.stringContaining('you are in it') as string });
     const nowhere = await aep.run(['export', home.file('x'), '--data', home.file('nowhere')]);
     expect([nowhere.code, nowhere.stderr]).toEqual([1, expect.stringContaining('cannot read the data folder')]);
     expect([existsSync(home.file('nowhere')), existsSync(home.file('x'))]).toEqual([false, false]);
     expect(readdirSync(home.path).filter((entry) => /partial|old-/.test(entry))).toEqual([]);
-    await process.stop();
   });
 });
 
@@ -122,8 +122,7 @@ describe('aep import', () => {
   it('import stops at the first invalid line, or skips and counts them with --keep-going', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { url, process } = await collectorIn(aep, home.file('data'));
-    const events = buildSession(4, { session: 's' }).map(({ json }) => json);
+    const events = buildSession(4, { session: 'invalid' }).map(({ json }) => json);
     const file = home.file('log.jsonl');
     writeFileSync(file, [events[0], '', '{"aep":"0.1"', events[1], '{"aep":"1.0","id":"v1"}', '{"aep":"1.0","id":"v2"}', events[2], 'x', events[3]].join('\r\n'));
     const stopped = await aep.run(['import', file, '--url', url]);
@@ -132,19 +131,17 @@ describe('aep import', () => {
     expect(through.code).toBe(1);
     expect(lines(through.stderr)).toEqual([
       expect.stringMatching(/log\.jsonl:3: invalid-json at /),
-      expect.stringMatching(/log\.jsonl:5: unknown protocol version "1\.0"/),
+      expect.stringMatching(/log\.jsonl:5: .*unknown protocol version "1\.0"/),
       expect.stringMatching(/log\.jsonl:8: invalid-json at /),
       '4 Events accepted: 3 new, 1 already stored, 4 invalid lines skipped',
     ]);
-    expect(lines((await aep.run(['export', '-', '--url', url])).stdout)).toEqual(events);
-    await process.stop();
+    expect(lines((await aep.run(['export', '-', '--session', 'invalid', '--url', url])).stdout)).toEqual(events);
   });
 
   it('import names the line of an Event that the collector rejects, and sends the lines around it', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { url, process } = await startCollector(aep, ['--data', home.file('data'), '--max-event-bytes', '2000', '--max-batch', '3'].filter((flag) => flag !== ''));
-    const events = buildSession(9, { session: 's' }).map(({ json }) => json);
+    const events = buildSession(9, { session: 'around' }).map(({ json }) => json);
     const large = buildSession(1, { session: 'large', data: { text: 'x'.repeat(3000) } })[0]?.json ?? '';
     const file = home.file('log.jsonl');
     writeFileSync(file, [...events.slice(0, 5), large, ...events.slice(5)].map((line) => `${line}\n`).join(''));
@@ -152,17 +149,15 @@ describe('aep import', () => {
     expect([stopped.code, stopped.stderr]).toEqual([1, expect.stringMatching(/log\.jsonl:6: .*413.*\. 5 Events accepted before/)]);
     const through = await aep.run(['import', file, '--keep-going', '--url', url]);
     expect([through.code, lines(through.stderr)]).toEqual([1, [expect.stringMatching(/log\.jsonl:6: /), '9 Events accepted: 4 new, 5 already stored, 1 invalid line skipped']]);
-    expect(lines((await aep.run(['export', '-', '--url', url])).stdout)).toEqual(events);
-    await process.stop();
+    expect(lines((await aep.run(['export', '-', '--session', 'around', '--url', url])).stdout)).toEqual(events);
   });
 
   it('import reads rotated files by age, and names the files that it skips', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { url, process } = await collectorIn(aep, home.file('data'));
     const log = home.file('logs', 'a', 's.jsonl');
     mkdirSync(home.file('logs', 'a'), { recursive: true });
-    const events = buildSession(12, { session: 's' }).map(({ json }) => `${json}\n`);
+    const events = buildSession(12, { session: 'rotated' }).map(({ json }) => `${json}\n`);
     for (let at = 0; at < 11; at += 1) {
       for (let n = at; n >= 1; n -= 1) renameSync(`${log}.${n}`, `${log}.${n + 1}`);
       writeFileSync(`${log}.1`, events[at] ?? '');
@@ -171,8 +166,7 @@ describe('aep import', () => {
     writeFileSync(`${log}.12.gz`, 'packed');
     const { code, stderr } = await aep.run(['import', home.file('logs'), '--url', url]);
     expect([code, lines(stderr)]).toEqual([0, [`skipped, because it is not a log: ${log}.12.gz`, '12 Events accepted: 12 new, 0 already stored']]);
-    expect((await aep.run(['export', '-', '--url', url])).stdout).toBe(events.join(''));
-    await process.stop();
+    expect((await aep.run(['export', '-', '--session', 'rotated', '--url', url])).stdout).toBe(events.join(''));
   });
 
   it('import names the first 20 files that it skips, and counts the rest', async () => {

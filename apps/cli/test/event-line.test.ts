@@ -3,11 +3,10 @@ import { registry } from '@aepkit/taxonomy';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
+import { issueText } from '../src/event-issues.js';
 import { eventLine } from '../src/event-line.js';
-import { painter } from '../src/terminal.js';
 
-const paint = painter({});
-const line = (overrides: Record<string, unknown>): string => eventLine(buildEvent(overrides), paint);
+const line = (overrides: Record<string, unknown>): string => eventLine(buildEvent(overrides));
 
 describe('eventLine', () => {
   it('shows type, session, subject and payload of every mandatory type [T-002]', () => {
@@ -32,6 +31,14 @@ describe('eventLine', () => {
   });
 
   it('shows an unreadable time unchanged', () => {
-    expect(eventLine({ ...(buildEvent() as object), time: '2016-12-31T23:59:60Z' } as AepEvent, paint)).toContain('2016-12-31T23:59:60Z');
+    expect(eventLine({ ...(buildEvent() as object), time: '2016-12-31T23:59:60Z' } as AepEvent)).toContain('2016-12-31T23:59:60Z');
+  });
+});
+
+describe('issueText', () => {
+  it('has the path once, even if the message starts with it', () => {
+    expect(issueText({ code: 'c', path: '$.a', message: '$.a: is wrong' })).toBe('c at $.a: is wrong');
+    expect(issueText({ code: 'c', path: '$.a', message: 'is wrong' })).toBe('c at $.a: is wrong');
+    expect(issueText({ code: 'c', path: '$', message: '$.a: is wrong' })).toBe('c at $: $.a: is wrong');
   });
 });

@@ -3,14 +3,12 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { fileURLToPath } from 'node:url';
 
 import { buildSession, buildWire, launch, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { aepIn, cleanEnv, lines, startCollector } from './support.js';
+import { aepIn, bin, cleanEnv, lines, startCollector } from './support.js';
 
-const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
 const FULL = '/dev/full';
 
 describe('aep validate', () => {
@@ -44,7 +42,7 @@ describe('aep emit', () => {
     await using home = await tempDir();
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const { code, stderr } = await aepIn(home.path).run(['emit', '-', '--url', url], { input: buildSession(2).map(({ json }) => `${json}\n`).join('') });
-    expect([code, stderr]).toEqual([1, expect.stringMatching(/\. 1 Events were accepted before the error$/m)]);
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/\. 1 Event accepted before the error$/m)]);
     server.close();
   });
 
@@ -58,7 +56,7 @@ describe('aep emit', () => {
     await writeFile(file, `\uFEFF${events.map(({ json }) => `${json}\n`).join('')}{"bad":1}\n${buildWire({ session: 't' }).json}\n`);
     const { code, stderr } = await aep.run(['emit', file, '--url', url]);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/:511: .*Lines from 501 on were not sent\. 500 Events were accepted before/);
+    expect(stderr).toMatch(/:511: .*Lines from 501 on were not sent\. 500 Events accepted before/);
     const held = await aep.run(['tail', '--json', '--no-follow', '--url', url]);
     expect(lines(held.stdout)).toHaveLength(500);
     await process.stop();

@@ -36,9 +36,12 @@ describe('help', () => {
     expect([...codes].filter((code) => !helpWords().includes(code)), 'add them to the errors in apps/collector/docs/api.md').toEqual([]);
   });
 
-  it.each([['inbox'], ['respond'], ['cancel'], ['pause'], ['resume'], ['roster'], ['hooks', 'install'], ['hooks', 'uninstall'], ['hooks', 'status']])('help of %s has an example', async (...verb) => {
+  it.each([
+    'collector', 'tail', 'export', 'import', 'emit', 'validate', 'sessions', 'demo', 'inbox', 'respond', 'cancel', 'pause', 'resume', 'roster',
+    'hooks install', 'hooks uninstall', 'hooks status',
+  ])('help of %s has an example', async (verb) => {
     const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-    expect(await runProgram(['node', 'aep', ...verb, '--help'])).toBe(0);
+    expect(await runProgram(['node', 'aep', ...verb.split(' '), '--help'])).toBe(0);
     expect(out.mock.calls.map(([text]) => String(text)).join('')).toMatch(/\nExamples?: +aep /);
   });
 

@@ -1,5 +1,5 @@
 import { buildSession, tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 
 import { aepIn, lines, startCollector } from './support.js';
 
@@ -58,11 +58,13 @@ describe('a person with an agent', () => {
   });
 });
 
-describe('tail', () => {
+describe('tail', async () => {
+  const home = await tempDir();
+  const aep = aepIn(home.path);
+  const collector = await startCollector(aep, ['--data', home.file('data')]);
+  afterAll(() => collector.process.stop().then(home.remove));
+
   it('tail escapes control characters, shortens long lines, and stops after --count', { timeout: 60_000 }, async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const collector = await startCollector(aep, ['--data', home.file('data')]);
     const events = buildSession(5, { session: 's\u001b[2J', subject: 'x\u001b]52;c;aGk=\u0007\rfake', data: { tool: { name: 'n\u202e'.repeat(500) } } });
     await aep.run(['emit', '-'], { env: { AEP_URL: collector.url }, input: events.map(({ json }) => json).join('\n') });
     const shown = await aep.run(['tail', '--count', '2', '--no-resume', '--url', collector.url]);
@@ -73,28 +75,19 @@ describe('tail', () => {
     expect(shown.stdout).not.toMatch(/[\u001b\u0007\r\u202e]/);
     const raw = await aep.run(['tail', '--json', '--count', '2', '--no-resume', '--url', collector.url]);
     expect(lines(raw.stdout)).toEqual(events.slice(0, 2).map(({ json }) => json));
-    await collector.process.stop();
   });
 
   it('tail reports an invalid filter, and fails', async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const collector = await startCollector(aep, ['--data', home.file('data')]);
     const { code, stdout, stderr } = await aep.run(['tail', '--filter', '{"seq":1}', '--url', collector.url]);
     expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining('invalid-filter')]);
-    await collector.process.stop();
   });
 
   it('tail ends without an error when its reader closes the pipe', { timeout: 60_000 }, async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const collector = await startCollector(aep, ['--data', home.file('data')]);
-    await aep.run(['emit', '-'], { env: { AEP_URL: collector.url }, input: buildSession(2000, { session: 's', subject: 'x'.repeat(500) }).map(({ json }) => json).join('\n') });
+    await aep.run(['emit', '-'], { env: { AEP_URL: collector.url }, input: buildSession(20, { session: 'long', data: { text: 'x'.repeat(50_000) } }).map(({ json }) => json).join('\n') });
     const tail = aep.start(['tail', '--json', '--no-resume', '--url', collector.url]);
     await tail.output(/\n/);
     tail.child.stdout?.destroy();
     const { code, stderr } = await tail.exit;
     expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([0, '']);
-    await collector.process.stop();
   });
 });

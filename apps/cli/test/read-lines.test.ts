@@ -1,58 +1,49 @@
-import { buildWire } from '@aepkit/testkit';
+import { writeFileSync } from 'node:fs';
+
+import { buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type Line, readLines } from '../src/logs/read-lines.js';
+import { mergeByTime, readLines } from '../src/logs/read-lines.js';
 
-async function read(chunks: readonly Uint8Array[], maxLineBytes?: number): Promise<Line[]> {
-  async function* input(): AsyncGenerator<Uint8Array> {
-    for (const chunk of chunks) yield chunk;
-  }
-  const lines: Line[] = [];
-  for await (const line of readLines(input(), 'test', maxLineBytes === undefined ? {} : { maxLineBytes })) lines.push(line);
-  return lines;
-}
+const at = (id: string, second: string, more: Readonly<Record<string, unknown>> = {}): string => `${buildWire({ id, time: `2026-01-01T00:00:${second}Z`, ...more }).json}\n`;
+const foreign = { type: 'control.cancel', seq: undefined, data: undefined };
 
-const a = buildWire({ subject: 'line\u2028separator\u0085 and 👩‍💻' }).json;
-const b = buildWire().json;
-const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const outline = (lines: readonly Line[]): unknown[] =>
-  lines.map((line) => [line.type, line.number, line.type === 'event' ? line.event.json : line.type === 'bad' ? line.code : undefined]);
+const readLogs = (logs: readonly string[][], signal?: AbortSignal) => mergeByTime(logs.map((files) => readLines(files, 1e6, signal)));
 
 describe('readLines', () => {
-  it('returns the same lines for any size of chunks', async () => {
-    const text = bytes(`${a}\r\n\n${b}\nnot json\n${a}`);
-    const whole = outline(await read([text]));
-    expect(whole).toEqual([
-      ['event', 1, a],
-      ['blank', 2, undefined],
-      ['event', 3, b],
-      ['bad', 4, 'invalid-json'],
-      ['event', 5, a],
-    ]);
-    for (let at = 0; at <= text.length; at += 1) expect(outline(await read([text.subarray(0, at), text.subarray(at)]))).toEqual(whole);
-    expect(outline(await read(Array.from(text, (byte) => Uint8Array.of(byte))))).toEqual(whole);
+  it('merges logs by time, keeps the order within a log, and puts positioned Events first at the same time', async () => {
+    await using dir = await tempDir();
+    const [agent, operator] = [dir.file('a.jsonl'), dir.file('o.jsonl')];
+    writeFileSync(agent, at('a1', '01') + at('a3', '03') + at('a2', '02') + at('a4', '60'));
+    writeFileSync(operator, `${at('o1', '01', foreign)}x\n${at('o2', '03.5', foreign)}${at('o3', '59', foreign).trimEnd()}`);
+    const found = await Array.fromAsync(readLogs([[operator], [agent]]), (line) => (line.type === 'event' ? line.event.event.id : `${line.type} ${String(line.line)}`));
+    // A leap second counts as the one before it.
+    expect(found).toEqual(['a1', 'o1', 'bad 2', 'a3', 'a2', 'o2', 'a4', 'o3']);
   });
 
-  it('reports a byte-order mark, and reads the Event after it', async () => {
-    expect(outline(await read([Uint8Array.of(0xef, 0xbb, 0xbf), bytes(`${a}\n`)]))).toEqual([
-      ['mark', 1, undefined],
-      ['event', 1, a],
-    ]);
-    expect(outline(await read([bytes(`${a}\n`), Uint8Array.of(0xef, 0xbb, 0xbf), bytes(`${b}\n`)]))[1]).toEqual(['bad', 2, 'byte-order-mark']);
+  it('reads the files of a log in order, counts lines of unknown versions, and reports an incomplete line', async () => {
+    await using dir = await tempDir();
+    const files = [dir.file('s.jsonl.1'), dir.file('s.jsonl')];
+    writeFileSync(files[0] ?? '', `${at('one', '01')}{"aep":"2.0"}\n{"aep":"2.0"}\n{"aep":"2.0"}\n\n{"aep":"3.0"}\n${at('two', '02').slice(0, 40)}`);
+    writeFileSync(files[1] ?? '', `\uFEFF${at('three', '03')}`);
+    const found = await Array.fromAsync(readLogs([files]), (line) => [line.type, line.line, line.type === 'skipped' ? line.count : line.type === 'event' ? line.event.event.id : '']);
+    expect(found).toEqual([['event', 1, 'one'], ['bad', 2, ''], ['blank', 5, ''], ['bad', 6, ''], ['bad', 7, ''], ['skipped', 8, 2], ['note', 1, ''], ['event', 1, 'three']]);
+    await expect(Array.fromAsync(readLogs([[dir.path]]))).rejects.toMatchObject({ exitCode: 2 });
   });
+});
 
-  it('skips a line that is too long, and continues after it', async () => {
-    const limit = bytes(a).length;
-    const long = 'x'.repeat(limit + 1);
-    for (const chunks of [[bytes(`${long}\n${a}\n`)], [bytes(long), bytes('x'), bytes('\n'), bytes(`${a}\n`)]]) {
-      expect(outline(await read(chunks, limit))).toEqual([
-        ['bad', 1, 'too-large'],
-        ['event', 2, a],
-      ]);
-    }
+it('readLines ends when it is aborted, even in an endless line or without input', async () => {
+  const stop = new AbortController();
+  const reading = Array.fromAsync(readLogs([['/dev/zero']], stop.signal));
+  setImmediate(() => {
+    stop.abort();
   });
+  expect(await reading).toEqual([]);
+  expect(await Array.fromAsync(readLogs([['/dev/zero'], ['/dev/zero']], stop.signal))).toEqual([]);
+});
 
-  it('reports the line with invalid UTF-8', async () => {
-    expect(outline(await read([bytes(`${a}\n`), Uint8Array.of(0x22, 0xff, 0x22, 0x0a)]))[1]).toEqual(['bad', 2, 'invalid-utf8']);
-  });
+it('readLines continues after a line that is too long or not UTF-8', async () => {
+  await using dir = await tempDir();
+  writeFileSync(dir.file('log'), `${'x'.repeat(1001)}\n"\xff"\n${at('good', '01')}`, 'latin1');
+  expect(await Array.fromAsync(readLines([dir.file('log')], 1000))).toMatchObject([{ code: 'line-too-long' }, { code: 'invalid-utf8' }, { type: 'event', line: 3 }]);
 });

@@ -43,7 +43,7 @@ describe('aep relay', () => {
     const aep = aepIn(home.path);
     const relay = aep.start(['relay', '--port', '0']);
     const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
-    expect(await aep.run(['sessions', '--url', url])).toMatchObject({ code: 1, stderr: `aep: ${url}/ has no history: it is not a collector, or an older version\n` });
+    expect(await aep.run(['sessions', '--url', url])).toMatchObject({ code: 1, stderr: `aep: ${url}/ has no history: it is not a collector, or an older version. Check --url\n` });
     expect((await aep.run(['demo', '--scenario', 'success', '--url', url])).stderr).toContain(`aep: ${url}/ does not accept hook calls: it is not a collector`);
     const { stdout } = await aep.run(['hooks', 'status'], { env: { AEP_URL: url } });
     expect(stdout).toContain(`collector  ${url}/: is a relay, which does not accept hook calls. Set AEP_URL to a collector\n`);

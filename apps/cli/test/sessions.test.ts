@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { sessionLines } from '../src/commands/sessions.js';
 import type { Session } from '../src/history.js';
-import { clip, column, painter } from '../src/terminal.js';
+import { clip, column } from '../src/terminal.js';
 
 const NOW = Date.UTC(2026, 0, 1, 12);
 
@@ -15,7 +15,7 @@ function session(name: string): Session {
 }
 
 it('keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', () => {
-  const lines = sessionLines(['reviewer', '代码审查', 'レビュー担当の長い名前です', 'cafe\u0301 👩‍👩‍👧', 's\u001b[2J'].map(session), NOW, painter({}));
+  const lines = sessionLines(['reviewer', '代码审查', 'レビュー担当の長い名前です', 'cafe\u0301 👩‍👩‍👧', 's\u001b[2J'].map(session), NOW);
   const starts = lines.map((line) => stringWidth(line.slice(0, line.indexOf('Add a test'))));
   expect(new Set(starts).size).toBe(1);
   expect(lines[0]).toMatch(/^Working {4}5 s/);
@@ -23,7 +23,7 @@ it('keeps columns in line for Chinese names, emoji and combining accents, and es
 });
 
 it('does not treat localhost as another machine', () => {
-  const text = (...hosts: string[]) => sessionLines(hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })), NOW, painter({})).join();
+  const text = (...hosts: string[]) => sessionLines(hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })), NOW).join();
   expect(text('localhost', 'laptop')).not.toMatch(/localhost|laptop/);
   expect(text('server', 'laptop')).toMatch(/server.*laptop/);
 });

@@ -1,13 +1,11 @@
-import { appendFileSync, mkdirSync, readdirSync, renameSync, truncateSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { appendFileSync, existsSync, mkdirSync, renameSync, truncateSync, writeFileSync } from 'node:fs';
 
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, launch, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { aepIn, cleanEnv, lines } from './support.js';
+import { aepIn, bin, cleanEnv, lines } from './support.js';
 
-const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
 const text = (events: readonly WireEvent[]): string => events.map(({ json }) => `${json}\n`).join('');
 const ids = (output: string): string[] => lines(output).map((line) => (JSON.parse(line) as { id: string }).id);
 const idsOf = (events: readonly WireEvent[]): string[] => events.map(({ event }) => event.id);
@@ -74,14 +72,7 @@ describe('aep tail FILE', () => {
     const state = home.file('state', 'place.json');
     const tail = aep.start(['tail', log, '--json', '--state', state]);
     await tail.output(shown(events[2]));
-    const kept = async (): Promise<void> => {
-      for (let tries = 0; tries < 1000; tries += 1) {
-        if (readdirSync(home.path).includes('state') && readdirSync(home.file('state')).includes('place.json')) return;
-        await new Promise((resolve) => setImmediate(resolve));
-        await aep.run(['--version']);
-      }
-    };
-    await kept();
+    await expect.poll(() => existsSync(state)).toBe(true);
     await tail.stop('SIGKILL');
     appendFileSync(log, text(events.slice(3)));
     expect(ids((await aep.run(['tail', log, '--json', '--no-follow', '--state', state])).stdout)).toEqual(idsOf(events.slice(3)));
@@ -135,10 +126,11 @@ describe('aep tail FILE', () => {
     expect([ids(stream.stdout), stream.stderr]).toEqual([idsOf(events.slice(0, 1)), expect.stringContaining('-:1: invalid Event')]);
     const fresh = buildSession(1, { first: 6 });
     // The other command does not report when it is ready. It cannot miss all of these.
-    for (let tries = 0; !live.stdout().includes('\n') && tries < 200; tries += 1) {
+    await expect.poll(() => {
       appendFileSync(log, text(fresh));
-      await aep.run(['--version']);
-    }
+      return live.stdout();
+    }).toContain('\n');
+    await last.output(shown(fresh[0]));
     expect(new Set(ids(live.stdout()))).toEqual(new Set(idsOf(fresh)));
     expect(ids(last.stdout()).slice(0, 2)).toEqual(idsOf([...events.slice(5), ...fresh]));
     await live.stop('SIGINT');

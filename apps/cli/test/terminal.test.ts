@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { clip, painter, escapeText } from '../src/terminal.js';
+import { clip, escapeText } from '../src/terminal.js';
 
 describe('escapeText', () => {
   it.each([
@@ -31,13 +31,5 @@ describe('clip', () => {
     expect(clip('ab👩cd', 5)).toBe('ab👩…');
     expect(clip('ab👩', 4)).toBe('ab👩');
     expect(clip('abc', 0)).toBe('…');
-  });
-});
-
-describe('painter', () => {
-  it('colours on a terminal only, and not with NO_COLOR', () => {
-    expect(painter({ isTTY: true }, {}).red('x')).toBe('\u001b[31mx\u001b[39m');
-    expect(painter({ isTTY: true }, { NO_COLOR: '1' }).red('x')).toBe('x');
-    expect(painter({}, {}).red('x')).toBe('x');
   });
 });

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
-import { readdir, symlink, utimes } from 'node:fs/promises';
+import { readdir, rm, symlink, utimes } from 'node:fs/promises';
 import { homedir } from 'node:os';
 
+import { stopCollector } from '@aepkit/collector/running';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
@@ -17,6 +18,12 @@ it('a collector replaces one from before an upgrade, and uninstall stops it and 
   await utimes(home.file('documents/owner-token'), 0, 0);
   const collector = await startCollector(aep, [], env);
   expect(await old.process.exit).toMatchObject({ code: 0 });
+
+  // After a crash, another program has the process id, and another collector has the port.
+  await writeFiles(home, { 'crashed/owner-token': JSON.stringify({ url: collector.url, token: 'o'.repeat(43), pid: collector.process.child.pid }) });
+  expect(await stopCollector(home.file('crashed'))).toBe(false);
+  // Without its socket, the right collector is still found.
+  await rm(home.file('documents/hook/socket'));
 
   expect(await aep.run(['uninstall', '--delete-data'], { env })).toMatchObject({ code: 2, stderr: expect.stringContaining('Use --yes') as string });
   const kept = await aep.run(['uninstall', '--yes'], { env });

@@ -6,42 +6,38 @@ import { usersCollector } from '../endpoint.js';
 import { DATA_FLAG } from '../flags.js';
 import { print, say } from '../terminal.js';
 
+const dataCommand = (name: string) => new Command(name).option(...DATA_FLAG).option('--json', 'Print the result as a JSON object');
+
+/** The history is slow to load, and `aep --help` does not need it. */
+const loadHistory = () => import('@aepkit/collector/stored-events');
+
 /** `aep backup`. */
-export const backupCommand = new Command('backup')
+export const backupCommand = dataCommand('backup')
   .description('Copy the history to a file. The collector can run meanwhile.')
   .argument('<file>', 'New file')
-  .option(...DATA_FLAG)
-  .option('--json', 'Print the result as a JSON object')
   .addHelpText('after', '\nExample: aep backup ~/aepkit-backup.sqlite')
   .action(async (file, { data = ownData(), json }) => {
-    const { backupData } = await import('@aepkit/collector/stored-events');
-    await backupData(data, file);
+    await (await loadHistory()).backupData(data, file);
     if (json === true) await print(JSON.stringify({ file }));
     say(`Copied the history to ${file}. Only you can read that file.`);
   });
 
 /** `aep restore`. */
-export const restoreCommand = new Command('restore')
+export const restoreCommand = dataCommand('restore')
   .description('Replace the history with a backup. Stop the collector first.')
   .argument('<file>', 'File that aep backup wrote')
-  .option(...DATA_FLAG)
-  .option('--json', 'Print the result as a JSON object')
   .action(async (file, { data = ownData(), json }) => {
-    const { restoreData } = await import('@aepkit/collector/stored-events');
-    const replaced = restoreData(data, file);
+    const replaced = (await loadHistory()).restoreData(data, file);
     if (json === true) await print(JSON.stringify({ file, replaced: replaced ?? null }));
     say(`Restored the history from ${file}.`);
     if (replaced !== undefined) say(`The replaced history is in ${replaced}. Delete it when you no longer need it.`);
   });
 
 /** `aep rescue`. */
-export const rescueCommand = new Command('rescue')
+export const rescueCommand = dataCommand('rescue')
   .description('Save the readable part of a damaged history. Stop the collector first.')
-  .option(...DATA_FLAG)
-  .option('--json', 'Print the result as a JSON object')
   .action(async ({ data = ownData(), json }) => {
-    const { rescueData } = await import('@aepkit/collector/stored-events');
-    const { events, lost, damaged } = rescueData(data);
+    const { events, lost, damaged } = (await loadHistory()).rescueData(data);
     if (json === true) await print(JSON.stringify({ events, lost, damaged: damaged ?? null }));
     say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost. You can start the collector again.`);
     if (damaged !== undefined) say(`The damaged history is in ${damaged}. Delete it when you no longer need it.`);

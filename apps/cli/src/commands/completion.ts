@@ -1,10 +1,11 @@
 import { STATE_NAMES } from '@aepkit/activity';
 import { Argument, Command, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
 
-import { fetchJson, findEndpoint } from '../endpoint.js';
+import { findEndpoint } from '../endpoint.js';
+import type { Session } from '../history.js';
+import { fetchJson } from '../request.js';
 import { escapeText, print } from '../terminal.js';
 import { helpWords } from './help.js';
-import type { Session } from '../history.js';
 
 /** Each script asks `aep` at every Tab, so it stays right after an upgrade. Without a suggestion, the shell offers files. */
 const SCRIPTS = {
@@ -101,7 +102,7 @@ function commandsOf({ commands }: CommandUnknownOpts): readonly Suggestion[] {
 }
 
 async function sessions(url: string | undefined): Promise<readonly Suggestion[]> {
-  const endpoint = await findEndpoint(url === undefined ? {} : { url });
-  const page = (await fetchJson(endpoint, 'api/sessions?limit=100', { timeoutMs: TIMEOUT_MS })) as { readonly sessions: readonly Session[] };
+  const endpoint = await findEndpoint({ url });
+  const page = await fetchJson<{ readonly sessions: readonly Session[] }>(endpoint, 'api/sessions?limit=100', { timeoutMs: TIMEOUT_MS });
   return page.sessions.filter(({ session }) => !session.startsWith('-')).map(({ session, name, agent, state }) => [session, `${name}, ${agent}, ${STATE_NAMES[state]}`]);
 }

@@ -4,7 +4,7 @@ import { EXIT, type FlagsOf, withExitCode } from '../command.js';
 import type { CheckResult } from '../conformance/run-checks.js';
 import { endpointOf, findEndpoint } from '../endpoint.js';
 import { positive, TOKEN_FLAG } from '../flags.js';
-import { clip, escapeText, painter, print, say } from '../terminal.js';
+import { clip, escapeText, paint, print, say } from '../terminal.js';
 
 const AFTER_HELP = `
 The checks store Events of the agent aep-conformance, so prefer an endpoint that you can throw away.
@@ -26,11 +26,10 @@ conformanceCommand.action(withExitCode(checkEndpoint));
 
 async function checkEndpoint(url: string, { token, json, exhaust, timeout, ...flags }: FlagsOf<typeof conformanceCommand>): Promise<number> {
   if (token !== undefined) say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
-  const endpoint = token === undefined ? await findEndpoint({ ...flags, url }) : endpointOf(url, { AEP_TOKEN: token });
+  const endpoint = token === undefined ? await findEndpoint({ ...flags, url }) : { ...endpointOf(url), token };
   const { runChecks } = await import('../conformance/run-checks.js');
   const checks: CheckResult[] = [];
   const counts = { passed: 0, failed: 0, skipped: 0 };
-  const paint = painter(process.stdout);
   const labels = { passed: paint.green('ok  '), failed: paint.red('FAIL'), skipped: paint.dim('skip') };
   for await (const check of runChecks({ ...endpoint, exhaust: exhaust === true, timeoutMs: Math.min(timeout, 3600) * 1000 })) {
     checks.push(check);

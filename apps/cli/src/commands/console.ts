@@ -3,8 +3,9 @@ import { styleText } from 'node:util';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError } from '../command.js';
-import { type EndpointFlags, fetchJson, findEndpoint } from '../endpoint.js';
+import { type EndpointFlags, findEndpoint } from '../endpoint.js';
 import { URL_FLAG } from '../flags.js';
+import { fetchJson } from '../request.js';
 import { print, say } from '../terminal.js';
 
 /** `aep console`. */
@@ -23,7 +24,7 @@ export async function printConsoleAddress({ phone, ...flags }: EndpointFlags & {
     await print(url);
     return;
   }
-  const { path, publicUrl } = (await fetchJson({ url, token }, 'api/keys/codes', { method: 'POST', missing: 'has no page' })) as { readonly path: string; readonly publicUrl?: string | null };
+  const { path, publicUrl } = await fetchJson<{ readonly path: string; readonly publicUrl?: string | null }>({ url, token }, 'api/keys/codes', { method: 'POST', missing: 'has no page' });
   const base = phone === true ? publicUrl : url;
   if (typeof base !== 'string') throw new CliError('a phone cannot reach this collector: it has no public-url. docs/answer-from-elsewhere.md shows the steps');
   const { href } = new URL(path, base);
@@ -34,6 +35,6 @@ export async function printConsoleAddress({ phone, ...flags }: EndpointFlags & {
 async function printQrCode(address: string): Promise<void> {
   const { renderUnicodeCompact } = await import('uqr');
   // The blocks are the light part of the code. So they have to be white on black, also in a light terminal.
-  for (const line of renderUnicodeCompact(address, { border: 3 }).split('\n')) say(styleText(['whiteBright', 'bgBlack'], line, { stream: process.stderr }));
+  for (const line of renderUnicodeCompact(address, { border: 3 }).split('\n')) console.error(styleText(['whiteBright', 'bgBlack'], line, { stream: process.stderr }));
   say('Scan this with your phone. It lets one browser read and answer, so keep it private.');
 }

@@ -1,17 +1,17 @@
-import type { SocketClient } from '@aepkit/binding-ws/client';
-import { checkAnswer, type CommandOutcome, type Observation, type SentCommand } from '@aepkit/control';
-import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
-import { own } from '@aepkit/envelope/internal';
+import { checkAnswer } from '@aepkit/control';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { defined, elementsOf, own, systemTimers, within } from '@aepkit/envelope/internal';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
-import { type ControlLink, endsRequest, openLink, outcomeCode, outcomeJson, outcomeText, storedEvents } from '../control/control-link.js';
+import { type CreateCommand, openLink, outcomeJson, outcomeText, storedEvents } from '../control/control-link.js';
 import { isSameRequest } from '../control/open-requests.js';
+import { choicesOf } from '../control/request-text.js';
 import { type Endpoint, type EndpointFlags, findEndpoint } from '../endpoint.js';
 import { eventLine } from '../event-line.js';
 import { jsonObjectFlag, positive, TOKEN_FLAG, URL_FLAG, whole } from '../flags.js';
 import { HistoryClient } from '../history.js';
-import { escapeText, exactJson, painter, print, say } from '../terminal.js';
+import { escapeText, exactJson, paint, print, say } from '../terminal.js';
 
 /** Creates a command with the flags of all commands that control an agent. */
 function controlCommand(name: string) {
@@ -38,8 +38,6 @@ export const respondCommand = controlCommand('respond')
   .addHelpText('after', '\nExample: aep respond 01JC8Z5W3V0000000000000000 --option allow --wait 10');
 respondCommand.action(withExitCode(respond));
 
-type RespondFlags = FlagsOf<typeof respondCommand>;
-
 /** `aep cancel`. */
 export const cancelCommand = controlCommand('cancel')
   .description('Ask an agent to stop its session, or one turn.')
@@ -64,41 +62,31 @@ export const resumeCommand = controlCommand('resume')
   .action(withExitCode((session, flags) => pauseOrResume('control.resume', session, flags)));
 
 /** Answers a question of an agent. */
-export async function respond(targets: readonly string[], flags: RespondFlags): Promise<number> {
+async function respond(targets: readonly string[], flags: FlagsOf<typeof respondCommand>): Promise<number> {
   const [request = '', id] = targets.toReversed();
   if (targets.length > 2) throw new CliError('give the id of the question, or the id of its session and the id of the question', EXIT.usage);
-  const answer = answerOf(flags);
-  const endpoint = await findEndpoint(flags);
+  const { option, text, values } = flags;
+  if ((option ?? text ?? values) === undefined) throw new CliError('add your answer: --option, --text or --values', EXIT.usage);
+  const answer = defined({ option, text, values: values === undefined ? undefined : jsonObjectFlag('values', values) });
   const named = id && (await new HistoryClient(flags).wholeId(id));
-  const asked = await requestOf(endpoint, request, named);
-  if (asked === undefined && named === undefined) throw new CliError(`found no question ${request}. If you know its session, run: aep respond <session> ${request}`);
-  const verdict = asked === undefined ? undefined : checkAnswer(asked, answer);
-  if (verdict?.type === 'invalid') throw new CliError(`${verdict.detail}${offered(asked, answer)}`, EXIT.usage);
-  const session = asked?.session ?? named ?? '';
-  return send(endpoint, flags, session, {
-    make: (link, ackWindowMs) => {
-      const window = ackWindowMs === undefined ? {} : { ackWindowMs };
-      return asked === undefined ? link.sender.command('control.attention.respond', { session, subject: request, cause: request, data: { answer }, ...window }) : link.sender.respond(asked, answer, window);
-    },
-    isOutcome: (event) => endsRequest(event, request),
-  });
-}
-
-/** Returns the options of a question, for the error that the given one is not among them. */
-function offered(asked: AepEvent | undefined, { option }: JsonObject): string {
-  const options = (asked?.data as { readonly options?: unknown } | undefined)?.options;
-  const ids = Array.isArray(options) ? options.flatMap((each) => (each as { readonly id?: string } | null)?.id ?? []) : [];
-  return option === undefined || ids.includes(option as string) || ids.length === 0 ? '' : escapeText(`: ${ids.join(', ')}`);
-}
-
-function answerOf({ option, text, values }: RespondFlags): JsonObject {
-  if (option === undefined && text === undefined && values === undefined) throw new CliError('add your answer: --option, --text or --values', EXIT.usage);
-  return { ...(option === undefined ? {} : { option }), ...(text === undefined ? {} : { text }), ...(values === undefined ? {} : { values: jsonObjectFlag('values', values) }) };
+  const asked = await requestOf(await findEndpoint(flags), request, named);
+  const session = asked?.session ?? named;
+  if (session === undefined) throw new CliError(`found no question ${request}. aep inbox lists them. If you know its session, run: aep respond <session> ${request}`);
+  const verdict = asked && checkAnswer(asked, answer);
+  if (verdict?.type === 'invalid') {
+    const offered = choicesOf(asked?.data?.options).map((choice) => choice.id);
+    throw new CliError(`${verdict.detail}${offered.length === 0 ? '' : `. Options: ${offered.join(', ')}`}`, EXIT.usage);
+  }
+  const create: CreateCommand = (sender, window) => {
+    if (asked !== undefined) return sender.respond(asked, answer, window);
+    return sender.command('control.attention.respond', { session, subject: request, cause: request, data: { answer }, ...window });
+  };
+  return send(session, flags, create, ({ type, subject }) => subject === request && (type === 'attention.resolved' || type === 'attention.timeout'));
 }
 
 async function requestOf(endpoint: Endpoint, id: string, session: string | undefined): Promise<AepEvent | undefined> {
   let found: WireEvent | undefined;
-  for await (const wire of storedEvents(endpoint, { type: 'attention.requested', ...(session === undefined ? {} : { session }) })) {
+  for await (const wire of storedEvents(endpoint, { type: 'attention.requested', session })) {
     const { event } = wire;
     if (event.id !== id) continue;
     // You may have read one question, and your answer would go to the other.
@@ -112,80 +100,33 @@ async function requestOf(endpoint: Endpoint, id: string, session: string | undef
 async function cancel(id: string, flags: CommandFlags & { readonly run?: string; readonly reason?: string }): Promise<number> {
   const session = await new HistoryClient(flags).wholeId(id);
   const { run, reason } = flags;
-  const data = { scope: run === undefined ? 'session' : 'run', ...(reason === undefined ? {} : { reason }) };
-  return send(await findEndpoint(flags), flags, session, {
-    make: (link, ackWindowMs) => link.sender.command('control.cancel', { session, ...(run === undefined ? {} : { run }), data, ...(ackWindowMs === undefined ? {} : { ackWindowMs }) }),
-    isOutcome: (event, linked) => (linked && event.type === 'run.cancelled' && run !== undefined) || event.type === 'session.ended',
-  });
+  const data = defined({ scope: run === undefined ? 'session' : 'run', reason });
+  const create: CreateCommand = (sender, window) => sender.command('control.cancel', defined({ session, run, data, ...window }));
+  return send(session, flags, create, ({ type }, isResult) => type === 'session.ended' || (isResult && type === 'run.cancelled' && run !== undefined));
 }
 
-/** Asks an agent to pause, or to continue. */
-export async function pauseOrResume(type: 'control.pause' | 'control.resume', id: string, flags: CommandFlags): Promise<number> {
+async function pauseOrResume(type: 'control.pause' | 'control.resume', id: string, flags: CommandFlags): Promise<number> {
   const session = await new HistoryClient(flags).wholeId(id);
-  return send(await findEndpoint(flags), flags, session, {
-    make: (link, ackWindowMs) => link.sender.command(type, { session, data: {}, ...(ackWindowMs === undefined ? {} : { ackWindowMs }) }),
-    isOutcome: (_event, linked) => linked,
-  });
+  return send(session, flags, (sender, window) => sender.command(type, { session, data: {}, ...window }), (_event, isResult) => isResult);
 }
 
-interface Sending {
-  readonly make: (link: ControlLink, ackWindowMs: number | undefined) => SentCommand;
-  /** Returns whether an Event is the result of the command. `linked`: the Event names the command as its cause. */
-  readonly isOutcome: (event: AepEvent, linked: boolean) => boolean;
-}
-
-async function send(endpoint: Endpoint, flags: CommandFlags, session: string, { make, isOutcome }: Sending): Promise<number> {
-  const came = Promise.withResolvers<WireEvent>();
-  const look = (wire: WireEvent, means: Observation | undefined): void => {
-    if (isOutcome(wire.event, means?.type === 'outcome')) came.resolve(wire);
+/** @param isAwaited returns whether `--wait` waits for an Event. `isResult`: the Event names the command as its cause */
+async function send(session: string, flags: CommandFlags, create: CreateCommand, isAwaited: (event: AepEvent, isResult: boolean) => boolean): Promise<number> {
+  const awaited = Promise.withResolvers<WireEvent>();
+  const onEvent = (wire: WireEvent, isResult: boolean): void => {
+    if (isAwaited(wire.event, isResult)) awaited.resolve(wire);
   };
-  const link = await openLink(endpoint, {
-    filter: { session },
-    onEvent: look,
-    ...(flags.id === undefined ? {} : { id: flags.id }),
-    ...(flags.ackWindow === undefined ? {} : { ackWindowMs: flags.ackWindow }),
-    ...(flags.retries === undefined ? {} : { retries: flags.retries }),
-  });
-  try {
-    // A repeated command may have its answer already.
-    const held: WireEvent[] = [];
-    if (flags.id !== undefined) for await (const wire of storedEvents(endpoint, { session })) held.push(wire);
-    let id = '';
-    const outcome = await link.command(
-      session,
-      (ackWindowMs) => make(link, ackWindowMs),
-      (sent) => {
-        ({ id } = sent);
-        for (const wire of held) look(wire, link.sender.observe(wire.event));
-      },
-    );
-    await report(id, session, outcome, flags);
-    if (outcome.type !== 'accepted' || flags.wait === undefined) return outcomeCode(outcome);
-    return await waitFor(came.promise, flags.wait, flags.json === true);
-  } finally {
-    await link.close();
-  }
-}
-
-async function report(id: string, session: string, outcome: CommandOutcome, { json }: CommandFlags): Promise<void> {
-  if (json === true) await print(outcomeJson(id, session, outcome));
+  await using link = await openLink(await findEndpoint(flags), { ...flags, filter: { session }, onEvent });
+  const { id, outcome } = await link.send(session, create);
+  if (flags.json === true) await print(outcomeJson(id, session, outcome));
   else if (outcome.type === 'accepted') await print(`accepted  ${escapeText(id)}`);
   else say(`aep: ${outcomeText(outcome)}`);
-  if (outcome.type === 'timeout') say(escapeText(`to send the same command again, add --id ${id}`));
-}
-
-async function waitFor(came: Promise<WireEvent>, seconds: number, json: boolean): Promise<number> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<undefined>((resolve) => {
-    timer = setTimeout(resolve, seconds * 1000, undefined);
-  });
-  const wire = await Promise.race([came, late]);
-  clearTimeout(timer);
-  if (wire === undefined) {
-    say(`aep: no result within ${seconds} s`);
-    return EXIT.timeout;
-  }
-  await print(json ? wire.json : eventLine(wire.event, painter(process.stdout)));
+  if (outcome.type === 'timeout') throw new CliError(`to send the same command again, add --id ${id}`, EXIT.timeout);
+  if (outcome.type !== 'accepted') return EXIT.refused;
+  if (flags.wait === undefined) return EXIT.ok;
+  const wire = await within(systemTimers, flags.wait * 1000, awaited.promise);
+  if (wire === undefined) throw new CliError(`no result within ${flags.wait} s. To wait again, add --id ${id}`, EXIT.timeout);
+  await print(flags.json === true ? wire.json : eventLine(wire.event));
   return EXIT.ok;
 }
 
@@ -198,25 +139,14 @@ export const rosterCommand = new Command('roster')
   .addHelpText('after', '\nExample: aep roster')
   .action(roster);
 
-type RosterEntry = Awaited<ReturnType<SocketClient['roster']>>[number];
-
-/** Lists the sessions of connected agents, and the commands that each accepts. */
 async function roster(flags: EndpointFlags & { readonly json?: boolean }): Promise<void> {
-  const endpoint = await findEndpoint(flags);
-  const link = await openLink(endpoint, { filter: { type: 'control.accepted' } });
-  try {
-    const entries = await link.client.roster();
-    const paint = painter(process.stdout);
-    if (flags.json !== true && process.stdout.isTTY && entries.length > 0) await print(paint.dim('session  agent  instance  accepts'));
-    for (const entry of entries) await print(flags.json === true ? exactJson(entry) : line(entry));
-    if (entries.length === 0) say('no agent with a session is connected');
-  } finally {
-    await link.close();
+  await using link = await openLink(await findEndpoint(flags), { filter: { type: 'control.accepted' } });
+  const entries = await link.client.roster();
+  if (entries.length === 0) say('no agent with a session is connected');
+  else if (flags.json !== true && process.stdout.isTTY) await print(paint.dim('session  agent  instance  accepts'));
+  for (const entry of entries) {
+    const accepts = elementsOf(own(entry.control, 'accepts')).filter((type) => typeof type === 'string').map((type) => type.replace(/^control\./, ''));
+    const cells = [entry.session, entry.agent ?? '-', entry.instance ?? '-', accepts.join(', ') || 'nothing'];
+    await print(flags.json === true ? exactJson(entry) : escapeText(cells.join('  ')));
   }
-}
-
-function line({ session, agent, instance, control }: RosterEntry): string {
-  const accepts = own(control, 'accepts');
-  const takes = Array.isArray(accepts) ? accepts.filter((type) => typeof type === 'string').map((type) => type.replace(/^control\./, '')) : [];
-  return [session, agent ?? '-', instance ?? '-', takes.length === 0 ? 'nothing' : takes.join(', ')].map(escapeText).join('  ');
 }

@@ -2,10 +2,12 @@ import { formatCount } from '@aepkit/activity';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf } from '../command.js';
-import { type Endpoint, fetchJson, findEndpoint } from '../endpoint.js';
-import { timeOfFlag, URL_FLAG } from '../flags.js';
+import { type Endpoint, findEndpoint } from '../endpoint.js';
+import { pastTime, URL_FLAG } from '../flags.js';
 import { folderNames, HistoryClient, type Session } from '../history.js';
-import { confirm, painter, print, say } from '../terminal.js';
+import { confirm } from '../prompts.js';
+import { fetchJson } from '../request.js';
+import { print, say } from '../terminal.js';
 import { sessionLines } from './sessions.js';
 
 /** `aep delete`. */
@@ -14,8 +16,8 @@ export const deleteCommand = new Command('delete')
   .argument('[session...]', 'Ids of sessions, or their first characters')
   .option('--folder <path>', 'All sessions in this folder and below it')
   .option('--agent <agent>', 'All sessions of this agent, such as codex')
-  .option('--since <time>', 'All sessions that began at this time or later: 2026-01-31, or 2h')
-  .option('--before <time>', 'All sessions whose last Event is older: 2026-01-31, or 90d')
+  .option('--since <time>', 'All sessions that began at this time or later: 2026-01-31, or 2h', pastTime)
+  .option('--before <time>', 'All sessions whose last Event is older: 2026-01-31, or 90d', pastTime)
   .option('--yes', 'Delete without a question')
   .option(...URL_FLAG)
   .option('--json', 'Print the number of deleted sessions and Events as a JSON object')
@@ -46,17 +48,13 @@ async function deleteSessions(ids: readonly string[], options: DeleteOptions): P
   const endpoint = await findEndpoint(options);
   // Never the data folder alone: hook calls of these sessions may wait in the spool, and only a collector takes them from there.
   const history = new HistoryClient({ url: endpoint.url });
-  const found = ids.length > 0 ? await Promise.all(ids.map((id) => history.find(id))) : await findAll(history, options);
+  const folders = folder === undefined ? [undefined] : folderNames(folder);
+  const found = await Promise.all<readonly Session[]>(ids.length > 0 ? ids.map((id) => history.find(id)) : folders.map((name) => history.sessions({ since, until: before, folder: name })));
   const sessions = [...new Map(found.flat().map((session) => [session.key, session])).values()].filter((session) => agent === undefined || session.agent === agent);
   if (!yes && sessions.length > 0) {
-    if (!process.stdin.isTTY) throw new CliError('cannot ask without a terminal. Use --yes to delete without a question', EXIT.usage);
-    for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), history.now, painter(process.stderr))) say(line);
+    for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), history.now)) process.stderr.write(`${line}\n`);
     if (sessions.length > MAX_SHOWN) say(`… and ${sessions.length - MAX_SHOWN} more`);
-    if (!(await confirm(`Delete ${formatCount(sessions.length, 'session')} for good? [y/N] `))) {
-      say('nothing was deleted');
-      process.exitCode = EXIT.failure;
-      return;
-    }
+    if (!(await confirm(`Delete ${formatCount(sessions.length, 'session')} for good?`))) throw new CliError('nothing was deleted');
   }
   const parts = Map.groupBy(sessions.map(({ key }) => key), (_key, index) => Math.floor(index / MAX_DELETED));
   await send(endpoint, 'api/delete', Array.from(parts.values(), (keys) => ({ sessions: keys })), options);
@@ -64,16 +62,11 @@ async function deleteSessions(ids: readonly string[], options: DeleteOptions): P
 
 async function send(endpoint: Endpoint, path: string, requests: readonly object[], { json }: DeleteOptions): Promise<void> {
   const deleted = { sessions: 0, events: 0 };
-  for (const request of requests) {
-    const init = { method: 'POST', body: JSON.stringify(request), timeoutMs: TIMEOUT_MS, missing: 'cannot delete sessions' };
-    const { sessions, events } = (await fetchJson(endpoint, path, init)) as typeof deleted;
+  for (const body of requests) {
+    const init = { method: 'POST', json: body, timeoutMs: TIMEOUT_MS, missing: 'cannot delete sessions' };
+    const { sessions, events } = await fetchJson<typeof deleted>(endpoint, path, init);
     deleted.sessions += sessions;
     deleted.events += events;
   }
   await print(json === true ? JSON.stringify(deleted) : `Deleted ${formatCount(deleted.sessions, 'session')} with ${formatCount(deleted.events, 'Event')}.`);
-}
-
-function findAll(history: HistoryClient, { folder, since, before }: DeleteOptions): Promise<Session[][]> {
-  const period = { since: since === undefined ? undefined : timeOfFlag('since', since), until: before === undefined ? undefined : timeOfFlag('before', before) };
-  return Promise.all((folder === undefined ? [undefined] : folderNames(folder)).map((name) => history.sessions({ ...period, folder: name })));
 }

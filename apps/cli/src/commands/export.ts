@@ -1,85 +1,55 @@
-import { once } from 'node:events';
-
 import { formatCount } from '@aepkit/activity';
+import { JsonlWriteError } from '@aepkit/binding-jsonl/writer';
+import type { WireEvent } from '@aepkit/envelope';
 
-import { CliError, EXIT, type FlagsOf, interruptible } from '../command.js';
+import { CliError, EXIT, type FlagsOf, interruptSignal } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
-import { filterCommand, filterOf, timeOfFlag, TIMES } from '../flags.js';
+import { filterCommand, filterOf, SINCE_FLAG, UNTIL_FLAG } from '../flags.js';
 import { withWholeIds } from '../history.js';
-import { openExportFolder } from '../logs/export-folder.js';
-import { collectorPages, type Pages, storedPages, type Wanted } from '../logs/export-source.js';
-import { escapeText, Progress, say } from '../terminal.js';
+import { writeExport } from '../logs/export-folder.js';
+import { collectorEvents, folderEvents } from '../logs/export-source.js';
+import { inBatches } from '../logs/read-lines.js';
+import { print, say, showProgress } from '../terminal.js';
 
 /** `aep export`. */
 export const exportCommand = filterCommand('export')
   .description('Write stored Events as JSON lines: a folder with one file per session, or one stream.')
   .argument('[target]', 'Folder, or - for standard output', '-')
   .option('--data <folder>', 'Read this data folder instead of asking a collector. A collector can use it at the same time')
-  .option('--since <time>', `Only this time and later: ${TIMES}`)
-  .option('--until <time>', 'Only before this time')
+  .option(...SINCE_FLAG)
+  .option(...UNTIL_FLAG)
   .option('--force', 'Replace an earlier export in this folder')
   .addHelpText('after', '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history');
-exportCommand.action(exportEvents);
+exportCommand.action((target, flags) => exportEvents(target, flags, interruptSignal()));
 
-type ExportOptions = FlagsOf<typeof exportCommand>;
+/** Characters that are collected before they are written. Each write may open every file of a folder. */
+const BATCH_CHARS = 4_194_304;
 
 /** Writes the Events of a collector or a data folder as JSONL, to a folder of logs or to standard output. */
-async function exportEvents(target: string, options: ExportOptions): Promise<void> {
-  if (options.data !== undefined && options.url !== undefined) throw new CliError('use --url or --data, not both', EXIT.usage);
-  if (options.force === true && target === '-') throw new CliError('--force needs a folder to replace', EXIT.usage);
-  const wanted: Wanted = {
-    filter: filterOf(await withWholeIds(options)),
-    since: options.since === undefined ? undefined : timeOfFlag('since', options.since),
-    until: options.until === undefined ? undefined : timeOfFlag('until', options.until),
-  };
-  await interruptible(async (signal) => {
-    const pages = options.data === undefined ? collectorPages(await findEndpoint(options), wanted, signal) : storedPages(options.data, wanted);
-    await (target === '-' ? toStandardOutput(pages, signal) : toFolder(pages, target, options.force === true, signal));
-  });
-}
-
-async function toStandardOutput(pages: Pages, signal: AbortSignal): Promise<void> {
-  for await (const page of guarded(pages, signal)) {
-    if (page.length > 0 && !process.stdout.write(page.map(({ json }) => `${json}\n`).join(''))) await once(process.stdout, 'drain', { signal }).catch(() => undefined);
-  }
-}
-
-async function toFolder(pages: Pages, target: string, force: boolean, signal: AbortSignal): Promise<void> {
-  const folder = await openExportFolder(target, force, (path, what) => {
-    const left = what === 'partial' ? `an unfinished export is in ${path}. Delete it` : `the export that an unfinished one was replacing is in ${path}. Move or delete it`;
-    say(escapeText(`aep: ${left}, unless an export is running`));
-  });
-  const progress = new Progress();
-  let events = 0;
-  try {
-    for await (const page of guarded(pages, signal)) {
-      await folder.append(page);
-      events += page.length;
-      progress.show(() => formatCount(events, 'Event'));
+async function exportEvents(target: string, flags: FlagsOf<typeof exportCommand>, signal: AbortSignal): Promise<void> {
+  const { data, since, until, force = false } = flags;
+  if (data !== undefined && flags.url !== undefined) throw new CliError('use --url or --data, not both', EXIT.usage);
+  if (force && target === '-') throw new CliError('--force needs a folder to replace', EXIT.usage);
+  const wanted = { filter: filterOf(await withWholeIds(flags)), since, until };
+  const events = data === undefined ? collectorEvents(await findEndpoint(flags), wanted, signal) : folderEvents(data, wanted);
+  let count = 0;
+  async function* batches(): AsyncGenerator<WireEvent[]> {
+    for await (const batch of inBatches(events, BATCH_CHARS, ({ json }) => json.length)) {
+      signal.throwIfAborted();
+      count += batch.length;
+      if (target !== '-') showProgress(formatCount(count, 'Event'));
+      yield batch;
     }
-    progress.clear();
-    const files = await folder.finish();
-    say(`${formatCount(events, 'Event')} in ${formatCount(files, 'file')}`);
-  } catch (error) {
-    progress.clear();
-    await folder.discard();
-    throw error;
   }
-}
-
-/** Throws after an interrupt, even if the source of the pages only ended. */
-async function* guarded(pages: Pages, signal: AbortSignal): Pages {
-  const check = (): void => {
-    if (signal.aborted) throw new CliError('interrupted', EXIT.interrupted);
-  };
   try {
-    for await (const page of pages) {
-      check();
-      yield page;
+    if (target === '-') {
+      for await (const batch of batches()) await print(batch.map(({ json }) => json), signal);
+    } else {
+      const files = await writeExport(target, force, batches());
+      say(`${formatCount(count, 'Event')} in ${formatCount(files, 'file')}`);
     }
   } catch (error) {
-    check();
-    throw error;
+    if (signal.aborted) throw new CliError('interrupted. To get a complete export, run the command again', EXIT.interrupted);
+    throw error instanceof JsonlWriteError ? new CliError(`cannot write the export: ${error.message}. Free some space, or name another folder`) : error;
   }
-  check();
 }

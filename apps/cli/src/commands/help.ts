@@ -1,10 +1,9 @@
-import { readFileSync } from 'node:fs';
-
 import { collectorSettings, flagHelp, type Setting } from '@aepkit/config';
-import { settingsFile } from '@aepkit/config/folders';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from '../command.js';
+import { SETTINGS_FILE } from '../endpoint.js';
+import { load } from '../package-files.js';
 import { print } from '../terminal.js';
 import { WORDS } from '../words.js';
 
@@ -27,9 +26,9 @@ export function helpWords(): readonly string[] {
 
 function entries(): readonly Entry[] {
   // The build collects them from the documentation of the packages: see scripts/collect-codes.mjs.
-  const codes = JSON.parse(readFileSync(new URL('../../dist/codes.json', import.meta.url), 'utf8')) as readonly Entry[];
+  const codes = load('../dist/codes.json') as readonly Entry[];
   const settings = Object.entries<Setting>(collectorSettings).flatMap(([key, setting]): Entry[] => {
-    const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${settingsFile()}, or the variable ${setting.env}.`;
+    const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${SETTINGS_FILE}, or the variable ${setting.env}.`;
     return [[key, text], [setting.env, text]];
   });
   return [...Object.entries(WORDS), ...settings, ...codes];

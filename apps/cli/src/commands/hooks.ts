@@ -12,7 +12,7 @@ import { endpointOf, usersCollector } from '../endpoint.js';
 import { positive } from '../flags.js';
 import { HOOK_PROGRAM } from '../hook-program.js';
 import { accepts, collectorLog } from '../start-collector.js';
-import { escapeText, type Paint, painter, print, say } from '../terminal.js';
+import { escapeText, paint, print, say } from '../terminal.js';
 
 /** `aep hooks`. */
 export const hooksCommand = new Command('hooks').description('Connect agents to aepkit, or disconnect them.');
@@ -165,7 +165,6 @@ function socketPath(): string {
 }
 
 async function show(scopes: readonly (HookStatus & { readonly agent: string; readonly scope: string })[], { address, answers, relay }: CollectorStatus): Promise<void> {
-  const paint = painter(process.stdout);
   for (const { agent, scope, file, hooks, missing, problems, notes } of scopes) {
     await print(escapeText(`${agent}  ${scope}  ${file}: ${hooks.length === 0 ? 'not installed' : describeHooks(hooks)}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`));
     for (const command of new Set(hooks.map((hook) => hook.command))) {
@@ -181,7 +180,7 @@ async function show(scopes: readonly (HookStatus & { readonly agent: string; rea
 }
 
 async function showDiff(change: HookChange): Promise<void> {
-  await print(paintedDiff(change, painter(process.stdout)));
+  await print(paintedDiff(change));
   say('dry run: nothing was written');
 }
 
@@ -190,7 +189,7 @@ function sayBackup({ backup }: HookChange): void {
 }
 
 /** Returns a unified diff for people. Characters that a terminal would obey are escaped. */
-export function paintedDiff(change: HookChange, paint: Paint): string {
+export function paintedDiff(change: HookChange): string {
   return textDiff(change)
     .trimEnd()
     .split('\n')

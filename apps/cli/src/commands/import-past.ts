@@ -1,31 +1,33 @@
 import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { formatCount } from '@aepkit/activity';
 import type { FoundTranscripts, ImportProgress } from '@aepkit/collector';
 
-import { CliError, EXIT, interruptible } from '../command.js';
-import { type Endpoint, fetchJson, findEndpoint } from '../endpoint.js';
-import { timeOfFlag } from '../flags.js';
-import { escapeText, print, Progress, say } from '../terminal.js';
+import { CliError, EXIT, interruptSignal } from '../command.js';
+import { findEndpoint } from '../endpoint.js';
+import { fetchJson, withQuery } from '../request.js';
+import { escapeText, print, say, showProgress } from '../terminal.js';
 
 /** Options of `aep import --from`. */
 export interface ImportPastOptions {
   readonly url?: string;
   /** Name of an agent, or `all`. */
   readonly from: string;
-  readonly since?: string;
+  /** Milliseconds since 1970. */
+  readonly since?: number | undefined;
   readonly project?: string;
   readonly dryRun?: boolean;
   readonly json?: boolean;
 }
 
 /** The answer of `GET /api/transcripts`. */
-interface Found {
+export interface Found {
   readonly agents: readonly FoundTranscripts[];
   readonly capture: keyof typeof STORED;
 }
 
-const POLL_MS = 250;
+const POLL_MS = 100;
 
 /** Content that an import stores, by the setting `capture`. */
 const STORED = {
@@ -37,56 +39,35 @@ const STORED = {
 } as const;
 
 /** Imports the past sessions of agents from the files in which they keep them. */
-export async function importPast(options: ImportPastOptions): Promise<number> {
-  const endpoint = await findEndpoint(options);
-  const query = {
-    ...(options.from === 'all' ? {} : { from: [options.from] }),
-    ...(options.since === undefined ? {} : { since: timeOfFlag('since', options.since) }),
-    ...(options.project === undefined ? {} : { project: resolve(options.project) }),
-  };
-  const found = (await fetchJson(endpoint, `api/transcripts?${parameters(query)}`, { missing: 'cannot import past sessions' })) as Partial<Found> | undefined;
-  if (!Array.isArray(found?.agents)) throw new CliError(`${endpoint.url} is not a collector`);
-  if (options.dryRun === true && options.json === true) {
-    await print(JSON.stringify(found));
-    return EXIT.ok;
+export async function importPast({ url, since, dryRun, json, ...options }: ImportPastOptions): Promise<number> {
+  const endpoint = await findEndpoint({ url });
+  const from = options.from === 'all' ? undefined : options.from;
+  const project = options.project === undefined ? undefined : resolve(options.project);
+  const found = await fetchJson<Found>(endpoint, withQuery('api/transcripts', { from, since, project }), { missing: 'cannot import past sessions' });
+  if (!Array.isArray(found.agents)) throw new CliError(`${endpoint.url} is not a collector. Check --url`);
+  if (dryRun === true && json === true) await print(JSON.stringify(found));
+  else foundLines(found).forEach(say);
+  if (dryRun === true) return EXIT.ok;
+
+  const signal = interruptSignal();
+  const ask = async (method: string, body?: object) => (await fetchJson<{ import: ImportProgress }>(endpoint, 'api/import', { method, json: body })).import;
+  let progress = await ask('POST', { from: from && [from], since, project });
+  while (progress.state === 'running') {
+    showProgress(progressLine(progress));
+    await sleep(POLL_MS);
+    progress = await ask(signal.aborted ? 'DELETE' : 'GET');
   }
-  for (const text of foundLines(found as Found)) say(text);
-  if (options.dryRun === true) return EXIT.ok;
-  const result = await run(endpoint, query);
-  if (options.json === true) await print(JSON.stringify(result));
-  else for (const text of resultLines(result)) await print(text);
-  if (result.state === 'failed') throw new CliError(`the import failed: ${result.error ?? 'unknown error'}`);
-  return result.state === 'stopped' ? EXIT.interrupted : EXIT.ok;
-}
-
-async function run(endpoint: Endpoint, query: object): Promise<ImportProgress> {
-  const progress = new Progress();
-  const request = async (method: string, body?: string): Promise<ImportProgress> => {
-    const headers = body === undefined ? {} : { 'content-type': 'application/json' };
-    return ((await fetchJson(endpoint, 'api/import', { method, headers, ...(body === undefined ? {} : { body }) })) as { readonly import: ImportProgress }).import;
-  };
-  return await interruptible(async (signal) => {
-    let state = await request('POST', JSON.stringify(query));
-    while (state.state === 'running') {
-      await new Promise<void>((done) => setTimeout(done, POLL_MS));
-      state = await request(signal.aborted ? 'DELETE' : 'GET');
-      progress.show(() => progressLine(state));
-    }
-    return state;
-  }).finally(() => {
-    progress.clear();
-  });
-}
-
-function parameters(query: { readonly from?: readonly string[]; readonly since?: number; readonly project?: string }): string {
-  return new URLSearchParams(Object.entries(query).map(([name, value]): [string, string] => [name, String(value)])).toString();
+  showProgress('');
+  await print(json === true ? JSON.stringify(progress) : resultLines(progress));
+  if (progress.state === 'failed') throw new CliError(`the import failed: ${progress.error ?? 'unknown error'}. To continue, run the command again`);
+  return progress.state === 'stopped' ? EXIT.interrupted : EXIT.ok;
 }
 
 function foundLines({ agents, capture }: Found): string[] {
   const lines = agents.map(({ agent, files, bytes, since, newFiles, recentFiles }) => {
-    if (files === 0 || since === null) return `${escapeText(agent)}: no past sessions found`;
+    if (files === 0 || since === null) return `${agent}: no past sessions found`;
     const done = recentFiles > 0 ? 'no changes' : 'all imported';
-    return `${escapeText(agent)}: ${formatCount(files, 'file')} since ${new Date(since).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })}, ${formatBytes(bytes)}; ${newFiles === 0 ? done : `${newFiles.toLocaleString('en')} new or changed`}`;
+    return `${agent}: ${formatCount(files, 'file')} since ${new Date(since).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })}, ${formatBytes(bytes)}; ${newFiles === 0 ? done : `${newFiles.toLocaleString('en')} new or changed`}`;
   });
   const recent = agents.reduce((sum, { recentFiles }) => sum + recentFiles, 0);
   if (recent > 0) lines.push(`Agents may still write ${formatCount(recent, 'file')}, so the end of the last turn can be missing. To add it, import again in 5 minutes.`);

@@ -1,18 +1,17 @@
-import { once } from 'node:events';
-import { createInterface } from 'node:readline/promises';
-
-import { dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { defined, Wakeup } from '@aepkit/envelope/internal';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
+import { CliError, EXIT, type FlagsOf } from '../command.js';
 import { askAnswer, type Talk } from '../control/ask-answer.js';
-import { type ControlLink, openLink, outcomeText, storedEvents } from '../control/control-link.js';
-import { createOpenRequests, type OpenRequests, REQUEST_TYPES } from '../control/open-requests.js';
-import { fieldLines, isAnswerable, requestLines } from '../control/request-text.js';
+import { openLink, outcomeText, storedEvents } from '../control/control-link.js';
+import { openInput } from '../control/line-input.js';
+import { OpenRequests, REQUEST_TYPES } from '../control/open-requests.js';
+import { isAnswerable, requestLines } from '../control/request-text.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { TOKEN_FLAG, URL_FLAG } from '../flags.js';
 import { withWholeIds } from '../history.js';
-import { escapeText, painter, print, say } from '../terminal.js';
+import { paint, print, say } from '../terminal.js';
 
 /** `aep inbox`. */
 export const inboxCommand = new Command('inbox')
@@ -25,201 +24,76 @@ export const inboxCommand = new Command('inbox')
   .option(...URL_FLAG)
   .option(...TOKEN_FLAG)
   .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
-inboxCommand.action(withExitCode(async (flags) => inbox(await withWholeIds(flags))));
+inboxCommand.action(async (flags) => inbox(await withWholeIds(flags)));
 
 type InboxFlags = FlagsOf<typeof inboxCommand>;
 
-/** Lists the open questions of agents. In a terminal, it also asks you for the answers. */
-export async function inbox(flags: InboxFlags): Promise<number> {
-  if (flags.interactive === true && (flags.json === true || flags.list === true)) throw new CliError('use --interactive without --json and --list', EXIT.usage);
+const DISPUTED = '  two questions have this id, so your answer could go to the wrong one: answer in the terminal of the agent';
+const ENDS: Readonly<Record<string, string>> = { 'attention.timeout': 'the question has expired', 'session.ended': 'the session has ended' };
+
+const isTerminal = (): boolean => process.stdin.isTTY && process.stdout.isTTY;
+
+async function inbox(flags: InboxFlags): Promise<void> {
+  const onlyLists = flags.json ?? flags.list ?? false;
+  if (flags.interactive === true && onlyLists) throw new CliError('use --interactive without --json and --list', EXIT.usage);
   const endpoint = await findEndpoint(flags);
-  const talks = flags.interactive ?? (process.stdin.isTTY && process.stdout.isTTY && flags.json !== true && flags.list !== true);
-  return talks ? answerAll(endpoint, flags) : list(endpoint, flags);
+  if (flags.interactive ?? (isTerminal() && !onlyLists)) return answerAll(endpoint, flags);
+  const requests = new OpenRequests();
+  for await (const wire of storedEvents(endpoint, { type: REQUEST_TYPES, session: flags.session })) requests.push(wire);
+  for (const { json, event } of requests.list()) await (flags.json === true ? print(json) : show(event, requests));
+  if (requests.list().length === 0) say('no agent waits for an answer');
 }
 
-function filterOf({ session }: InboxFlags, types: readonly string[]): { type: string[]; session?: string[] } {
-  return { type: [...types], ...(session === undefined ? {} : { session: [...session] }) };
-}
-
-async function list(endpoint: Endpoint, flags: InboxFlags): Promise<number> {
-  const requests = createOpenRequests();
-  for await (const wire of storedEvents(endpoint, filterOf(flags, REQUEST_TYPES))) requests.push(wire);
-  const open = requests.list();
-  for (const wire of open) await show(wire, requests, flags.json === true);
-  if (open.length === 0) say('no agent waits for an answer');
-  return EXIT.ok;
-}
-
-async function show(wire: WireEvent, requests: OpenRequests, json = false): Promise<void> {
-  if (json) {
-    await print(wire.json);
-    return;
-  }
-  const { event } = wire;
-  const paint = painter(process.stdout);
-  for (const line of [...requestLines({ event, now: Date.now(), paint }), ...fieldLines(event)]) await print(line);
+async function show(event: AepEvent, requests: OpenRequests): Promise<void> {
+  await print(requestLines(event, Date.now()));
   if (requests.isDisputed(event)) await print(paint.red(DISPUTED));
   if (isAnswerable(event) === false) await print('  answer it in the terminal of the agent');
 }
 
-const DISPUTED = '  two questions have this id, so your answer could go to the wrong one: answer in the terminal of the agent';
-
-/** Result of asking for one answer. */
-type Result = 'done' | 'skip' | 'quit';
-
-async function answerAll(endpoint: Endpoint, flags: InboxFlags): Promise<number> {
-  const requests = createOpenRequests();
-  const changes = new EventTarget();
+async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Promise<void> {
+  const requests = new OpenRequests();
+  const changed = new Wakeup();
+  const onEvent = (wire: WireEvent): void => {
+    requests.push(wire);
+    changed.wake();
+  };
   // Subscribe before reading the stored Events, so that none is missed in between.
-  const link = await openLink(endpoint, {
-    filter: filterOf(flags, [...REQUEST_TYPES, 'control.accepted', 'control.rejected']),
-    onEvent: (wire) => {
-      requests.push(wire);
-      changes.dispatchEvent(new Event('change'));
-    },
-  });
-  const terminal = process.stdin.isTTY && process.stdout.isTTY;
-  const reader = createInterface({ input: process.stdin, output: process.stdout, terminal });
-  const gone = new AbortController();
-  let code: number = EXIT.ok;
-  reader.on('close', () => {
-    gone.abort();
-  });
-  reader.on('SIGINT', () => {
-    code = EXIT.interrupted;
-    process.stdout.write('\n');
-    reader.close();
-  });
-  const lines = lineReader(reader, gone.signal, terminal);
-  try {
-    for await (const wire of storedEvents(endpoint, filterOf(flags, REQUEST_TYPES))) requests.push(wire);
-    const seen = new Set<string>();
-    const unseen = (): WireEvent | undefined => requests.list().find(({ event }) => !seen.has(dedupeKey(event)));
-    while (!lines.over()) {
-      const next = unseen();
-      if (next !== undefined) {
-        if ((await answerOne({ wire: next, requests, changes, link, lines })) === 'quit') break;
-        seen.add(dedupeKey(next.event));
-        continue;
-      }
-      say(`${seen.size === 0 ? 'no agent waits' : 'no other agent waits'} for an answer${flags.watch === true ? '. Press Ctrl-C to end' : ''}`);
-      if (flags.watch !== true) break;
-      // If the input is a file, its next lines answer future questions.
-      while (!lines.over() && unseen() === undefined) {
-        await once(changes, 'change', gone.signal.aborted ? {} : { signal: gone.signal }).catch(() => undefined);
-      }
-    }
-    return code;
-  } finally {
-    reader.close();
-    await link.close();
-  }
-}
+  await using link = await openLink(endpoint, { filter: defined({ type: [...REQUEST_TYPES, 'control.accepted', 'control.rejected'], session }), onEvent });
+  using input = openInput(isTerminal(), changed);
+  for await (const wire of storedEvents(endpoint, { type: REQUEST_TYPES, session })) requests.push(wire);
 
-interface Answering {
-  readonly wire: WireEvent;
-  readonly requests: OpenRequests;
-  readonly changes: EventTarget;
-  readonly link: ControlLink;
-  readonly lines: Lines;
-}
-
-async function answerOne({ wire, requests, changes, link, lines }: Answering): Promise<Result> {
-  const { event } = wire;
-  await show(wire, requests);
-  if (isAnswerable(event) === false || requests.isDisputed(event)) return 'skip';
-  // Another person may answer first, or the question may expire.
-  const over = new AbortController();
-  const watch = (): void => {
-    if (!requests.has(event) || requests.isDisputed(event)) over.abort();
-  };
-  changes.addEventListener('change', watch);
-  watch();
-  const talk: Talk = {
-    ask: (question) => lines.ask(question, over.signal),
-    tell: (line) => {
-      process.stdout.write(`${line}\n`);
-    },
-  };
-  try {
-    for (;;) {
-      const asked = over.signal.aborted ? { type: 'skip' as const } : await askAnswer(event, talk);
-      if (over.signal.aborted) {
-        process.stdout.write(`\n${escapeText(requests.isDisputed(event) ? DISPUTED : endText(requests.endOf(event)?.type))}\n`);
-        await lines.confirm();
-        return 'done';
-      }
-      if (asked.type !== 'answer') return asked.type;
-      const outcome = await link.command(event.session ?? '', (ackWindowMs) => link.sender.respond(event, asked.answer, ackWindowMs === undefined ? {} : { ackWindowMs }));
-      talk.tell(outcomeText(outcome));
+  /** Returns false if the person quits. */
+  async function answerOne(event: AepEvent): Promise<boolean> {
+    // Another person may answer first, or the question may expire.
+    const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
+    const talk: Talk = { ask: (question) => input.ask(question, isOver), tell: (line) => void print(line) };
+    while (!isOver()) {
+      const answer = await askAnswer(event, talk);
+      if (isOver()) break;
+      if (typeof answer === 'string') return answer === 'skip';
+      const { outcome } = await link.send(event.session ?? '', (sender, window) => sender.respond(event, answer, window));
+      await print(outcomeText(outcome));
       // After an invalid answer, the question stays open.
-      if (!(outcome.type === 'rejected' && outcome.reason === 'invalid')) return 'done';
+      if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
     }
-  } finally {
-    changes.removeEventListener('change', watch);
+    await print(['', requests.isDisputed(event) ? DISPUTED : (ENDS[requests.endOf(event)?.type ?? ''] ?? 'the question was answered elsewhere')]);
+    // Input for this question must not answer the next one.
+    if (isTerminal()) await input.ask('Press Enter to continue: ');
+    return true;
   }
-}
 
-function endText(type: string | undefined): string {
-  switch (type) {
-    case 'attention.timeout':
-      return 'the question has expired';
-    case 'session.ended':
-      return 'the session has ended';
-    default:
-      return 'the question was answered elsewhere';
-  }
-}
-
-/** Lines of standard input. */
-interface Lines {
-  /** Asks for a line. Undefined if the input has ended, or the signal is aborted. */
-  ask(question: string, signal: AbortSignal): Promise<string | undefined>;
-  /** Waits for Enter after a question that has ended. Input for that question must not answer the next one. */
-  confirm(): Promise<void>;
-  /** Returns whether the input has ended. */
-  over(): boolean;
-}
-
-function lineReader(reader: ReturnType<typeof createInterface>, gone: AbortSignal, terminal: boolean): Lines {
-  const waiting: string[] = [];
-  let take: ((line: string | undefined) => void) | undefined;
-  reader.on('line', (line) => {
-    if (take === undefined) waiting.push(line);
-    else take(line);
-  });
-  gone.addEventListener('abort', () => take?.(undefined));
-  const ask = (question: string, signal?: AbortSignal): Promise<string | undefined> => {
-    if (terminal) {
-      // Drop what was typed before the question appeared.
-      waiting.length = 0;
-      reader.setPrompt('');
-      reader.write(null, { ctrl: true, name: 'e' });
-      reader.write(null, { ctrl: true, name: 'u' });
+  const seen = new Set<string>();
+  const unseen = (): AepEvent | undefined => requests.list().find(({ event }) => !seen.has(dedupeKey(event)))?.event;
+  while (!input.hasEnded()) {
+    const event = unseen();
+    if (event === undefined) {
+      say(`${seen.size === 0 ? 'no agent waits' : 'no other agent waits'} for an answer${watch === true ? '. Press Ctrl-C to end' : ''}`);
+      if (watch !== true) return;
+      while (!input.hasEnded() && unseen() === undefined) await changed.wait();
+    } else {
+      seen.add(dedupeKey(event));
+      await show(event, requests);
+      if (isAnswerable(event) !== false && !requests.isDisputed(event) && !(await answerOne(event))) return;
     }
-    reader.setPrompt(question);
-    if (gone.aborted) process.stdout.write(question);
-    else reader.prompt();
-    const ready = waiting.shift();
-    if (ready !== undefined || gone.aborted || signal?.aborted === true) return Promise.resolve(ready);
-    return new Promise((resolve) => {
-      const done = (line: string | undefined): void => {
-        take = undefined;
-        signal?.removeEventListener('abort', abort);
-        resolve(line);
-      };
-      const abort = (): void => {
-        done(undefined);
-      };
-      take = done;
-      signal?.addEventListener('abort', abort, { once: true });
-    });
-  };
-  return {
-    ask,
-    confirm: async () => {
-      if (terminal) await ask('Press Enter to continue: ');
-    },
-    over: () => gone.aborted && waiting.length === 0,
-  };
+  }
 }

@@ -1,8 +1,9 @@
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from '../command.js';
-import { type EndpointFlags, fetchJson, findEndpoint } from '../endpoint.js';
+import { type EndpointFlags, findEndpoint } from '../endpoint.js';
 import { URL_FLAG } from '../flags.js';
+import { fetchJson, request } from '../request.js';
 import { column, escapeText, print, say } from '../terminal.js';
 
 /** `aep keys`. */
@@ -42,12 +43,12 @@ async function removeKeys(ids: readonly string[], { all, ...flags }: EndpointFla
   if ((ids.length === 0) === (all !== true)) throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
   const endpoint = await findEndpoint(flags);
   for (const id of all === true ? (await loadKeys(flags)).map((key) => key.id) : ids) {
-    await fetchJson(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
+    await request(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
     say(`removed ${escapeText(id)}`);
   }
 }
 
 async function loadKeys(flags: EndpointFlags): Promise<readonly BrowserKey[]> {
-  const { keys } = (await fetchJson(await findEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' })) as { readonly keys: readonly BrowserKey[] };
+  const { keys } = await fetchJson<{ readonly keys: readonly BrowserKey[] }>(await findEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' });
   return keys;
 }

@@ -1,10 +1,9 @@
-import { configPath } from '@aepkit/config';
-import { settingsFile } from '@aepkit/config/folders';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, withExitCode } from '../command.js';
-import { type EndpointFlags, fetchJson, findEndpoint } from '../endpoint.js';
+import { type EndpointFlags, findEndpoint, SETTINGS_FILE } from '../endpoint.js';
 import { URL_FLAG } from '../flags.js';
+import { fetchJson } from '../request.js';
 import { escapeText, print } from '../terminal.js';
 
 const AFTER_HELP = `
@@ -27,10 +26,9 @@ notifyCommand
 
 /** The collector sends them, since it may have another environment than this terminal. */
 async function testNotifications(flags: EndpointFlags): Promise<number> {
-  const answer = await fetchJson(await findEndpoint(flags), 'api/notifications/test', { method: 'POST', missing: 'cannot notify' });
-  const { results } = answer as { readonly results: readonly { readonly channel: string; readonly error: string | null }[] };
-  const file = configPath({ env: process.env, userConfig: settingsFile() });
-  if (results.length === 0) throw new CliError(`notifications are off. Add the line "notify-desktop = true" to ${file}. For other ways, see: aep notify --help`);
+  const endpoint = await findEndpoint(flags);
+  const { results } = await fetchJson<{ results: { channel: string; error: string | null }[] }>(endpoint, 'api/notifications/test', { method: 'POST', missing: 'cannot notify' });
+  if (results.length === 0) throw new CliError(`notifications are off. Add the line "notify-desktop = true" to ${SETTINGS_FILE}. For other ways, see: aep notify --help`);
   for (const { channel, error } of results) await print(escapeText(`${channel}: ${error ?? 'sent'}`));
   return results.every(({ error }) => error === null) ? EXIT.ok : EXIT.failure;
 }

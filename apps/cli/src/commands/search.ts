@@ -2,9 +2,9 @@ import type { Call, TextPlace, Turn } from '@aepkit/activity';
 import { Option } from '@commander-js/extra-typings';
 
 import type { FlagsOf } from '../command.js';
-import { filterCommand, filterOf, positive, timeOfFlag, TIMES } from '../flags.js';
+import { filterCommand, filterOf, positive, SINCE_FLAG, UNTIL_FLAG } from '../flags.js';
 import { HistoryClient, type Session, storedFolder } from '../history.js';
-import { clip, column, escapeText, type Paint, painter, print, say, shortId } from '../terminal.js';
+import { clip, column, escapeText, paint, print, say, shortId } from '../terminal.js';
 
 /** `aep search`. */
 export const searchCommand = filterCommand('search')
@@ -14,8 +14,8 @@ export const searchCommand = filterCommand('search')
   .option('--tool <name>', 'Only calls of this tool, such as Bash')
   .option('--outcome <outcomes>', 'Only calls and turns with these outcomes, such as failed,denied')
   .addOption(new Option('--place <place>', 'Only words in this part').choices(['prompt', 'command', 'path', 'output', 'answer', 'error', 'question']))
-  .option('--since <time>', `Only this time and later: ${TIMES}`)
-  .option('--until <time>', 'Only before this time')
+  .option(...SINCE_FLAG)
+  .option(...UNTIL_FLAG)
   .option('--limit <n>', 'Maximum number of results', positive, 20)
   .option('--json', 'Print each result as a JSON object')
   .addHelpText('after', '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed');
@@ -44,6 +44,7 @@ const MAX_PAGE = 200;
 
 /** Prints where words occur in prompts, commands, output, answers, errors and questions, the newest first. */
 async function search(words: readonly string[], options: SearchOptions): Promise<void> {
+  const { tool, outcome, place, since, until } = options;
   const history = new HistoryClient(options);
   const session = options.session && (await Promise.all(options.session.map(async (id) => (await history.find(id))[0].session)));
   const query = {
@@ -51,20 +52,14 @@ async function search(words: readonly string[], options: SearchOptions): Promise
     text: words.map((word) => (/\s/.test(word) && !word.includes('"') ? `"${word}"` : word)).join(' '),
     filter: filterOf(session === undefined ? options : { ...options, session }),
     folder: await storedFolder(history, options.folder),
-    tool: options.tool,
-    outcome: options.outcome,
-    place: options.place,
-    since: options.since && timeOfFlag('since', options.since),
-    until: options.until && timeOfFlag('until', options.until),
   };
-  const paint = painter(process.stdout);
   let left = options.limit;
   let before: number | undefined;
   do {
-    const { hits, sessions, next } = await history.get<Page>('find', { ...query, before, limit: Math.min(MAX_PAGE, left) });
+    const { hits, sessions, next } = await history.get<Page>('find', { ...query, tool, outcome, place, since, until, before, limit: Math.min(MAX_PAGE, left) });
     for (const hit of hits) {
       const session = sessions.find(({ key }) => key === hit.session);
-      await print(options.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session, paint));
+      await print(options.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session));
     }
     left -= hits.length;
     before = next;
@@ -81,7 +76,7 @@ async function adviceOf(history: HistoryClient): Promise<string> {
 }
 
 /** Returns a result as a line: time, session, place, and the text around the words. */
-function hitLine({ time, call, place, text, matches }: Hit, session: Session | undefined, paint: Paint): string {
+function hitLine({ time, call, place, text, matches }: Hit, session: Session | undefined): string {
   let end = 0;
   const parts = matches.map(([start, next]) => {
     const part = `${escapeText(text.slice(end, start))}${paint.bold(escapeText(text.slice(start, next)))}`;

@@ -3,44 +3,31 @@ import { settingsFile } from '@aepkit/config/folders';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
+import { upgradeService } from '../service/service.js';
 
-interface Program {
-  readonly name: string;
-  readonly description: string;
-  readonly example: string;
-  readonly settings: Settings;
-  readonly run: (sources: SettingSources) => Promise<number>;
+/** `aep collector`. */
+export const collectorCommand = serverCommand('collector', collectorSettings, startCollector)
+  .description('Run the collector. It stores what your agents do, and serves the page.')
+  .addHelpText('after', 'Example: aep collector --port 9000 --data ./history');
+
+/** `aep relay`. */
+export const relayCommand = serverCommand('relay', relaySettings, async (sources) => (await import('@aepkit/relay')).runRelay(sources))
+  .description('Run a relay. It passes the Events of collectors and other relays on, from memory.')
+  .addHelpText('after', 'Example: aep relay --port 9000 --upstream http://127.0.0.1:8787');
+
+async function startCollector(given: SettingSources): Promise<number> {
+  const sources = { userConfig: settingsFile(), ...given };
+  await upgradeService(loadSettings(collectorSettings, sources).values.data);
+  const { runCollector } = await import('@aepkit/collector');
+  return await runCollector({ sources, hookCommand: HOOK_PROGRAM, main: MAIN_PROGRAM });
 }
 
-/** `aep collector`, with a flag for each setting. */
-export const collectorCommand = serverCommand({
-  name: 'collector',
-  description: 'Run the collector. It stores what your agents do, and serves the page.',
-  example: 'aep collector --port 9000 --data ./history',
-  settings: collectorSettings,
-  async run(given) {
-    const sources = { userConfig: settingsFile(), ...given };
-    const [{ runCollector }, { upgradeService }] = await Promise.all([import('@aepkit/collector'), import('../service/service.js')]);
-    await upgradeService(loadSettings(collectorSettings, sources).values.data);
-    return await runCollector({ sources, hookCommand: HOOK_PROGRAM, main: MAIN_PROGRAM });
-  },
-});
-
-/** `aep relay`, with a flag for each setting. */
-export const relayCommand = serverCommand({
-  name: 'relay',
-  description: 'Run a relay. It passes the Events of collectors and other relays on, from memory.',
-  example: 'aep relay --port 9000 --upstream http://127.0.0.1:8787',
-  settings: relaySettings,
-  run: async (sources) => (await import('@aepkit/relay')).runRelay(sources),
-});
-
-function serverCommand({ name, description, example, settings, run }: Program) {
+/** Creates a command with a flag for each setting. `run` returns the exit code. */
+function serverCommand(name: string, settings: Settings, run: (sources: SettingSources) => Promise<number>) {
   const keys = new Map<string, string>();
   const command = new Command(name)
-    .description(description)
     .option('--config <file>', `Settings file (TOML). The variable AEP_CONFIG can name it, too${name === 'collector' ? ` (default: ${settingsFile()})` : ''}`)
-    .addHelpText('after', `\nExample: ${example}\nEnvironment variables and limits: aep config reference`);
+    .addHelpText('after', '\nEnvironment variables and limits: aep config reference');
   for (const [key, setting] of Object.entries<Setting>(settings)) {
     if (setting.flag === false) continue;
     const option = new Option(flagUsage(key, setting), flagHelp(setting));

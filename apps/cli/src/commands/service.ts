@@ -1,9 +1,8 @@
 import { collectorSettings } from '@aepkit/config';
-import { settingsFile } from '@aepkit/config/folders';
 import { Command } from '@commander-js/extra-typings';
 
 import { EXIT, withExitCode } from '../command.js';
-import { usersCollector } from '../endpoint.js';
+import { SETTINGS_FILE, usersCollector } from '../endpoint.js';
 import { installService, serviceEnvironment, type ServiceStatus, serviceStatus, uninstallService } from '../service/service.js';
 import { escapeText, print, say } from '../terminal.js';
 
@@ -19,7 +18,7 @@ serviceCommand
     say('To open the page, run: aep console');
     const passed = await serviceEnvironment();
     const ignored = Object.values(collectorSettings).flatMap(({ env }) => ((process.env[env] ?? '') === '' || env in passed ? [] : [env]));
-    if (ignored.length > 0) say(escapeText(`warning: the service does not get ${ignored.join(', ')} from this shell. Put these settings into ${settingsFile()}, and run this command again`));
+    if (ignored.length > 0) say(`warning: the service does not get ${ignored.join(', ')} from this shell. Put these settings into ${SETTINGS_FILE}, and run this command again`);
   });
 
 serviceCommand

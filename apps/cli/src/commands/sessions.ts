@@ -1,14 +1,14 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-
 import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
 import type { UplinkState } from '@aepkit/collector';
+import { delay, systemTimers } from '@aepkit/envelope/internal';
 import { Command } from '@commander-js/extra-typings';
 
-import { type FlagsOf, interruptible } from '../command.js';
-import { fetchJson, findEndpoint } from '../endpoint.js';
+import { type FlagsOf, interruptSignal } from '../command.js';
+import { findEndpoint } from '../endpoint.js';
 import { positive, URL_FLAG } from '../flags.js';
 import { HistoryClient, MAX_PAGE, NO_COLLECTOR, type Session, storedFolder } from '../history.js';
-import { clip, column, oneLine, type Paint, painter, print, shortId, stringWidth } from '../terminal.js';
+import { request } from '../request.js';
+import { clip, column, exactJson, oneLine, paint, print, shortId, stringWidth } from '../terminal.js';
 
 /** `aep status`. */
 export const statusCommand = new Command('status')
@@ -30,7 +30,7 @@ export const sessionsCommand = new Command('sessions')
   .action(async (flags) => {
     const history = new HistoryClient(flags);
     const found = await history.sessions({ folder: await storedFolder(history, flags.folder) }, flags.limit);
-    for (const line of flags.json === true ? jsonLines(found) : sessionLines(found, history.now, painter(process.stdout))) await print(line);
+    await print(flags.json === true ? found.map(exactJson) : sessionLines(found, history.now));
   });
 
 /** The answer of `GET /api/seen`. */
@@ -45,7 +45,7 @@ const REFRESH_MS = 2000;
 const RECENT_MS = 12 * 3_600_000;
 /** Sessions that need you come first. */
 const ORDER: readonly Session['state'][] = ['asks-you', 'working', 'failed', 'your-turn', 'ended', 'quiet'];
-const COLOURS = { 'asks-you': 'yellow', failed: 'red', working: 'cyan', 'your-turn': 'bold', quiet: 'dim', ended: 'dim' } as const satisfies Record<Session['state'], keyof Paint>;
+const COLOURS = { 'asks-you': 'yellow', failed: 'red', working: 'cyan', 'your-turn': 'bold', quiet: 'dim', ended: 'dim' } as const;
 /** Lines of the screen that `status` keeps free for its notes and the prompt. */
 const SPARE_ROWS = 7;
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
@@ -53,19 +53,15 @@ const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 async function status(flags: FlagsOf<typeof statusCommand>): Promise<void> {
   const history = new HistoryClient(flags);
   const isRedrawn = flags.watch === true && flags.json !== true && process.stdout.isTTY;
-  if (flags.seen === true) await fetchJson(await findEndpoint(flags), 'api/seen', { method: 'PUT', body: JSON.stringify({ at: Date.now() }) });
-  const show = async (): Promise<void> => {
+  if (flags.seen === true) await request(await findEndpoint(flags), 'api/seen', { method: 'PUT', json: { at: Date.now() } });
+  const signal = flags.watch && interruptSignal();
+  do {
     const [all, seen] = await Promise.all([history.sessions({}, MAX_PAGE), history.get<Seen>('seen')]);
     const current = all.filter((session) => isCurrent(session, history.now, seen)).sort(byUrgency);
-    const lines = flags.json === true ? jsonLines(current) : [...statusLines(current, history.now, seen), ...(await uplinkLines(history))];
+    const lines = flags.json === true ? current.map(exactJson) : [...statusLines(current, history.now, seen), ...(await uplinkLines(history))];
     if (isRedrawn) process.stdout.write(history.isOffline ? `${CLEAR_SCREEN}${NO_COLLECTOR}\n` : CLEAR_SCREEN);
-    for (const line of lines) await print(line);
-  };
-  await show();
-  if (flags.watch !== true) return;
-  await interruptible(async (signal) => {
-    while (await sleep(REFRESH_MS, true, { signal }).catch(() => false)) await show();
-  });
+    await print(lines);
+  } while (signal !== undefined && (await delay(systemTimers, REFRESH_MS, signal)));
 }
 
 /** An agent that a script has started ends after its turn. Its result is news until you have seen it. */
@@ -85,7 +81,7 @@ function shownState({ state, turn }: Session): Session['state'] {
 
 function statusLines(current: readonly Session[], now: number, { seenAt, finished, failed }: Seen): string[] {
   const room = Math.max(1, (process.stdout.rows || Infinity) - SPARE_ROWS);
-  const lines = sessionLines(current.slice(0, room), now, painter(process.stdout));
+  const lines = sessionLines(current.slice(0, room), now);
   if (current.length === 0) lines.push('No agent needs you, and none works.');
   if (current.length > room) lines.push(`… and ${current.length - room} more: aep sessions`);
   const failures = failed === 0 ? '' : `, ${failed} failed`;
@@ -101,12 +97,8 @@ async function uplinkLines(history: HistoryClient): Promise<string[]> {
   return [oneLine(`Uplink to ${url} (${capture}): ${state}${error === null ? '' : `. Problem: ${error}`}`)];
 }
 
-function jsonLines(found: readonly Session[]): string[] {
-  return found.map((session) => JSON.stringify(session));
-}
-
 /** Returns a line per session: state and since when, name, agent, id, and what it is about. With several machines, it names the machine. */
-export function sessionLines(found: readonly Session[], now: number, paint: Paint): string[] {
+export function sessionLines(found: readonly Session[], now: number): string[] {
   const hasMachines = new Set(found.map(machineOf).filter((name) => name !== '')).size > 1;
   const columns = [
     found.map(({ since }) => formatDuration(now - since)),

@@ -1,115 +1,82 @@
-import { createInterface } from 'node:readline';
-
 import { AGENTS } from '@aepkit/agents';
-import { type HookStatus, hookStatus, installHooks } from '@aepkit/agents/hooks';
+import { hookStatus, installHooks } from '@aepkit/agents/hooks';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
-import { collectorSettings, configPath, loadSettings } from '@aepkit/config';
-import { settingsFile } from '@aepkit/config/folders';
+import { collectorSettings, loadSettings } from '@aepkit/config';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError } from '../command.js';
-import { fetchJson, findEndpoint } from '../endpoint.js';
+import { findEndpoint, SETTINGS_FILE, USER_SOURCES } from '../endpoint.js';
+import { pastTime } from '../flags.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
+import { choose } from '../prompts.js';
+import { fetchJson } from '../request.js';
 import { collectorLog, launchCollector } from '../start-collector.js';
-import { escapeText, painter, print } from '../terminal.js';
+import { escapeText, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
 import { paintedDiff } from './hooks.js';
-import { importPast } from './import-past.js';
+import { type Found, importPast } from './import-past.js';
 
 /** `aep setup`. */
 export const setupCommand = new Command('setup')
   .description('Connect your agents, and choose what aepkit stores.')
-  .action(setup);
+  // An open pipe would keep this process running.
+  .action(() => setup().finally(() => process.stdin.destroy()));
 
-/** Asks a question. Returns the answer in lower case. */
-type Ask = (question: string) => Promise<string>;
+const YES_OR_NO = { y: 'Yes', n: 'No' };
 
-/** `aep setup`: asks which agents to connect, what to store, whether agents start the collector, and which past to import. Each answer applies immediately. */
+/** Asks which agents to connect, what to store, whether agents start the collector, and which past to import. Each answer applies immediately. */
 async function setup(): Promise<void> {
   const { saveSettings } = await import('@aepkit/collector');
-  const sources = { env: process.env, userConfig: settingsFile() };
-  const file = configPath(sources) ?? settingsFile();
-  const { values, origins } = loadSettings(collectorSettings, sources);
-  const reader = createInterface({ input: process.stdin, terminal: false });
-  const lines = reader[Symbol.asyncIterator]();
-  const ask: Ask = async (question) => {
-    process.stdout.write(`${question} `);
-    const line = await lines.next();
-    if (line.done !== true) return line.value.trim().toLowerCase();
-    throw new CliError('the input ended before the last question. Your answers so far are saved');
-  };
-  try {
-    await connectAgents(ask, values.data);
+  const { values, origins } = loadSettings(collectorSettings, USER_SOURCES);
+  await connectAgents(values.data);
 
-    await print('\nWhat should aepkit store? Keys, tokens and passwords are always removed.\n  1  readable prompts, commands and answers (recommended)\n  2  names and numbers only');
-    const isReadable = origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
-    const level = await choose(ask, `Choose 1 or 2 [${isReadable ? 1 : 2}]:`, { '': isReadable, 1: true, 2: false });
-    if (level || isReadable) await saveSettings(file, { capture: level ? 'redacted' : 'default' });
+  const wasReadable = origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
+  const levels = { 1: 'Readable prompts, commands and answers (recommended)', 2: 'Names and numbers only' };
+  const isReadable = (await choose('What should aepkit store? Keys, tokens and passwords are always removed.', levels, wasReadable ? '1' : '2')) === '1';
+  if (isReadable || wasReadable) await saveSettings(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
 
-    const autostart = await yes(ask, '\nShould your agents start aepkit in the background if it does not run?', values.autostart);
-    await saveSettings(file, { autostart });
-    await print('');
-    await print(escapeText(`Your settings are in ${file}`));
-    if ((await findCollector(values.data)) === undefined) {
-      if (!autostart) {
-        await print('Now start aepkit: npm start in its folder, or aep collector. To start it whenever you log in: aep service install');
-        await print('Then bring in your past sessions: aep import --from all');
-        return;
-      }
-      await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], process.env);
-      if (!(await waitForCollector(values.data))) throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
+  const autostart = (await choose('Should your agents start aepkit in the background if it does not run?', YES_OR_NO, values.autostart ? 'y' : 'n')) === 'y';
+  await saveSettings(SETTINGS_FILE, { autostart });
+  await print(`\nYour settings are in ${escapeText(SETTINGS_FILE)}`);
+  if ((await findCollector(values.data)) === undefined) {
+    if (!autostart) {
+      await print('Now start aepkit: npm start in its folder, or aep collector. To start it whenever you log in: aep service install');
+      return print('Then bring in your past sessions: aep import --from all');
     }
-    await offerImport(ask);
-  } finally {
-    reader.close();
+    await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], process.env);
+    if (!(await waitForCollector(values.data))) throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
   }
+  await offerImport();
   await print('aepkit runs. Open this address to see your agents:');
   await printConsoleAddress({});
 }
 
-async function connectAgents(ask: Ask, data: string): Promise<void> {
-  const all = await Promise.all([...AGENTS.keys()].map(async (agent) => ({ agent, status: await hookStatus(agent) })));
-  const found = all.filter(({ status }) => status.found);
+async function connectAgents(data: string): Promise<void> {
+  const all = await Promise.all([...AGENTS.keys()].map(async (agent) => ({ agent, ...(await hookStatus(agent)) })));
+  const found = all.filter((status) => status.found);
   if (found.length === 0) await print('No agent was found on this machine. Install one, and run this command again.');
-  for (const { agent, status } of found) {
-    const options = { program: HOOK_PROGRAM, data };
-    const isConnected = status.hooks.length > 0 && !status.outdated && status.problems.length === 0;
-    if (isConnected) {
-      await print(`${status.title} is connected`);
-      continue;
-    }
-    const question = `Connect ${status.title}? This adds hooks to ${escapeText(status.file)} [Y/n, s shows the change]:`;
-    let answer = await ask(question);
-    for (; !['', 'y', 'yes', 'n', 'no'].includes(answer); answer = await ask(question)) {
-      if (answer === 's') await print(paintedDiff(await installHooks(agent, { ...options, dryRun: true }), painter(process.stdout)));
-    }
-    if (answer.startsWith('n')) continue;
-    await installHooks(agent, options);
-    await showProblems(await hookStatus(agent));
+  for (const { agent, title, file, hooks, outdated, problems } of found) {
+    if (hooks.length > 0 && !outdated && problems.length === 0) await print(`${title} is connected`);
+    else await offerHooks(agent, `Connect ${title}? This adds hooks to ${file}`, data);
   }
 }
 
-async function offerImport(ask: Ask): Promise<void> {
-  const { agents } = (await fetchJson(await findEndpoint({}), 'api/transcripts')) as { readonly agents: readonly { readonly newFiles: number }[] };
-  if (agents.every(({ newFiles }) => newFiles === 0)) return;
-  await print('\nWhich past sessions should aepkit bring in?\n  1  those of the last 30 days\n  2  all\n  3  none');
-  const period = await choose(ask, 'Choose 1, 2 or 3 [1]:', { '': { since: '30d' }, 1: { since: '30d' }, 2: {}, 3: null });
-  if (period !== null) await importPast({ from: 'all', ...period });
-}
-
-async function showProblems({ title, problems, notes }: HookStatus): Promise<void> {
+async function offerHooks(agent: string, question: string, data: string): Promise<void> {
+  const answer = await choose(question, { ...YES_OR_NO, s: 'Show the change first' }, 'y');
+  if (answer === 'n') return;
+  const change = await installHooks(agent, { program: HOOK_PROGRAM, data, dryRun: answer === 's' });
+  if (answer === 's') {
+    await print(paintedDiff(change));
+    return offerHooks(agent, question, data);
+  }
+  const { title, problems, notes } = await hookStatus(agent);
   await print(problems.length === 0 ? `${title} is connected` : `${title} is connected, but:`);
-  for (const text of [...problems, ...notes]) await print(`  ${escapeText(text)}`);
+  await print([...problems, ...notes].map((text) => `  ${escapeText(text)}`));
 }
 
-async function yes(ask: Ask, question: string, byDefault: boolean): Promise<boolean> {
-  return await choose(ask, `${question} [${byDefault ? 'Y/n' : 'y/N'}]:`, { '': byDefault, y: true, yes: true, n: false, no: false });
-}
-
-/** Asks until the answer is one of these words. */
-async function choose<T>(ask: Ask, question: string, answers: Readonly<Record<string, T>>): Promise<T> {
-  for (;;) {
-    const answer = await ask(question);
-    if (Object.hasOwn(answers, answer)) return answers[answer] as T;
-  }
+async function offerImport(): Promise<void> {
+  const { agents } = await fetchJson<Found>(await findEndpoint({}), 'api/transcripts');
+  if (agents.every(({ newFiles }) => newFiles === 0)) return;
+  const period = await choose('Which past sessions should aepkit bring in?', { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' }, '1');
+  if (period !== '3') await importPast({ from: 'all', since: period === '1' ? pastTime('30d') : undefined });
 }

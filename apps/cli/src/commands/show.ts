@@ -4,7 +4,7 @@ import { Command } from '@commander-js/extra-typings';
 import { CliError, EXIT, type FlagsOf } from '../command.js';
 import { positive, URL_FLAG } from '../flags.js';
 import { HistoryClient, MAX_PAGE } from '../history.js';
-import { clip, column, oneLine, type Paint, painter, print } from '../terminal.js';
+import { clip, column, oneLine, paint, print } from '../terminal.js';
 import { sessionLines } from './sessions.js';
 import { formatCost, type Usage } from './usage.js';
 
@@ -34,14 +34,13 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
     await print(JSON.stringify({ session, turns, calls, failures, usage }));
     return;
   }
-  const paint = painter(process.stdout);
   const about = [session.session, session.folder, session.branch, session.model].filter((part) => part !== null);
-  await print([...sessionLines([session], history.now, paint), paint.dim(about.map(oneLine).join('  '))].join('\n'));
-  if (latest === undefined) for (const call of calls) await print(callText(call, paint));
+  await print([...sessionLines([session], history.now), paint.dim(about.map(oneLine).join('  '))].join('\n'));
+  if (latest === undefined) for (const call of calls) await print(callText(call));
   for (const turn of turns) {
-    await print(`\n${turnLine(turn, session.state === 'quiet', usage.find((row) => row.turn === turn.number)?.cost.usd ?? null, paint)}`);
+    await print(`\n${turnLine(turn, session.state === 'quiet', usage.find((row) => row.turn === turn.number)?.cost.usd ?? null)}`);
     if (turn.prompt !== null) await print(`  > ${clip(oneLine(turn.prompt), 300)}`);
-    for (const call of turn === latest ? calls : failures.filter((each) => each.turn === turn.number)) await print(callText(call, paint));
+    for (const call of turn === latest ? calls : failures.filter((each) => each.turn === turn.number)) await print(callText(call));
     if (turn.error !== null) await print(paint.red(`  Error: ${oneLine(turn.error)}`));
     if (turn.answer !== null) await print(`  ${clip(oneLine(turn.answer), 300)}`);
   }
@@ -59,14 +58,14 @@ async function allRows<Row extends Turn | Call>(history: HistoryClient, route: s
   }
 }
 
-function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, isQuiet: boolean, usd: number | null, paint: Paint): string {
+function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, isQuiet: boolean, usd: number | null): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
   const cost = usd === null ? '' : `, ${usd < 0.01 ? '' : 'about '}${formatCost(usd)}`;
   const state = isQuiet && outcome === 'working' ? 'no end reported' : outcome;
   return `${paint.bold(`Turn ${number}`)}  ${new Date(startedAt).toLocaleString('sv-SE')}  ${state}  ${formatCount(calls, 'call')}${failed}${cost}`;
 }
 
-function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call, paint: Paint): string {
+function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string {
   const length = ms === null ? '' : ms < 10_000 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
   const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
   const line = `  ${new Date(startedAt).toLocaleTimeString('sv-SE')}  ${mark}  ${column(length, 10)}  ${oneLine(tool)}  ${clip(oneLine(text ?? ''), 80)}`.trimEnd();

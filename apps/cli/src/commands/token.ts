@@ -6,14 +6,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseTokenFile, type TokenEntry, tokenLine } from '@aepkit/access';
 import { ownerTokenFile, tokenFile } from '@aepkit/collector/data-folder';
 import { collectorSettings, loadSettings } from '@aepkit/config';
-import { settingsFile } from '@aepkit/config/folders';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { errorCode, makeFolder, readPrivateFile, replaceFile } from '@aepkit/spool/files';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf } from '../command.js';
-import { causeOf, fetchJson } from '../endpoint.js';
-import { DATA_FLAG, positive, timeOfFlag } from '../flags.js';
+import { causeOf, USER_SOURCES } from '../endpoint.js';
+import { DATA_FLAG, futureTime, positive } from '../flags.js';
+import { request } from '../request.js';
 import { column, escapeText, print, say } from '../terminal.js';
 
 /** Longest wait for another `aep token`, and for the collector, in milliseconds. */
@@ -37,7 +37,7 @@ const createCommand = fileCommand('create')
   .addOption(new Option('--scope <scope...>', 'Rights: send Events, read them, answer agents, read /metrics').choices(['emit', 'observe', 'control', 'metrics'] as const))
   .option('--agent <agent...>', 'Only for these agents, such as claude-code')
   .option('--session <session...>', 'Only for these sessions (full ids)')
-  .option('--expires <time>', 'When it stops working: 12h, 90d or 2030-01-31 (default: never)')
+  .option('--expires <time>', 'When it stops working: 12h, 90d or 2030-01-31 (default: never)', futureTime)
   .option('--rate <n>', 'Events or requests per second (default: the setting rate-limit)', positive)
   .addHelpText('after', '\nExample: aep token create build-server --scope emit --expires 90d');
 createCommand.action(createToken);
@@ -57,10 +57,8 @@ interface TokenFile {
   readonly entries: readonly TokenEntry[];
 }
 
-async function createToken(name: string, { scope, agent, session, expires, rate, ...flags }: FlagsOf<typeof createCommand>): Promise<void> {
+async function createToken(name: string, { scope, agent, session, expires: expiresAt, rate, ...flags }: FlagsOf<typeof createCommand>): Promise<void> {
   if (scope === undefined) throw new CliError('say what the token may do: --scope with one or more of emit, observe, control and metrics', EXIT.usage);
-  const expiresAt = expires === undefined ? undefined : timeOfFlag('expires', expires, Date.now(), 1);
-  if (expiresAt !== undefined && expiresAt <= Date.now()) throw new CliError('--expires must be in the future, such as 90d', EXIT.usage);
   // By its prefix, redaction recognises the token.
   const token = `aep_${randomBytes(32).toString('hex')}`;
   const line = tokenLine({ name, token, scopes: scope, only: { ...(agent && { agent }), ...(session && { session }) }, expiresAt, rate });
@@ -70,7 +68,7 @@ async function createToken(name: string, { scope, agent, session, expires, rate,
     return `${text.trimEnd()}\n${line}\n`.trimStart();
   });
   await print(token);
-  say(`Copy this token now: ${escapeText(file)} has only its hash. Use it as AEP_TOKEN.`);
+  say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
   if (count === 1) say('From now on every program needs a token. Your own hooks, commands and browsers still work.');
 }
 
@@ -87,7 +85,7 @@ async function revokeToken(name: string, flags: FileFlags): Promise<void> {
 async function listTokens({ json, ...flags }: FileFlags & { readonly json?: true }): Promise<void> {
   const { file } = findFiles(flags);
   const { entries } = await readTokens(file);
-  if (entries.length === 0 && json !== true) say(`${escapeText(file)} has no tokens. Create one with: aep token create NAME --scope emit`);
+  if (entries.length === 0 && json !== true) say(`${file} has no tokens. Create one with: aep token create NAME --scope emit`);
   const width = Math.max(...entries.map(({ name }) => name.length));
   for (const entry of entries) {
     if (json === true) await print(JSON.stringify({ ...entry, token: undefined }));
@@ -104,7 +102,7 @@ function describeLimits({ only = {}, expiresAt, rate }: TokenEntry): string {
 }
 
 function findFiles({ data, config, tokenFile: named }: FileFlags): { readonly file: string; readonly data: string } {
-  const { values } = loadSettings(collectorSettings, { flags: { data, 'token-file': named }, config, env: process.env, userConfig: settingsFile() });
+  const { values } = loadSettings(collectorSettings, { flags: { data, 'token-file': named }, config, ...USER_SOURCES });
   return { file: values['token-file'] ?? tokenFile(values.data), data: values.data };
 }
 
@@ -134,7 +132,7 @@ async function changeTokens(flags: FileFlags, change: (before: TokenFile) => str
   });
   // Scripts use a token in their next line. If this request fails, the collector finds the change within a second.
   const owner = await readOwnerToken(ownerTokenFile(found.data));
-  if (owner !== undefined) await fetchJson(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() => sleep(1500));
+  if (owner !== undefined) await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() => sleep(1500));
   return { file, count };
 }
 

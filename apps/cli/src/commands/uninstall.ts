@@ -13,8 +13,9 @@ import { Command } from '@commander-js/extra-typings';
 import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
 import { usersCollector } from '../endpoint.js';
 import { MAIN_PROGRAM } from '../hook-program.js';
+import { confirm } from '../prompts.js';
 import { serviceStatus, uninstallService } from '../service/service.js';
-import { confirm, escapeText, say } from '../terminal.js';
+import { say } from '../terminal.js';
 
 /** Names in a hook folder. In a data folder that a person has chosen, `hook` can have other files, too. */
 const HOOK_PROGRAMS = ['launch', 'node', ...['aep', ...AGENTS.keys()].map((name) => `${name}.mjs`)];
@@ -30,10 +31,7 @@ uninstallCommand.action(withExitCode(uninstall));
 
 async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>): Promise<number> {
   const data = resolve(usersCollector().data);
-  if (yes !== true) {
-    if (!process.stdin.isTTY) throw new CliError('cannot ask without a terminal. Use --yes to uninstall without a question', EXIT.usage);
-    if (!(await confirm('Disconnect all agents and stop aepkit? [y/N] '))) throw new CliError('nothing was changed');
-  }
+  if (yes !== true && !(await confirm('Disconnect all agents and stop aepkit?'))) throw new CliError('nothing was changed');
   const failures = await removeHooks();
   // Agents that run keep their hooks. Without these files, those do nothing, and cannot start the collector again.
   for (const folder of new Set([hookFolder(data), hookFolder()])) {
@@ -52,8 +50,7 @@ async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>):
 
   const chosen = [process.env.AEP_CONFIG, process.env.AEP_STATE, process.env.AEP_SPOOL].filter((path) => path !== undefined && isAbsolute(path) && existsSync(path));
   const reason = isDeleting ? 'has files that may not belong to aepkit' : 'history or settings. To delete them, run: aep uninstall --delete-data';
-  say('\nLeft on this machine:');
-  sayList([
+  sayList('Left on this machine:', [
     ...failures,
     ...places.filter((place) => existsSync(place)).map((place) => `${place}: ${reason}`),
     ...chosen.map((path = '') => `${path}: named by a variable of your shell. Delete it if you no longer need it`),
@@ -70,7 +67,7 @@ async function removeHooks(): Promise<readonly string[]> {
     for (const project of [undefined, ...(await hookedProjects(agent))]) {
       try {
         const { file, before, after } = await uninstallHooks(agent, { project });
-        if (before !== after) say(escapeText(`Removed the hooks from ${file}.`));
+        if (before !== after) say(`Removed the hooks from ${file}.`);
       } catch (error) {
         failures.push(`any hooks of ${agent}: ${(error as Error).message}. Correct that, and run this command again`);
       }
@@ -90,9 +87,8 @@ function defaultFolders(): readonly string[] {
 }
 
 async function confirmDeletion(places: readonly string[]): Promise<boolean> {
-  say('\nYour history and settings are in:');
-  sayList(places);
-  return await confirm('Delete them for good? [y/N] ');
+  sayList('Your history and settings are in:', places);
+  return await confirm('Delete them for good?');
 }
 
 async function deletePlace(place: string, data: string): Promise<void> {
@@ -125,6 +121,6 @@ function programLeft(): string {
   return `${resolve(MAIN_PROGRAM, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`;
 }
 
-function sayList(items: readonly string[]): void {
-  for (const item of items) say(`  ${escapeText(item)}`);
+function sayList(heading: string, items: readonly string[]): void {
+  ['', heading, ...items.map((item) => `  ${item}`)].forEach(say);
 }

@@ -2,16 +2,16 @@ import { formatCount } from '@aepkit/activity';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import type { FlagsOf } from '../command.js';
-import { positive, timeOfFlag, URL_FLAG } from '../flags.js';
+import { pastTime, positive, UNTIL_FLAG, URL_FLAG } from '../flags.js';
 import { HistoryClient, storedFolder } from '../history.js';
-import { column, oneLine, type Paint, painter, print, shortId, stringWidth } from '../terminal.js';
+import { column, oneLine, paint, print, shortId, stringWidth } from '../terminal.js';
 
 /** `aep usage`. */
 export const usageCommand = new Command('usage')
   .description('Show how many tokens your agents used, and what they cost.')
   .addOption(new Option('--by <group>', 'Print one line for each of these. A project is a folder').choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn']).default('day'))
-  .option('--since <time>', 'First day, or how long ago. 7d is today and the six days before', '7d')
-  .option('--until <time>', 'Only before this time')
+  .option('--since <time>', 'First day, or how long ago. 7d is today and the six days before (default: 7d)', firstDay)
+  .option(...UNTIL_FLAG)
   .option('--agent <name>', 'Only this agent, such as claude-code')
   .option('--folder <path>', 'Only sessions in exactly this folder')
   .option('--limit <n>', 'Maximum number of lines', positive, 20)
@@ -64,17 +64,16 @@ async function usage(options: UsageOptions): Promise<void> {
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     agent: options.agent,
     folder: await storedFolder(history, options.folder),
-    since: startOfDays(options.since) ?? timeOfFlag('since', options.since),
-    until: options.until && timeOfFlag('until', options.until),
+    since: options.since ?? firstDay('7d'),
+    until: options.until,
   });
-  const lines = options.json === true ? [JSON.stringify(answer)] : usageLines(answer, painter(process.stdout), options.explain);
-  for (const line of lines) await print(line);
+  await print(options.json === true ? JSON.stringify(answer) : usageLines(answer, options.explain));
 }
 
 /** Returns the start of the first day. `7d` is today and the six days before it, as on the page. */
-function startOfDays(text: string): number | undefined {
+function firstDay(text: string): number {
   const [, count, unit] = /^(\d{1,4})([dw])$/.exec(text) ?? [];
-  if (count === undefined) return undefined;
+  if (count === undefined) return pastTime(text);
   const day = new Date();
   day.setHours(0, 0, 0, 0);
   day.setDate(day.getDate() + 1 - Math.max(1, Number(count) * (unit === 'w' ? 7 : 1)));
@@ -82,7 +81,7 @@ function startOfDays(text: string): number | undefined {
 }
 
 /** Returns a table with a line per row, the total, and what the numbers mean. */
-export function usageLines(usage: Usage, paint: Paint, explain = false): string[] {
+export function usageLines(usage: Usage, explain = false): string[] {
   const { by, total, groups } = usage;
   if (isEmpty(total)) return ['No turns in this period.'];
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;

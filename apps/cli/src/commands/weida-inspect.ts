@@ -1,10 +1,10 @@
 import { createReadStream, existsSync } from 'node:fs';
 
 import { formatCount } from '@aepkit/activity';
-import { type Frame, type FrameEvent, FrameReader, type StreamRole, WeidaDecodeError } from '@aepkit/weida-codec';
+import { type Frame, FrameReader, WeidaDecodeError } from '@aepkit/weida-codec';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, withExitCode } from '../command.js';
+import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
 import { positive } from '../flags.js';
 import { escapeText, print, say } from '../terminal.js';
 
@@ -15,15 +15,8 @@ export const inspectCommand = new Command('inspect')
   .addOption(new Option('--stream <role>', 'Role of the stream. Reports frames that are not allowed there').choices(['uni', 'initiating', 'reply', 'control', 'transfer', 'reverse']))
   .option('--max-header-bytes <n>', 'Maximum size of a header in bytes', positive)
   .option('--json', 'Print each line as a JSON object')
-  .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74')
-  .action(withExitCode(weidaInspect));
-
-/** Options of `aep weida inspect`. */
-export interface WeidaInspectOptions {
-  readonly stream?: StreamRole;
-  readonly maxHeaderBytes?: number;
-  readonly json?: boolean;
-}
+  .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74');
+inspectCommand.action(withExitCode(inspect));
 
 /** One line of output. `at` is an offset in the input, in bytes. */
 type Finding =
@@ -32,109 +25,61 @@ type Finding =
   | { readonly type: 'record'; readonly at: number; readonly level: number | bigint; readonly offset: number | bigint }
   | { readonly type: 'error'; readonly at: number; readonly code: string; readonly clause: string; readonly scope: string; readonly message: string };
 
+/** First byte of every stream. */
 const MAGIC = 0x57;
 
 /**
  * Prints the frames of a weida stream with their offsets, and the first error. The input is a file, standard input (`-`) or hex digits. A file can
  * also contain hex digits, and several streams if each ends with its header. Returns exit code 1 if there is an error.
  */
-async function weidaInspect(input: string, options: WeidaInspectOptions): Promise<number> {
-  const inspector = new Inspector(options);
-  const show = async (findings: readonly Finding[]): Promise<boolean> => {
-    const text = findings.map((finding) => (options.json === true ? JSON.stringify(finding, wireValue) : line(finding)));
-    if (text.length > 0) await print(text.join('\n'));
-    return findings.some(({ type }) => type === 'error');
-  };
-  let failed = false;
-  for await (const chunk of open(input)) {
-    failed = await show(inspector.push(chunk));
-    if (failed) break;
-  }
-  if (!failed) failed = await show(inspector.end());
-  say(`${formatCount(inspector.frames, 'frame')}, ${formatCount(inspector.octets, 'octet')}${failed ? ', then an error' : ''}`);
-  return failed ? EXIT.failure : EXIT.ok;
-}
-
-class Inspector {
-  readonly #options: WeidaInspectOptions;
-  #reader: FrameReader;
+async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<typeof inspectCommand>): Promise<number> {
+  const show = (finding: Finding) => print(json === true ? JSON.stringify(finding, wireValue) : escapeText(`${String(finding.at).padStart(8)}  ${words(finding)}`));
+  const counts = { frames: 0, octets: 0 };
+  const summary = (): string => `${formatCount(counts.frames, 'frame')}, ${formatCount(counts.octets, 'octet')}`;
+  let reader = new FrameReader({ stream, maxHeaderBytes });
   /** Offset of the current stream in the input. */
-  #base = 0;
-  #tail: { readonly type: 'payload' | 'ignored'; readonly at: number; length: number } | undefined;
-  #headerEnd = 0;
-  frames = 0;
-  octets = 0;
+  let base = 0;
+  /** The last part of the input, which is only counted. */
+  let rest: { readonly type: 'payload' | 'ignored'; readonly at: number } | undefined;
 
-  constructor(options: WeidaInspectOptions) {
-    this.#options = options;
-    this.#reader = this.#open();
-  }
-
-  push(chunk: Uint8Array): Finding[] {
-    const findings: Finding[] = [];
-    let rest = chunk;
-    this.octets += chunk.length;
-    while (rest.length > 0) {
-      if (this.#tail?.type === 'ignored') {
-        this.#tail.length += rest.length;
-        break;
-      }
-      if (this.#reader.finished && rest[0] !== MAGIC) {
-        this.#tail = { type: 'ignored', at: this.#base + this.#headerEnd, length: 0 };
-        continue;
-      }
-      if (this.#reader.finished) {
-        this.#base += this.#headerEnd;
-        this.#reader = this.#open();
-      }
-      const before = this.#reader.position;
-      // Byte by byte up to the payload. If a piece has an error, the reader returns nothing of it, not even the frames before the error.
-      const piece = this.#tail === undefined ? rest.subarray(0, 1) : rest;
-      try {
-        for (const event of this.#reader.push(piece)) this.#take(event, findings);
-      } catch (error) {
-        findings.push(this.#failure(error));
-        break;
-      }
-      rest = this.#reader.finished ? rest.subarray(this.#headerEnd - before) : rest.subarray(piece.length);
+  /** Byte by byte: if a larger piece has an error, the reader returns none of it, not even the frames before the error. */
+  async function readByte(byte: number, offset: number): Promise<void> {
+    if (reader.finished && byte !== MAGIC) {
+      rest = { type: 'ignored', at: offset };
+      return;
     }
-    return findings;
-  }
-
-  end(): Finding[] {
-    const findings: Finding[] = [];
-    try {
-      this.#reader.end();
-    } catch (error) {
-      findings.push(this.#failure(error));
+    if (reader.finished) {
+      base = offset;
+      reader = new FrameReader({ stream, maxHeaderBytes });
     }
-    return this.#tail === undefined ? findings : [this.#tail, ...findings];
+    for (const event of reader.push(Uint8Array.of(byte))) {
+      const at = base + event.at;
+      if (event.type === 'frame') {
+        counts.frames += 1;
+        await show({ type: 'frame', at: base, headerAt: at, headerLength: event.length, frame: event.frame });
+      } else if (event.type === 'record') await show({ type: 'record', at, ...event.record });
+      else rest = { type: 'payload', at };
+    }
   }
 
-  #open(): FrameReader {
-    return new FrameReader({ stream: this.#options.stream, maxHeaderBytes: this.#options.maxHeaderBytes });
-  }
-
-  #take(event: FrameEvent, findings: Finding[]): void {
-    const at = this.#base + event.at;
-    if (event.type === 'frame') {
-      this.frames++;
-      this.#headerEnd = event.at + event.length;
-      findings.push({ type: 'frame', at: this.#base, headerAt: at, headerLength: event.length, frame: event.frame });
-    } else if (event.type === 'record') findings.push({ type: 'record', at, ...event.record });
-    else if (this.#tail === undefined) this.#tail = { type: 'payload', at, length: event.bytes.length };
-    else this.#tail.length += event.bytes.length;
-  }
-
-  #failure(error: unknown): Finding {
+  try {
+    for await (const chunk of open(input)) {
+      const start = counts.octets;
+      counts.octets += chunk.length;
+      let index = 0;
+      for (; index < chunk.length && rest === undefined; index += 1) await readByte(chunk.readUInt8(index), start + index);
+      if (rest?.type === 'payload') reader.push(chunk.subarray(index));
+    }
+    if (rest !== undefined) await show({ ...rest, length: counts.octets - rest.at });
+    reader.end();
+    say(summary());
+    return EXIT.ok;
+  } catch (error) {
     if (!(error instanceof WeidaDecodeError)) throw error;
-    const { code, clause, scope, detail, offset } = error;
-    return { type: 'error', at: this.#base + offset, code, clause, scope, message: detail };
+    await show({ type: 'error', at: base + error.offset, code: error.code, clause: error.clause, scope: error.scope, message: error.detail });
+    say(`${summary()}, then an error`);
+    return EXIT.failure;
   }
-}
-
-function line(finding: Finding): string {
-  return escapeText(`${String(finding.at).padStart(8)}  ${words(finding)}`);
 }
 
 function words(finding: Finding): string {
@@ -161,10 +106,10 @@ function wireValue(_name: string, value: unknown): unknown {
 }
 
 /** Yields the bytes of the file with this name, or of the hex digits. */
-async function* open(input: string): AsyncGenerator<Uint8Array> {
+async function* open(input: string): AsyncGenerator<Buffer> {
   if (input !== '-' && !existsSync(input)) {
     const digits = input.replaceAll(/[\s:]/g, '');
-    if (!/^(?:[0-9a-f]{2})+$/i.test(digits)) throw new CliError(`neither a file nor pairs of hex digits: ${input}`, EXIT.usage);
+    if (!/^(?:[0-9a-f]{2})+$/i.test(digits)) throw new CliError(`${input} does not exist. Name a file, or give pairs of hex digits`, EXIT.usage);
     yield Buffer.from(digits, 'hex');
     return;
   }
@@ -179,9 +124,9 @@ async function* open(input: string): AsyncGenerator<Uint8Array> {
       continue;
     }
     const digits = odd + chunk.toString('latin1').replaceAll(/\s/g, '');
-    if (!/^[0-9a-f]*$/i.test(digits)) throw new CliError('the input has other characters than hex digits');
+    if (!/^[0-9a-f]*$/i.test(digits)) throw new CliError('the input has other characters than hex digits. Remove them');
     odd = digits.length % 2 === 0 ? '' : digits.slice(-1);
     yield Buffer.from(digits.slice(0, digits.length - odd.length), 'hex');
   }
-  if (odd !== '') throw new CliError('the number of hex digits is odd');
+  if (odd !== '') throw new CliError('the number of hex digits is odd. Each byte needs two');
 }

@@ -3,12 +3,12 @@ import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 
 import { MAX_TIMER_MS } from '@aepkit/envelope/internal';
-import type { ConnectOptions, Message, Messages, Peer, Publisher, Status, WeidaErrorCode } from '@aepkit/weida';
+import { connect, type ConnectOptions, type Message, type Messages, type Peer, type Publisher, serve, type Status, unixAddress, WeidaError, type WeidaErrorCode } from '@aepkit/weida';
 import { LEVEL } from '@aepkit/weida-codec';
-import type { Delivery } from '@aepkit/weida/broker';
+import { Broker, consume, type Delivery } from '@aepkit/weida/broker';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, interruptible, withExitCode } from '../command.js';
+import { CliError, EXIT, type FlagsOf, interruptSignal } from '../command.js';
 import { positive } from '../flags.js';
 import { escapeText, print, say } from '../terminal.js';
 import { inspectCommand } from './weida-inspect.js';
@@ -60,38 +60,35 @@ const subCommand = new Command('sub')
 /** `aep weida`. */
 export const weidaCommand = new Command('weida')
   .description('Send, receive and inspect messages of the weida wire protocol.')
-  .addCommand(serveCommand.action(withExitCode(runServer)))
-  .addCommand(sendCommand('request').description('Send a request and print its reply.').action(withExitCode(request)))
-  .addCommand(sendCommand('push').description('Send a message that has no reply.').action(withExitCode(push)))
-  .addCommand(subCommand.action(withExitCode(subscribe)))
+  .addCommand(serveCommand.action(runServer))
+  .addCommand(sendCommand('request').description('Send a request and print its reply.').action(request))
+  .addCommand(sendCommand('push').description('Send a message that has no reply.').action(push))
+  .addCommand(subCommand.action(subscribe))
   .addCommand(inspectCommand)
   .addHelpText('after', '\nExample, in two terminals:\n  aep weida serve app.sock --echo /echo\n  aep weida request app.sock /echo hello');
 
-const warn = (error: unknown): void => say(`aep: ${escapeText(error instanceof Error ? error.message : String(error))}`);
+const warn = (error: unknown): void => say(`aep: ${error instanceof Error ? error.message : String(error)}`);
 
 /** Runs a command with the full address, and maps its errors to exit codes. */
-async function withAddress(given: string, run: (address: string) => Promise<void>): Promise<number> {
-  const { unixAddress, WeidaError } = await import('@aepkit/weida');
+async function withAddress(given: string, run: (address: string) => Promise<void>): Promise<void> {
   try {
     await run(given.includes('://') ? given : unixAddress(given));
-    return EXIT.ok;
   } catch (error) {
     if (!(error instanceof WeidaError)) throw error;
     const warning = error.indeterminate ? '. The server may have processed the message' : '';
-    throw new CliError(`${error.code}: ${escapeText(error.message)}${warning}`, EXIT_CODES[error.code]);
+    throw new CliError(`${error.code}: ${error.message}${warning}`, EXIT_CODES[error.code]);
   }
 }
 
-function withPeer(given: string, options: ConnectOptions, run: (peer: Peer) => Promise<void>): Promise<number> {
+function withPeer(given: string, options: ConnectOptions, run: (peer: Peer) => Promise<void>): Promise<void> {
   return withAddress(given, async (address) => {
-    const { connect } = await import('@aepkit/weida');
     const peer = connect(address, options);
     await run(peer).finally(() => peer.close());
   });
 }
 
 /** Connects for one message. */
-async function send(given: string, flags: SendFlags, run: (peer: Peer, timeoutMs: number) => Promise<void>): Promise<number> {
+async function send(given: string, flags: SendFlags, run: (peer: Peer, timeoutMs: number) => Promise<void>): Promise<void> {
   const timeoutMs = Math.min(flags.timeout * 1000, MAX_TIMER_MS);
   const lateErrors: Error[] = [];
   return withPeer(given, { reconnect: false, idleTimeoutMs: timeoutMs, onError: (error) => lateErrors.push(error) }, async (peer) => {
@@ -100,7 +97,7 @@ async function send(given: string, flags: SendFlags, run: (peer: Peer, timeoutMs
   });
 }
 
-function request(given: string, path: string, data: string | undefined, flags: SendFlags): Promise<number> {
+function request(given: string, path: string, data: string | undefined, flags: SendFlags): Promise<void> {
   return send(given, flags, async (peer, timeoutMs) => {
     const reply = await peer.request(path, data === '-' ? process.stdin : data, { ...flags, timeoutMs });
     const decoder = new StringDecoder();
@@ -116,37 +113,36 @@ function request(given: string, path: string, data: string | undefined, flags: S
   });
 }
 
-function push(given: string, path: string, data: string | undefined, flags: SendFlags): Promise<number> {
+function push(given: string, path: string, data: string | undefined, flags: SendFlags): Promise<void> {
   return send(given, flags, async (peer, timeoutMs) => {
     await peer.push(path, data === '-' ? process.stdin : (data ?? ''), { ...flags, timeoutMs });
     if (!(await peer.drain(timeoutMs))) throw new CliError('the server did not take the message in time. Check that it reads this path', EXIT.timeout);
   });
 }
 
-function subscribe(given: string, path: string, filter: string | undefined, flags: FlagsOf<typeof subCommand>): Promise<number> {
+function subscribe(given: string, path: string, filter: string | undefined, flags: FlagsOf<typeof subCommand>): Promise<void> {
   let last: Status['type'] = 'connected';
   const onStatus = (status: Status): void => {
-    if (status.type !== last) say(status.type === 'connected' ? 'connected' : `not connected: ${escapeText(status.error.message)}`);
+    if (status.type !== last) say(status.type === 'connected' ? 'connected' : `not connected: ${status.error.message}`);
     last = status.type;
   };
-  const run = async (peer: Peer, signal: AbortSignal): Promise<void> => {
-    const { consume } = await import('@aepkit/weida/broker');
+  const signal = interruptSignal();
+  return withPeer(given, { onStatus, onError: warn }, async (peer) => {
     const messages = flags.queue ? consume(peer, path, { filter, signal, credit: 1 }) : peer.subscribe(path, filter, { signal });
     // The loop throws the same error.
     messages.ready.then(() => say(`subscribed to ${path}`)).catch(() => undefined);
     await printMessages(messages, flags);
-  };
-  return withPeer(given, { onStatus, onError: warn }, (peer) => interruptible((signal) => run(peer, signal)));
+  });
 }
 
-function runServer(given: string, flags: FlagsOf<typeof serveCommand>): Promise<number> {
+function runServer(given: string, flags: FlagsOf<typeof serveCommand>): Promise<void> {
   const { echo = [], pull = [], queue = [], publish } = flags;
   if (echo.length + pull.length + queue.length === 0 && publish === undefined) {
     throw new CliError('the server needs a path. Add --echo, --pull, --publish or --queue, for example --echo /echo', EXIT.usage);
   }
-  const run = async (address: string, signal: AbortSignal): Promise<void> => {
+  const signal = interruptSignal();
+  return withAddress(given, async (address) => {
     const stopped = once(signal, 'abort');
-    const [{ serve }, { Broker }] = await Promise.all([import('@aepkit/weida'), import('@aepkit/weida/broker')]);
     const server = await serve(address, { onError: warn });
     try {
       for (const path of echo) server.reply(path, (message) => message);
@@ -158,8 +154,7 @@ function runServer(given: string, flags: FlagsOf<typeof serveCommand>): Promise<
     } finally {
       await server.close();
     }
-  };
-  return withAddress(given, (address) => interruptible((signal) => run(address, signal)));
+  });
 }
 
 async function publishLines(publisher: Publisher, signal: AbortSignal): Promise<void> {

@@ -2,7 +2,7 @@ import { on, once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 
 import { createId } from '@aepkit/envelope';
-import { responseObject } from '@aepkit/envelope/internal';
+import { bearer, own, responseObject } from '@aepkit/envelope/internal';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { WebSocket } from 'ws';
 
@@ -45,19 +45,7 @@ export function expectEqual(subject: string, actual: unknown, expected: unknown)
 
 /** Throws unless the message has these members. It may have others. */
 export function expectMembers(subject: string, actual: unknown, expected: Message): void {
-  expectEqual(subject, Object.fromEntries(Object.keys(expected).map((key) => [key, member(actual, key)])), expected);
-}
-
-/** Returns a nested member of a value of any shape. */
-export function member(value: unknown, ...path: readonly string[]): unknown {
-  return path.reduce((parent, key) => (parent as Message | null | undefined)?.[key], value);
-}
-
-/** Status, type and JSON body of a response. */
-export interface Answer {
-  readonly status: number;
-  readonly type: string | undefined;
-  readonly body: Message | undefined;
+  expectEqual(subject, Object.fromEntries(Object.keys(expected).map((key) => [key, own(actual, key)])), expected);
 }
 
 /** A stream or a WebSocket. */
@@ -66,13 +54,6 @@ export interface Reader {
   next(subject: string): Promise<Message | undefined>;
   /** JSON texts of the messages so far. */
   readonly texts: readonly string[];
-}
-
-/** An SSE stream. */
-export interface Stream extends Reader {
-  readonly messages: readonly EventSourceMessage[];
-  /** Comments before the first Event. */
-  readonly comments: readonly string[];
 }
 
 /** A WebSocket. */
@@ -101,7 +82,7 @@ export class Probe {
 
   /** Returns a member of the discovery document. */
   stated(...path: readonly string[]): unknown {
-    return member(this.#discovery, ...path);
+    return path.reduce<unknown>(own, this.#discovery);
   }
 
   /** Like {@link Probe.stated}, but skips the check if the endpoint does not offer it. */
@@ -118,15 +99,15 @@ export class Probe {
     return { ...identity, type: 'x.aepkit.check.sent', time: new Date().toISOString(), severity: 'notice', ...('seq' in members ? {} : { seq: this.#seq++ }), ...members };
   }
 
-  /** Sends a GET, or a POST if there is a body. */
-  async request(url: URL, body?: string, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
+  /** Sends a GET, or a POST if there is a body. Returns status, media type and JSON body of the response. */
+  async request(url: URL, body?: string, headers: Readonly<Record<string, string>> = {}) {
     const response = await this.#fetch(url, body, headers);
     const type = mediaType(response);
     const isStream = type === 'text/event-stream';
     return { status: response.status, type, body: isStream ? undefined : await this.#wait(`the body from ${url.pathname}`, responseObject(response)) };
   }
 
-  post(events: readonly (Message | string)[], headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
+  post(events: readonly (Message | string)[], headers: Readonly<Record<string, string>> = {}) {
     const body = events.map((event) => (typeof event === 'string' ? event : JSON.stringify(event))).join('\n');
     return this.request(this.url('events'), body, { 'aep-version': '0.1', 'content-type': events.length === 1 ? 'application/json' : 'application/x-ndjson', ...headers });
   }
@@ -162,8 +143,8 @@ export class Probe {
     return url;
   }
 
-  /** Opens an SSE stream, by default for the session. */
-  async stream(parameters: Message = {}, headers: Readonly<Record<string, string>> = {}): Promise<Stream> {
+  /** Opens an SSE stream, by default for the session. `comments` are those before the first Event. */
+  async stream(parameters: Message = {}, headers: Readonly<Record<string, string>> = {}) {
     const response = await this.#fetch(this.url('stream', { filter: { session: this.session }, ...parameters }), undefined, { accept: 'text/event-stream', ...headers });
     expectEqual('status and type of a stream', [response.status, mediaType(response)], [200, 'text/event-stream']);
     const chunks = response.body?.pipeThrough(new TextDecoderStream()).getReader();
@@ -191,7 +172,7 @@ export class Probe {
 
   /** Opens a WebSocket and sends nothing. */
   async socket(): Promise<Socket> {
-    const socket = new WebSocket(this.url('socket'), { headers: this.#authorization(), maxPayload: MAX_BYTES });
+    const socket = new WebSocket(this.url('socket'), { headers: bearer(this.target.token), maxPayload: MAX_BYTES });
     // Errors reach the check through `once` and `on`. This listener is for those after its end.
     socket.on('error', () => undefined);
     this.#end.signal.addEventListener('abort', () => socket.terminate());
@@ -248,12 +229,8 @@ export class Probe {
 
   #fetch(url: URL, body: string | undefined, headers: Readonly<Record<string, string>>): Promise<Response> {
     const method = body === undefined ? 'GET' : 'POST';
-    const response = fetch(url, { method, body: body ?? null, headers: { ...this.#authorization(), ...headers }, redirect: 'manual', signal: this.#end.signal });
+    const response = fetch(url, { method, body: body ?? null, headers: { ...bearer(this.target.token), ...headers }, redirect: 'manual', signal: this.#end.signal });
     return this.#wait(`the headers of the response to ${method} ${url.pathname}`, response);
-  }
-
-  #authorization(): Record<string, string> {
-    return this.target.token === undefined ? {} : { authorization: `Bearer ${this.target.token}` };
   }
 
   #wait<T>(subject: string, result: Promise<T>): Promise<T> {

@@ -1,4 +1,6 @@
-import { type Check, expectEqual, member, type Probe, Skipped } from './probe.js';
+import { own } from '@aepkit/envelope/internal';
+
+import { type Check, expectEqual, type Probe, Skipped } from './probe.js';
 
 /** Checks of single HTTP requests. */
 export const REQUEST_CHECKS: readonly Check[] = [
@@ -12,9 +14,9 @@ async function checkDiscovery(probe: Probe): Promise<void> {
   const { status, type, body } = await probe.request(new URL('events', probe.target.url));
   expectEqual('status and type', [status, type], [200, 'application/json']);
   expectVersions('aep', body?.aep);
-  for (const route of ['events', 'stream']) expectEqual(`type of endpoints.${route}`, typeof member(body, 'endpoints', route), 'string');
-  const replay = member(body, 'capabilities', 'replay');
-  if (replay !== undefined) expectEqual('type of capabilities.replay.buffer', typeof member(replay, 'buffer'), 'number');
+  for (const route of ['events', 'stream']) expectEqual(`type of endpoints.${route}`, typeof own(body?.endpoints, route), 'string');
+  const replay = own(body?.capabilities, 'replay');
+  if (replay !== undefined) expectEqual('type of capabilities.replay.buffer', typeof own(replay, 'buffer'), 'number');
 }
 
 async function checkVersions(probe: Probe): Promise<void> {

@@ -1,4 +1,6 @@
-import { AGENT, type Check, expectEqual, expectMembers, member, type Message, type Probe, Skipped, type Socket } from './probe.js';
+import { own } from '@aepkit/envelope/internal';
+
+import { AGENT, type Check, expectEqual, expectMembers, type Message, type Probe, Skipped, type Socket } from './probe.js';
 import { expectVersions } from './request-checks.js';
 
 const CONTROL = { accepts: ['control.cancel'] };
@@ -15,7 +17,7 @@ async function checkHello(probe: Probe): Promise<void> {
   const socket = await probe.socket();
   const hello = await socket.ask({ type: 'hello', versions: ['99.0', '0.1'], role: 'consumer', capabilities: { unknown: true } });
   expectMembers('answer to hello', hello, { type: 'hello', versions: ['0.1'] });
-  expectEqual('replay in hello, compared with discovery', member(hello, 'capabilities', 'replay'), probe.stated('capabilities', 'replay'));
+  expectEqual('replay in hello, compared with discovery', own(hello?.capabilities, 'replay'), probe.stated('capabilities', 'replay'));
   socket.send({ type: 'unknown' });
   expectMembers('answer to an unknown frame and a ping', await socket.ask({ type: 'ping', t: 7 }), { type: 'pong', t: 7 });
   await expectRejected(probe, { type: 'ping', t: 1 }, 'hello-required');
@@ -62,7 +64,7 @@ async function checkRoster(probe: Probe): Promise<void> {
   const request = { type: 'roster', id: 'list' };
   const roster = await consumer.ask(request);
   expectMembers('answer to roster', roster, request);
-  const entries = [roster?.entries].flat().filter((entry) => member(entry, 'session') === probe.session);
+  const entries = [roster?.entries].flat().filter((entry) => own(entry, 'session') === probe.session);
   expectEqual('entries for the session', entries.length, 1);
   expectMembers('entry of the session', entries[0], { agent: AGENT, control: CONTROL, emits: undefined });
   expectMembers('answer to roster from an emitter', await emitter.ask(request), { type: 'error', id: 'list', code: 'unauthorized' });

@@ -1,10 +1,10 @@
 import { checkAnswer } from '@aepkit/control';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { own } from '@aepkit/envelope/internal';
+import { elementsOf, own, ownString } from '@aepkit/envelope/internal';
 import { type FormField, formOf } from '@aepkit/taxonomy';
 
 import { escapeText } from '../terminal.js';
-import { fieldsOf, type OfferedOption, optionsOf, optionText } from './request-text.js';
+import { type Choice, choicesOf, choiceText } from './request-text.js';
 
 /** A conversation with a person. */
 export interface Talk {
@@ -14,120 +14,92 @@ export interface Talk {
 }
 
 /** An answer, or the wish to skip the question or quit. */
-export type Asked = { readonly type: 'answer'; readonly answer: JsonObject } | { readonly type: 'skip' | 'quit' };
+export type Asked = JsonObject | 'skip' | 'quit';
 
 /** Asks a person for the answer to a question, until it is valid. */
 export async function askAnswer(event: AepEvent, talk: Talk): Promise<Asked> {
+  const { prompt, read } = questionOf(event, talk);
   for (;;) {
-    const asked = await askOnce(event, talk);
-    if (asked.type !== 'answer') return asked;
-    const verdict = checkAnswer(event, asked.answer);
-    if (verdict.type === 'valid') return asked;
+    const line = (await talk.ask(`${prompt} (s skips, q quits): `)) ?? 'q';
+    if (line.trim() === 'q') return 'quit';
+    const answer = line.trim() === 's' ? 'skip' : await read(line);
+    if (answer === undefined) continue;
+    if (typeof answer === 'string') return answer;
+    const verdict = checkAnswer(event, answer);
+    if (verdict.type === 'valid') return answer;
     talk.tell(escapeText(verdict.detail));
   }
 }
 
-function askOnce(event: AepEvent, talk: Talk): Promise<Asked> {
-  const options = optionsOf(event);
-  if (options.length > 0) return askOption(options, talk);
-  const kind = own(event.data, 'kind');
-  if (kind === 'form') return askForm(event, talk);
-  return askText(kind === 'permission', talk);
-}
-
-async function askOption(options: readonly OfferedOption[], talk: Talk): Promise<Asked> {
-  options.forEach((option, index) => {
-    talk.tell(`  ${index + 1}  ${optionText(option)}`);
-  });
-  for (;;) {
-    const line = await talk.ask(`answer (1-${options.length}, and a reason if you like; s skips, q quits): `);
-    const [word = '', reason] = splitFirst(line);
-    if (line === undefined || word === 'q') return { type: 'quit' };
-    if (word === 's') return { type: 'skip' };
-    // A number always means the place in the list, even if another option has that number as its id.
-    const option = /^\d{1,4}$/.test(word) ? options[Number(word) - 1] : options.find(({ id }) => id === word);
-    if (option !== undefined) return { type: 'answer', answer: { option: option.id, ...(reason === '' || reason === undefined ? {} : { text: reason }) } };
-    if (word !== '') talk.tell(`${escapeText(word)} is not an option`);
-  }
-}
-
-async function askText(isPermission: boolean, talk: Talk): Promise<Asked> {
+/** Introduces a question. Returns its prompt, and a function that reads the line after it. That returns undefined to ask again. */
+function questionOf({ data }: AepEvent, talk: Talk): { prompt: string; read: (line: string) => Asked | Promise<Asked> | undefined } {
+  const options = listChoices(data?.options, talk);
+  if (options.length > 0) return { prompt: `answer 1-${options.length}, and a reason if you like`, read: (line) => readOption(options, line, talk) };
+  if (data?.kind === 'form') return { prompt: 'enter y to fill in this form', read: (line) => (booleanOf(line) === true ? askForm(data.fields, talk) : 'skip') };
+  const isPermission = data?.kind === 'permission';
   if (isPermission) talk.tell('this prompt has no options. You can answer with text, but that does not permit anything');
-  const line = await talk.ask(isPermission ? 'answer (s skips, q quits): ' : 'answer (a line of text; s skips, q quits): ');
-  if (line === undefined || line.trim() === 'q') return { type: 'quit' };
-  if (line.trim() === 's' || (isPermission && line.trim() === '')) return { type: 'skip' };
-  return { type: 'answer', answer: { text: line } };
+  return { prompt: 'answer with a line of text', read: (text) => (isPermission && text.trim() === '' ? 'skip' : { text }) };
 }
 
-async function askForm(event: AepEvent, talk: Talk): Promise<Asked> {
-  const first = (await talk.ask('fill in this form? (y; s skips, q quits): '))?.trim().toLowerCase();
-  if (first === undefined || first === 'q') return { type: 'quit' };
-  if (first !== 'y' && first !== 'yes') return { type: 'skip' };
-  const values: [string, JsonValue][] = [];
-  const specs = new Map(fieldsOf(event).map((field) => [own(field, 'id'), field]));
-  for (const [id, field] of formOf(fieldsOf(event))) {
-    const value = await askField(id, field, specs.get(id), talk);
-    if (value === 'gone') return { type: 'quit' };
-    if (value !== undefined) values.push([id, value.value]);
-  }
-  return { type: 'answer', answer: { values: Object.fromEntries(values) } };
+function listChoices(list: unknown, talk: Talk): readonly Choice[] {
+  const choices = choicesOf(list);
+  for (const [index, choice] of choices.entries()) talk.tell(`  ${index + 1}  ${choiceText(choice)}`);
+  return choices;
 }
 
-async function askField(id: string, field: FormField, spec: JsonValue | undefined, talk: Talk): Promise<{ readonly value: JsonValue } | 'gone' | undefined> {
-  const label = own(spec, 'label');
-  talk.tell(`${typeof label === 'string' && label !== '' ? escapeText(label) : escapeText(id)}${field.required ? ' (required)' : ''}`);
-  const choices = choicesOf(spec);
-  choices.forEach((choice, index) => {
-    talk.tell(`  ${index + 1}  ${optionText(choice)}`);
-  });
-  for (;;) {
-    const line = await talk.ask(`  ${hint(field, choices.length)}: `);
-    if (line === undefined) return 'gone';
-    const empty = line.trim() === '';
-    if (empty && !field.required) return undefined;
-    const value = empty ? undefined : valueOf(field, choices, line);
-    if (value !== undefined) return { value };
-    talk.tell(empty ? '  this field is required' : '  this value is not valid');
-  }
+/** A number always means the place in the list, even if another choice has that number as its id. */
+function chosenId(choices: readonly Choice[], word: string): string | undefined {
+  return (/^\d{1,4}$/.test(word) ? choices[Number(word) - 1] : choices.find(({ id }) => id === word))?.id;
 }
 
-function hint({ type, multi, other, required, min, max }: FormField, choices: number): string {
-  const range = min === undefined && max === undefined ? '' : `, ${min ?? ''} to ${max ?? ''}`;
-  const what = { string: 'text', number: `number${range}`, boolean: 'y or n', select: `${choices === 0 ? '' : `1-${choices}`}${multi ? ', several with commas' : ''}${other ? `${choices === 0 ? '' : ', or '}text` : ''}` }[type];
-  return required ? what : `${what}, or empty to skip it`;
+function readOption(options: readonly Choice[], line: string, talk: Talk): JsonObject | undefined {
+  const [, word, text = ''] = /^(\S+)\s*(.*)$/.exec(line.trim()) ?? [];
+  if (word === undefined) return undefined;
+  const option = chosenId(options, word);
+  if (option !== undefined) return text === '' ? { option } : { option, text };
+  talk.tell(`${escapeText(word)} is not an option`);
+  return undefined;
 }
 
-function valueOf({ type, multi, other, min = -Infinity, max = Infinity }: FormField, choices: readonly OfferedOption[], line: string): JsonValue | undefined {
-  const text = line.trim();
-  switch (type) {
-    case 'string':
-      return line;
-    case 'boolean':
-      return /^(y|yes|true)$/i.test(text) ? true : /^(n|no|false)$/i.test(text) ? false : undefined;
-    case 'number':
-      return text !== '' && Number.isFinite(Number(text)) && Number(text) >= min && Number(text) <= max ? Number(text) : undefined;
-    case 'select': {
-      const found = (multi ? text.split(',') : [text]).map((part) => chosen(choices, part.trim(), other));
-      if (found.some((part) => part === undefined)) return undefined;
-      return multi ? (found as string[]) : found[0];
+async function askForm(fields: unknown, talk: Talk): Promise<Asked> {
+  const values = new Map<string, JsonValue>();
+  for (const [id, field] of formOf(fields)) {
+    const spec = elementsOf(fields).findLast((each) => own(each, 'id') === id);
+    const label = ownString(spec, 'label') ?? '';
+    talk.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);
+    const { hint, parse } = inputOf(field, listChoices(own(spec, 'choices'), talk));
+    while (!values.has(id)) {
+      const line = await talk.ask(`  ${hint}${field.required ? '' : ', or empty to skip it'}: `);
+      if (line === undefined) return 'quit';
+      const isEmpty = line.trim() === '';
+      if (isEmpty && !field.required) break;
+      const value = isEmpty ? undefined : parse(line);
+      if (value === undefined) talk.tell(isEmpty ? '  this field is required' : '  this value is not valid');
+      else values.set(id, value);
     }
   }
+  return { values: Object.fromEntries(values) };
 }
 
-function chosen(choices: readonly OfferedOption[], word: string, other: boolean): string | undefined {
-  const choice = /^\d{1,4}$/.test(word) ? choices[Number(word) - 1] : choices.find(({ id }) => id === word);
-  return choice?.id ?? (other && word !== '' ? word : undefined);
+/** Returns what to enter for a field, and a function that returns the value of a valid line. */
+function inputOf({ type, multi, other, min, max }: FormField, choices: readonly Choice[]): { hint: string; parse: (line: string) => JsonValue | undefined } {
+  if (type === 'string') return { hint: 'text', parse: (line) => line };
+  if (type === 'boolean') return { hint: 'y or n', parse: booleanOf };
+  if (type === 'number') {
+    const isValid = (value: number): boolean => Number.isFinite(value) && value >= (min ?? value) && value <= (max ?? value);
+    const range = (min ?? max) === undefined ? '' : `, ${min ?? ''} to ${max ?? ''}`;
+    return { hint: `number${range}`, parse: (line) => (isValid(Number(line)) ? Number(line) : undefined) };
+  }
+  const hint = [choices.length > 0 && `1-${choices.length}`, other && 'text'].filter(Boolean).join(' or ');
+  const parseOne = (word: string): string | undefined => chosenId(choices, word.trim()) ?? (other && word.trim() !== '' ? word.trim() : undefined);
+  const parseMany = (line: string): string[] | undefined => {
+    const ids = line.split(',').map(parseOne);
+    return ids.every((id) => id !== undefined) ? ids : undefined;
+  };
+  return multi ? { hint: `${hint}, several with commas`, parse: parseMany } : { hint, parse: parseOne };
 }
 
-function choicesOf(spec: JsonValue | undefined): OfferedOption[] {
-  const choices = own(spec, 'choices');
-  return (Array.isArray(choices) ? choices : []).flatMap((choice: unknown) => {
-    const [id, label] = [own(choice, 'id'), own(choice, 'label')];
-    return typeof id === 'string' ? [{ id, label: typeof label === 'string' ? label : id }] : [];
-  });
-}
-
-function splitFirst(line: string | undefined): string[] {
-  const match = /^\s*(\S+)\s*(.*?)\s*$/.exec(line ?? '');
-  return match === null ? [] : [match[1] ?? '', match[2] ?? ''];
+function booleanOf(line: string): boolean | undefined {
+  if (/^(y|yes|true)$/i.test(line.trim())) return true;
+  return /^(n|no|false)$/i.test(line.trim()) ? false : undefined;
 }

@@ -1,153 +1,105 @@
 import { SseConsumer } from '@aepkit/binding-sse/client';
-import { connectSocket, type SocketClient, type SocketStatus, type SocketSubscription } from '@aepkit/binding-ws/client';
-import { ackWindowOf, type CommandOutcome, ControlError, createSender, type Observation, type Sender, type SentCommand } from '@aepkit/control';
-import { type AepEvent, createId, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
+import { connectSocket, type SocketClient, type SocketStatus } from '@aepkit/binding-ws/client';
+import { ackWindowOf, type CommandOutcome, createSender, type Sender, type SentCommand } from '@aepkit/control';
+import { createId, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
 import { CliError, EXIT } from '../command.js';
-import { type Endpoint, notReached } from '../endpoint.js';
+import { closedError, type Endpoint, routeOf } from '../endpoint.js';
 import { escapeText, exactJson } from '../terminal.js';
 
 /** Agent name of `aep` in its commands. A repeated command must have the same source as the first one. */
 const CONTROL_AGENT = 'aep-cli';
 const SOURCE = sourceUri({ host: 'localhost', agent: CONTROL_AGENT });
 
-/** Default for `--retries`. */
-const DEFAULT_RETRIES = 1;
-
 /** Options of {@link openLink}. */
-export interface LinkOptions {
+interface LinkOptions {
   /** Filter of the subscription. It must match acks. */
   readonly filter: JsonObject;
-  /** Receives every Event, and its meaning for a command of this link. */
-  readonly onEvent?: (wire: WireEvent, means: Observation | undefined) => void;
-  /** Id of the first command. Default: a new one. */
+  /** Receives every Event. `isResult`: the Event names a command of this link as its cause. */
+  readonly onEvent?: (wire: WireEvent, isResult: boolean) => void;
+  /** Id of an earlier command, if this link only repeats that one. */
   readonly id?: string;
   /** Time for the agent to accept a command, in milliseconds. Default: as the agent declares. */
-  readonly ackWindowMs?: number;
-  /** How often a command is sent again after that time. Default {@link DEFAULT_RETRIES}. */
+  readonly ackWindow?: number;
+  /** How often a command is sent again after that time. Default: 1. */
   readonly retries?: number;
 }
 
-/** Connection for commands and their answers. */
-export interface ControlLink {
-  readonly client: SocketClient;
-  readonly sender: Sender;
-  /** Sends the command that `make` creates. Returns its outcome. */
-  command(session: string, make: (ackWindowMs: number | undefined) => SentCommand, onSent?: (command: SentCommand) => void): Promise<CommandOutcome>;
-  close(): Promise<void>;
-}
+/** Creates a command with this time for the agent to accept it. */
+export type CreateCommand = (sender: Sender, window: { readonly ackWindowMs?: number }) => SentCommand;
 
-/** Connects to the endpoint and subscribes to answers. Throws CliError if that fails. */
-export async function openLink(endpoint: Endpoint, options: LinkOptions): Promise<ControlLink> {
-  let { id } = options;
-  const firstThenFresh = (): string => {
-    const given = id;
-    id = undefined;
-    return given ?? createId();
-  };
-  const sender = createSender({
-    source: SOURCE,
-    agent: CONTROL_AGENT,
-    ...(options.ackWindowMs === undefined ? {} : { ackWindowMs: options.ackWindowMs }),
-    createId: firstThenFresh,
-  });
+/** Opens a connection for commands and their answers. Throws CliError. */
+export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWindow, retries = 1 }: LinkOptions) {
+  const sender = createSender({ source: SOURCE, agent: CONTROL_AGENT, createId: () => id ?? createId() });
   const opened = Promise.withResolvers<SocketStatus>();
-  const client = connectSocket({
-    url: new URL('socket', endpoint.url),
-    role: 'consumer',
-    ...(endpoint.token === undefined ? {} : { token: endpoint.token }),
-    onStatus: opened.resolve,
-    onRefused: (frame) => void sender.refused(frame),
-  });
-  const subscription = client.subscribe({ filter: options.filter });
-  void listen(subscription, (wire) => {
-    const means = sender.observe(wire.event);
-    options.onEvent?.(wire, means);
-  });
-  const close = async (): Promise<void> => {
+  const client = connectSocket({ ...routeOf(endpoint, 'socket'), role: 'consumer', onStatus: opened.resolve, onRefused: (frame) => void sender.refused(frame) });
+  const subscription = client.subscribe({ filter });
+
+  function observe(wire: WireEvent): void {
+    const meaning = sender.observe(wire.event);
+    onEvent?.(wire, meaning?.type === 'outcome');
+  }
+
+  async function listen(): Promise<void> {
+    for await (const item of subscription) if (item.type === 'event') observe(item.event);
+  }
+
+  /** Sends a command. Returns its id and its outcome. */
+  async function send(session: string, create: CreateCommand): Promise<{ id: string; outcome: CommandOutcome }> {
+    // A repeated command may have its answer already.
+    const earlier = id === undefined ? [] : await Array.fromAsync(storedEvents(endpoint, { session }));
+    let sent = create(sender, defined({ ackWindowMs: ackWindow ?? (await windowOf(client, session)) }));
+    earlier.forEach(observe);
+    for (let left = retries; ; left -= 1) {
+      const receipt = await client.command(sent.wire);
+      if (receipt.type === 'refused') sender.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
+      const outcome = await sent.outcome;
+      if (outcome.type !== 'timeout' || left <= 0) return { id: sent.id, outcome };
+      sent = sender.retry(sent.id);
+    }
+  }
+
+  async function close(): Promise<void> {
     sender.close();
     subscription.close();
     await client.close();
-  };
+  }
+
   try {
-    ready(await opened.promise, endpoint);
-    if (!(await subscription.opened)) throw new CliError(`${endpoint.url} does not allow reading its Events`, EXIT.refused);
+    void listen();
+    checkOpen(endpoint, await opened.promise);
+    if (!(await subscription.opened)) throw new CliError(`${endpoint.url} does not allow reading its Events. Use a token with the scope observe`, EXIT.refused);
+    return { client, send, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;
   }
-  return {
-    client,
-    sender,
-    close,
-    async command(session, make, onSent) {
-      const windowMs = options.ackWindowMs ?? (await windowOf(client, session));
-      let sent: SentCommand;
-      try {
-        sent = make(windowMs);
-      } catch (error) {
-        if (error instanceof ControlError) throw new CliError(error.detail, EXIT.usage);
-        throw error;
-      }
-      onSent?.(sent);
-      for (let left = options.retries ?? DEFAULT_RETRIES; ; left -= 1) {
-        const receipt = await client.command(sent.wire);
-        if (receipt.type === 'refused') sender.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
-        const outcome = await sent.outcome;
-        if (outcome.type !== 'timeout' || left <= 0) return outcome;
-        sent = sender.retry(sent.id);
-      }
-    },
-  };
 }
 
-function ready(status: SocketStatus, { url, token }: Endpoint): void {
-  if (status.type === 'open') return;
-  if (status.type === 'closed') throw new CliError(status.reason === 'no-answer' ? notReached(url, status.detail) : `${url} closed the connection: ${status.detail ?? status.reason}`);
-  const hint = token === undefined ? '. Set AEP_TOKEN or --token-file' : '';
-  throw new CliError(`${url} rejects the connection: ${status.code}: ${status.detail}${hint}`, EXIT.refused);
+/** Throws CliError unless a WebSocket has opened. */
+export function checkOpen(endpoint: Endpoint, status: SocketStatus): void {
+  if (status.type === 'closed') throw closedError(endpoint, status);
+  if (status.type === 'refused') throw rejectedError(endpoint, status);
 }
 
-async function listen(subscription: SocketSubscription, onEvent: (wire: WireEvent) => void): Promise<void> {
-  for await (const item of subscription) if (item.type === 'event') onEvent(item.event);
+function rejectedError({ url }: Endpoint, { code, detail }: { readonly code: string; readonly detail: string }): CliError {
+  return new CliError(`${url} rejects the connection: ${code}: ${detail}. Check the URL, and AEP_TOKEN or --token-file`, EXIT.refused);
 }
 
 /** Returns the time that the agent of a session declares. Undefined unless exactly one agent has the session. */
 async function windowOf(client: SocketClient, session: string): Promise<number | undefined> {
-  try {
-    const claims = (await client.roster()).filter((entry) => entry.session === session);
-    return claims.length === 1 ? ackWindowOf(claims[0]?.control) : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** Returns whether an Event ends this question. */
-export function endsRequest({ type, subject }: AepEvent, request: string): boolean {
-  return subject === request && (type === 'attention.resolved' || type === 'attention.timeout');
+  const claims = (await client.roster().catch(() => [])).filter((entry) => entry.session === session);
+  return claims.length === 1 ? ackWindowOf(claims[0]?.control) : undefined;
 }
 
 /** Yields all stored Events that match a filter. Throws CliError. */
-export async function* storedEvents(endpoint: Endpoint, filter: JsonObject): AsyncGenerator<WireEvent> {
-  const consumer = new SseConsumer({
-    url: new URL('stream', endpoint.url),
-    ...(endpoint.token === undefined ? {} : { token: endpoint.token }),
-    filter: JSON.stringify(filter),
-    from: 'all',
-    live: false,
-  });
-  for await (const item of consumer) {
+export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGenerator<WireEvent> {
+  for await (const item of new SseConsumer({ ...routeOf(endpoint, 'stream'), filter: JSON.stringify(filter), from: 'all', live: false })) {
     if (item.type === 'event') yield item.event;
-    if (item.type === 'refused') throw new CliError(`${endpoint.url} rejects the request: ${item.code}: ${item.detail}`, EXIT.refused);
-    if (item.type === 'closed' && item.retryInMs !== undefined) {
-      throw new CliError(item.reason === 'no-answer' ? notReached(endpoint.url, item.detail) : `the connection to ${endpoint.url} broke before all stored Events arrived`);
-    }
+    if (item.type === 'refused') throw rejectedError(endpoint, item);
+    if (item.type === 'closed' && item.retryInMs !== undefined) throw closedError(endpoint, item);
   }
-}
-
-/** Returns the exit code for the outcome of a command. */
-export function outcomeCode({ type }: CommandOutcome): number {
-  return type === 'accepted' ? EXIT.ok : type === 'timeout' ? EXIT.timeout : EXIT.refused;
 }
 
 /** Returns the outcome of a command for people. */
@@ -167,9 +119,9 @@ export function outcomeText(outcome: CommandOutcome): string {
 /** Explanations of the codes for people (AEP-0004 §4.2). */
 const HINTS: Readonly<Record<string, string | undefined>> = {
   unauthorized: ': this needs a token with the scope control. Set AEP_TOKEN or --token-file',
-  unsupported: ': the agent does not accept this command',
-  ambiguous: ': several connections claim this session',
-  'no-route': ': no connected agent has this session',
+  unsupported: ': the agent does not accept this command. aep roster lists what it accepts',
+  ambiguous: ': several connections claim this session. End one of them',
+  'no-route': ': no connected agent has this session. aep roster lists the sessions',
 };
 
 /** Returns the outcome of a command as JSON. */

@@ -1,4 +1,5 @@
 import { type AepEvent, canonicalJson, captureOf, captureRank, comparePositions, dedupeKey, positionOf, type WireEvent } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/envelope/internal';
 import { gate } from '@aepkit/taxonomy';
 
 /** Events that open and close requests. */
@@ -10,76 +11,64 @@ const MAX_REQUESTS = 10_000;
 /**
  * Finds the open questions in a stream of Events, in any order. Only the source of a question can close it. Otherwise any emitter could hide it.
  */
-export interface OpenRequests {
-  push(wire: WireEvent): void;
-  /** Oldest first. */
-  list(): readonly WireEvent[];
-  has(request: AepEvent): boolean;
+export class OpenRequests {
+  readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);
+  readonly #ended = new BoundedMap<AepEvent>(MAX_REQUESTS);
+  /** Source of each id. */
+  readonly #sources = new BoundedMap<string>(MAX_REQUESTS);
+  readonly #disputedIds = new BoundedMap<true>(MAX_REQUESTS);
+
+  push(wire: WireEvent): void {
+    const { event } = wire;
+    if (event.type === 'attention.requested') this.#add(wire);
+    else if (event.type === 'session.ended') {
+      for (const { event: request } of [...this.#open.values()]) if (isBefore(request, event)) this.#end(dedupeKey(request), event);
+    } else if (event.subject !== undefined && REQUEST_TYPES.includes(event.type)) this.#end(dedupeKey({ source: event.source, id: event.subject }), event);
+  }
+
+  /** Returns the open questions, oldest first. */
+  list(): readonly WireEvent[] {
+    return [...this.#open.values()].sort((one, other) => Date.parse(one.event.time) - Date.parse(other.event.time));
+  }
+
+  has(request: AepEvent): boolean {
+    return this.#open.has(dedupeKey(request));
+  }
+
   /** Returns the Event that ended the question. */
-  endOf(request: AepEvent): AepEvent | undefined;
+  endOf(request: AepEvent): AepEvent | undefined {
+    return this.#ended.get(dedupeKey(request));
+  }
+
   /**
    * Returns whether another question has the same id. An answer names only the id, so an attacker could show a harmless question and get the
    * answer for a dangerous one.
    */
-  isDisputed(request: AepEvent): boolean;
-}
+  isDisputed({ id }: AepEvent): boolean {
+    return this.#disputedIds.has(id);
+  }
 
-/** Creates {@link OpenRequests}. */
-export function createOpenRequests(): OpenRequests {
-  const open = new Map<string, WireEvent>();
-  const ended = new Map<string, AepEvent>();
-  const askers = new Map<string, Set<string>>();
-  /** Questions that arrived with two different contents. */
-  const contradicted = new Map<string, true>();
-
-  const end = (key: string, by: AepEvent): void => {
-    open.delete(key);
-    ended.set(key, by);
-    bound(ended);
-  };
-
-  const ask = (wire: WireEvent): void => {
+  #add(wire: WireEvent): void {
     const { event } = wire;
     const key = dedupeKey(event);
-    const sources = askers.get(event.id) ?? new Set();
-    if (sources.size < 2) askers.set(event.id, sources.add(event.source));
-    bound(askers);
-    const known = open.get(key);
-    if (known !== undefined && !isSameRequest(known, wire)) {
-      contradicted.set(key, true);
-      bound(contradicted);
-    }
-    if (ended.has(key) || (known !== undefined && captureRank(captureOf(known.event)) >= captureRank(captureOf(event)))) return;
-    open.set(key, wire);
-    bound(open);
-  };
+    const known = this.#open.get(key);
+    const hasOtherSource = (this.#sources.get(event.id) ?? event.source) !== event.source;
+    if (hasOtherSource || (known !== undefined && !isSameRequest(known, wire))) this.#disputedIds.set(event.id, true);
+    this.#sources.set(event.id, event.source);
+    const isFuller = known === undefined || captureRank(captureOf(event)) > captureRank(captureOf(known.event));
+    if (isFuller && !this.#ended.has(key)) this.#open.set(key, wire);
+  }
 
-  return {
-    push(wire) {
-      const { event } = wire;
-      if (event.type === 'attention.requested') ask(wire);
-      else if (event.type === 'session.ended') {
-        for (const [key, { event: request }] of open) if (isBefore(request, event)) end(key, event);
-      } else if (event.subject !== undefined && REQUEST_TYPES.includes(event.type)) end(dedupeKey({ source: event.source, id: event.subject }), event);
-    },
-    list: () => [...open.values()].sort((one, other) => Date.parse(one.event.time) - Date.parse(other.event.time)),
-    has: (request) => open.has(dedupeKey(request)),
-    endOf: (request) => ended.get(dedupeKey(request)),
-    isDisputed: (request) => (askers.get(request.id)?.size ?? 0) > 1 || contradicted.has(dedupeKey(request)),
-  };
+  #end(key: string, by: AepEvent): void {
+    this.#open.delete(key);
+    this.#ended.set(key, by);
+  }
 }
 
 function isBefore(request: AepEvent, end: AepEvent): boolean {
   const [from, to] = [positionOf(request), positionOf(end)];
   if (from === undefined || to === undefined) return false;
   return request.source === end.source && from.session === to.session && comparePositions(from, to) < 0;
-}
-
-function bound(map: Map<string, unknown>): void {
-  for (const key of map.keys()) {
-    if (map.size <= MAX_REQUESTS) return;
-    map.delete(key);
-  }
 }
 
 /**

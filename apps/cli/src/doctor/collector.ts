@@ -8,11 +8,12 @@ import type { UplinkState } from '@aepkit/collector';
 import { readCommandSettings } from '@aepkit/collector/command-settings';
 import { findCollector } from '@aepkit/collector/running';
 import type { CollectorValues } from '@aepkit/config';
-import { hookFolder, settingsFile } from '@aepkit/config/folders';
+import { hookFolder } from '@aepkit/config/folders';
 
-import { endpointOf, fetchJson, findEndpoint } from '../endpoint.js';
+import { endpointOf, findEndpoint, SETTINGS_FILE } from '../endpoint.js';
 import { HistoryClient } from '../history.js';
 import { HOOK_PROGRAM } from '../hook-program.js';
+import { fetchJson } from '../request.js';
 import { serviceStatus } from '../service/service.js';
 import { accepts } from '../start-collector.js';
 import { type Finding, ok, problem, warning } from './finding.js';
@@ -37,7 +38,7 @@ export async function* checkCollector(values: CollectorValues): AsyncGenerator<F
   }
   yield await checkAnswer(own.url, `If it hangs, run: kill -9 ${own.pid}. Then run: aep collector`);
   const { port } = new URL(own.url);
-  if (port !== '' && Number(port) !== values.port) yield problem(`commands look for it on port ${values.port}`, `Put port = ${port} into ${settingsFile()}.`);
+  if (port !== '' && Number(port) !== values.port) yield problem(`commands look for it on port ${values.port}`, `Put port = ${port} into ${SETTINGS_FILE}.`);
   if (own.isOutdated) yield warning('it runs the code from before your last upgrade', 'Run: aep collector');
   if (process.platform !== 'win32' && !(await accepts(join(hookFolder(values.data), 'socket')))) {
     yield warning('hooks cannot use its socket, so agents wait longer', 'Restart the collector. If that does not help, choose a data folder with a shorter path.');
@@ -46,9 +47,9 @@ export async function* checkCollector(values: CollectorValues): AsyncGenerator<F
 
 async function checkAnswer(url: string | undefined, remedy: string): Promise<Finding> {
   try {
-    const endpoint = await findEndpoint(url === undefined ? {} : { url });
+    const endpoint = await findEndpoint({ url });
     await fetchJson(endpoint, 'api/sessions?limit=1', { missing: 'stores no sessions', timeoutMs: TIMEOUT_MS });
-    const { version } = (await fetchJson(endpoint, 'healthz', { timeoutMs: TIMEOUT_MS })) as { readonly version: string };
+    const { version } = await fetchJson<{ readonly version: string }>(endpoint, 'healthz', { timeoutMs: TIMEOUT_MS });
     return ok(`version ${version} answers at ${endpoint.url}`);
   } catch (error) {
     return problem((error as Error).message, remedy);
@@ -63,8 +64,8 @@ async function checkAddress({ host, port, autostart }: CollectorValues): Promise
     return (autostart ? warning : problem)(`it does not run${autostart ? ' until an agent starts it' : ''}`, 'Run: aep collector');
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code !== 'EADDRINUSE') return problem(`it cannot start: ${message}`, `Change host or port in ${settingsFile()}.`);
-    return problem(`it does not run, and another program uses its port ${port}`, `Set another port in ${settingsFile()}. If that program is your collector, set data there to its folder.`);
+    if (code !== 'EADDRINUSE') return problem(`it cannot start: ${message}`, `Change host or port in ${SETTINGS_FILE}.`);
+    return problem(`it does not run, and another program uses its port ${port}`, `Set another port in ${SETTINGS_FILE}. If that program is your collector, set data there to its folder.`);
   } finally {
     server.close();
   }

@@ -4,8 +4,9 @@ import { dirname, join, resolve } from 'node:path';
 
 import { historyFile } from '@aepkit/collector/data-folder';
 import type { CollectorValues } from '@aepkit/config';
-import { dataFolder, settingsFile } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/folders';
 
+import { SETTINGS_FILE } from '../endpoint.js';
 import { proxyVariable } from '../proxy.js';
 import { type Finding, ok, problem, warning } from './finding.js';
 
@@ -19,7 +20,7 @@ const REMOTE_FILE_SYSTEMS = new Map([[0x6969, 'NFS'], [0xff534d42, 'SMB'], [0xfe
 export async function* checkDisk({ data, 'min-free-mb': minFreeMb }: CollectorValues): AsyncGenerator<Finding> {
   let folder = resolve(data);
   while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
-  const move = `Set data in ${settingsFile()} to a folder of yours on a local disk.`;
+  const move = `Set data in ${SETTINGS_FILE} to a folder of yours on a local disk.`;
   const isWritable = (await stat(folder)).isDirectory() && (await access(folder, constants.W_OK).then(() => true, () => false));
   if (!isWritable) yield problem(`you cannot create files in ${folder}`, move);
 

@@ -1,50 +1,44 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { followJsonl, type JsonlPosition } from '@aepkit/binding-jsonl/follow';
+import { type FollowItem, followJsonl, type JsonlFollower, type JsonlPosition } from '@aepkit/binding-jsonl/follow';
 import type { PositionStore, SavedPosition } from '@aepkit/binding-sse/client';
 import { stateFolder } from '@aepkit/config/folders';
-import { errorCode, makeFolder, replaceFile } from '@aepkit/spool/files';
+import { ignoreErrors, isObject, own, serial } from '@aepkit/envelope/internal';
+import { makeFolder, replaceFile } from '@aepkit/spool/files';
 
-import { CliError, EXIT } from '../command.js';
+import { CliError, EXIT, unreadable } from '../command.js';
 
-/** Returns the default position file for a collector or a log, and a filter. */
-export function defaultPositionFile(source: string, filter: string | undefined, env: Readonly<Record<string, string | undefined>> = process.env): string {
-  const name = createHash('sha256').update(JSON.stringify([source, filter ?? null])).digest('hex').slice(0, 16);
-  return join(stateFolder({ env, home: homedir() }), `tail-${name}.json`);
-}
-
-/** Stores positions in a file. It is replaced as a whole, so that a crash leaves the old positions or the new ones. */
-export class PositionFile implements PositionStore {
+/** File in which `aep tail` remembers how far it has come. */
+export interface PositionFile {
   readonly path: string;
-  readonly #positions = new Map<string, SavedPosition>();
-
-  constructor(path: string) {
-    this.path = path;
-  }
-
-  async load(): Promise<readonly SavedPosition[]> {
-    const saved = await loadPositions(this.path, ({ positions }) => (Array.isArray(positions) && positions.every(isPosition) ? positions : undefined));
-    for (const position of saved) this.#positions.set(keyOf(position), position);
-    return [...this.#positions.values()];
-  }
-
-  async save(changed: readonly SavedPosition[]): Promise<void> {
-    for (const position of changed) this.#positions.set(keyOf(position), position);
-    await savePositions(this.path, { positions: [...this.#positions.values()] });
-  }
+  /** Whether this run starts from the positions in the file. Otherwise it only writes them. */
+  readonly isResumed: boolean;
 }
 
-function isPosition(value: unknown): value is SavedPosition {
-  if (typeof value !== 'object' || value === null) return false;
-  const { source, session, epoch, seq } = value as Record<string, unknown>;
+/** Returns the default path of the position file for a collector or a log, and a filter. */
+export function defaultPositionFile(source: string, filter: string | undefined): string {
+  const name = createHash('sha256').update(JSON.stringify([source, filter ?? null])).digest('hex').slice(0, 16);
+  return join(stateFolder(), `tail-${name}.json`);
+}
+
+/** Returns the store of positions in the sessions of a collector. Throws CliError. */
+export async function sessionPositions({ path, isResumed }: PositionFile): Promise<PositionStore> {
+  const keyOf = ({ source, session }: SavedPosition): string => JSON.stringify([source, session]);
+  const saved = isResumed ? await readPositions<SavedPosition[]>(path, 'positions', (list) => list.every(isSessionPosition)) : [];
+  const positions = new Map(saved.map((position) => [keyOf(position), position]));
+  return {
+    load: () => Promise.resolve(saved),
+    save(changed) {
+      for (const position of changed) positions.set(keyOf(position), position);
+      return writePositions(path, { positions: [...positions.values()] });
+    },
+  };
+}
+
+function isSessionPosition({ source, session, epoch, seq }: SavedPosition): boolean {
   return typeof source === 'string' && typeof session === 'string' && Number.isSafeInteger(epoch) && Number.isSafeInteger(seq);
-}
-
-function keyOf({ source, session }: SavedPosition): string {
-  return JSON.stringify([source, session]);
 }
 
 /** Wait between a change and writing the file, in milliseconds. */
@@ -52,122 +46,65 @@ const SAVE_AFTER_MS = 250;
 /** Number of logs that add one millisecond to that wait: the file of many logs is large. */
 const LOGS_PER_MS = 10;
 
-/** Positions up to which logs have been shown. Stores them in a file, or only in memory if there is none. */
-export class LogPositions {
-  readonly #path: string | undefined;
-  readonly #positions = new Map<string, JsonlPosition>();
-  #reading: { readonly log: string; readonly position: () => JsonlPosition | undefined } | undefined;
-  #busy = false;
-  #timer: NodeJS.Timeout | undefined;
-  #saving: Promise<void> = Promise.resolve();
-  #failure: Error | undefined;
+/** Returns the positions up to which logs have been shown, by the name of the log. Without a file, they are only in memory. Throws CliError. */
+export async function logPositions(file: PositionFile | undefined) {
+  const positions = new Map(file?.isResumed === true ? Object.entries(await readPositions(file.path, 'logs', areLogPositions)) : []);
+  const inOrder = serial();
+  let timer: NodeJS.Timeout | undefined;
+  let failure: Error | undefined;
+  /** Takes the position of the open log. That is slower than reading a line, so it only happens before a write. */
+  let update: (() => void) | undefined;
 
-  constructor(path: string | undefined) {
-    this.#path = path;
+  async function save(): Promise<void> {
+    clearTimeout(timer);
+    timer = undefined;
+    update?.();
+    if (file !== undefined && positions.size > 0) await inOrder(() => writePositions(file.path, { logs: Object.fromEntries(positions) }));
   }
 
-  /** Reads the positions of an earlier run. Returns the number of logs. */
-  async load(): Promise<number> {
-    if (this.#path === undefined) return 0;
-    for (const [log, position] of await loadPositions(this.#path, logPositions)) this.#positions.set(log, position);
-    return this.#positions.size;
-  }
-
-  get(log: string): JsonlPosition | undefined {
-    return this.#positions.get(log);
-  }
-
-  /**
-   * Starts reading a log. `position` returns the position up to which it was shown. It is only called before a write, because it is slower than
-   * reading a line.
-   */
-  reading(log: string, position: () => JsonlPosition | undefined): void {
-    this.#reading = { log, position };
-  }
-
-  /** Starts showing an item. Its position is not stored before {@link shown}. */
-  showing(): void {
-    this.#busy = true;
-  }
-
-  /** Ends showing an item. The position after it is stored soon. Call {@link save} to store it immediately. */
-  shown(): void {
-    this.#busy = false;
-    if (this.#failure !== undefined) throw this.#failure;
-    this.#arm();
-  }
-
-  /** Ends reading a log. */
-  read(): void {
-    this.#busy = false;
-    this.#settle();
-    this.#reading = undefined;
-    this.#arm();
-  }
-
-  /** Forgets the positions of all other logs. */
-  keepOnly(logs: ReadonlySet<string>): void {
-    for (const log of this.#positions.keys()) if (!logs.has(log)) this.#positions.delete(log);
-  }
-
-  #arm(): void {
-    if (this.#path === undefined) return;
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined;
-      if (this.#busy) {
-        this.#arm();
-        return;
+  /** Yields the items of a log. The position after an item is saved only when the caller is done with it. */
+  async function* track(log: string, follower: JsonlFollower): AsyncGenerator<FollowItem> {
+    const takePosition = (): void => {
+      const position = follower.position();
+      if (position !== undefined) positions.set(log, position);
+    };
+    try {
+      for await (const item of follower) {
+        update = undefined;
+        yield item;
+        update = takePosition;
+        if (failure !== undefined) throw failure;
+        timer ??= setTimeout(() => void save().catch((error: unknown) => (failure = error as Error)), SAVE_AFTER_MS + positions.size / LOGS_PER_MS);
       }
-      this.save().catch((error: unknown) => {
-        this.#failure = error instanceof Error ? error : new Error(String(error));
-      });
-    }, SAVE_AFTER_MS + this.#positions.size / LOGS_PER_MS);
+    } finally {
+      update = undefined;
+      takePosition();
+    }
   }
 
-  #settle(): void {
-    const position = this.#busy ? undefined : this.#reading?.position();
-    if (this.#reading !== undefined && position !== undefined) this.#positions.set(this.#reading.log, position);
-  }
-
-  /** Writes the file. Parallel calls write one after the other. */
-  async save(): Promise<void> {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    this.#settle();
-    const path = this.#path;
-    if (path === undefined || this.#positions.size === 0) return;
-    const written = this.#saving.then(() => savePositions(path, { logs: Object.fromEntries(this.#positions) }));
-    this.#saving = written.catch(() => undefined);
-    await written;
-  }
+  return { positions, track, save };
 }
 
-function logPositions({ logs }: Record<string, unknown>): [string, JsonlPosition][] | undefined {
-  if (typeof logs !== 'object' || logs === null || Array.isArray(logs)) return undefined;
-  const positions = Object.entries(logs) as [string, JsonlPosition][];
-  // Throws if a position is invalid.
-  for (const [log, from] of positions) followJsonl(log === '' ? '.' : log, { from });
-  return positions;
+/** `followJsonl` throws if a position is invalid. */
+function areLogPositions(logs: Record<string, JsonlPosition>): boolean {
+  for (const from of Object.values(logs)) followJsonl('.', { from });
+  return isObject(logs);
 }
 
-/** Reads a position file. If its content is invalid, `parse` throws or returns undefined. */
-async function loadPositions<T>(path: string, parse: (content: Record<string, unknown>) => T[] | undefined): Promise<T[]> {
-  try {
-    const content = JSON.parse(await readFile(path, 'utf8')) as Record<string, unknown>;
-    const positions = content.version === 1 ? parse(content) : undefined;
-    if (positions !== undefined) return positions;
-  } catch (error) {
-    if (errorCode(error) === 'ENOENT') return [];
-    if (error instanceof Error && 'syscall' in error) throw new CliError(`cannot read the positions in ${path}: ${error.message}`, EXIT.usage);
-  }
+/** @param isValid gets unchecked JSON, and may throw */
+async function readPositions<T>(path: string, member: string, isValid: (value: T) => boolean): Promise<T> {
+  const text = await readFile(path, 'utf8').catch((error: unknown) => Promise.reject(unreadable(path, error)));
+  const content = ignoreErrors((): unknown => JSON.parse(text));
+  const positions = own(content, member) as T;
+  if (own(content, 'version') === 1 && ignoreErrors(() => isValid(positions)) === true) return positions;
   throw new CliError(`${path} has no valid positions. Delete it to start from the beginning`, EXIT.usage);
 }
 
-async function savePositions(path: string, content: object): Promise<void> {
+async function writePositions(path: string, content: object): Promise<void> {
   try {
     makeFolder(dirname(path));
     await replaceFile(path, JSON.stringify({ version: 1, ...content }));
   } catch (error) {
-    throw new CliError(`cannot write the positions to ${path}: ${(error as Error).message}`);
+    throw new CliError(`cannot write the positions to ${path}: ${(error as Error).message}. Use --state or --no-resume`);
   }
 }

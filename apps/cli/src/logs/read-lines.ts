@@ -1,75 +1,83 @@
-import { DEFAULT_MAX_BYTES, EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
+import { createReadStream } from 'node:fs';
+import { addAbortSignal } from 'node:stream';
 
-import { CliError, EXIT } from '../command.js';
+import { type JsonlItem, JsonlReader } from '@aepkit/binding-jsonl/reader';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope';
+import { timeMs } from '@aepkit/envelope/internal';
 
-/** One line of a file of Events. */
-export type Line =
-  | { readonly type: 'event'; readonly number: number; readonly event: WireEvent }
-  | { readonly type: 'blank'; readonly number: number }
-  /** A byte-order mark at the start of the file. The line itself comes next. */
-  | { readonly type: 'mark'; readonly number: number }
-  | { readonly type: 'bad'; readonly number: number; readonly code: string; readonly path: string; readonly message: string };
+import { unreadable } from '../command.js';
 
-/** Options of {@link readLines}. */
-export interface ReadLinesOptions {
-  /** Maximum length of a line in bytes. A longer one is `bad`. Default 1 MiB. */
-  readonly maxLineBytes?: number;
+/** Maximum length of a line for `import` and `tail`, in bytes. The collector has its own limit. */
+export const MAX_LINE_BYTES = 67_108_864;
+
+/** A line of a file. Only the first line of an unknown version is `bad`. At the end of the file, `skipped` counts the others. */
+export type Line = (JsonlItem | { readonly type: 'skipped'; readonly line: number; readonly count: number }) & { readonly file: string };
+
+/** Yields the lines of files, one file after the other. `-` is standard input. Ends early if the signal is aborted. Throws CliError. */
+export async function* readLines(files: readonly string[], maxLineBytes = DEFAULT_MAX_BYTES, signal: AbortSignal = new AbortController().signal): AsyncGenerator<Line, void> {
+  for (const file of files) {
+    const reader = new JsonlReader({ maxLineBytes });
+    let reported = 0;
+    const lineOf = (item: JsonlItem): Line => {
+      if (item.type !== 'skipped-version') return { file, ...item };
+      reported += 1;
+      const message = `unknown protocol version ${JSON.stringify(item.version)}. Further lines with it are not reported`;
+      return { file, ...item, type: 'bad', code: 'unsupported-version', path: '$.aep', message };
+    };
+    try {
+      const input: AsyncIterable<Uint8Array> = addAbortSignal(signal, file === '-' ? process.stdin : createReadStream(file));
+      for await (const chunk of input) yield* reader.push(chunk).map(lineOf);
+    } catch (error) {
+      if (signal.aborted) return;
+      throw unreadable(file, error);
+    }
+    // Nobody writes to this file any more. So the text after the last line feed is a complete line, or broken for good.
+    if (reader.tail() !== undefined) yield* reader.push(Buffer.from('\n')).map(lineOf);
+    const count = reader.stats().skipped - reported;
+    if (count > 0) yield { file, type: 'skipped', line: reader.line, count };
+  }
 }
-
-const NEWLINE = 0x0a;
 
 /**
- * Reads Events, one per line. Only LF ends a line (AEP-0003 §3.1). A CR before it is ignored, and a byte-order mark at the start is reported as
- * `mark`. Elsewhere a mark makes the line `bad`: two files were joined.
+ * Merges logs of the same session by time. The order within each log stays. So a command, which is in the log of its sender, comes after the
+ * Event that it answers.
  */
-export async function* readLines(input: AsyncIterable<unknown>, name: string, options: ReadLinesOptions = {}): AsyncGenerator<Line> {
-  const maxBytes = options.maxLineBytes ?? DEFAULT_MAX_BYTES;
-  let number = 0;
-  let parts: Uint8Array[] = [];
-  let size = 0;
-  const take = (piece: Uint8Array): void => {
-    size += piece.length;
-    // Keep only the length of a line that is too long.
-    if (size <= maxBytes) parts.push(piece);
-    else parts = [];
-  };
-  const finish = function* (): Generator<Line> {
-    number += 1;
-    const bytes = Buffer.concat(parts);
-    const length = size;
-    parts = [];
-    size = 0;
-    if (length > maxBytes) {
-      yield { type: 'bad', number, code: 'too-large', path: '$', message: `the line has ${length} bytes, more than ${maxBytes}` };
-      return;
-    }
-    const marked = number === 1 && bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
-    if (marked) yield { type: 'mark', number };
-    yield parseLine(marked ? bytes.subarray(3) : bytes, number, maxBytes);
+export async function* mergeByTime(logs: readonly AsyncGenerator<Line, void>[]): AsyncGenerator<Line> {
+  const nextLines = new Map<AsyncGenerator<Line, void>, Line>();
+  const advance = async (log: AsyncGenerator<Line, void>): Promise<void> => {
+    const { done, value } = await log.next();
+    if (done === true) nextLines.delete(log);
+    else nextLines.set(log, value);
   };
   try {
-    for await (const chunk of input) {
-      let rest = chunk as Uint8Array;
-      for (let end = rest.indexOf(NEWLINE); end >= 0; end = rest.indexOf(NEWLINE)) {
-        take(rest.subarray(0, end));
-        yield* finish();
-        rest = rest.subarray(end + 1);
-      }
-      if (rest.length > 0) take(rest);
+    for (const log of logs) await advance(log);
+    while (nextLines.size > 0) {
+      const [log, line] = [...nextLines].reduce((first, other) => (rankOf(other[1]) < rankOf(first[1]) ? other : first));
+      yield line;
+      await advance(log);
     }
-  } catch (error) {
-    if (error instanceof Error && 'syscall' in error) throw new CliError(`cannot read ${name}: ${error.message}`, EXIT.usage);
-    throw error;
+  } finally {
+    for (const log of logs) await log.return();
   }
-  if (size > 0) yield* finish();
 }
 
-function parseLine(bytes: Uint8Array, number: number, maxBytes: number): Line {
-  if (bytes.every((byte) => byte === 0x20 || byte === 0x09 || byte === 0x0d)) return { type: 'blank', number };
-  try {
-    return { type: 'event', number, event: parseEvent(bytes, { maxBytes }) };
-  } catch (error) {
-    if (!(error instanceof EnvelopeError)) throw error;
-    return { type: 'bad', number, code: error.code, path: error.path, message: error.message };
+/** Within a millisecond, Events with a position come first: the others refer to them. */
+function rankOf(line: Line): number {
+  if (line.type !== 'event') return -Infinity;
+  const { time, seq } = line.event.event;
+  return timeMs(time) + (seq === undefined ? 0.5 : 0);
+}
+
+/** Yields items in lists. A list is complete when the sizes of its items reach `batchSize`. */
+export async function* inBatches<T>(items: AsyncIterable<T>, batchSize: number, sizeOf: (item: T) => number = () => 1): AsyncGenerator<T[]> {
+  const batch: T[] = [];
+  let size = 0;
+  for await (const item of items) {
+    batch.push(item);
+    size += sizeOf(item);
+    if (size < batchSize) continue;
+    yield batch.splice(0);
+    size = 0;
   }
+  if (batch.length > 0) yield batch;
 }

@@ -12,7 +12,6 @@ async function answer(data: JsonObject, ...lines: string[]): Promise<{ asked: As
   const asked = await askAnswer(request(data), { ask: () => Promise.resolve(lines.shift()), tell: (line) => void told.push(line) });
   return { asked, told, left: lines.length };
 }
-const given = (value: JsonObject): Asked => ({ type: 'answer', answer: value });
 
 describe('askAnswer', () => {
   it.each([
@@ -21,23 +20,23 @@ describe('askAnswer', () => {
     [['2 not on a Friday '], { option: 'deny', text: 'not on a Friday' }],
     [['', '3', 'maybe', '0', '1'], { option: 'allow' }],
   ])('reads %j as an option, and returns its id [T-119]', async (lines, expected) => {
-    expect((await answer(OPTIONS, ...lines)).asked).toEqual(given(expected));
+    expect((await answer(OPTIONS, ...lines)).asked).toEqual(expected);
   });
 
   it('reads a number as a place in the list, not as an id', async () => {
     const options = { options: [{ id: '2', label: 'no' }, { id: '1', label: 'yes' }] };
-    expect((await answer(options, '1')).asked).toEqual(given({ option: '2' }));
+    expect((await answer(options, '1')).asked).toEqual({ option: '2' });
   });
 
   it.each([[['s'], 'skip'], [['q'], 'quit'], [[], 'quit'], [['allo'], 'quit']])('does not read %j as an answer', async (lines, type) => {
-    expect((await answer(OPTIONS, ...lines)).asked).toEqual({ type });
+    expect((await answer(OPTIONS, ...lines)).asked).toEqual(type);
   });
 
   it('accepts text if there are no options, but never as a permission', async () => {
-    expect((await answer({ kind: 'input' }, 'blue, please')).asked).toEqual(given({ text: 'blue, please' }));
-    expect((await answer({ kind: 'input' }, '', 'x')).asked).toEqual(given({ text: 'x' }));
+    expect((await answer({ kind: 'input' }, 'blue, please')).asked).toEqual({ text: 'blue, please' });
+    expect((await answer({ kind: 'input' }, '', 'x')).asked).toEqual({ text: 'x' });
     const { asked, told } = await answer({}, 'yes', 's');
-    expect([asked, told.join('\n')]).toEqual([{ type: 'skip' }, expect.stringContaining('that does not permit anything')]);
+    expect([asked, told.join('\n')]).toEqual(['skip', expect.stringContaining('that does not permit anything')]);
   });
 
   it('asks for each field of a form, and again after an invalid value', async () => {
@@ -51,16 +50,16 @@ describe('askAnswer', () => {
     ];
     const { asked, told, left } = await answer({ kind: 'form', fields }, 'y', '', 'Jo', '200', '42', 'perhaps', 'n', 'c', '2', 'a, 2, else', 'z');
     expect(left).toBe(0);
-    expect(asked.type === 'answer' ? JSON.stringify(asked.answer) : asked).toBe('{"values":{"name":"Jo","age":42,"sure":false,"one":"b","many":["a","b","else"],"__proto__":"z"}}');
+    expect(JSON.stringify(asked)).toBe('{"values":{"name":"Jo","age":42,"sure":false,"one":"b","many":["a","b","else"],"__proto__":"z"}}');
     expect(told).toContain('  this field is required');
     expect(told.filter((line) => line === '  this value is not valid')).toHaveLength(3);
   });
 
   it('accepts empty optional fields, and lets you skip or quit a form', async () => {
     const data = { kind: 'form', fields: [{ id: 'a', type: 'number', label: 'A' }] };
-    expect((await answer(data, 'y', '')).asked).toEqual(given({ values: {} }));
-    expect((await answer(data, 's')).asked).toEqual({ type: 'skip' });
-    expect((await answer(data, 'q')).asked).toEqual({ type: 'quit' });
-    expect((await answer(data, 'y')).asked).toEqual({ type: 'quit' });
+    expect((await answer(data, 'y', '')).asked).toEqual({ values: {} });
+    expect((await answer(data, 's')).asked).toEqual('skip');
+    expect((await answer(data, 'q')).asked).toEqual('quit');
+    expect((await answer(data, 'y')).asked).toEqual('quit');
   });
 });

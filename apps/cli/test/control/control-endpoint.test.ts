@@ -3,15 +3,20 @@ import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { findEndpoint } from '../../src/endpoint.js';
+import { type EndpointFlags, findEndpoint } from '../../src/endpoint.js';
 
 const OWNER = 'o'.repeat(43);
 const owner = (over: object = {}): string => JSON.stringify({ url: 'http://127.0.0.1:8787', token: OWNER, pid: process.pid, ...over });
 
+function find(flags: EndpointFlags, env: Readonly<Record<string, string>>) {
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+  return findEndpoint(flags).finally(() => vi.unstubAllEnvs());
+}
+
 describe('findEndpoint', () => {
   it('findEndpoint warns if a token would cross the network without TLS', async () => {
     using write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    for (const url of ['http://plain.example', 'https://safe.example', 'http://[::1]:1']) await findEndpoint({ url }, { AEP_TOKEN: 'secret' });
+    for (const url of ['http://plain.example', 'https://safe.example', 'http://[::1]:1']) await find({ url }, { AEP_TOKEN: 'secret' });
     expect(write.mock.calls).toEqual([[expect.stringContaining('plain.example without encryption')]]);
   });
 
@@ -23,7 +28,7 @@ describe('findEndpoint', () => {
   ])('reads a token file: %s', async (_name, text, token) => {
     await using home = await tempDir();
     await writeFile(home.file('t'), text, { mode: 0o600 });
-    expect(await findEndpoint({ tokenFile: home.file('t') }, { AEP_TOKEN: 'other' })).toEqual({ url: 'http://127.0.0.1:8787/', token });
+    expect(await find({ tokenFile: home.file('t') }, { AEP_TOKEN: 'other' })).toEqual({ url: 'http://127.0.0.1:8787/', token });
   });
 
   it.each([
@@ -38,20 +43,20 @@ describe('findEndpoint', () => {
       await writeFile(home.file('t'), text);
       await chmod(home.file('t'), mode);
     }
-    await expect(findEndpoint({ tokenFile: home.file('t') }, {})).rejects.toMatchObject({ exitCode: 2, message: expect.stringContaining(reason) as string });
+    await expect(find({ tokenFile: home.file('t') }, {})).rejects.toMatchObject({ exitCode: 2, message: expect.stringContaining(reason) as string });
   });
 
   it("uses the owner's key for your own collector, and AEP_TOKEN for others", async () => {
     await using home = await tempDir();
     await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
     const env = { AEP_DATA: home.path };
-    expect(await findEndpoint({}, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
-    expect(await findEndpoint({ url: 'http://localhost:8787' }, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
-    expect(await findEndpoint({}, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: OWNER });
-    expect(await findEndpoint({ url: 'http://127.0.0.1:9000' }, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: 'mine' });
-    expect(await findEndpoint({ url: 'http://127.0.0.1:9000' }, env)).toMatchObject({ token: undefined });
-    expect(await findEndpoint({ url: 'https://elsewhere.example' }, env)).toMatchObject({ token: undefined });
+    expect(await find({}, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
+    expect(await find({ url: 'http://localhost:8787' }, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
+    expect(await find({}, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: OWNER });
+    expect(await find({ url: 'http://127.0.0.1:9000' }, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: 'mine' });
+    expect(await find({ url: 'http://127.0.0.1:9000' }, env)).toMatchObject({ token: undefined });
+    expect(await find({ url: 'https://elsewhere.example' }, env)).toMatchObject({ token: undefined });
     await writeFile(home.file('owner-token'), owner({ pid: 2 ** 22 + 1 }), { mode: 0o600 });
-    expect(await findEndpoint({}, env)).toMatchObject({ token: undefined });
+    expect(await find({}, env)).toMatchObject({ token: undefined });
   });
 });

@@ -3,8 +3,6 @@ import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { type Launched, type TempDir, tempDir, buildWire } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { pauseOrResume, respond } from '../../src/commands/control.js';
-import { inbox } from '../../src/commands/inbox.js';
 import { type Aep, aepIn, lines, startCollector } from '../support.js';
 
 let home: TempDir;
@@ -57,7 +55,7 @@ async function claim(session: string, accepts: readonly string[], name: string):
 }
 
 const events = async (session: string): Promise<{ id: string; type: string; cause?: string; subject?: string }[]> =>
-  lines((await aep.run(['tail', '--session', session, '--json', '--no-follow', '--no-resume'])).stdout).map((line) => JSON.parse(line) as never);
+  lines((await aep.run(['export', '--session', session])).stdout).map((line) => JSON.parse(line) as never);
 
 describe('commands to an agent', { timeout: 60_000 }, () => {
   it('respond answers a question once, and gets the same ack if it is repeated [T-119]', async () => {
@@ -96,7 +94,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     expect([command?.subject, ack?.cause, answered?.subject, answered?.cause, resolved?.subject, resolved?.cause]).toEqual([request, command?.id, request, command?.id, request, answered?.id]);
     expect(command).toMatchObject({ data: { answer: { option: 'allow' } } });
     await demo.process.stop('SIGINT');
-    const valid = await aep.run(['validate', '-'], { input: (await aep.run(['tail', '--session', demo.session, '--json', '--no-follow', '--no-resume'])).stdout });
+    const valid = await aep.run(['validate', '-'], { input: (await aep.run(['export', '--session', demo.session])).stdout });
     expect([valid.code, valid.stdout]).toEqual([0, '']);
   });
 
@@ -136,18 +134,19 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     const exit = await aep.run(['cancel', demo.session, '--reason', 'enough', '--wait', '20']);
     expect([exit.code, exit.stdout]).toEqual([0, expect.stringMatching(/session\.ended/)]);
     expect((await demo.process.exit).code).toBe(0);
-    const valid = await aep.run(['validate', '-'], { input: (await aep.run(['tail', '--session', demo.session, '--json', '--no-follow', '--no-resume'])).stdout });
+    const valid = await aep.run(['validate', '-'], { input: (await aep.run(['export', '--session', demo.session])).stdout });
     expect([valid.code, valid.stdout]).toEqual([0, '']);
     expect(await aep.run(['inbox', '--session', demo.session])).toMatchObject({ code: 0, stdout: '', stderr: 'no agent waits for an answer\n' });
   });
 
-  it('reject invalid flags', async () => {
-    const usage = (message: string): object => ({ exitCode: 2, message: expect.stringContaining(message) as string });
-    await expect(respond(['r'], {})).rejects.toMatchObject(usage('add your answer'));
-    await expect(respond(['a', 'b', 'c'], { option: 'x' })).rejects.toMatchObject(usage('the id of its session'));
-    await expect(respond(['r'], { values: '[' })).rejects.toMatchObject(usage('must be a JSON object'));
-    await expect(inbox({ interactive: true, json: true })).rejects.toMatchObject(usage('use --interactive without'));
-    await expect(pauseOrResume('control.pause', 's', { tokenFile: '/nowhere' })).rejects.toMatchObject(usage('/nowhere'));
+  it.each([
+    ['respond r', 'add your answer'],
+    ['respond a b c --option x', 'the id of its session'],
+    ['respond r --values [', 'must be a JSON object'],
+    ['inbox -i --json', 'use --interactive without'],
+    ['pause s --token-file /nowhere', '/nowhere'],
+  ])('aep %s ends with exit code 2', async (command, message) => {
+    expect(await aep.run(command.split(' '))).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });
 
   it('report a missing collector, and an unknown question', async () => {
@@ -175,7 +174,7 @@ describe('aep inbox', { timeout: 60_000 }, () => {
     const demo = await startDemo();
     const request = await demo.request(0);
     const asking = aep.start(['inbox', '-i', '--session', demo.session]);
-    await asking.output(/answer \(1-2/);
+    await asking.output(/answer 1-2/);
     const none = await aep.run(['respond', request, '--option', 'maybe']);
     expect([none.code, none.stderr]).toEqual([2, expect.stringContaining(': allow, deny\n')]);
     expect((await aep.run(['respond', request, '--option', 'deny'])).code).toBe(0);

@@ -4,7 +4,7 @@ import { buildEvent } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { createOpenRequests } from '../../src/control/open-requests.js';
+import { OpenRequests } from '../../src/control/open-requests.js';
 
 let seq = 0;
 function make(type: string, over: Readonly<Record<string, unknown>> = {}): WireEvent {
@@ -12,12 +12,12 @@ function make(type: string, over: Readonly<Record<string, unknown>> = {}): WireE
 }
 const request = (id: string, over: Readonly<Record<string, unknown>> = {}): WireEvent => make('attention.requested', { id, data: { kind: 'permission', prompt: 'p' }, ...over });
 const open = (...wires: readonly WireEvent[]): string[] => {
-  const requests = createOpenRequests();
+  const requests = new OpenRequests();
   for (const wire of wires) requests.push(wire);
   return requests.list().map(({ event }) => event.id);
 };
 
-describe('createOpenRequests', () => {
+describe('OpenRequests', () => {
   it.each(['attention.answered', 'attention.resolved', 'attention.timeout'])('%s closes the question that it names as its subject', (type) => {
     const data = { 'attention.answered': { answer: { option: 'allow' } }, 'attention.resolved': { resolution: 'answered' } }[type];
     expect(open(request('a'), request('b'), make(type, { subject: 'a', ...(data === undefined ? {} : { data }) }))).toEqual(['b']);
@@ -33,7 +33,7 @@ describe('createOpenRequests', () => {
   });
 
   it('only its own source can close a question, and two questions with the same id are disputed', () => {
-    const requests = createOpenRequests();
+    const requests = new OpenRequests();
     const mine = request('a', { source: 'aep://h/agent/real' });
     const fake = request('a', { source: 'aep://h/agent/fake', capture: 'full', data: { kind: 'permission', prompt: 'harmless' } });
     requests.push(mine);
@@ -46,7 +46,7 @@ describe('createOpenRequests', () => {
   });
 
   it('keeps the copy with the highest capture level', () => {
-    const requests = createOpenRequests();
+    const requests = new OpenRequests();
     const id = 'a';
     const rich = request(id, { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' } });
     const poor = gate(rich, 'metadata');
@@ -64,7 +64,7 @@ describe('createOpenRequests', () => {
     const mine = request('a', { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' } });
     const forged = request('a', { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' }, ...over });
     for (const wires of [[mine, forged], [forged, mine]]) {
-      const requests = createOpenRequests();
+      const requests = new OpenRequests();
       for (const wire of wires) requests.push(wire);
       expect(requests.isDisputed(mine.event)).toBe(true);
     }

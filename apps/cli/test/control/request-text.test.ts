@@ -1,14 +1,12 @@
-import { buildEvent } from '@aepkit/testkit';
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
+import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { fieldLines, isAnswerable, requestLines } from '../../src/control/request-text.js';
-import { painter } from '../../src/terminal.js';
+import { isAnswerable, requestLines } from '../../src/control/request-text.js';
 
-const paint = painter({}, {});
 const ask = (data: JsonObject, over: Readonly<Record<string, unknown>> = {}): AepEvent =>
   buildEvent({ type: 'attention.requested', id: 'r1', session: 's1', time: '2026-01-01T00:00:00Z', capture: 'redacted', data: { kind: 'permission', prompt: 'p', ...data }, ...over });
-const text = (event: AepEvent): string => requestLines({ event, now: Date.parse('2026-01-01T00:05:00Z'), paint }).join('\n');
+const text = (event: AepEvent): string => requestLines(event, Date.parse('2026-01-01T00:05:00Z')).join('\n');
 
 describe('requestLines', () => {
   it('show agent, age, expiry, subject, text and options', () => {
@@ -26,7 +24,7 @@ describe('requestLines', () => {
 
   it('escape control characters, and shorten a long prompt', () => {
     const hostile = '\u001b]0;x\u0007\u001b[2J\u202eevil';
-    const event = ask({ prompt: `${hostile}\n`.repeat(500), options: [{ id: hostile, label: hostile }], context: { [hostile]: 'y'.repeat(5000) } }, { subject: hostile, agent: hostile });
+    const event = ask({ prompt: `${hostile}\n`.repeat(500), options: [{ id: hostile, label: hostile }], fields: [{ id: hostile, type: hostile }], context: { [hostile]: 'y'.repeat(5000) } }, { subject: hostile, agent: hostile });
     const shown = text(event);
      
     expect(shown).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f\u202e]/);
@@ -38,7 +36,7 @@ describe('requestLines', () => {
     for (const data of [{ options: 1 }, { options: [null, 'x', {}] }, { fields: [null, { id: 1 }] }, { prompt: 7 }, { context: null }, { expires_at: 'soon' }] as never[]) {
       const event = ask({});
       Object.assign(event, { data });
-      expect(() => [text(event), fieldLines(event), isAnswerable(event)]).not.toThrow();
+      expect(() => [text(event), isAnswerable(event)]).not.toThrow();
     }
   });
 });

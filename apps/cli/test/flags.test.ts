@@ -1,7 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { CliError } from '../src/command.js';
-import { filterOf } from '../src/flags.js';
+import { filterOf, pastTime } from '../src/flags.js';
 
 describe('filterOf', () => {
   it('returns no filter without flags', () => {
@@ -26,5 +26,20 @@ describe('filterOf', () => {
     expect(() => filterOf({ filter: '{"type":"a"}', type: ['run.*'] })).toThrow(CliError);
     expect(() => filterOf({ filter: '[]', type: ['run.*'] })).toThrow(CliError);
     expect(() => filterOf({ filter: '{', type: ['run.*'] })).toThrow(CliError);
+  });
+});
+
+describe('pastTime', () => {
+  it('parses times, dates and durations before now', () => {
+    const now = 1e12;
+    using _clock = vi.spyOn(Date, 'now').mockReturnValue(now);
+    expect(pastTime('2026-01-31T08:00:00+01:00')).toBe(Date.UTC(2026, 0, 31, 7));
+    expect(pastTime('2026-01-31')).toBe(new Date(2026, 0, 31).getTime());
+    expect(['90s', '30m', '2h', '7d', '1w'].map((text) => now - pastTime(text))).toEqual([90_000, 1_800_000, 7_200_000, 604_800_000, 604_800_000]);
+    expect(pastTime('1960-01-01T00:00:00Z')).toBe(0);
+  });
+
+  it.each(['', 'yesterday', '5', '5x', '2026-13-01', '2026-02-31', '2026-1-1', '2026-01-31T08:00:00', '-5m'])('rejects %j', (text) => {
+    expect(() => pastTime(text)).toThrow('Use a time such as');
   });
 });

@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { findLogs } from '../src/logs/import-files.js';
+import { findLogs } from '../src/logs/find-logs.js';
 
 describe('findLogs', () => {
   it('groups logs by name, sorts rotated files by age, and skips other files', async () => {

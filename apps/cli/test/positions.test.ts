@@ -1,0 +1,63 @@
+import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
+
+import { followJsonl } from '@aepkit/binding-jsonl/follow';
+import { tempDir } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { defaultPositionFile, logPositions, sessionPositions } from '../src/logs/positions.js';
+
+const position = { source: 'aep://h/agent/a/session/s', session: 's', epoch: 0, seq: 3 };
+
+it('a position file keeps the latest position of each session of each source across runs', async () => {
+  await using dir = await tempDir();
+  const path = dir.file('deep', 'positions.json');
+  const first = await sessionPositions({ path, isResumed: false });
+  await first.save([position, { ...position, source: 'other' }]);
+  await first.save([{ ...position, seq: 9 }]);
+  expect(await (await sessionPositions({ path, isResumed: true })).load()).toEqual([{ ...position, seq: 9 }, { ...position, source: 'other' }]);
+  expect((await stat(path)).mode & 0o777).toBe(0o600);
+  expect(await readdir(dir.file('deep'))).toEqual(['positions.json']);
+});
+
+it('the position in a log is saved only after its line was shown, whatever the name of the log', async () => {
+  await using dir = await tempDir();
+  const path = dir.file('positions.json');
+  await writeFile(dir.file('log'), 'a\nb\n');
+  const { track, save } = await logPositions({ path, isResumed: false });
+  const savedOffset = async () => {
+    await save();
+    return (await logPositions({ path, isResumed: true }).catch(() => undefined))?.positions.get('__proto__')?.offset ?? 0;
+  };
+  for await (const item of track('__proto__', followJsonl(dir.file('log'), { once: true }))) {
+    if (item.type === 'bad') expect(await savedOffset()).toBeLessThan(item.end);
+  }
+  expect(await savedOffset()).toBe(4);
+});
+
+it.each([
+  '',
+  '[]',
+  '{"version":1}',
+  '{"version":2,"positions":[],"logs":{}}',
+  '{"version":1,"positions":[{"seq":1}],"logs":[]}',
+  '{"version":1,"positions":[{"source":"a","session":"s","epoch":0,"seq":1.5}],"logs":{"a":{}}}',
+])('a position file is rejected if it contains %j', async (text) => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('p'), text);
+  for (const open of [sessionPositions, logPositions]) await expect(open({ path: dir.file('p'), isResumed: true })).rejects.toMatchObject({ exitCode: 2 });
+});
+
+it('a position file that cannot be written is an error, and leaves no draft', async () => {
+  await using dir = await tempDir();
+  await mkdir(dir.file('p'));
+  for (const path of [dir.file('p'), ...(process.platform === 'linux' ? ['/proc/aepkit/positions.json'] : [])]) {
+    await expect((await sessionPositions({ path, isResumed: false })).save([position])).rejects.toMatchObject({ exitCode: 1 });
+  }
+  expect(await readdir(dir.path)).toEqual(['p']);
+});
+
+it('each collector and each filter has its own position file', () => {
+  const names = ['http://a/', 'http://b/'].flatMap((url) => [undefined, '{}', '{"type":"run.*"}'].map((filter) => defaultPositionFile(url, filter)));
+  expect(new Set(names).size).toBe(6);
+  expect(names[0]).toMatch(/aepkit.tail-[0-9a-f]{16}\.json$/);
+});
