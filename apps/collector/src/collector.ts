@@ -118,7 +118,7 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
     const isMet = (key: string): boolean => key === 'data' || (key === 'port' && String(wanted.port) === new URL(other.url).port);
     const ignored = Object.keys(program.sources.flags ?? {}).filter((key) => !isMet(key)).map((key) => `--${key}`);
     const advice = `Stop it first: kill ${other.pid}. To run a second collector, name another folder with --data`;
-    if (ignored.length > 0) throw new EndpointError('data-unusable', `cannot apply ${ignored.join(', ')}: aepkit runs already at ${other.url}. ${advice}`);
+    if (ignored.length > 0) throw new EndpointError('data-unusable', `cannot apply ${ignored.join(', ')}: aepkit runs already (${other.url}). ${advice}`);
     process.stderr.write(`${await greeting('aepkit runs already', other)}It runs as process ${other.pid}. To stop it: kill ${other.pid}\n`);
     return 0;
   }
