@@ -3,7 +3,6 @@ import { Readable } from 'node:stream';
 import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
-import type { JsonlEvent } from '@aepkit/binding-jsonl/reader';
 import type { FetchLike } from '@aepkit/envelope/internal';
 import { Command, Option } from '@commander-js/extra-typings';
 
@@ -32,6 +31,7 @@ export const importCommand = new Command('import')
 importCommand.action(withExitCode(importEvents));
 
 type ImportOptions = FlagsOf<typeof importCommand>;
+type EventLine = Extract<Line, { type: 'event' }>;
 
 /** Size of a request in characters. */
 const BATCH_CHARS = 4_194_304;
@@ -90,7 +90,7 @@ async function sendLines(lines: AsyncIterable<Line>, { url, keepGoing }: ImportO
   }
 
   /** If the collector rejects an Event, its line is reported like an invalid one. */
-  async function sendEvents(events: readonly (Line & JsonlEvent)[]): Promise<void> {
+  async function sendEvents(events: readonly EventLine[]): Promise<void> {
     try {
       await emitter.send(events.map(({ event }) => event), { signal });
       counts.accepted += events.length;
@@ -109,7 +109,7 @@ async function sendLines(lines: AsyncIterable<Line>, { url, keepGoing }: ImportO
   }
 
   async function sendBatch(batch: readonly Line[]): Promise<void> {
-    const events: (Line & JsonlEvent)[] = [];
+    const events: EventLine[] = [];
     for (const line of batch) {
       if (line.type === 'event') events.push(line);
       if (line.type === 'skipped') counts.bad += line.count;
