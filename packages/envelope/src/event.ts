@@ -129,13 +129,14 @@ export const CATEGORIES: readonly string[] = Object.freeze([
   'control',
 ]);
 
+const LOWER_X = 0x78;
 const CORE = new RegExp(`^(?:${CATEGORIES.join('|')})(?:\\.[a-z0-9_]+)+$`);
 const VENDOR = /^x\.[a-z0-9_-]+\.[a-z0-9_]+(?:\.[a-z0-9_]+)+$/;
 const VENDOR_COMMAND = /^x\.[a-z0-9_-]+\.control(?:\.[a-z0-9_]+)+$/;
 
 /** Whether a type follows the grammar of AEP-0001 §6. It need not be registered. */
 export function isEventType(type: string): boolean {
-  return type.charCodeAt(0) === 0x78 ? VENDOR.test(type) : CORE.test(type);
+  return type.charCodeAt(0) === LOWER_X ? VENDOR.test(type) : CORE.test(type);
 }
 
 /** Whether a type is a valid vendor type, `x.{vendor}.{category}.{rest}` (AEP-0001 §6). */
@@ -158,6 +159,6 @@ export function isForeignEmitter(type: string): boolean {
 
 /** Whether a type is a command: one of the four core commands, or `x.{vendor}.control.…` (AEP-0001 §5.2, AEP-0004 §2). */
 export function isCommand(type: string): boolean {
-  if (type.charCodeAt(0) === 0x78) return VENDOR_COMMAND.test(type);
+  if (type.charCodeAt(0) === LOWER_X) return VENDOR_COMMAND.test(type);
   return type === 'control.attention.respond' || type === 'control.cancel' || type === 'control.pause' || type === 'control.resume';
 }

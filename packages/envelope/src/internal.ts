@@ -12,6 +12,7 @@ export { defined, ignoreErrors, utf8Length } from './internal/values.js';
 export { isPlain } from './json-issue.js';
 export { elementsOf, formatPath, isObject, memberPath, own, ownString } from './json.js';
 export { isCapture, isSeverity } from './levels.js';
+export { parseStored } from './parse-event.js';
 export { lowestPositions } from './position.js';
 export { timeMs } from './time.js';
 

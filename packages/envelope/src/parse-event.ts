@@ -122,3 +122,10 @@ export function oneLine(text: string): string {
   // The lookbehind allows one attempt per run of blanks, which keeps the time linear.
   return trimmed.includes('\n') || trimmed.includes('\r') ? trimmed.replaceAll(/(?<![ \t])[ \t]*[\r\n][ \t\r\n]*/g, '') : trimmed;
 }
+
+/** Parses the text of an Event that was checked before it was stored. The rules may have become stricter since. */
+export function parseStored(json: string): AepEvent {
+  const event = JSON.parse(json) as AepEvent;
+  if (hasRounded(event)) restoreIntegers(event, json);
+  return event;
+}

@@ -1,4 +1,5 @@
-import { parseEvent, type AepEvent, type EventHead, type WireEvent } from '@aepkit/envelope';
+import type { AepEvent, EventHead, WireEvent } from '@aepkit/envelope';
+import { parseStored } from '@aepkit/envelope/internal';
 import type { LogOffset } from '@aepkit/hub';
 import { HistoryError } from './errors.js';
 
@@ -6,8 +7,6 @@ import { HistoryError } from './errors.js';
 export interface StoredEvent extends WireEvent {
   readonly offset: LogOffset;
 }
-
-const NO_LIMITS = { maxBytes: Infinity, maxDepth: Infinity } as const;
 
 /** An Event from the store. It is parsed at the first read of `event`, because a consumer without a filter needs only `json`. */
 export class LogEvent implements StoredEvent {
@@ -23,19 +22,10 @@ export class LogEvent implements StoredEvent {
   }
 
   get event(): AepEvent {
-    return (this.#event ??= parseStored(this.json));
-  }
-}
-
-/** Not `parseEvent` alone: rules may have become stricter since the Event was stored. */
-function parseStored(json: string): AepEvent {
-  try {
-    const event = JSON.parse(json) as AepEvent;
-    // Extension attributes beyond ±(2^53−1) are exact in an Event, but JSON.parse rounds them.
-    return Object.values(event).some((value) => typeof value === 'number' && !Number.isSafeInteger(value))
-      ? parseEvent(json, NO_LIMITS).event
-      : event;
-  } catch (error) {
-    throw new HistoryError('corrupt', 'the history contains a string that is not an Event', { cause: error });
+    try {
+      return (this.#event ??= parseStored(this.json));
+    } catch (error) {
+      throw new HistoryError('corrupt', 'the history contains a string that is not an Event', { cause: error });
+    }
   }
 }

@@ -57,7 +57,7 @@ it('serves what the log in memory serves, also after it was opened again [B-109,
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 5 }), fc.boolean(), fc.array(step, { maxLength: 25 }), async (buffer, shared, steps) => {
       await using store = await testStore({ buffer });
-      const memory = memoryLog(new ReplayBuffer({ perSession: buffer }), { schedule: (commit) => queueMicrotask(commit) });
+      const memory = memoryLog(new ReplayBuffer({ perSession: buffer }));
       const used = new Set<string>();
       const looks: { start: ReplayFrom; upTo: number; expected: string[] }[] = [];
       let durable: EventLog = store.history;

@@ -62,9 +62,9 @@ export class ConsumerQueue implements Consumer {
   #last: LiveSegment;
   /** The committed batch that is being delivered, and whether all of it is accepted. */
   #commit = 0;
-  #whole = false;
+  #acceptsWholeCommit = false;
   /** The sink has drained since the previous commit. */
-  #moved = false;
+  #hasDrained = false;
   dropped = 0;
   #cancelStall: (() => void) | undefined;
   readonly #flushed = new Wakeup();
@@ -97,16 +97,16 @@ export class ConsumerQueue implements Consumer {
       // A consumer that keeps up gets a commit whole, since no sink can drain between two slices of it. Events that still wait when
       // the next commit comes count against the consumer.
       this.#commit = commit;
-      this.#whole = this.#idle || (this.#moved && this.queuedBytes * KEEPS_UP <= this.#hub.options.maxQueueBytes);
-      this.#moved = false;
+      this.#acceptsWholeCommit = this.#idle || (this.#hasDrained && this.queuedBytes * KEEPS_UP <= this.#hub.options.maxQueueBytes);
+      this.#hasDrained = false;
     }
     if (this.#idle) {
       this.#write(queued.batch);
-      this.#note(queued);
+      this.#recordDelivered(queued);
       return;
     }
     this.#last.push(queued);
-    if (!this.#whole) this.#relieve();
+    if (!this.#acceptsWholeCommit) this.#enforceLimit();
   }
 
   fail(error: unknown): void {
@@ -121,7 +121,7 @@ export class ConsumerQueue implements Consumer {
     this.#segments.push({ type: 'replay', subscription, from, upTo: offset });
     this.#last = this.#open(offset);
     if (this.#full) this.#armStall();
-    this.#kick();
+    this.#startPump();
   }
 
   /** A subscription without a replay joins: a later catch-up must not send it anything from before this offset. */
@@ -171,7 +171,7 @@ export class ConsumerQueue implements Consumer {
     return segment;
   }
 
-  #kick(): void {
+  #startPump(): void {
     if (this.#pumping || this.#closed) return;
     this.#pumping = true;
     void this.#pump();
@@ -240,11 +240,11 @@ export class ConsumerQueue implements Consumer {
     const [only] = batches;
     if (only === undefined) return;
     this.#write(batches.length === 1 ? only.batch : joinBatches(batches.map(({ batch }) => batch)));
-    for (const queued of batches) this.#note(queued);
+    for (const queued of batches) this.#recordDelivered(queued);
   }
 
   #write(batch: DeliveryBatch): void {
-    if (this.#hasGaps) this.#announce(batch);
+    if (this.#hasGaps) this.#sendDueGaps(batch);
     if (this.#closed) return;
     try {
       if (this.#sink.write(batch)) return;
@@ -254,15 +254,15 @@ export class ConsumerQueue implements Consumer {
     }
     this.#full = true;
     this.#idle = false;
-    this.#kick();
+    this.#startPump();
   }
 
-  #announce(batch: DeliveryBatch): void {
+  #sendDueGaps(batch: DeliveryBatch): void {
     for (const { marker, subscription } of this.#gaps.due(batch.deliveries)) this.#sendGap(marker, subscription);
     this.#hasGaps = !this.#gaps.empty;
   }
 
-  #note({ batch, sole, matched }: QueuedBatch): void {
+  #recordDelivered({ batch, sole, matched }: QueuedBatch): void {
     if (this.#closed) return;
     this.#counters.delivered += batch.deliveries.length;
     const delivered = this.#delivered;
@@ -289,7 +289,7 @@ export class ConsumerQueue implements Consumer {
   }
 
   /** Reduces the queue to its limit (AEP-0003 §8.4). */
-  #relieve(): void {
+  #enforceLimit(): void {
     const { maxQueueBytes } = this.#hub.options;
     let excess = this.queuedBytes - maxQueueBytes;
     if (excess <= 0) return;
@@ -315,7 +315,7 @@ export class ConsumerQueue implements Consumer {
     this.#armStall();
     await this.#sink.drained();
     this.#full = false;
-    this.#moved = true;
+    this.#hasDrained = true;
     this.#disarmStall();
   }
 

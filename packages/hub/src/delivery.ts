@@ -55,7 +55,7 @@ export class SharedBatch implements DeliveryBatch {
   #bytes: number | undefined;
   #latest: readonly SourcePosition[] | undefined;
   #essential: SharedBatch | undefined;
-  #unreadable: SharedBatch | undefined;
+  #notInLog: SharedBatch | undefined;
   #encoded: Map<Encoder, Uint8Array> | undefined;
 
   constructor(deliveries: readonly SharedDelivery[]) {
@@ -79,8 +79,8 @@ export class SharedBatch implements DeliveryBatch {
   }
 
   /** The Events that the log cannot deliver again. The batch itself if that is all of them. */
-  get unreadable(): SharedBatch {
-    return (this.#unreadable ??= this.#part((delivery) => !delivery.admitted));
+  get notInLog(): SharedBatch {
+    return (this.#notInLog ??= this.#part((delivery) => !delivery.admitted));
   }
 
   encoded(encoder: Encoder): Uint8Array {

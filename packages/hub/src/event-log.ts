@@ -1,17 +1,8 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
-import type { SeqPosition } from '@aepkit/envelope/internal';
-import type { ReplayBuffer } from '@aepkit/replay-buffer';
+import type { Admission, ReplayBuffer, Replayed, ReplayHint } from '@aepkit/replay-buffer';
 
-/**
- * Result of {@link EventLog.append} for one Event.
- *
- * - `admitted`: stored, and part of replays.
- * - `duplicate`: an Event with the same `(source, id)` is stored already. Still forwarded live (AEP-0003 §5).
- * - `late`: older than the highest evicted position of its session. Forwarded live, but not replayed.
- * - `unbuffered`: has no place in the history of a session: an agent-scoped Event, or one of a foreign emitter in a session without stored
- * Events. Forwarded live, but not replayed.
- */
-export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
+// Every log uses the terms of the one in memory.
+export type { Admission, Replayed, ReplayHint };
 
 /** Place of an Event in an {@link EventLog}. Offsets rise with each commit of the same log. Otherwise they are opaque. */
 export type LogOffset = number;
@@ -34,26 +25,6 @@ export type ReplayFrom =
 
 /** The earliest position that can be replayed, if the requested one has been evicted (AEP-0003 §5). */
 export type Exhausted = Position;
-
-/**
- * One step of a replay. `exhausted` comes before the Events of its session, `session-end` after the last of them.
- *
- * `gap`: Events after the requested position were evicted, and the session has no Events left. So there is no earliest position to name
- * yet, and the hub sends the marker before the session's next Event (AEP-0003 §5).
- *
- * `after`: the requested position, if the log started empty and has never had an Event of the session. Then the marker is sent unless the
- * next Event starts the session, directly follows that position, or is not after it.
- */
-export type Replayed =
-  | { readonly type: 'event'; readonly event: WireEvent }
-  | ({ readonly type: 'exhausted' } & Exhausted)
-  | { readonly type: 'session-end'; readonly session: string; readonly gap?: true; readonly after?: SeqPosition };
-
-/** Tells a log which Events are wanted, so that it can read less. A log may ignore it. */
-export interface ReplayHint {
-  /** Only Events of these sessions are wanted. */
-  readonly sessions?: ReadonlySet<string>;
-}
 
 /**
  * The history of an endpoint: `memoryLog` in memory, or `@aepkit/history` on disk.
@@ -96,12 +67,7 @@ export interface EventLog {
   readonly buffer: number;
 }
 
-/** Options of {@link memoryLog}. */
-export interface MemoryLogOptions {
-  /** Starts the commit of everything that was appended in this tick. Default: `setImmediate`, so after all input of the tick. */
-  readonly schedule?: (commit: () => void) => void;
-}
-
+/** A call of `append` that waits for its commit. */
 interface Waiting {
   readonly events: readonly WireEvent[];
   readonly resolve: (admissions: readonly Admission[]) => void;
@@ -115,8 +81,7 @@ interface Waiting {
  * @example
  * const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 1_000 })), id: 'relay-1' });
  */
-export function memoryLog(buffer: ReplayBuffer, options: MemoryLogOptions = {}): EventLog {
-  const schedule = options.schedule ?? ((commit: () => void) => void setImmediate(commit));
+export function memoryLog(buffer: ReplayBuffer): EventLog {
   const listeners = new Set<(batch: CommittedBatch) => void>();
   let waiting: Waiting[] = [];
 
@@ -144,7 +109,7 @@ export function memoryLog(buffer: ReplayBuffer, options: MemoryLogOptions = {}):
     buffer: buffer.perSession,
     append(events) {
       return new Promise((resolve, reject) => {
-        if (waiting.length === 0) schedule(commit);
+        if (waiting.length === 0) setImmediate(commit);
         waiting.push({ events, resolve, reject });
       });
     },

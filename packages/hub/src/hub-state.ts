@@ -54,14 +54,12 @@ export interface HubOptions {
   readonly maxDeliveredPositions?: number;
   /** Time after which a replay that makes no progress is closed, in milliseconds. Default 30,000. */
   readonly replayStallMs?: number;
-  /** Size of one write of a replay, in bytes. Default 64 KiB. */
+  /** Size of one write of a replay, in bytes. A binding with small messages needs less. Default 64 KiB. */
   readonly replayWriteBytes?: number;
   /** Longest time that `Hub.close` waits for commits and queues, in milliseconds. Default 2,000. */
   readonly closeTimeoutMs?: number;
   /** Default: `setTimeout`, unreferenced. */
   readonly timers?: Timers;
-  /** Lets other work run between two writes of a replay. Default: `setImmediate`. */
-  readonly yieldTick?: () => Promise<void>;
   /** Called for each incident. Must not throw. `stats()` counts them as well. */
   readonly onIncident?: (incident: HubIncident) => void;
 }
@@ -106,6 +104,5 @@ export function resolveOptions(options: HubOptions): ResolvedOptions {
     role: options.role ?? 'collector',
     replayAll: options.replayAll ?? true,
     timers: options.timers ?? backgroundTimers,
-    yieldTick: options.yieldTick ?? (() => new Promise<void>((resolve) => setImmediate(resolve))),
   };
 }

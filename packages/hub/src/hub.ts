@@ -26,7 +26,7 @@ export class Hub {
   readonly #connections = new Map<string, HubConnection>();
   readonly #unlisten: () => void;
   readonly #unlistenReset: (() => void) | undefined;
-  #made = 0;
+  #lastConnectionNumber = 0;
 
   /** Throws a `TypeError` or `RangeError` for invalid options. */
   constructor(options: HubOptions) {
@@ -57,7 +57,7 @@ export class Hub {
     if (this.#connections.size >= this.#state.options.maxConnections) {
       throw new HubError('limit-exceeded', `more than ${String(this.#state.options.maxConnections)} connections`);
     }
-    const id = options.peer?.id ?? `c${String(++this.#made)}`;
+    const id = options.peer?.id ?? `c${String(++this.#lastConnectionNumber)}`;
     if (this.#connections.has(id)) throw new TypeError(`peer.id: ${id} is in use`);
     const connection = new HubConnection(id, options, this.#state, () => this.#connections.delete(id));
     this.#connections.set(id, connection);
@@ -93,6 +93,7 @@ export class Hub {
     };
   }
 
+  /** Returns counters and current sizes, for metrics. */
   stats(): HubStats {
     let queuedBytes = 0;
     let subscriptions = 0;

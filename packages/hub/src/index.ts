@@ -25,7 +25,7 @@ export type {
   Subscription,
 } from './contracts.js';
 export type { HubErrorCode, HubErrorContext } from './errors.js';
-export type { Admission, CommittedBatch, EventLog, Exhausted, LogOffset, MemoryLogOptions, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
+export type { Admission, CommittedBatch, EventLog, Exhausted, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
 export type { HubIncident, HubOptions } from './hub-state.js';
 export type { IngestReceipt } from './ingest.js';
 export type { EndpointCapabilities, EndpointInfo, HubStats } from './stats.js';

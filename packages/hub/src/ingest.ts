@@ -9,7 +9,7 @@ import { type HubState, notifyCommands } from './hub-state.js';
 
 /** Result of a batch. */
 export interface IngestReceipt {
-  /** One per Event, in the same order. Empty for a command whose fate is unknown, see `Routed`. */
+  /** One per Event, in the same order. Empty for a command that another process did not confirm in time. */
   readonly admissions: readonly Admission[];
 }
 

@@ -1,3 +1,5 @@
+import { setImmediate } from 'node:timers/promises';
+
 import { Fifo } from '@aepkit/envelope/internal';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
@@ -50,7 +52,7 @@ export class LiveSegment {
   }
 
   push(queued: QueuedBatch): void {
-    const kept = this.incomplete ? withBatch(queued, queued.batch.unreadable) : queued;
+    const kept = this.incomplete ? withBatch(queued, queued.batch.notInLog) : queued;
     if (kept === undefined) return;
     this.#batches.push(kept);
     this.#bytes += kept.batch.bytes;
@@ -151,7 +153,7 @@ export async function* readReplay(options: ResolvedOptions, from: ReplayFrom, up
       if (scanned < options.replayWriteBytes) continue;
       scanned = 0;
       yield take();
-      await options.yieldTick();
+      await setImmediate();
     }
   }
   yield take();

@@ -32,7 +32,7 @@ export function checkRequest(request: SubscribeRequest, options: ResolvedOptions
   const id = checkId(request.id);
   const filter = restrict(request.filter === undefined ? MATCH_ALL : checkFilter(request.filter), principal.only);
   const ceiling = lowestCeiling(checkCapture(request.capture), principal.ceiling);
-  const from = pinned(checkFrom(request.from, options), filter);
+  const from = withinFilter(checkFrom(request.from, options), filter);
   return { id, filter, ceiling, from, live: request.live !== false };
 }
 
@@ -115,11 +115,12 @@ function checkCount(member: Record<string, unknown>, name: 'epoch' | 'seq', path
   if (!Number.isSafeInteger(value) || (value as number) < 0) {
     throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
   }
+  // Adding 0 turns -0 into 0.
   return (value as number) + 0;
 }
 
 /** Sessions that the filter excludes are not replayed. Their gap markers would reveal that they exist, so these are not sent either. */
-function pinned(from: ReplayFrom | undefined, filter: Filter): ReplayFrom | undefined {
+function withinFilter(from: ReplayFrom | undefined, filter: Filter): ReplayFrom | undefined {
   if (from?.type !== 'positions') return from;
   const { sessions } = filter;
   const positions = sessions === undefined ? from.positions : from.positions.filter(({ session }) => sessions.has(session));

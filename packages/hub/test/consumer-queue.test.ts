@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { buildSession, buildWire, manualClock } from '@aepkit/testkit';
+import { buildSession, buildWire, manualClock, turn } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 import type { HubOptions, SubscribeRequest } from '../src/index.js';
 import { DELIVERY_OVERHEAD_BYTES } from '../src/delivery.js';
@@ -518,15 +518,13 @@ describe('a replay', () => {
   });
 
   it('hub lets other work run during a replay, also if no Event matches', async () => {
-    let turns = 0;
-    const endpoint = testEndpoint({ replayWriteBytes: 1_000, yieldTick: async () => {
-        turns++;
-      } });
+    const endpoint = testEndpoint({ replayWriteBytes: 1_000 });
     await endpoint.publish(...buildSession(50));
     const sink = new TestSink();
-    consumer(endpoint, sink, { from: 'all', filter: { value: { agent: 'nobody' } } });
-    await settle(60);
+    consumer(endpoint, sink, { from: 'all', live: false, filter: { value: { agent: 'nobody' } } });
+    let ticks = 0;
+    for (; sink.closing === undefined; ticks++) await turn();
     expect(sink.events).toEqual([]);
-    expect(turns).toBeGreaterThan(5);
+    expect(ticks).toBeGreaterThan(5);
   });
 });

@@ -2,7 +2,7 @@ import type { Position, WireEvent } from '@aepkit/envelope';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Hub, memoryLog, type SubscribeRequest } from '../src/index.js';
 import { type TestEndpoint, testEndpoint, EVERYTHING, POST, settle, TestSink } from './support.js';
 
@@ -236,7 +236,7 @@ describe('the change from replay to live', () => {
         fc.integer({ min: 400, max: 4_000 }),
         async (steps, perSession, room, maxQueueBytes) => {
           const commits: (() => void)[] = [];
-          const log = memoryLog(new ReplayBuffer({ perSession, chunk: 3 }), { schedule: (commit) => commits.push(commit) });
+          const log = memoryLog(new ReplayBuffer({ perSession, chunk: 3 }));
           const hub = new Hub({ log, id: 'test', maxQueueBytes, replayWriteBytes: 300 });
           const last = new Map<string, number>(SESSIONS.map((name) => [name, 0]));
           const written = new Map<string, number>(last);
@@ -274,7 +274,10 @@ describe('the change from replay to live', () => {
                 written.set(name, written.get(name)! + 1);
                 return buildWire({ session: name, source: `aep://test/${name}`, seq: written.get(name), severity: 'notice' });
               });
+              // The step `commit` decides when the log commits.
+              vi.stubGlobal('setImmediate', (commit: () => void) => commits.push(commit));
               void hub.ingest(wires, POST);
+              vi.unstubAllGlobals();
             }
             if (step.type === 'commit') for (const commit of commits.splice(0)) commit();
             if (step.type === 'drain') sink.drain(step.room);

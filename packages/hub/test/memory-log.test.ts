@@ -113,16 +113,6 @@ describe('a log in memory', () => {
     await log.append([buildWire()]);
     expect(batches).toEqual([]);
   });
-
-  it('memoryLog commits when `schedule` says so', async () => {
-    const commits: (() => void)[] = [];
-    const log = memoryLog(new ReplayBuffer(), { schedule: (commit) => commits.push(commit) });
-    const answer = log.append([buildWire()]);
-    void log.append([buildWire()]);
-    expect(commits).toHaveLength(1);
-    commits[0]!();
-    expect(await answer).toEqual(['admitted']);
-  });
 });
 
 describe('a hub on a log in memory', () => {

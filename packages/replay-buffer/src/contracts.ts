@@ -1,7 +1,7 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
 import { checkLimit, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
 
-const DEFAULT_LIMITS = { perSession: 10_000, sessions: 1_000, bytes: 256 * 1024 * 1024, chunk: 256, chunkText: 256 * 1024 };
+const DEFAULT_LIMITS = { perSession: 10_000, sessions: 1_000, bytes: 256 * 1024 * 1024, chunk: 256 };
 
 /** Options of {@link ReplayBuffer}. `Infinity` turns a limit off. */
 export interface ReplayBufferOptions {
@@ -13,8 +13,6 @@ export interface ReplayBufferOptions {
   readonly bytes?: number;
   /** Maximum number of steps in a chunk of a replay. Default 256. */
   readonly chunk?: number;
-  /** Text after which a chunk of a replay ends, in UTF-16 units. Default 256 Ki. */
-  readonly chunkText?: number;
   /**
    * Maximum number of completely evicted sessions whose last position is remembered. Default 10,000. With 0, a consumer that asks for an
    * evicted session gets no gap marker.
@@ -40,9 +38,9 @@ export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
 }
 
 /**
- * Result of {@link ReplayBuffer.admit}. Live consumers get the Event in any case (AEP-0003 §5).
+ * Result of storing an Event. Live consumers get the Event in any case (AEP-0003 §5).
  *
- * - `admitted`: stored. Its order number is the current value of `order`.
+ * - `admitted`: stored, and part of replays.
  * - `duplicate`: an Event with the same `(source, id)` is stored already.
  * - `late`: not after the highest evicted position of its session, or evicted immediately.
  * - `unbuffered`: agent-scoped, a foreign-emitter Event of a session without stored Events, or larger than the buffer.
@@ -55,7 +53,7 @@ export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
  */
 export type ReplayFrom = 'all' | { readonly positions: readonly Position[] } | { readonly after: number };
 
-/** Tells the buffer which Events are wanted. */
+/** Names the Events that are wanted, so that a replay can read less. */
 export interface ReplayHint {
   /** Only Events of these sessions are wanted. */
   readonly sessions?: ReadonlySet<string>;

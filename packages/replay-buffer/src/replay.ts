@@ -6,6 +6,9 @@ import type { SortedList } from './sorted-list.js';
 import type { Store } from './store.js';
 import { type Anchor, compareOrdered, type Ordered, type StoredEvent } from './stored-event.js';
 
+/** A chunk ends after this much text, in UTF-16 units. */
+const CHUNK_TEXT_LENGTH = 256 * 1024;
+
 /** A session, and the position after which it is wanted. `undefined`: all of it. */
 export type SessionStart = readonly [session: string, after: SeqPosition | undefined];
 
@@ -97,7 +100,7 @@ export class Replay {
   }
 
   #isFull(): boolean {
-    return this.#steps.length >= this.#store.options.chunk || this.#textLength >= this.#store.options.chunkText;
+    return this.#steps.length >= this.#store.options.chunk || this.#textLength >= CHUNK_TEXT_LENGTH;
   }
 
   #take(): readonly Replayed[] {

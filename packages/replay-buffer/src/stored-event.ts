@@ -1,5 +1,5 @@
-import { type AepEvent, type EventHead, parseEvent, type WireEvent } from '@aepkit/envelope';
-import type { SeqPosition } from '@aepkit/envelope/internal';
+import type { AepEvent, EventHead, WireEvent } from '@aepkit/envelope';
+import { parseStored, type SeqPosition } from '@aepkit/envelope/internal';
 
 import { detached, EVENT_OVERHEAD_BYTES, restoreText, type StoredText, storeText } from './memory.js';
 
@@ -84,19 +84,6 @@ class ReplayedEvent implements WireEvent {
   get event(): AepEvent {
     return (this.#event ??= parseStored(this.json));
   }
-}
-
-const NO_LIMITS = { maxBytes: Infinity, maxDepth: Infinity } as const;
-
-/** Parses a stored text. It was checked when it arrived. */
-function parseStored(json: string): AepEvent {
-  const event = JSON.parse(json) as AepEvent;
-  // An Event keeps extension attributes beyond ±(2^53−1) exactly. JSON.parse rounds them.
-  for (const name in event) {
-    const value = event[name];
-    if (typeof value === 'number' && !Number.isSafeInteger(value)) return parseEvent(json, NO_LIMITS).event;
-  }
-  return event;
 }
 
 /** Place of a foreign-emitter Event in the session of one owner: after the highest position at its arrival (AEP-0003 §5). */

@@ -6,7 +6,6 @@ it.each([
   ['sessions', 1],
   ['bytes', 1],
   ['chunk', 1],
-  ['chunkText', 1],
   ['evictedSessions', 0],
 ] as const)('buffer accepts whole numbers from %2$i and Infinity for %1$s', (name, least) => {
   for (const value of [least, least + 1, Infinity]) expect(() => new ReplayBuffer({ [name]: value })).not.toThrow();

@@ -155,8 +155,8 @@ describe('returned Events', () => {
   });
 
   it('replay limits the text of each chunk', () => {
-    const buffer = new ReplayBuffer({ chunkText: 2500 });
-    for (let seq = 0; seq < 6; seq += 1) buffer.admit(wire({ seq, subject: 'x'.repeat(1000) }));
+    const buffer = new ReplayBuffer();
+    for (let seq = 0; seq < 6; seq += 1) buffer.admit(wire({ seq, subject: 'x'.repeat(100_000) }));
     expect([...buffer.replay('all', buffer.order)].map((chunk) => chunk.filter(({ type }) => type === 'event').length)).toEqual([3, 3, 0]);
     expect([...buffer.replay({ after: 0 }, buffer.order)].map((chunk) => chunk.length)).toEqual([3, 3]);
   });

@@ -67,12 +67,12 @@ function pruneNode(node: GateNode, value: JsonValue, owner: JsonObject, index: n
     return node === 'label' ? labelOf(owner, index) : (context.prompt ?? promptOf(context, owner));
   }
   if ('elements' in node) {
-    if (!Array.isArray(value)) return misfit(value, rank);
+    if (!Array.isArray(value)) return pruneUnexpected(value, rank);
     const elements = value as readonly JsonValue[];
-    const kept = elements.map((element, at) => (isObject(element) ? prune(node.elements, element, at, pruning) : misfit(element, rank)));
+    const kept = elements.map((element, at) => (isObject(element) ? prune(node.elements, element, at, pruning) : pruneUnexpected(element, rank)));
     return kept.every((element, at) => element === elements[at]) ? elements : kept.filter((element) => element !== undefined);
   }
-  return isObject(value) ? prune(node.members, value, index, pruning) : misfit(value, rank);
+  return isObject(value) ? prune(node.members, value, index, pruning) : pruneUnexpected(value, rank);
 }
 
 /**
@@ -80,7 +80,7 @@ function pruneNode(node: GateNode, value: JsonValue, owner: JsonObject, index: n
  * below `redacted` only numbers, booleans and choices stay. If they are unknown, as in a relay, only numbers and booleans stay.
  */
 function pruneValues(values: JsonValue, { rank, context }: Pruning): JsonValue | undefined {
-  if (!isObject(values)) return misfit(values, rank);
+  if (!isObject(values)) return pruneUnexpected(values, rank);
   const form = context.fields && formOf(context.fields);
   const kept = Object.entries(values).filter(([id, value]) => {
     if (form === undefined) return rank > METADATA || isStructural(value);
@@ -91,6 +91,6 @@ function pruneValues(values: JsonValue, { rank, context }: Pruning): JsonValue |
 }
 
 /** Decides about a value whose type differs from the schema. It cannot be classified, see {@link gate}. */
-function misfit(value: JsonValue, rank: number): JsonValue | undefined {
+function pruneUnexpected(value: JsonValue, rank: number): JsonValue | undefined {
   return rank === FULL || typeof value === 'number' || typeof value === 'boolean' || value === null ? value : undefined;
 }

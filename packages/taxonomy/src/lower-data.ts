@@ -101,7 +101,7 @@ function withTwin(data: JsonObject, member: string): JsonObject {
   return content === undefined || Object.hasOwn(data, `${member}_redacted`) ? data : { ...data, [`${member}_redacted`]: content };
 }
 
-/** After the pipeline, which reads structure better than its text. */
+/** A result must be an object or a string. Other values become JSON text, but only after redaction, which works better on structure. */
 function resultAsText(type: string, data: JsonObject): JsonObject {
   if (type !== 'tool.completed') return data;
   const name = Object.hasOwn(data, 'result') ? 'result' : 'result_redacted';

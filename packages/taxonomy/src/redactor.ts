@@ -1,5 +1,5 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { isObject } from '@aepkit/envelope/internal';
+import { isObject, utf8Length } from '@aepkit/envelope/internal';
 
 /** A redaction pipeline (AEP-0003 §9.4), such as `createRedactor` of `@aepkit/redaction` returns. */
 export interface Redactor {
@@ -55,7 +55,7 @@ const CUT = '…';
 export function fitContent(content: JsonObject, shown: JsonObject, redactor: Redactor | undefined, maxBytes: number): JsonObject | undefined {
   for (const length of LENGTHS) {
     const cut = mapContent(content, shown, (value) => shorten(value, length, cutString)) as JsonObject;
-    if (jsonBytes(cut) > maxBytes) continue;
+    if (utf8Length(JSON.stringify(cut)) > maxBytes) continue;
     if (redactor === undefined) return cut;
     const cutAndRedact = (text: string): string => {
       if (text.length <= length + UNSURE) return text;
@@ -63,7 +63,7 @@ export function fitContent(content: JsonObject, shown: JsonObject, redactor: Red
       return cutString(redacted, Math.max(0, redacted.length - UNSURE));
     };
     const redacted = mapContent(content, shown, (value, name) => shorten(redactMember(shorten(value, length, cutAndRedact), name, redactor), length, cutString)) as JsonObject;
-    if (jsonBytes(redacted) <= maxBytes) return redacted;
+    if (utf8Length(JSON.stringify(redacted)) <= maxBytes) return redacted;
   }
   return undefined;
 }
@@ -81,8 +81,4 @@ function cutString(text: string, length: number, mark = CUT): string {
   if (text.length <= length) return text;
   const last = text.charCodeAt(length - 1);
   return text.slice(0, last >= 0xd800 && last <= 0xdbff ? length - 1 : length) + mark;
-}
-
-function jsonBytes(value: JsonValue): number {
-  return new TextEncoder().encode(JSON.stringify(value)).length;
 }

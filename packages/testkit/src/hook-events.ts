@@ -1,4 +1,4 @@
-import type { AepEvent, Capture, JsonValue, WireEvent } from '@aepkit/envelope';
+import { type AepEvent, canonicalJson, type Capture, type JsonValue, type WireEvent } from '@aepkit/envelope';
 
 /** One hook call of an agent. */
 export interface RecordedCall {
@@ -25,7 +25,7 @@ interface CreateOptions {
   readonly createId: () => string;
 }
 
-/** Every capture level, and the mix that holds without a setting. */
+/** Every capture level, and the default, which mixes levels. */
 const LEVELS = ['none', 'metadata', 'redacted', 'full', 'default'] as const;
 type Level = (typeof LEVELS)[number];
 
@@ -39,8 +39,8 @@ export function describeHookEvents<Stored>(create: (options: CreateOptions) => T
   const levels = LEVELS.map((level) => ({ level, events: eventsAt(level, create, calls) }));
   const lines = calls.flatMap(({ payload }, index) => {
     const title = `${index + 1} ${String(payload.session_id)} ${String(payload.hook_event_name)}`;
-    const told = Map.groupBy(levels, ({ events }) => JSON.stringify(events[index]?.map(withoutPayload)));
-    return [title, ...[...told.values()].flatMap((alike) => describeCall(alike.map(({ level, events }) => ({ level, events: events[index] ?? [] }))))];
+    const groups = Map.groupBy(levels, ({ events }) => JSON.stringify(events[index]?.map(withoutPayload)));
+    return [title, ...[...groups.values()].flatMap((alike) => describeCall(alike.map(({ level, events }) => ({ level, events: events[index] ?? [] }))))];
   });
   return `${lines.join('\n')}\n`;
 }
@@ -96,12 +96,8 @@ function withoutPayload({ data: _, capture: __, ...envelope }: AepEvent): string
   return canonical(envelope);
 }
 
-/** The order of members says nothing, so it may change. */
-function canonical(value: unknown): string {
-  return JSON.stringify(value, (_, item: unknown) =>
-    typeof item === 'object' && item !== null && !Array.isArray(item) ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1))) : item,
-  );
-}
+/** Returns JSON text with sorted members, because their order may change. */
+const canonical = (value: unknown): string => canonicalJson(value as JsonValue);
 
 function markSpaces(text: string): string {
   return text.replaceAll(' ', '_');

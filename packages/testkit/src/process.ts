@@ -41,7 +41,7 @@ const killAll = (): void => {
   for (const child of running) child.kill('SIGKILL');
 };
 process.once('exit', killAll);
-// A test runner ends a worker that hangs by a signal, and then nothing tells 'exit'.
+// The test runner stops a hanging worker with a signal. Node does not emit 'exit' then.
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
   process.once(signal, () => {
     killAll();

@@ -60,7 +60,7 @@ export class BoundedMap<V> {
 
   /** Returns a value and makes its entry the newest. */
   touch(key: string): V | undefined {
-    const entry = this.#entries.get(key);
+    const entry = this.#newest?.key === key ? this.#newest : this.#entries.get(key);
     if (entry !== undefined) this.#renew(entry);
     return entry?.value;
   }

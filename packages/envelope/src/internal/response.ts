@@ -35,8 +35,8 @@ export interface Backoff {
 }
 
 /**
- * Returns the delay before a retry, in milliseconds: a random time in the upper half of a span that doubles with each failure. Clients
- * that failed together so do not return together.
+ * Returns the delay before a retry, in milliseconds: a random time in the upper half of a span that doubles with each failure. So clients
+ * that failed together do not retry together.
  *
  * @param failures failures in a row before this one, from 0
  */

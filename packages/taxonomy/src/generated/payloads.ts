@@ -5,7 +5,7 @@ import type { JsonObject } from '@aepkit/envelope';
 export type Cost = {
   /** ISO 4217 alpha-3 code of every amount. */
   readonly currency: string;
-  /** The whole; the parts need not add up to it. 0 or more. */
+  /** The total. The parts need not add up to it. 0 or more. */
   readonly total?: number;
   /** 0 or more. */
   readonly prompt?: number;
@@ -19,7 +19,7 @@ export type Cost = {
 
 /** A common payload object (AEP-0002 §5.2). */
 export type ErrorInfo = {
-  /** Class of the fault. */
+  /** Class of the error. */
   readonly type?: string;
   /** From `redacted` on. */
   readonly message?: string;
@@ -29,7 +29,7 @@ export type ErrorInfo = {
 export type ToolRef = {
   /** Name of the tool. */
   readonly name: string;
-  /** Pairs the Events of one invocation. */
+  /** Pairs the Events of one call. */
   readonly call_id?: string;
 };
 
@@ -182,7 +182,7 @@ export interface Payloads {
     readonly 'gen_ai.usage.input_tokens'?: number;
     /** Integer, 0 or more. */
     readonly 'gen_ai.usage.output_tokens'?: number;
-    /** As the emitter states it: nobody on the way computes or adds it. */
+    /** As the emitter states it. Endpoints never compute or add it. */
     readonly cost?: Cost;
   };
   /** run succeeded; terminal */
@@ -195,7 +195,7 @@ export interface Payloads {
     readonly 'gen_ai.usage.input_tokens'?: number;
     /** Integer, 0 or more. */
     readonly 'gen_ai.usage.output_tokens'?: number;
-    /** As the emitter states it: nobody on the way computes or adds it. */
+    /** As the emitter states it. Endpoints never compute or add it. */
     readonly cost?: Cost;
   };
   /** run failed or was rejected; terminal */
@@ -241,7 +241,7 @@ export interface Payloads {
     readonly 'gen_ai.usage.input_tokens'?: number;
     /** Integer, 0 or more. */
     readonly 'gen_ai.usage.output_tokens'?: number;
-    /** As the emitter states it: nobody on the way computes or adds it. */
+    /** As the emitter states it. Endpoints never compute or add it. */
     readonly cost?: Cost;
   };
   /** tool ended with an error */

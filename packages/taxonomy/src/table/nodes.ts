@@ -61,8 +61,10 @@ export const flag = (note?: Note): PayloadSchema => node({ type: 'boolean' }, 'm
 export const oneOf = (values: readonly string[], note?: Note): PayloadSchema => node({ enum: values }, 'metadata', note);
 
 /** An object with listed members. The object itself is at `metadata`. */
-export const object = (members: Members, required: readonly string[] = [], note?: Note, title?: string): PayloadSchema =>
-  node({ ...(title === undefined ? {} : { title }), ...fields(members, required) }, 'metadata', note);
+export const object = (members: Members, required: readonly string[] = [], note?: Note): PayloadSchema => node(payload(members, required), 'metadata', note);
+
+/** An object that several types use. Its title is the name of its TypeScript type. */
+export const named = (title: string, required: readonly string[], members: Members): PayloadSchema => ({ title, ...object(members, required) });
 
 /** An object with unknown members, at one level. */
 export const open = (level: GatedLevel, note?: Note): PayloadSchema => node({ type: 'object' }, level, note);
@@ -83,9 +85,7 @@ export const degraded = (schema: PayloadSchema, kind: 'prompt' | 'label' | 'valu
 export const noted = (schema: PayloadSchema, note: string): PayloadSchema => ({ ...schema, description: note });
 
 /** The schema of the whole `data`. */
-export const payload = (members: Members = {}, required: readonly string[] = []): PayloadSchema => fields(members, required);
-
-function fields(members: Members, required: readonly string[]): PayloadSchema {
+export function payload(members: Members = {}, required: readonly string[] = []): PayloadSchema {
   return {
     type: 'object',
     ...(Object.keys(members).length === 0 ? {} : { properties: members }),
