@@ -1,40 +1,9 @@
-import { comparePositions } from '@aepkit/envelope';
-import { HistoryError } from '@aepkit/history';
-import { compareRows, endOfUnknown, LogEvent, lowestPositions, type RowPosition } from '@aepkit/history/internal';
+import { lowestPositions, type SeqPosition } from '@aepkit/envelope/internal';
+import { endOfUnknown, evictedError, highest, isExhausted, LogEvent, type ReplayBounds, type ReplayWindow, type RowPosition, runsOf } from '@aepkit/history/internal';
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
 
 import { digestOf, page, type Query, unescaped } from './database.js';
 
-type EpochSeq = Omit<RowPosition, 'offset'>;
-
-/** Limits of a replay. */
-export interface ReplayBounds {
-  /** Events per session, and sessions in a replay of everything. */
-  readonly buffer: number;
-  readonly sessions: number;
-  readonly upTo: number;
-  readonly wanted: ReadonlySet<string> | undefined;
-}
-
-/** Landmarks of one `(source, session)`. Null: it has no such Event. */
-interface Window {
-  readonly session: number;
-  readonly start_known: boolean;
-  readonly lowest: RowPosition | null;
-  /** The first Event within the replay depth, and the last one below it. */
-  readonly first: RowPosition | null;
-  readonly evicted: RowPosition | null;
-  /** The last foreign-emitter Event below their own depth. */
-  readonly evicted_anchor: RowPosition | null;
-}
-
-/** The Events of one kind in a session, after a row. */
-interface Run extends RowPosition {
-  readonly session: number;
-  readonly kind: number;
-}
-
-const START: RowPosition = { epoch: -1, seq: -1, offset: -1 };
 const PAGE_EVENTS = 256;
 
 const landmark = (kind: number, order: string, skipped: string): string => `(
@@ -43,7 +12,7 @@ const landmark = (kind: number, order: string, skipped: string): string => `(
     ORDER BY epoch ${order}, seq ${order}, pos ${order} OFFSET ${skipped} LIMIT 1
   ) AS one)`;
 
-const WINDOWS = `SELECT session, start_known, ${landmark(0, 'ASC', '0')} AS lowest, ${landmark(1, 'DESC', '$3')} AS evicted_anchor,
+const WINDOWS = `SELECT session, CASE WHEN NOT start_known THEN ${landmark(0, 'ASC', '0')} END AS "unknownBefore", ${landmark(1, 'DESC', '$3')} AS "evictedForeign",
     CASE WHEN events >= $3 THEN ${landmark(0, 'DESC', '$3 - 1')} END AS first, CASE WHEN events > $3 THEN ${landmark(0, 'DESC', '$3')} END AS evicted
   FROM sessions AS s WHERE name_key = $1 AND source IS NOT NULL AND first_pos <= $2`;
 
@@ -65,8 +34,8 @@ export async function* replay(query: Query, from: ReplayFrom, bounds: ReplayBoun
 }
 
 /** Returns the highest position that was deleted of a session. */
-export async function deletedPosition(query: Query, name: string): Promise<EpochSeq | undefined> {
-  const [position] = await query<EpochSeq>('SELECT epoch, seq FROM deleted WHERE name_key = $1 ORDER BY epoch DESC, seq DESC LIMIT 1', digestOf(name));
+export async function deletedPosition(query: Query, name: string): Promise<SeqPosition | undefined> {
+  const [position] = await query<SeqPosition>('SELECT epoch, seq FROM deleted WHERE name_key = $1 ORDER BY epoch DESC, seq DESC LIMIT 1', digestOf(name));
   return position;
 }
 
@@ -82,9 +51,9 @@ async function* replayLog(query: Query, from: number, { upTo, wanted }: ReplayBo
   }
 }
 
-async function* replaySession(query: Query, session: string, after: EpochSeq | undefined, { buffer, upTo, wanted }: ReplayBounds): AsyncGenerator<readonly Replayed[]> {
+async function* replaySession(query: Query, session: string, after: SeqPosition | undefined, { buffer, upTo, wanted }: ReplayBounds): AsyncGenerator<readonly Replayed[]> {
   const isWanted = wanted?.has(session) !== false;
-  const windows = isWanted ? await query<Window>(WINDOWS, digestOf(session), upTo, buffer) : [];
+  const windows = isWanted ? await query<ReplayWindow>(WINDOWS, digestOf(session), upTo, buffer) : [];
   let runs = windows.flatMap((window) => runsOf(window, after));
   if (after !== undefined && windows.some((window) => isExhausted(window, after))) {
     const earliest = await query<RowPosition>(MERGE, JSON.stringify(runs.filter(({ kind }) => kind === 0)), upTo, 1);
@@ -102,27 +71,8 @@ async function* replaySession(query: Query, session: string, after: EpochSeq | u
   yield [isUnknown ? endOfUnknown(session, after, await deletedPosition(query, session)) : { type: 'session-end', session }];
 }
 
-/** Foreign-emitter Events leave with their anchor. If the anchor is the position that was asked for, they come after it. */
-function runsOf({ session, first, evicted, evicted_anchor }: Window, after: EpochSeq = START): readonly Run[] {
-  return [
-    { session, kind: 0, ...highest({ ...after, offset: Number.MAX_SAFE_INTEGER }, evicted) },
-    { session, kind: 1, ...highest({ ...after, offset: -1 }, evicted_anchor, first && { ...first, offset: -1 }) },
-  ];
-}
-
-/** If the start of a session is not known, the position has to directly precede its earliest Event. */
-function isExhausted({ evicted, lowest, start_known }: Window, after: EpochSeq): boolean {
-  if (evicted !== null && comparePositions(evicted, after) > 0) return true;
-  return !start_known && lowest !== null && comparePositions({ epoch: after.epoch, seq: after.seq + 1 }, lowest) < 0;
-}
-
-function highest(...rows: readonly (RowPosition | null)[]): RowPosition {
-  const { epoch, seq, offset } = rows.filter((row) => row !== null).sort(compareRows).at(-1) ?? START;
-  return { epoch, seq, offset };
-}
-
 /** Call it after a read: a replay must not skip Events silently. */
 async function checkDeleted(query: Query, condition: string, value: unknown): Promise<void> {
   const deleted = await query(`SELECT FROM deleted WHERE ${condition} LIMIT 1`, value);
-  if (deleted.length > 0) throw new HistoryError('replay-evicted', 'Events of this replay were deleted. Resume from the last position that you received');
+  if (deleted.length > 0) throw evictedError();
 }

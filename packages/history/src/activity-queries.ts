@@ -1,8 +1,6 @@
-import type { SQLInputValue, StatementSync } from 'node:sqlite';
 import type { Call, Request, Turn, Usage } from '@aepkit/activity';
-import { checkLimit } from '@aepkit/envelope/internal';
-import { statementsOf } from './connection.js';
-import type { Reader } from './reader.js';
+
+import { conditions, type Database, IN_LIST, sqlLimit } from './database.js';
 
 /** Rows by their table. */
 export interface Rows {
@@ -18,56 +16,41 @@ export type StoredRow<Table extends keyof Rows> = Rows[Table] & { readonly sessi
 /** Conditions of {@link History.rows}. A row has to meet all of them. */
 export interface RowQuery<Column = string> {
   /** Columns to read. Default: all. */
-  readonly columns?: readonly Column[];
+  readonly columns?: readonly Column[] | undefined;
   /** Rows of one session, by `number`. Default: all sessions, by time. */
-  readonly session?: number;
+  readonly session?: number | undefined;
   /** Rows of one turn of that session. */
-  readonly turn?: number;
+  readonly turn?: number | undefined;
   /** Calls with this input. */
-  readonly inputDigest?: string;
+  readonly inputDigest?: string | undefined;
   /** Outcomes of turns, calls and requests. */
-  readonly outcomes?: readonly string[];
+  readonly outcomes?: readonly string[] | undefined;
   /** Earliest start, in milliseconds since 1970. */
-  readonly since?: number;
+  readonly since?: number | undefined;
   /** Rows that started before this time, in milliseconds since 1970. */
-  readonly until?: number;
+  readonly until?: number | undefined;
   /** For the next page in a session: `number` of the last row on this one. */
-  readonly after?: number;
+  readonly after?: number | undefined;
   /** Default `ascending`. */
-  readonly order?: 'ascending' | 'descending';
+  readonly order?: 'ascending' | 'descending' | undefined;
   /** Default 100. */
-  readonly limit?: number;
+  readonly limit?: number | undefined;
 }
 
 const START = { turns: 'startedAt', calls: 'startedAt', requests: 'askedAt', usages: 'time' } as const;
 
-/** Reads the tables that {@link ActivityWriter} writes. */
-export class ActivityQueries {
-  readonly #prepare: (sql: string) => StatementSync;
-
-  constructor(reader: Reader) {
-    this.#prepare = statementsOf(reader);
-  }
-
-  rows<Table extends keyof Rows, Column extends keyof StoredRow<Table>>(table: Table, query: RowQuery<Column> = {}): readonly Pick<StoredRow<Table>, Column>[] {
-    const { columns, session, turn, inputDigest, outcomes, since, until, after, order = 'ascending', limit = 100 } = query;
-    checkLimit('limit', limit, 0);
-    const start = START[table];
-    const direction = order === 'ascending' ? 'ASC' : 'DESC';
-    const conditions: readonly (readonly [sql: string, value: SQLInputValue | undefined])[] = [
-      ['session = ?', session],
-      ['turn = ?', turn],
-      ['inputDigest = ?', inputDigest],
-      ['outcome IN (SELECT value FROM json_each(?))', outcomes && JSON.stringify(outcomes)],
-      [`${start} >= ?`, since],
-      [`${start} < ?`, until],
-      [order === 'ascending' ? 'number > ?' : 'number < ?', after],
-    ];
-    const given = conditions.filter(([, value]) => value !== undefined);
-    const where = given.length === 0 ? '' : `WHERE ${given.map(([sql]) => sql).join(' AND ')}`;
-    const by = session === undefined ? `${start} ${direction}` : `number ${direction}`;
-    const values = given.map(([, value]) => value as SQLInputValue);
-    const rows = this.#prepare(`SELECT ${columns?.join(', ') ?? '*'} FROM ${table} ${where} ORDER BY ${by} LIMIT ?`).all(...values, limit === Infinity ? -1 : limit);
-    return rows as unknown as readonly Pick<StoredRow<Table>, Column>[];
-  }
+/** See {@link History.rows}. */
+export function rows<Row>(db: Database, table: keyof Rows, { columns, order, limit = 100, ...wanted }: RowQuery<PropertyKey> = {}): Row[] {
+  const start = START[table];
+  const where = conditions({
+    'session = ?': wanted.session,
+    'turn = ?': wanted.turn,
+    'inputDigest = ?': wanted.inputDigest,
+    [`outcome ${IN_LIST}`]: wanted.outcomes,
+    [`${start} >= ?`]: wanted.since,
+    [`${start} < ?`]: wanted.until,
+    [order === 'descending' ? 'number < ?' : 'number > ?']: wanted.after,
+  });
+  const by = `${wanted.session === undefined ? start : 'number'} ${order === 'descending' ? 'DESC' : 'ASC'}`;
+  return db.all(`SELECT ${columns?.join(', ') ?? '*'} FROM ${table} WHERE ${where.sql} ORDER BY ${by} LIMIT ?`, ...where.values, sqlLimit(limit));
 }

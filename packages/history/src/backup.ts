@@ -1,9 +1,9 @@
-import { chmodSync, copyFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
-import { backup, type DatabaseSync } from 'node:sqlite';
-import { DAMAGED, HistoryError, historyError } from './errors.js';
-import { lockFile } from './file-lock.js';
-import { createDraft, freeName, hasContent, locateFile, newerSchema, schemaVersionOf, syncFile, withDatabase } from './prepare-file.js';
-import { SCHEMA_VERSION } from './schema.js';
+import { chmodSync, copyFileSync, existsSync, renameSync, rmSync } from 'node:fs';
+import { backup } from 'node:sqlite';
+
+import { type Database, withDatabase } from './database.js';
+import { DAMAGED, HistoryError, historyError, withFileErrors } from './errors.js';
+import { createDraft, freeName, hasContent, locateFile, lockFile, schemaVersionOf, sizeOf, syncFile, writeWhole } from './prepare-file.js';
 import { openStored } from './read-history.js';
 
 /** All pages in one step. Otherwise each commit of another process would make it start again. */
@@ -27,7 +27,7 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
     await backup(db, draft, { rate: ALL_PAGES }).finally(() => db.close());
     withDatabase(draft, (copied) => {
       copied.exec('PRAGMA journal_mode = DELETE');
-      checkPages(copied, path);
+      checkHistory(copied, path);
     });
     syncFile(draft);
     renameSync(draft, copy);
@@ -44,13 +44,7 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
  */
 export function restoreHistory(path: string, copy: string): string | undefined {
   if (!existsSync(copy) || !hasContent(copy)) throw new HistoryError('not-a-history', `${copy} is not a backup`);
-  try {
-    const found = withDatabase(copy, (db) => schemaVersionOf(db, copy), { readOnly: true });
-    if (found > SCHEMA_VERSION) throw newerSchema(copy, found, SCHEMA_VERSION);
-    withDatabase(copy, (db) => checkPages(db, copy), { readOnly: true });
-  } catch (error) {
-    throw historyError(error, copy);
-  }
+  withFileErrors(copy, () => withDatabase(copy, (db) => checkHistory(db, copy), { readOnly: true }));
   return replaceHistory(locateFile(path), (draft) => {
     copyFileSync(copy, draft);
     // The copy has the permissions of the backup.
@@ -61,28 +55,27 @@ export function restoreHistory(path: string, copy: string): string | undefined {
 /** Writes a new file and puts it in the place of a history. Returns where the old one is now. */
 export function replaceHistory(path: string, write: (draft: string) => void): string | undefined {
   const unlock = lockFile(path);
-  const draft = `${path}.new`;
+  const kept = sizeOf(path) > 0 ? freeName(`${path}.replaced.bak`) : undefined;
   try {
-    write(createDraft(path));
-    syncFile(draft);
-    let kept: string | undefined;
-    if (statSync(path).size > 0) {
-      kept = freeName(`${path}.replaced.bak`);
+    writeWhole(path, (draft) => {
+      write(draft);
+      if (kept === undefined) return;
+      // The old file must stay if the disk cannot take the new one.
+      syncFile(draft);
       // First the write-ahead log: SQLite would add it to the new file.
       if (existsSync(`${path}-wal`)) renameSync(`${path}-wal`, `${kept}-wal`);
       rmSync(`${path}-shm`, { force: true });
       renameSync(path, kept);
-    }
-    renameSync(draft, path);
+    });
     return kept;
   } catch (error) {
-    rmSync(draft, { force: true });
     throw historyError(error, path);
   } finally {
     unlock();
   }
 }
 
-function checkPages(db: DatabaseSync, path: string): void {
-  if (db.prepare('PRAGMA quick_check(1)').get()?.quick_check !== 'ok') throw new HistoryError('corrupt', `${path}: ${DAMAGED}`);
+function checkHistory(db: Database, path: string): void {
+  schemaVersionOf(db, path);
+  if (db.value<string>('PRAGMA quick_check(1)') !== 'ok') throw new HistoryError('corrupt', `${path}: ${DAMAGED}`);
 }

@@ -93,3 +93,31 @@ export function historyError(error: unknown, path: string): HistoryError {
   const advice = ADVICE[code ?? 0] ?? ADVICE[primary(code)];
   return new HistoryError(advice === DAMAGED ? 'corrupt' : 'unavailable', advice === undefined ? `${path}: ${text}` : `${path}: ${advice} (${text})`, { cause: error });
 }
+
+/** Returns the error for a call after `close`. */
+export function closedError(path: string): HistoryError {
+  return new HistoryError('closed', `${path} is closed. Open it again`);
+}
+
+/** Returns the error for a replay whose Events were deleted. A replay must not skip them silently. */
+export function evictedError(): HistoryError {
+  return new HistoryError('replay-evicted', 'Events of this replay were deleted. Resume from the last position that you received');
+}
+
+/** A {@link HistoryError} in a form that can cross to another thread. */
+export type Failure = Pick<HistoryError, 'code' | 'message'>;
+
+/** As {@link historyError}, but returns a {@link Failure}. */
+export function failureOf(error: unknown, path: string): Failure {
+  const { code, message } = historyError(error, path);
+  return { code, message };
+}
+
+/** Runs a function that works on a file. Throws HistoryError for any error of it. */
+export function withFileErrors<T>(path: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw historyError(error, path);
+  }
+}

@@ -24,6 +24,11 @@ export interface HistoryStats {
 export interface HistoryReader {
   /** Offset of the latest Event. 0 if there is none. */
   offset(): LogOffset;
+  /**
+   * Resolves when activities, their rows and the search have all Events that are committed now. With `rows`, it does not wait for the search. That takes
+   * milliseconds, but longer after a flood of Events or an upgrade. Rejects with HistoryError `unavailable` if the file cannot be written.
+   */
+  caughtUp(part?: 'rows' | 'search'): Promise<void>;
   /** Returns sessions, the one with the latest Event first. */
   sessions(query?: SessionQuery): Promise<readonly SessionSummary[]>;
   /** Returns what changed after a {@link revision}. Default limit: 100 sessions. */
@@ -62,11 +67,6 @@ export interface History extends EventLog, HistoryReader {
   readonly backup: string | undefined;
   /** Registers a listener that is called after activities have changed. Returns a function that removes it. */
   onChange(listener: () => void): () => void;
-  /**
-   * Resolves when activities, their rows and the search have all Events that are committed now. That takes milliseconds, but longer during a
-   * flood of Events and after an upgrade.
-   */
-  caughtUp(): Promise<void>;
   /**
    * Deletes sessions, by their {@link SessionSummary.key}, and resolves when their text is in no part of the file. That takes about a second per GB,
    * and appends wait for the last step. It also deletes copies that upgrades made of the file. Events of these sessions from before the deletion

@@ -1,45 +1,64 @@
-import { closeSync, existsSync, fsyncSync, openSync, readdirSync, readSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, fsyncSync, openSync, readdirSync, readSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
+
 import { makeFolder } from '@aepkit/spool/files';
-import { DAMAGED, HistoryError, historyError } from './errors.js';
-import { APPLICATION_ID, latestVersion, migrate, type Migration, MIGRATIONS } from './schema.js';
+
+import { Database, withDatabase } from './database.js';
+import { DAMAGED, HistoryError, historyError, isBusy, withFileErrors } from './errors.js';
+import { APPLICATION_ID, latestVersion, migrate, type Migration, MIGRATIONS, SCHEMA_VERSION } from './schema.js';
 
 const MAGIC = 'SQLite format 3\0';
 
 /** Creates the file and its folder if needed, readable by their owner only. Returns the path with symbolic links resolved. */
 export function locateFile(path: string): string {
-  try {
+  return withFileErrors(path, () => {
     makeFolder(dirname(resolve(path)));
     closeSync(openSync(path, 'a', 0o600));
     return realpathSync(path);
+  });
+}
+
+/**
+ * Locks `path` for one caller in one process, with a lock on an empty file beside it. The operating system releases that lock when the
+ * process dies, so it is never stale. Returns a function that releases it. Throws `locked`.
+ */
+export function lockFile(path: string): () => void {
+  const file = `${path}.lock`;
+  let db: Database | undefined;
+  try {
+    closeSync(openSync(file, 'a', 0o600));
+    db = new Database(file);
+    // Nothing is written to it, so it needs no journal beside it.
+    db.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
-    throw historyError(error, path);
+    db?.close();
+    if (isBusy(error)) throw new HistoryError('locked', `${path} is already open, in this process or another one`, { cause: error });
+    throw historyError(error, file);
   }
+  return () => db.close();
 }
 
 /**
  * Brings a file to the latest schema: creates the tables in an empty one, and upgrades an older one after copying it. Returns the path of
  * the copy. Call it under the lock.
  *
- * Throws HistoryError `not-a-history`, `newer-schema`, `migration-failed`, `corrupt` or `unavailable`. The file is unchanged then.
+ * Throws HistoryError `not-a-history`, `newer-schema`, `migration-failed`, `corrupt`, and errors of the disk. The file is unchanged then.
  */
 export function prepareFile(path: string, migrations: readonly Migration[] = MIGRATIONS): string | undefined {
-  try {
-    const found = schemaVersion(path);
-    const latest = latestVersion(migrations);
-    if (found === undefined) createFile(path);
-    else if (found > latest) throw newerSchema(path, found, latest);
-    else if (found < latest) return upgrade(path, found, migrations);
+  if (!hasContent(path)) {
+    writeWhole(path, (draft) => withDatabase(draft, (db) => migrate(db, 0)));
     return undefined;
-  } catch (error) {
-    throw historyError(error, path);
   }
-}
-
-/** Returns the schema version of a history, or undefined for an empty file. Never changes the file. */
-function schemaVersion(path: string): number | undefined {
-  return hasContent(path) ? withDatabase(path, (db) => schemaVersionOf(db, path), { readOnly: true }) : undefined;
+  const found = withDatabase(path, (db) => schemaVersionOf(db, path), { readOnly: true });
+  if (found === latestVersion(migrations)) return undefined;
+  const backup = freeName(`${path}.v${found}.bak`);
+  writeWhole(backup, (draft) => withDatabase(path, (db) => db.run('VACUUM INTO ?', draft)));
+  try {
+    withDatabase(path, (db) => migrate(db, found, migrations));
+  } catch (error) {
+    throw new HistoryError('migration-failed', `${path} could not be upgraded and is unchanged (schema ${found}): ${(error as Error).message}`, { cause: error });
+  }
+  return backup;
 }
 
 /** Returns whether a file has content. Throws `not-a-history` if it is not a database, and `corrupt` if its beginning was erased. */
@@ -50,17 +69,13 @@ export function hasContent(path: string): boolean {
   return head !== '';
 }
 
-/** Returns the schema version of an open history. Throws `not-a-history`. */
-export function schemaVersionOf(db: DatabaseSync, path: string): number {
-  if (pragma(db, 'application_id') !== APPLICATION_ID) throw notAHistory(path);
-  return pragma(db, 'user_version');
-}
-
-/** If the process dies meanwhile, the file is still empty. */
-function createFile(path: string): void {
-  const fresh = createDraft(path);
-  withDatabase(fresh, (db) => migrate(db, 0));
-  renameSync(fresh, path);
+/** Returns the schema version of an open history. Throws `not-a-history` and `newer-schema`. */
+export function schemaVersionOf(db: Database, path: string): number {
+  if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistory(path);
+  const found = db.value('PRAGMA user_version') ?? 0;
+  if (found <= SCHEMA_VERSION) return found;
+  const problem = `${path} was written by a newer version (schema ${found}, this version knows ${SCHEMA_VERSION})`;
+  throw new HistoryError('newer-schema', `${problem}. Update, or restore the copy that was made beside it before the upgrade`);
 }
 
 function readHead(path: string): string {
@@ -73,31 +88,8 @@ function readHead(path: string): string {
   }
 }
 
-function pragma(db: DatabaseSync, name: string): number {
-  return Number(db.prepare(`PRAGMA ${name}`).get()?.[name]);
-}
-
-export function newerSchema(path: string, found: number, known: number): HistoryError {
-  return new HistoryError(
-    'newer-schema',
-    `${path} was written by a newer version (schema ${found}, this version knows ${known}). ` +
-      'Update, or restore the copy that was made beside it before the upgrade',
-  );
-}
-
 function notAHistory(path: string): HistoryError {
   return new HistoryError('not-a-history', `${path} belongs to another program`);
-}
-
-function upgrade(path: string, from: number, migrations: readonly Migration[]): string {
-  const backup = withDatabase(path, (db) => copyInto(db, join(dirname(path), `${basename(path)}.v${from}.bak`)));
-  try {
-    withDatabase(path, (db) => migrate(db, from, migrations));
-  } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error);
-    throw new HistoryError('migration-failed', `${path} could not be upgraded and is unchanged (schema ${from}): ${detail}`, { cause: error });
-  }
-  return backup;
 }
 
 /** Returns the copies that are left of earlier states: from upgrades, and from {@link replaceHistory}. */
@@ -107,29 +99,21 @@ export function copiesOf(path: string): readonly string[] {
   return readdirSync(folder).filter((name) => name.startsWith(start) && /^(?:v\d+|replaced)\.bak/.test(name.slice(start.length))).map((name) => join(folder, name));
 }
 
-/** Copies a database to a file that only its owner can read, under a name that is free. The file is complete or not there. */
-function copyInto(db: DatabaseSync, wanted: string): string {
-  const copy = createDraft(wanted);
+/** Writes a file that only its owner can read. If the process dies meanwhile, the path is as it was. */
+export function writeWhole(path: string, write: (draft: string) => void): void {
+  const draft = createDraft(path);
   try {
-    db.prepare('VACUUM INTO ?').run(copy);
-    syncFile(copy);
-  } catch (error) {
-    rmSync(copy, { force: true });
-    throw error;
+    write(draft);
+    syncFile(draft);
+    renameSync(draft, path);
+  } finally {
+    rmSync(draft, { force: true });
   }
-  const target = freeName(wanted);
-  renameSync(copy, target);
-  return target;
 }
 
-/** Opens a database for one function. An open transaction ends with the connection. */
-export function withDatabase<T>(path: string, use: (db: DatabaseSync) => T, options: { readonly readOnly?: boolean } = {}): T {
-  const db = new DatabaseSync(path, options);
-  try {
-    return use(db);
-  } finally {
-    db.close();
-  }
+/** Returns the size of a file in bytes. 0 if there is none. */
+export function sizeOf(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
 /** Creates an empty file beside a path, readable only by its owner. Rename it when it is complete. */

@@ -1,18 +1,23 @@
-import { statSync } from 'node:fs';
-import type { DatabaseSync } from 'node:sqlite';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { ActivityQueries } from './activity-queries.js';
-import { openReader } from './connection.js';
-import { HistoryError, historyError, isUnopenable } from './errors.js';
-import { EventQueries } from './event-queries.js';
+
+import { rows } from './activity-queries.js';
+import { type Database, openReader, openWriter } from './database.js';
+import { type Derived, deriveSome, isDerived } from './derive.js';
+import { HistoryError, isUnopenable, withFileErrors } from './errors.js';
+import { event, events, gaps } from './event-queries.js';
 import type { HistoryReader } from './history.js';
-import { Positions } from './positions.js';
-import { hasContent, newerSchema, schemaVersionOf } from './prepare-file.js';
+import { deletedPosition } from './positions.js';
+import { hasContent, schemaVersionOf, sizeOf } from './prepare-file.js';
 import { Reader } from './reader.js';
-import { LAST_OFFSET, SCHEMA_VERSION } from './schema.js';
-import { SearchQueries } from './search-queries.js';
-import { SessionQueries } from './session-queries.js';
-import { TrendQueries } from './trend-queries.js';
+import { SCHEMA_VERSION, stateOf } from './schema.js';
+import { search } from './search-queries.js';
+import { changes, sessions } from './session-queries.js';
+import { tools, usage, waits } from './trend-queries.js';
+
+/** Length of a step that derives Events, and of the pause after it, in which a running collector can commit. */
+const STEP_MS = 20;
+const PAUSE_MS = 10;
 
 /** A history that another process may be writing. */
 export interface ReadOnlyHistory extends HistoryReader {
@@ -20,7 +25,7 @@ export interface ReadOnlyHistory extends HistoryReader {
 }
 
 /**
- * Opens a store for reading only. It creates, upgrades and locks nothing, and a writer may run meanwhile. Events committed by a process that
+ * Opens a store for reading. Only `caughtUp` may write to it. It creates and upgrades nothing, and a writer may run meanwhile. Events committed by a process that
  * was killed are there. SQLite may create `-wal` and `-shm` files beside the store.
  *
  * Throws HistoryError `not-a-history`, `newer-schema`, `corrupt` or `unavailable`. The last one also means that there is no file, or one with
@@ -32,56 +37,56 @@ export interface ReadOnlyHistory extends HistoryReader {
  * stored.close();
  */
 export function readHistory(path: string): ReadOnlyHistory {
+  const db = withFileErrors(path, () => openStored(path));
+  const reader = new Reader(path, db);
+  return {
+    ...queriesOf(reader),
+    async caughtUp(part = 'search') {
+      const { offset } = reader.once(() => stateOf(db));
+      if (!reader.once(() => isDerived(db, part, offset))) await derive(path, part, offset, () => db.isOpen);
+    },
+    close: () => db.close(),
+  };
+}
+
+/** Does the work that the writer has not done yet, for example because it was killed. */
+async function derive(path: string, part: Derived, upTo: number, isWanted: () => boolean): Promise<void> {
+  const db = withFileErrors(path, () => openWriter({ path }));
   try {
-    if (!hasContent(path)) throw new HistoryError('not-a-history', `${path} is empty`);
-    const reader = new Reader(path, openStored);
-    return {
-      ...queriesOf(reader),
-      close: () => {
-        reader.close();
-      },
-    };
-  } catch (error) {
-    throw historyError(error, path);
+    while (isWanted() && !withFileErrors(path, () => deriveSome(db, part, upTo, STEP_MS))) await sleep(PAUSE_MS);
+  } finally {
+    db.close();
   }
 }
 
 /** Returns all queries on a connection. */
-export function queriesOf(reader: Reader): HistoryReader {
-  const positions = new Positions(reader);
-  const sessions = new SessionQueries(reader);
-  const events = new EventQueries(reader);
-  const activities = new ActivityQueries(reader);
-  const search = new SearchQueries(reader);
-  const trends = new TrendQueries(reader);
-  const state = reader.prepare(`SELECT ${LAST_OFFSET} AS offset, revision FROM state`);
-  const note = reader.prepare('SELECT value FROM notes WHERE name = ?');
+export function queriesOf(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
+  const { db } = reader;
   return {
-    offset: () => reader.once(() => Number(state.get()?.offset)),
-    revision: () => reader.once(() => Number(state.get()?.revision)),
-    note: (name) => reader.ask(() => note.get(name)?.value as number | undefined),
-    sessions: (query = {}) => reader.ask(() => sessions.list(query)),
-    changes: (after, limit) => reader.ask(() => sessions.changes(after, limit)),
-    rows: (table, query) => reader.ask(() => activities.rows(table, query)),
-    deletedPosition: (session) => reader.ask(() => positions.deleted(session)),
-    event: (source, id) => reader.ask(() => events.event(source, id)),
-    gaps: (session) => reader.ask(() => events.gaps(session)),
-    has: (source, id) => reader.ask(() => events.has(source, id)),
-    events: (query = {}) => reader.each(events.run(query)),
-    usage: (query) => reader.each(trends.usage(query)),
-    waits: (query) => reader.each(trends.waits(query)),
-    tools: (query) => reader.result(trends.tools(query)),
-    search: (query) => reader.result(search.run(query)),
+    offset: () => reader.once(() => stateOf(db).offset),
+    revision: () => reader.once(() => stateOf(db).revision),
+    note: (name) => reader.ask(() => db.value('SELECT value FROM notes WHERE name = ?', name)),
+    sessions: (query) => reader.ask(() => sessions(db, query)),
+    changes: (after, limit) => reader.ask(() => changes(db, after, limit)),
+    rows: (table, query) => reader.ask(() => rows(db, table, query)),
+    deletedPosition: (session) => reader.ask(() => deletedPosition(db, session)),
+    event: (source, id) => reader.ask(() => event(db, source, id)),
+    has: (source, id) => reader.ask(() => event(db, source, id) !== undefined),
+    gaps: (session) => reader.ask(() => gaps(db, session)),
+    events: (query) => reader.items(events(db, query), ({ json }) => json.length),
+    usage: (query) => reader.items(usage(db, query)),
+    waits: (query) => reader.items(waits(db, query)),
+    tools: (query) => reader.result(tools(db, query)),
+    search: (query) => reader.result(search(db, query)),
   };
 }
 
 /** Opens a history for reading, whether or not it is in use. Throws HistoryError. */
-export function openStored(path: string): DatabaseSync {
+export function openStored(path: string): Database {
+  if (!hasContent(path)) throw new HistoryError('not-a-history', `${path} is empty`);
   const db = openReadable(path);
   try {
-    const found = schemaVersionOf(db, path);
-    if (found > SCHEMA_VERSION) throw newerSchema(path, found, SCHEMA_VERSION);
-    if (found < SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by an older version. Start a collector on it once to upgrade it`);
+    if (schemaVersionOf(db, path) < SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by an older version. Start a collector on it once to upgrade it`);
     return db;
   } catch (error) {
     db.close();
@@ -90,17 +95,11 @@ export function openStored(path: string): DatabaseSync {
 }
 
 /** SQLite needs files beside the store. If it cannot create them and there is no write-ahead log with content, the store alone is complete. */
-function openReadable(path: string): DatabaseSync {
-  let db: DatabaseSync | undefined;
+function openReadable(path: string): Database {
   try {
-    db = openReader(path);
-    db.prepare('PRAGMA application_id').get();
-    return db;
+    return openReader(path);
   } catch (error) {
-    db?.close();
-    if (!isUnopenable(error) || (statSync(`${path}-wal`, { throwIfNoEntry: false })?.size ?? 0) > 0) throw error;
-    const url = pathToFileURL(path);
-    url.searchParams.set('immutable', '1');
-    return openReader(url);
+    if (!isUnopenable(error) || sizeOf(`${path}-wal`) > 0) throw error;
+    return openReader(new URL('?immutable=1', pathToFileURL(path)));
   }
 }

@@ -1,61 +1,37 @@
 import { setImmediate as nextTick } from 'node:timers/promises';
-import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite';
-import { openReader } from './connection.js';
-import { HistoryError, historyError, isSqliteError } from './errors.js';
 
-/** Rows that one step of a read looks at, wanted or not. */
-export const SCAN_ROWS = 512;
+import type { Database } from './database.js';
+import { closedError, type HistoryError, historyError, isSqliteError } from './errors.js';
+
 /** Limits of what one step returns. */
-export const CHUNK_ITEMS = 256;
-export const CHUNK_CHARS: number = 256 * 1024;
+export const STEP_ITEMS = 256;
+export const STEP_CHARS: number = 256 * 1024;
+/** A step that finds little ends after this time. */
+const STEP_MS = 2;
 
-/** One row: a value per column, in the order of the statement. */
-export type Row = readonly SQLOutputValue[];
-
-/** Runs a statement. Read the rows before the step ends. */
-export type ReadRows<P = Readonly<Record<string, SQLInputValue>>> = (parameters: P) => Iterable<Row>;
+/** A long read. It yields its items, and `undefined` after work that found none. No statement may be open when it yields. */
+export type Read<Item, Result = void> = Generator<Item | undefined, Result, void>;
 
 /**
- * The connection that reads. It holds nothing between ticks of the event loop: a read is a generator whose steps run one per tick, each in
- * its own transaction. So checkpoints complete, and other requests are served, during a long read.
+ * Runs reads in steps: one per tick of the event loop, each in its own transaction. So checkpoints complete, and other requests are served,
+ * during a long read.
  */
 export class Reader {
   /** The latest error that found the file damaged. */
   damage: HistoryError | undefined;
+  readonly db: Database;
   readonly #path: string;
-  readonly #db: DatabaseSync;
-  readonly #begin: StatementSync;
-  readonly #end: StatementSync;
-  #open = true;
 
-  constructor(path: string, open: (path: string) => DatabaseSync = openReader) {
+  constructor(path: string, db: Database) {
     this.#path = path;
-    this.#db = open(path);
-    this.#begin = this.#db.prepare('BEGIN');
-    this.#end = this.#db.prepare('COMMIT');
+    this.db = db;
   }
 
-  prepare(sql: string): StatementSync {
-    return this.#db.prepare(sql);
-  }
-
-  /** Prepares a statement whose rows are arrays, which takes two thirds of the time of objects. */
-  prepareRows(sql: string): ReadRows {
-    const statement = this.#db.prepare(sql);
-    statement.setReturnArrays(true);
-    return (parameters) => statement.iterate(parameters) as Iterable<unknown> as Iterable<Row>;
-  }
-
-  /** Runs one small read in a transaction. Throws HistoryError. */
+  /** Runs one small read. Throws HistoryError. */
   once<T>(read: () => T): T {
-    if (!this.#open) throw new HistoryError('closed', `${this.#path} is closed`);
+    if (!this.db.isOpen) throw closedError(this.#path);
     try {
-      this.#begin.run();
-      try {
-        return read();
-      } finally {
-        this.#end.run();
-      }
+      return this.db.transaction('read', read);
     } catch (error) {
       if (!isSqliteError(error)) throw error;
       const failure = historyError(error, this.#path);
@@ -66,59 +42,42 @@ export class Reader {
 
   /** As {@link once}, but rejects instead of throwing. */
   ask<T>(read: () => T): Promise<T> {
-    return new Promise((resolve) => {
-      resolve(this.once(read));
-    });
+    return new Promise((resolve) => resolve(this.once(read)));
   }
 
-  /** Runs a read step by step and returns its result. */
-  async result<T>(read: Iterator<void, T>): Promise<T> {
+  /** Returns the items of a read in chunks, and then its result. */
+  async *chunks<Item, Result>(read: Read<Item, Result>, charsOf?: (item: Item) => number): AsyncGenerator<readonly Item[], Result, void> {
     for (;;) {
-      const step = this.once(() => read.next());
-      if (step.done === true) return step.value;
+      const { items, end } = this.once(() => step(read, charsOf));
+      if (items.length > 0) yield items;
+      // Also after the last step, so that many short reads in a row do not stop other work.
       await nextTick();
+      if (end !== undefined) return end.value;
     }
   }
 
-  /** As {@link steps}, but item by item. */
-  async *each<T>(read: Iterator<readonly T[], void>): AsyncGenerator<T, void, void> {
-    for await (const chunk of this.steps(read)) yield* chunk;
+  /** Returns the items of a read one by one. */
+  async *items<Item>(read: Read<Item>, charsOf?: (item: Item) => number): AsyncGenerator<Item, void, void> {
+    for await (const chunk of this.chunks(read, charsOf)) yield* chunk;
   }
 
-  /** Runs a read step by step and passes on what the steps return. A step that only scanned returns nothing. */
-  async *steps<T>(read: Iterator<readonly T[], void>): AsyncGenerator<readonly T[], void, void> {
-    for (;;) {
-      const step = this.once(() => read.next());
-      if (step.done === true) return;
-      if (step.value.length > 0) yield step.value;
-      await nextTick();
-    }
-  }
-
-  close(): void {
-    this.#open = false;
-    this.#db.close();
+  /** Returns the result of a read without items. */
+  async result<Result>(read: Read<never, Result>): Promise<Result> {
+    return (await this.chunks(read).next()).value as Result;
   }
 }
 
-/** Collects what one step of a read returns. */
-export class Chunk<T> {
-  #items: T[] = [];
-  #chars = 0;
-
-  get full(): boolean {
-    return this.#items.length >= CHUNK_ITEMS || this.#chars >= CHUNK_CHARS;
+function step<Item, Result>(read: Read<Item, Result>, charsOf?: (item: Item) => number): { items: Item[]; end?: IteratorReturnResult<Result> } {
+  const until = performance.now() + STEP_MS;
+  const items: Item[] = [];
+  let chars = 0;
+  while (items.length < STEP_ITEMS && chars < STEP_CHARS) {
+    const next = read.next();
+    if (next.done === true) return { items, end: next };
+    if (next.value !== undefined) {
+      items.push(next.value);
+      chars += charsOf?.(next.value) ?? 0;
+    } else if (performance.now() > until) break;
   }
-
-  add(item: T, chars = 0): void {
-    this.#items.push(item);
-    this.#chars += chars;
-  }
-
-  take(): readonly T[] {
-    const items = this.#items;
-    this.#items = [];
-    this.#chars = 0;
-    return items;
-  }
+  return { items };
 }

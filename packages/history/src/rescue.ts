@@ -1,7 +1,9 @@
-import type { DatabaseSync } from 'node:sqlite';
+import { ignoreErrors } from '@aepkit/envelope/internal';
+
 import { replaceHistory } from './backup.js';
+import { type Database, withDatabase } from './database.js';
 import { HistoryError, historyError } from './errors.js';
-import { hasContent, locateFile, schemaVersionOf, withDatabase } from './prepare-file.js';
+import { hasContent, locateFile, schemaVersionOf } from './prepare-file.js';
 import { migrate, NOBODY, SCHEMA_VERSION, SEQUENCED, summaries, UNANCHORED } from './schema.js';
 
 /** Result of {@link rescueHistory}. */
@@ -29,32 +31,26 @@ export function rescueHistory(path: string): Rescued {
     if (!hasContent(file)) throw new HistoryError('not-a-history', `${file} is empty`);
     withDatabase(draft, (db) => {
       migrate(db, 0);
-      db.prepare('ATTACH ? AS damaged').run(file);
+      db.run('ATTACH ? AS damaged', file);
       found = copyReadable(db, file);
     });
   });
   return { ...found, damaged };
 }
 
-function copyReadable(db: DatabaseSync, path: string): { readonly events: number; readonly lost: number } {
+function copyReadable(db: Database, path: string): { readonly events: number; readonly lost: number } {
   const version = withDatabase(path, (damaged) => schemaVersionOf(damaged, path), { readOnly: true });
   if (version !== SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by another version. Use that one to rescue it`);
-  const ask = (sql: string): number => {
-    try {
-      return Number(db.prepare(sql).get()?.value ?? 0);
-    } catch {
-      return 0;
-    }
-  };
-  const last = Math.max(ask('SELECT max(offset) AS value FROM damaged.events'), ask('SELECT max(last_offset) AS value FROM damaged.sessions'), ask('SELECT lastOffset AS value FROM damaged.state'));
+  const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
+  const last = Math.max(ask('SELECT max(offset) FROM damaged.events'), ask('SELECT max(last_offset) FROM damaged.sessions'), ask('SELECT lastOffset FROM damaged.state'));
   const columns = 'offset, source, id, session, kind, late, epoch, seq, type, time, json';
   copyRows(db, { table: 'events', key: 'offset', columns, last });
-  copyRows(db, { table: 'sources', key: 'source', columns: '*', last: ask('SELECT max(source) AS value FROM damaged.sources') });
-  copyRows(db, { table: 'sessions', key: 'session', columns: '*', last: ask('SELECT max(session) AS value FROM damaged.sessions') });
-  copyRows(db, { table: 'deleted', key: 'session', columns: '*', last: ask('SELECT max(session) AS value FROM damaged.deleted') });
-  const events = ask('SELECT count(*) AS value FROM events');
+  copyRows(db, { table: 'sources', key: 'source', columns: '*', last: ask('SELECT max(source) FROM damaged.sources') });
+  copyRows(db, { table: 'sessions', key: 'session', columns: '*', last: ask('SELECT max(session) FROM damaged.sessions') });
+  copyRows(db, { table: 'deleted', key: 'session', columns: '*', last: ask('SELECT max(session) FROM damaged.deleted') });
+  const events = ask('SELECT count(*) FROM events');
   if (events === 0) throw new HistoryError('corrupt', `${path}: nothing can be read. Restore a backup, or try ".recover" in the SQLite shell`);
-  const deleted = ask('SELECT deletedEvents AS value FROM damaged.state');
+  const deleted = ask('SELECT deletedEvents FROM damaged.state');
   db.exec(`
     INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;
     INSERT OR IGNORE INTO sessions (session, name, source, agent, first_offset, start_known)
@@ -62,13 +58,13 @@ function copyReadable(db: DatabaseSync, path: string): { readonly events: number
       FROM events WHERE kind IN (${SEQUENCED}, ${UNANCHORED}) AND session NOT IN (SELECT session FROM deleted) GROUP BY session;
     UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0;
     ${summaries(0)};
-    UPDATE state SET lastOffset = ${last}, deletedEvents = ${String(last - events)}, revision = ${String(ask('SELECT revision AS value FROM damaged.state') + 1)};
+    UPDATE state SET lastOffset = ${last}, deletedEvents = ${String(last - events)}, revision = ${String(ask('SELECT revision FROM damaged.state') + 1)};
   `);
   return { events, lost: Math.max(0, last - deleted - events) };
 }
 
 /** Copies the rows of a table up to a key. Parts with an error are copied in smaller and smaller steps, so that only damaged rows are missing. */
-function copyRows(db: DatabaseSync, { table, key, columns, last }: { readonly table: string; readonly key: string; readonly columns: string; readonly last: number }): void {
+function copyRows(db: Database, { table, key, columns, last }: { readonly table: string; readonly key: string; readonly columns: string; readonly last: number }): void {
   const names = columns === '*' ? '' : `(${columns})`;
   const copy = db.prepare(`INSERT OR IGNORE INTO main.${table} ${names} SELECT ${columns} FROM damaged.${table} WHERE ${key} > ? AND ${key} <= ?`);
   const copyRange = (after: number, upTo: number): void => {

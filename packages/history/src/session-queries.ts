@@ -1,9 +1,9 @@
-import type { StatementSync } from 'node:sqlite';
 import type { SessionActivity } from '@aepkit/activity';
-import { checkLimit } from '@aepkit/envelope/internal';
 import type { LogOffset } from '@aepkit/hub';
+
+import { conditions, type Database, sqlLimit } from './database.js';
 import { NEWEST } from './positions.js';
-import type { Reader } from './reader.js';
+import { stateOf } from './schema.js';
 
 /** Summary of one `(source, session)`. Times are those in the Events, in milliseconds since 1970. */
 export interface SessionSummary {
@@ -52,100 +52,64 @@ export interface Changes {
 
 /** Conditions of {@link History.sessions}. A session has to meet all of them. */
 export interface SessionQuery {
-  readonly source?: string;
-  readonly session?: string;
+  readonly source?: string | undefined;
+  readonly session?: string | undefined;
   /** Beginning of the name of the session. */
-  readonly prefix?: string;
+  readonly prefix?: string | undefined;
   /** Folder that the agent works in, or one above it. */
-  readonly folder?: string;
+  readonly folder?: string | undefined;
   /** Sessions whose first Event is not before this time, in milliseconds since 1970. */
-  readonly since?: number;
+  readonly since?: number | undefined;
   /** Sessions whose last Event is before this time, in milliseconds since 1970. */
-  readonly until?: number;
+  readonly until?: number | undefined;
   /** {@link SessionSummary.key} */
-  readonly key?: number;
+  readonly key?: number | undefined;
   /** For the next page: the last summary on this one. */
-  readonly before?: Pick<SessionSummary, 'lastTime' | 'key'>;
+  readonly before?: Pick<SessionSummary, 'lastTime' | 'key'> | undefined;
   /** Default 100. */
-  readonly limit?: number;
+  readonly limit?: number | undefined;
 }
 
 const DEFAULT_LIMIT = 100;
 
-/** Condition for a row of `activities`: its agent works in `:folder`, or below it. */
-export const IN_FOLDER = `substr((activities.json ->> '$.folder') || '/', 1, length(:folder) + 1) IN (:folder || '/', :folder || '\\')`;
+/** Condition for a row of `activities`: its agent works in a folder, or below it. */
+export const IN_FOLDER = `substr((activities.json ->> '$.folder') || '/', 1, length(?) + 1) IN (? || '/', ? || '\\')`;
 
-/** Summaries of sessions, the one with the latest Event first. */
-export class SessionQueries {
-  readonly #recent: StatementSync;
-  readonly #named: StatementSync;
-  readonly #prefixed: StatementSync;
-  readonly #keyed: StatementSync;
-  readonly #changed: StatementSync;
-  readonly #deleted: StatementSync;
-  readonly #revision: StatementSync;
+/** Names are JSON, because Node 22 ends a string at U+0000. */
+const SUMMARY = `session AS key, json_object('source', uri, 'session', name, 'agent', agent) AS names, first_time AS firstTime, last_time AS lastTime,
+  events AS count, last_type AS lastType, ended, last_offset AS offset, json, ifnull(revision, 0) AS revision,
+  label, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seenAt`;
 
-  constructor(reader: Reader) {
-    // Strings as bytes: Node 22 ends a string at U+0000.
-    const select = `SELECT CAST(uri AS BLOB) AS uri, CAST(name AS BLOB) AS name, CAST(agent AS BLOB) AS agent,
-      first_time, last_time, events, last_type, ended, last_offset, session, revision, json AS activity,
-      label, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seen_at`;
-    const filter = `FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)
-      WHERE (last_time, session) < (:lastTime, :lastKey) AND (:source IS NULL OR uri = :source) AND (:folder IS NULL OR ${IN_FOLDER})
-        AND (:since IS NULL OR first_time >= :since) AND (:until IS NULL OR last_time < :until)`;
-    const page = 'ORDER BY last_time DESC, session DESC LIMIT :limit';
-    this.#recent = reader.prepare(`${select} ${filter} ${page}`);
-    this.#named = reader.prepare(`${select} ${filter} AND name = :session ${page}`);
-    this.#prefixed = reader.prepare(`${select} ${filter} AND name >= :prefix AND name < :prefix || char(1114111) ${page}`);
-    this.#keyed = reader.prepare(`${select} ${filter} AND session = :key ${page}`);
-    this.#changed = reader.prepare(`${select} FROM activities CROSS JOIN sessions USING (session) CROSS JOIN sources USING (source) WHERE revision > ? ORDER BY revision LIMIT ?`);
-    this.#deleted = reader.prepare('SELECT session FROM deleted WHERE revision > ?');
-    this.#revision = reader.prepare('SELECT revision FROM state');
-  }
+type Names = Pick<SessionSummary, 'source' | 'session' | 'agent'>;
+type Columns = { names: string; ended: 0 | 1; json: string | null; label: string | null; pinned: 0 | 1; seenAt: number };
+type SummaryRow = Omit<SessionSummary, keyof Names | 'ended' | 'activity' | 'marks'> & Columns;
 
-  list({ source, session, prefix, key, folder, since, until, before, limit = DEFAULT_LIMIT }: SessionQuery): readonly SessionSummary[] {
-    checkLimit('limit', limit, 0);
-    const page = {
-      lastTime: before?.lastTime ?? NEWEST,
-      lastKey: before?.key ?? NEWEST,
-      source: source ?? null,
-      folder: folder ?? null,
-      since: since ?? null,
-      until: until ?? null,
-      limit: limit === Infinity ? -1 : limit,
-    };
-    const rows =
-      key !== undefined ? this.#keyed.all({ ...page, key })
-      : session !== undefined ? this.#named.all({ ...page, session })
-      : prefix !== undefined ? this.#prefixed.all({ ...page, prefix })
-      : this.#recent.all(page);
-    return rows.map(summaryOf);
-  }
-
-  changes(after: number, limit: number = DEFAULT_LIMIT): Changes {
-    checkLimit('limit', limit);
-    const sessions = this.#changed.all(after, limit === Infinity ? -1 : limit).map(summaryOf);
-    const revision = sessions.length === limit ? sessions.at(-1)?.revision : this.#revision.get()?.revision;
-    return { sessions, deleted: this.#deleted.all(after).map(({ session }) => Number(session)), revision: Number(revision) };
-  }
+function summaryOf({ names, json, label, pinned, seenAt, ...row }: SummaryRow): SessionSummary {
+  const activity = json === null ? undefined : (JSON.parse(json) as SessionActivity);
+  return { ...(JSON.parse(names) as Names), ...row, ended: row.ended === 1, activity, marks: { name: label, pinned: pinned === 1, seenAt } };
 }
 
-function summaryOf(row: Readonly<Record<string, unknown>>): SessionSummary {
-  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-  const text = (value: unknown): string => decoder.decode(value as Uint8Array);
-  return {
-    key: Number(row.session),
-    source: text(row.uri),
-    session: text(row.name),
-    agent: text(row.agent),
-    firstTime: Number(row.first_time),
-    lastTime: Number(row.last_time),
-    count: Number(row.events),
-    lastType: String(row.last_type),
-    ended: row.ended === 1,
-    offset: Number(row.last_offset),
-    activity: row.activity === null ? undefined : (JSON.parse(row.activity as string) as SessionActivity),
-    revision: Number(row.revision ?? 0),
-    marks: { name: row.label as string | null, pinned: row.pinned === 1, seenAt: Number(row.seen_at) },
-  };
+/** See {@link History.sessions}. */
+export function sessions(db: Database, { before, limit = DEFAULT_LIMIT, ...wanted }: SessionQuery = {}): readonly SessionSummary[] {
+  const where = conditions({
+    'session = ?': wanted.key,
+    'uri = ?': wanted.source,
+    'name = ?': wanted.session,
+    'name >= ? AND name < ? || char(1114111)': wanted.prefix,
+    'first_time >= ?': wanted.since,
+    'last_time < ?': wanted.until,
+    [IN_FOLDER]: wanted.folder,
+  });
+  const sql = `SELECT ${SUMMARY} FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)
+    WHERE (last_time, session) < (?, ?) AND ${where.sql} ORDER BY last_time DESC, session DESC LIMIT ?`;
+  return db.all<SummaryRow>(sql, before?.lastTime ?? NEWEST, before?.key ?? NEWEST, ...where.values, sqlLimit(limit)).map(summaryOf);
+}
+
+/** See {@link History.changes}. */
+export function changes(db: Database, after: number, limit: number = DEFAULT_LIMIT): Changes {
+  const sql = `SELECT ${SUMMARY} FROM activities CROSS JOIN sessions USING (session) CROSS JOIN sources USING (source)
+    WHERE activities.revision > ? ORDER BY activities.revision LIMIT ?`;
+  const found = db.all<SummaryRow>(sql, after, sqlLimit(limit, 1));
+  const deleted = Array.from(db.arrays<[number]>('SELECT session FROM deleted WHERE revision > ?', after), ([key]) => key);
+  return { sessions: found.map(summaryOf), deleted, revision: found[limit - 1]?.revision ?? stateOf(db).revision };
 }

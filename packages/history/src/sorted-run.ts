@@ -1,87 +1,79 @@
 import { compareRows, type RowPosition } from './positions.js';
-import { CHUNK_CHARS, CHUNK_ITEMS, type ReadRows } from './reader.js';
+import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
-/** One Event in the order of its session. */
+/** One Event in the order of its session, or of the log. */
 export interface SortedRow extends RowPosition {
   /** `null`: the Event is not wanted. */
   readonly json: string | null;
   readonly type: string;
 }
 
-/** Reads up to `limit` rows of `epoch`, `seq`, `offset`, `json` and `type` after a row, in order. */
-export type ReadSorted = ReadRows<RowPosition & { readonly limit: number }>;
+/** Columns of a {@link SortedRow}. The order of the log needs the first two only. */
+type Columns = readonly [offset: number, json: string | null, epoch?: number, seq?: number, type?: string];
 
-/** One sorted input of a merge. It reads a bounded number of rows ahead, and holds no statement open. */
-export class SortedRun {
+/**
+ * Returns the rows after one. It reads a bounded number of them ahead, and leaves no statement open.
+ *
+ * @param runs number of runs that are merged. Together they read ahead as much as one step returns
+ * @param read returns the rows after one, in order
+ */
+export function* sortedRun(after: RowPosition, runs: number, read: (after: RowPosition) => Iterable<Columns>): Generator<SortedRow, void, void> {
+  let rows: SortedRow[] = [];
+  for (let isFull = true; isFull; ) {
+    const last = rows.at(-1) ?? after;
+    let chars = 0;
+    rows = [];
+    isFull = false;
+    for (const [offset, json, epoch = 0, seq = 0, type = ''] of read(last)) {
+      rows.push({ epoch, seq, offset, json, type });
+      chars += json?.length ?? 0;
+      isFull = rows.length * runs >= STEP_ITEMS || chars * runs >= STEP_CHARS;
+      if (isFull) break;
+    }
+    yield* rows;
+  }
+}
+
+/** The next row of a run. */
+interface Head {
+  readonly row: SortedRow;
+  readonly rest: Iterator<SortedRow>;
   /** Source of the Events, if they have positions of their own and not those of an anchor. */
   readonly source: string | undefined;
-  readonly #read: ReadSorted;
-  readonly #rowsAhead: number;
-  readonly #charsAhead: number;
-  #rows: SortedRow[] = [];
-  #next = 0;
-  #last: RowPosition;
-  #more = true;
-
-  /** `runs`: number of runs that are merged. Together they read ahead as much as one step returns. */
-  constructor(read: ReadSorted, after: RowPosition, runs: number, source?: string) {
-    this.source = source;
-    this.#read = read;
-    this.#last = after;
-    this.#rowsAhead = Math.max(1, Math.floor(CHUNK_ITEMS / runs));
-    this.#charsAhead = CHUNK_CHARS / runs;
-  }
-
-  /** The next Event. */
-  get head(): SortedRow | undefined {
-    if (this.#next >= this.#rows.length && this.#more) this.#fill();
-    return this.#rows[this.#next];
-  }
-
-  advance(): void {
-    this.#next += 1;
-  }
-
-  #fill(): void {
-    this.#rows = [];
-    this.#next = 0;
-    this.#more = false;
-    let chars = 0;
-    for (const [epoch, seq, offset, json, type] of this.#read({ epoch: this.#last.epoch, seq: this.#last.seq, offset: this.#last.offset, limit: this.#rowsAhead })) {
-      const row = { epoch: Number(epoch), seq: Number(seq), offset: Number(offset), json: typeof json === 'string' ? json : null, type: String(type) };
-      this.#rows.push(row);
-      this.#last = row;
-      chars += row.json?.length ?? 0;
-      this.#more = this.#rows.length === this.#rowsAhead || chars >= this.#charsAhead;
-      if (this.#more) return;
-    }
-  }
 }
 
-/** Merges sorted runs into one order. `direction` is -1 if the runs are descending. */
-export function* mergeRuns(runs: readonly SortedRun[], direction: 1 | -1 = 1): Generator<readonly [row: SortedRow, run: SortedRun], void, void> {
-  const compare = (a: SortedRun, b: SortedRun): number => (a.head === undefined || b.head === undefined ? 0 : direction * compareRows(a.head, b.head));
-  // The run with the lowest head comes last.
-  const queue = runs.filter((run) => run.head !== undefined).sort((a, b) => compare(b, a));
-  for (let run = queue.pop(); run !== undefined; run = queue.pop()) {
-    const next = queue.at(-1);
-    for (let row = run.head; row !== undefined; row = run.head) {
-      if (next !== undefined && compare(run, next) > 0) break;
-      run.advance();
-      yield [row, run];
-    }
-    if (run.head !== undefined) insert(queue, run, compare);
-  }
-}
+/** Merges sorted runs into one order. */
+export class Merge {
+  /** The first row comes last. */
+  readonly #heads: Head[] = [];
+  readonly #direction: number;
 
-function insert(queue: SortedRun[], run: SortedRun, compare: (a: SortedRun, b: SortedRun) => number): void {
-  let low = 0;
-  let high = queue.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const other = queue[middle];
-    if (other !== undefined && compare(run, other) < 0) low = middle + 1;
-    else high = middle;
+  /** @param direction -1 if the runs are descending */
+  constructor(direction: 1 | -1 = 1) {
+    this.#direction = direction;
   }
-  queue.splice(low, 0, run);
+
+  get first(): SortedRow | undefined {
+    return this.#heads.at(-1)?.row;
+  }
+
+  add(run: Iterator<SortedRow>, source?: string): void {
+    const next = run.next();
+    if (next.done === true) return;
+    let low = 0;
+    let high = this.#heads.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#direction * compareRows(next.value, (this.#heads[middle] as Head).row) < 0) low = middle + 1;
+      else high = middle;
+    }
+    this.#heads.splice(low, 0, { row: next.value, rest: run, source });
+  }
+
+  /** Removes and returns the first row. */
+  take(): Head | undefined {
+    const head = this.#heads.pop();
+    if (head !== undefined) this.add(head.rest, head.source);
+    return head;
+  }
 }

@@ -1,6 +1,7 @@
-import type { StatementSync } from 'node:sqlite';
 import type { Tokens } from '@aepkit/activity';
-import { CHUNK_ITEMS, type ReadRows, type Reader, type Row } from './reader.js';
+
+import { conditions, type Database } from './database.js';
+import type { Read } from './reader.js';
 
 /** Period and sessions for {@link History.usage}, {@link History.waits} and {@link History.tools}. */
 export interface PeriodQuery {
@@ -71,159 +72,78 @@ const LONG_REQUEST_STEP = 100_000;
 /** Lengths of calls are counted in classes, of which each is 6 % longer than the one before. */
 const CLASSES = 40;
 
-/** Adds up what happened in a period. */
-export class TrendQueries {
-  readonly #sessions: ReadRows;
-  readonly #lastUsage: StatementSync;
-  readonly #usage: ReadRows;
-  readonly #turns: ReadRows;
-  readonly #waits: ReadRows;
-  readonly #skipCalls: StatementSync;
-  readonly #calls: ReadRows;
+const TOKENS = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens', 'cacheWrite1hTokens'];
 
-  constructor(reader: Reader) {
-    this.#sessions = reader.prepareRows(
-      `SELECT session, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)
-       WHERE session > :after AND last_time >= :since AND first_time < :until AND (:agent IS NULL OR agent = :agent) AND (:folder IS NULL OR folder = :folder)
-         AND (:session IS NULL OR session = :session)
-       ORDER BY session LIMIT ${STEP_SESSIONS}`,
-    );
-    this.#lastUsage = reader.prepare('SELECT max(number) AS number FROM usages WHERE session = ?');
-    const sums = ['requests', 'inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens', 'cacheWrite1hTokens', 'cost'].map((name) => `sum(${name})`);
-    this.#usage = reader.prepareRows(
-      `SELECT turn, min(time), model, currency, ${sums.join(', ')} FROM usages
-       WHERE session = :session AND number > :after AND number <= :after + ${STEP_ROWS} AND time >= :since AND time < :until
-       GROUP BY turn, time / ${QUARTER_MS}, model, currency, cost IS NULL, max(1, inputTokens / max(requests, 1) / ${LONG_REQUEST_STEP}) ORDER BY turn`,
-    );
-    this.#turns = reader.prepareRows('SELECT number, calls, startedAt, inputTokens + outputTokens FROM turns WHERE session = :session AND startedAt < :until');
-    this.#waits = reader.prepareRows('SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE session = :session AND askedAt >= :since AND askedAt < :until');
-    this.#skipCalls = reader.prepare(`SELECT startedAt FROM calls WHERE startedAt >= ? AND startedAt < ? ORDER BY startedAt LIMIT 1 OFFSET ${STEP_ROWS}`);
-    // Adding up here takes a third of the time that GROUP BY needs.
-    this.#calls = reader.prepareRows(
-      `SELECT tool, ms, outcome = 'failed' FROM calls
-       WHERE startedAt >= :since AND startedAt < :until AND (:sessions IS NULL OR session IN (SELECT value FROM json_each(:sessions)))`,
-    );
-  }
+const USAGE = `SELECT turn, min(time) AS time, model, currency, ${['requests', 'cost', ...TOKENS].map((name) => `sum(${name}) AS ${name}`).join(', ')},
+    ifnull((SELECT calls FROM turns WHERE session = :session AND number = turn), 0) AS calls
+  FROM usages WHERE session = :session AND number > :after AND number <= :after + ${STEP_ROWS} AND time >= :since AND time < :until
+  GROUP BY turn, time / ${QUARTER_MS}, model, currency, cost IS NULL, max(1, inputTokens / max(requests, 1) / ${LONG_REQUEST_STEP}) ORDER BY turn`;
 
-  /** Returns usage in chunks, by session and turn. */
-  *usage(query: PeriodQuery): Generator<readonly TurnUsage[], void, void> {
-    const { since, until } = query;
-    for (const sessions of this.#pages(query)) {
-      let chunk: TurnUsage[] = [];
-      for (const of of sessions) {
-        const { session } = of;
-        const calls = new Map<unknown, number>();
-        for (const [turn, count, startedAt, tokens] of this.#turns({ session, until })) {
-          calls.set(turn, Number(count));
-          if (tokens === 0 && Number(startedAt) >= since) chunk.push({ ...of, ...NO_USAGE, turn: Number(turn), calls: Number(count), time: Number(startedAt) });
-        }
-        const last = Number(this.#lastUsage.get(session)?.number ?? 0);
-        for (let after = 0; after < last; after += STEP_ROWS) {
-          for (const row of this.#usage({ session, since, until, after })) chunk.push({ ...of, ...usageOf(row), calls: calls.get(row[0]) ?? 0 });
-          if (chunk.length < CHUNK_ITEMS && last < STEP_ROWS) continue;
-          yield chunk;
-          chunk = [];
-        }
-      }
-      yield chunk;
-    }
-  }
+const TURNS_WITHOUT_TOKENS = `SELECT number AS turn, startedAt AS time, NULL AS model, NULL AS currency, NULL AS requests, NULL AS cost,
+    ${TOKENS.map((name) => `0 AS ${name}`).join(', ')}, calls
+  FROM turns WHERE session = :session AND startedAt >= :since AND startedAt < :until AND inputTokens + outputTokens = 0`;
 
-  /** Returns the questions that agents asked in the period, in chunks. */
-  *waits(query: PeriodQuery): Generator<readonly Wait[], void, void> {
-    const { since, until } = query;
-    for (const sessions of this.#pages(query)) {
-      yield sessions.flatMap((of) =>
-        Array.from(this.#waits({ session: of.session, since, until }), ([askedAt, settledAt, expiresAt, outcome]) => ({
-          ...of,
-          askedAt: Number(askedAt),
-          settledAt: numberOf(settledAt),
-          expiresAt: numberOf(expiresAt),
-          outcome: String(outcome),
-        })),
-      );
-    }
-  }
-
-  /** Returns all tools, the one with the most time first, after several steps. */
-  *tools(query: PeriodQuery): Generator<void, readonly ToolTotals[], void> {
-    let sessions: string | null = null;
-    if (query.agent !== undefined || query.folder !== undefined || query.session !== undefined) {
-      const keys: number[] = [];
-      for (const page of this.#pages(query)) {
-        keys.push(...page.map(({ session }) => session));
-        yield;
-      }
-      sessions = JSON.stringify(keys);
-    }
-    const tools = new Map<string, { calls: number; failed: number; ms: number; lengths: number[] }>();
-    let { since } = query;
-    while (since < query.until) {
-      const next = Number(this.#skipCalls.get(since, query.until)?.startedAt ?? query.until);
-      // Calls that start in the same millisecond must not stop the loop.
-      const until = Math.max(next, since + 1);
-      for (const [name, ms, failed] of this.#calls({ since, until, sessions })) {
-        let tool = tools.get(String(name));
-        if (tool === undefined) tools.set(String(name), (tool = { calls: 0, failed: 0, ms: 0, lengths: [] }));
-        tool.calls += 1;
-        tool.failed += Number(failed);
-        if (ms === null) continue;
-        tool.ms += Number(ms);
-        const length = Math.floor(Math.log10(Math.max(1, Number(ms))) * CLASSES);
-        tool.lengths[length] = (tool.lengths[length] ?? 0) + 1;
-      }
-      since = until;
-      yield;
-    }
-    return Array.from(tools, ([tool, { lengths, ...totals }]) => ({ tool, ...totals, medianMs: medianOf(lengths) })).sort((a, b) => b.ms - a.ms || b.calls - a.calls);
-  }
-
-  *#pages({ since, until, agent, folder, session }: PeriodQuery): Generator<readonly SessionOfPeriod[], void, void> {
-    let after = 0;
-    for (;;) {
-      const rows = this.#sessions({ since, until, agent: agent ?? null, folder: folder ?? null, session: session ?? null, after });
-      const page = Array.from(rows, ([session, name, path]) => ({ session: Number(session), agent: String(name), folder: path === null ? null : String(path) }));
-      if (page.length > 0) yield page;
-      if (page.length < STEP_SESSIONS) return;
-      after = page.at(-1)?.session ?? 0;
-    }
+/** See {@link History.usage}. */
+export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
+  for (const owner of sessionsOf(db, query)) {
+    const period = { session: owner.session, since: query.since, until: query.until };
+    yield* withSession(owner, db.all<TurnUsage>(TURNS_WITHOUT_TOKENS, period));
+    const last = db.value('SELECT max(number) FROM usages WHERE session = ?', owner.session) ?? 0;
+    for (let after = 0; after < last; after += STEP_ROWS) yield* withSession(owner, db.all<TurnUsage>(USAGE, { ...period, after }));
   }
 }
 
-const NO_USAGE = {
-  model: null,
-  currency: null,
-  requests: null,
-  inputTokens: 0,
-  outputTokens: 0,
-  cacheReadTokens: 0,
-  cacheWriteTokens: 0,
-  cacheWrite1hTokens: 0,
-  cost: null,
-} as const;
-
-function usageOf([turn, time, model, currency, requests, input, output, cacheRead, cacheWrite, cacheWrite1h, cost]: Row): Omit<TurnUsage, 'calls' | keyof SessionOfPeriod> {
-  return {
-    turn: numberOf(turn),
-    time: Number(time),
-    model: textOf(model),
-    currency: textOf(currency),
-    requests: numberOf(requests),
-    inputTokens: Number(input),
-    outputTokens: Number(output),
-    cacheReadTokens: Number(cacheRead),
-    cacheWriteTokens: Number(cacheWrite),
-    cacheWrite1hTokens: Number(cacheWrite1h),
-    cost: numberOf(cost),
-  };
+/** See {@link History.waits}. */
+export function* waits(db: Database, query: PeriodQuery): Read<Wait> {
+  const sql = 'SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE session = ? AND askedAt >= ? AND askedAt < ?';
+  for (const owner of sessionsOf(db, query)) yield* withSession(owner, db.all<Wait>(sql, owner.session, query.since, query.until));
 }
 
-function textOf(value: Row[number] | undefined): string | null {
-  return typeof value === 'string' ? value : null;
+/** See {@link History.tools}. Adding up here takes a third of the time that `GROUP BY` needs. */
+export function* tools(db: Database, query: PeriodQuery): Read<never, readonly ToolTotals[]> {
+  const keys = new Set<number>();
+  for (const { session } of sessionsOf(db, query)) {
+    keys.add(session);
+    yield;
+  }
+  const totals = new Map<string, { calls: number; failed: number; ms: number; lengths: number[] }>();
+  const between = 'FROM calls WHERE startedAt >= ? AND startedAt < ?';
+  for (let { since } = query; since < query.until; ) {
+    const next = db.value(`SELECT startedAt ${between} ORDER BY startedAt LIMIT 1 OFFSET ${STEP_ROWS}`, since, query.until) ?? query.until;
+    // Calls that start in the same millisecond must not stop the loop.
+    const until = Math.max(next, since + 1);
+    const calls = db.arrays<[number, string, number | null, 0 | 1]>(`SELECT session, tool, ms, outcome = 'failed' ${between}`, since, until);
+    for (const [session, name, ms, failed] of calls) {
+      if (!keys.has(session)) continue;
+      let tool = totals.get(name);
+      if (tool === undefined) totals.set(name, (tool = { calls: 0, failed: 0, ms: 0, lengths: [] }));
+      tool.calls += 1;
+      tool.failed += failed;
+      if (ms === null) continue;
+      tool.ms += ms;
+      const length = Math.floor(Math.log10(Math.max(1, ms)) * CLASSES);
+      tool.lengths[length] = (tool.lengths[length] ?? 0) + 1;
+    }
+    since = until;
+    yield;
+  }
+  return Array.from(totals, ([tool, { lengths, ...sums }]) => ({ tool, ...sums, medianMs: medianOf(lengths) })).sort((a, b) => b.ms - a.ms || b.calls - a.calls);
 }
 
-function numberOf(value: Row[number] | undefined): number | null {
-  return typeof value === 'number' ? value : null;
+function* sessionsOf(db: Database, { since, until, agent, folder, session }: PeriodQuery): Generator<SessionOfPeriod> {
+  const where = conditions({ 'last_time >= ?': since, 'first_time < ?': until, 'agent = ?': agent, 'folder = ?': folder, 'session = ?': session });
+  const sql = `SELECT session, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)
+    WHERE session > ? AND ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const page: SessionOfPeriod[] = db.all(sql, after, ...where.values);
+    yield* page;
+    after = page[STEP_SESSIONS - 1]?.session;
+  }
+}
+
+function* withSession<Row extends SessionOfPeriod>(owner: SessionOfPeriod, rows: readonly Row[]): Read<Row> {
+  for (const row of rows) yield Object.assign(row, owner);
+  yield;
 }
 
 function medianOf(lengths: readonly number[]): number | null {

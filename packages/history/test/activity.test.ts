@@ -2,19 +2,20 @@ import { activityOf, type Change } from '@aepkit/activity';
 import type { WireEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { makeGroup } from '../src/group.js';
-import { prepareFile } from '../src/prepare-file.js';
+
+import { Database } from '../src/database.js';
+import { deriveSome } from '../src/derive.js';
+import { rowOf } from '../src/group-commit.js';
+import { resolveOptions } from '../src/options.js';
+import { migrate } from '../src/schema.js';
 import { Writer } from '../src/writer.js';
-import { DatabaseSync } from 'node:sqlite';
-import { writeFileSync } from 'node:fs';
-import { tempDir } from '@aepkit/testkit';
 import { at, itWithFile, testStore } from './support.js';
 
 const TYPES = ['session.started', 'run.started', 'tool.requested', 'tool.completed', 'tool.failed', 'attention.requested', 'attention.resolved', 'run.finished', 'session.ended'];
 const SOURCE = at(0).event.source;
 const data = { tool: { name: 'Bash', call_id: 'c' }, error: {}, args_digest: 'd', duration_ms: 5, 'gen_ai.usage.input_tokens': 7 };
 
-function tables(db: DatabaseSync): unknown {
+function tables(db: Database): unknown {
   return ['turns', 'calls', 'requests', 'usages'].map((table) => db.prepare(`SELECT * FROM ${table} ORDER BY session, number`).all().map((row) => ({ ...row })));
 }
 
@@ -25,33 +26,25 @@ function expected(events: readonly WireEvent[]): unknown {
   return ['turn', 'call', 'request', 'usage'].map((kind) => [...rows.values()].filter((change) => change.kind === kind).map(({ row }) => ({ session: 1, ...row })));
 }
 
-itWithFile('turns, calls, requests and usage are right in whatever order Events arrive, after a restart as well', async () => {
-  await fc.assert(
-    fc.asyncProperty(
+itWithFile('turns, calls, requests and usage are right in whatever order Events arrive, and wherever a step ends', () => {
+  fc.assert(
+    fc.property(
       fc.array(fc.constantFrom(...TYPES), { minLength: 1, maxLength: 30 }).chain((types) => {
         const events = types.map((type, seq) => at(seq, { id: `e${seq}`, type, data, cause: `e${seq - 1}`, subject: `e${seq - 1}` }));
-        return fc.tuple(fc.constant(events), fc.shuffledSubarray(events, { minLength: events.length }), fc.nat(30));
+        return fc.tuple(fc.constant(events), fc.shuffledSubarray(events, { minLength: events.length }), fc.nat(4));
       }),
-      async ([events, arriving, restart]) => {
-        const folder = await tempDir();
-        const path = folder.file('history.db');
-        writeFileSync(path, '');
-        prepareFile(path);
-        const options = { path, buffer: 100, synchronous: 'NORMAL', maxBytes: Infinity } as const;
-        let writer = new Writer(options);
+      ([events, arriving, period]) => {
+        const db = new Database(':memory:');
+        migrate(db, 0);
+        const writer = new Writer(db, resolveOptions({ path: 'unused' }));
         for (const [index, event] of arriving.entries()) {
-          writer.commit(makeGroup([[event]]));
-          if (index === restart) {
-            writer.close();
-            writer = new Writer(options);
-          }
+          writer.commit([[rowOf(event)]]);
+          // One step, which may stop before the latest Event, or in a session that is read again.
+          if (index % period === 0) deriveSome(db, 'rows', index - (index % 3), 0);
         }
-        while (!writer.catchUp().done);
-        writer.close();
-        const db = new DatabaseSync(path);
+        deriveSome(db, 'rows', writer.offset, Infinity);
         expect(tables(db)).toEqual(expected(events));
         db.close();
-        await folder.remove();
       },
     ),
     { numRuns: 40 },
@@ -94,7 +87,7 @@ it('a reader gets each session that changed once, with its latest state, also af
   history.onChange(() => (calls += 1));
   await history.append([at(0, { type: 'run.started' }), at(1, { type: 'tool.requested', data }), at(0, { session: 's2' })]);
   await history.caughtUp();
-  expect(calls).toBeGreaterThan(0);
+  await expect.poll(() => calls).toBeGreaterThan(0);
   const changes = (await history.changes(0)).sessions;
   expect(changes.map(({ session }) => session).sort()).toEqual(['s1', 's2']);
   expect(await history.changes(0, 1)).toEqual({ sessions: changes.slice(0, 1), deleted: [], revision: changes[0]?.revision });

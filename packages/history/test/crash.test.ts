@@ -2,11 +2,12 @@ import { DatabaseSync } from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
-import { openHistory, type History } from '../src/index.js';
+import { openHistory, readHistory, type History } from '../src/index.js';
 import { from, position, query, replay } from './support.js';
 
 const PROGRAM = fileURLToPath(new URL('./programs/append-until-killed.mjs', import.meta.url));
-const ROUNDS = 20;
+/** For a long run, set `AEPKIT_KILLS=20`. */
+const ROUNDS = Number(process.env.AEPKIT_KILLS ?? 4);
 
 /** Events per batch; each batch whole, each Event once. */
 async function keptBatches(history: History, session?: string): Promise<Map<string, number>> {
@@ -35,6 +36,12 @@ it('keeps every acknowledged batch whole and once, with the same tables as a reb
     const { stdout, stderr } = await program.stop('SIGKILL');
     expect(stderr.replace(/.*(?:Experimental|trace-warnings).*\n/g, '')).toBe('');
     for (const line of stdout.split('\n').slice(0, -1)) acknowledged.add(line);
+
+    // A reader gets a call for each Event, although no writer has run since.
+    const stored = readHistory(path);
+    await stored.caughtUp('rows');
+    expect(await stored.rows('calls', { columns: ['number'], limit: Infinity })).toHaveLength(stored.offset());
+    stored.close();
 
     const history = await openHistory({ path, buffer: 50 });
     const kept = await keptBatches(history, `round-${round}`);

@@ -3,9 +3,10 @@ import { dirname, join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
+import { withDatabase } from '../src/database.js';
+import { finishDeletion, startDeletion } from '../src/deletion.js';
 import type { History } from '../src/index.js';
-import { Writer } from '../src/writer.js';
-import { at, command, from, position, replay, itWithFile, testStore } from './support.js';
+import { at, command, from, itWithFile, position, replay, testStore } from './support.js';
 
 const SECRET = 'plainly-visible-text';
 
@@ -46,12 +47,12 @@ itWithFile('a deletion continues after a crash', async () => {
   await using store = await testStore();
   await fill(store.history, SECRET, SECRET);
   await store.history.close();
-  const writer = new Writer({ path: store.path, buffer: 10, synchronous: 'NORMAL', maxBytes: Infinity });
-  writer.edit({ type: 'delete', sessions: [1] });
-  writer.deleteSome();
-  writer.close();
+  withDatabase(store.path, (db) => {
+    startDeletion(db, [1], true);
+    finishDeletion(db, store.path).next();
+  });
   const history = await store.reopen();
-  expect(await history.delete([])).toEqual({ sessions: 0, events: 0 });
+  expect(await history.prune({})).toEqual({ sessions: 0, events: 0 });
   expect(filesWith(store.path, SECRET)).toEqual([]);
   expect(await history.stats()).toMatchObject({ events: 0, sessions: 0 });
 });
@@ -104,7 +105,7 @@ it('a replay ends with an error if its Events are deleted meanwhile', async () =
   const { history } = store;
   for (const type of ['all', 'offset'] as const) {
     const start = { type, offset: history.offset() };
-    await fill(history, type, 'x', 300);
+    await fill(history, type, 'x');
     const chunks = history.replay(start, history.offset())[Symbol.asyncIterator]();
     await chunks.next();
     await history.delete((await history.sessions()).map(({ key }) => key));

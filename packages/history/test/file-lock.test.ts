@@ -2,7 +2,7 @@ import { statSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
-import { lockFile } from '../src/file-lock.js';
+import { lockFile } from '../src/prepare-file.js';
 import { openHistory } from '../src/index.js';
 import { testStore } from './support.js';
 

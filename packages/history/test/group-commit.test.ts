@@ -1,43 +1,31 @@
 import type { WireEvent } from '@aepkit/envelope';
 import type { CommittedBatch } from '@aepkit/hub';
 import { describe, expect, it } from 'vitest';
-import type { Engine } from '../src/worker-engine.js';
 import { HistoryError } from '../src/errors.js';
 import { GroupCommit } from '../src/group-commit.js';
-import type { Failure, Group, Outcome } from '../src/group.js';
+import type { Outcome } from '../src/writer.js';
 import { at, large } from './support.js';
 
-interface FakeEngine extends Engine {
-  readonly groups: Group[];
-  /** Answers the oldest group. */
-  answer(result?: HistoryError | { readonly failures?: readonly Failure[]; readonly codes?: readonly number[] }): void;
-}
+const FAILED = { code: 'unavailable', message: 'no' } as const;
 
-function fakeEngine(): FakeEngine {
-  const waiting: { group: Group; done: (result: Outcome | HistoryError) => void }[] = [];
-  const groups: Group[] = [];
-  let offset = 0;
-  return {
-    groups,
-    offset,
-    commit(group, done) {
-      groups.push(group);
-      waiting.push({ group, done });
-    },
-    answer(result = {}) {
-      const next = waiting.shift();
-      if (next === undefined) throw new Error('no group is under way');
-      if (result instanceof HistoryError) {
-        next.done(result);
-        return;
-      }
-      offset += next.group.ids.length;
-      const codes = result.codes ?? next.group.ids.map(() => 0);
-      next.done({ admissions: Uint8Array.from(codes), failures: result.failures ?? [], offset });
-    },
-    edit: () => Promise.reject(new Error('not used')),
-    close: () => Promise.resolve(),
+/** Returns a group commit whose writer answers when the test says so. `groups` has the sizes of the batches that it got. */
+function setUp() {
+  const waiting: (PromiseWithResolvers<Outcome> & { readonly admitted: 'admitted'[][] })[] = [];
+  const groups: number[][] = [];
+  const commits = new GroupCommit(0, (group) => {
+    groups.push(group.map(({ length }) => length));
+    const call = { ...Promise.withResolvers<Outcome>(), admitted: group.map((rows) => rows.map(() => 'admitted' as const)) };
+    waiting.push(call);
+    return call.promise;
+  });
+  /** Answers the oldest group. */
+  const answer = (result?: HistoryError | Outcome['batches']): Promise<void> => {
+    const { admitted, resolve, reject } = waiting.shift()!;
+    if (result instanceof HistoryError) reject(result);
+    else resolve({ batches: result ?? admitted, offset: commits.offset + admitted.flat().length });
+    return Promise.resolve();
   };
+  return { commits, writer: { groups, answer } };
 }
 
 function batch(size: number): WireEvent[] {
@@ -50,122 +38,111 @@ function turn(): Promise<void> {
 }
 
 describe('groups', () => {
-  it('start at once, and the next one is what arrived meanwhile', () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine);
+  it('a group starts immediately, and the next one has what arrived meanwhile', async () => {
+    const { commits, writer } = setUp();
     for (const size of [2, 3, 1]) void commits.append(batch(size));
-    expect(engine.groups.map(({ sizes }) => sizes)).toEqual([[2]]);
-    engine.answer();
-    expect(engine.groups.map(({ sizes }) => sizes)).toEqual([[2], [3, 1]]);
-    engine.answer();
-    expect(engine.groups).toHaveLength(2);
+    expect(writer.groups).toEqual([[2]]);
+    await writer.answer();
+    expect(writer.groups).toEqual([[2], [3, 1]]);
+    await writer.answer();
+    expect(writer.groups).toHaveLength(2);
   });
 
-  it.each([
-    [3, [[1], [3], [1, 2], [1]]],
-    [4, [[1], [3, 1], [2, 1]]],
-    [5, [[1], [3, 1], [2, 1]]],
-    [6, [[1], [3, 1, 2], [1]]],
-    [1, [[1], [3], [1], [2], [1]]],
-  ])('never split a batch, and end at %d Events unless one batch has more', (groupEvents, sizes) => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine, groupEvents);
-    for (const size of [1, 3, 1, 2, 1]) void commits.append(batch(size));
-    for (const _ of sizes) engine.answer();
-    expect(engine.groups.map((group) => group.sizes)).toEqual(sizes);
+  it('a group never splits a batch, and ends at 1,000 Events unless one batch has more', async () => {
+    const { commits, writer } = setUp();
+    const groups = [[1], [256], [600, 400], [1], [1001], [500], [501, 1]];
+    for (const size of groups.flat()) void commits.append(Array<WireEvent>(size).fill(at(0)));
+    for (const _ of groups) await writer.answer();
+    expect(writer.groups).toEqual(groups);
   });
 
   it('the next group is prepared during a commit if it is large enough', async () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine);
+    const { commits, writer } = setUp();
     const answers: number[] = [];
     for (const [index, size] of [1, 200, 55, 300, 1].entries()) void commits.append(batch(size)).then(() => answers.push(index), () => undefined);
-    expect(engine.groups.map((group) => group.sizes)).toEqual([[1], [200, 55, 300]]);
+    expect(writer.groups).toEqual([[1], [200, 55, 300]]);
     for (let count = 0; count < 300; count += 1) void commits.append(batch(1));
-    expect(engine.groups).toHaveLength(2);
-    engine.answer(new HistoryError('unavailable', 'disk full'));
-    expect(engine.groups.map((group) => group.sizes.length)).toEqual([1, 3, 301]);
-    engine.answer();
+    expect(writer.groups).toHaveLength(2);
+    await writer.answer(new HistoryError('unavailable', 'disk full'));
+    expect(writer.groups.map((group) => group.length)).toEqual([1, 3, 301]);
+    await writer.answer();
     await turn();
     expect(answers).toEqual([1, 2, 3]);
-    engine.answer();
+    await writer.answer();
     await commits.drained();
-    expect(engine.groups).toHaveLength(3);
+    expect(writer.groups).toHaveLength(3);
   });
 
-  it('end at 4 MiB of text as well', () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine, Infinity);
+  it('a group ends at 4 MiB of text as well', async () => {
+    const { commits, writer } = setUp();
     for (let count = 0; count < 5; count += 1) void commits.append([large(count, 1.5 * 1024 ** 2)]);
-    for (let answered = 0; answered < 3; answered += 1) engine.answer();
-    expect(engine.groups.map(({ sizes }) => sizes.length)).toEqual([1, 2, 2]);
+    for (let answered = 0; answered < 3; answered += 1) await writer.answer();
+    expect(writer.groups.map((group) => group.length)).toEqual([1, 2, 2]);
   });
 
-  it('answer an empty batch without a commit', async () => {
-    const engine = fakeEngine();
-    expect(await new GroupCommit(engine, 10).append([])).toEqual([]);
-    expect(engine.groups).toEqual([]);
+  it('an empty batch is answered without a commit', async () => {
+    const { commits, writer } = setUp();
+    expect(await commits.append([])).toEqual([]);
+    expect(writer.groups).toEqual([]);
   });
 });
 
 describe('one turn of the event loop', () => {
-  it('moves the offset, calls the listeners in order, and then settles the appends [B-216]', async () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine);
+  it('a commit moves the offset, calls the listeners in order, and then settles the appends [B-216]', async () => {
+    const { commits, writer } = setUp();
     const log: string[] = [];
     const seen: CommittedBatch[] = [];
-    commits.onCommit((committed) => {
+    commits.listeners.add((committed) => {
       seen.push(committed);
       log.push(`first ${committed.offset} at ${commits.offset}`);
     });
-    const remove = commits.onCommit(({ offset }) => void log.push(`second ${offset}`));
+    const second = ({ offset }: CommittedBatch): void => void log.push(`second ${offset}`);
+    commits.listeners.add(second);
     const [one, two, three] = [batch(1), batch(2), batch(1)];
     for (const [index, events] of [one, two, three].entries()) {
       void commits.append(events).then((admissions) => log.push(`append ${index}: ${admissions.join()}`));
     }
-    engine.answer();
+    await writer.answer();
     log.push('end of the call');
     // Only microtasks run before this, so the appends settle in the same tick.
     await Promise.resolve().then(() => undefined);
     expect(log).toEqual(['first 1 at 1', 'second 1', 'end of the call', 'append 0: admitted']);
-    remove();
+    commits.listeners.delete(second);
     log.length = 0;
-    engine.answer({ codes: [1, 2, 3] });
+    await writer.answer([['duplicate', 'late'], ['unbuffered']]);
     await turn();
     expect(log).toEqual(['first 4 at 4', 'append 1: duplicate,late', 'append 2: unbuffered']);
     expect(seen.map(({ events }) => events)).toEqual([one, [...two, ...three]]);
     expect(seen[1]?.admissions).toEqual(['duplicate', 'late', 'unbuffered']);
   });
 
-  it('puts an append that a listener makes into a later group', () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine);
+  it('an append that a listener makes belongs to a later group', async () => {
+    const { commits, writer } = setUp();
     let answered = false;
-    commits.onCommit(() => {
+    commits.listeners.add(() => {
       if (!answered) void commits.append(batch(5));
       answered = true;
     });
     void commits.append(batch(1));
     void commits.append(batch(2));
-    engine.answer();
-    engine.answer();
-    expect(engine.groups.map(({ sizes }) => sizes)).toEqual([[1], [2], [5]]);
+    await writer.answer();
+    await writer.answer();
+    expect(writer.groups).toEqual([[1], [2], [5]]);
   });
 
-  it('is not broken by a listener that throws; the fault surfaces', async () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine);
+  it('a listener that throws does not stop the others, and its error is uncaught', async () => {
+    const { commits, writer } = setUp();
     const faults: unknown[] = [];
     const others = process.listeners('uncaughtException');
     process.removeAllListeners('uncaughtException');
     process.once('uncaughtException', (error) => faults.push(error));
     const heard: number[] = [];
-    commits.onCommit(() => {
+    commits.listeners.add(() => {
       throw new Error('listener');
     });
-    commits.onCommit(({ offset }) => void heard.push(offset));
+    commits.listeners.add(({ offset }) => void heard.push(offset));
     const appended = commits.append(batch(1));
-    engine.answer();
+    await writer.answer();
     expect(await appended).toEqual(['admitted']);
     await turn();
     for (const other of others) process.on('uncaughtException', other);
@@ -176,30 +153,28 @@ describe('one turn of the event loop', () => {
 
 describe('a failure', () => {
   it('a failed group rejects all its appends, and no others', async () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine);
+    const { commits, writer } = setUp();
     const offsets: number[] = [];
-    commits.onCommit(({ offset }) => void offsets.push(offset));
+    commits.listeners.add(({ offset }) => void offsets.push(offset));
     const [first, second, third] = [commits.append(batch(1)), commits.append(batch(1)), commits.append(batch(1))];
-    engine.answer(new HistoryError('unavailable', 'disk full'));
+    await writer.answer(new HistoryError('unavailable', 'disk full'));
     const fourth = commits.append(batch(1));
-    engine.answer();
-    engine.answer();
+    await writer.answer();
+    await writer.answer();
     await expect(first).rejects.toMatchObject({ code: 'unavailable', message: 'disk full' });
     expect(await Promise.all([second, third, fourth])).toEqual([['admitted'], ['admitted'], ['admitted']]);
     expect(offsets).toEqual([2, 3]);
   });
 
   it('a failed batch does not affect the others of its group', async () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine);
+    const { commits, writer } = setUp();
     const announced: string[][] = [];
-    commits.onCommit(({ events }) => void announced.push(events.map(({ event }) => event.id)));
+    commits.listeners.add(({ events }) => void announced.push(events.map(({ event }) => event.id)));
     void commits.append(batch(1));
     const batches = [batch(2), batch(1), batch(2)];
     const answers = batches.map((each) => commits.append(each));
-    engine.answer();
-    engine.answer({ failures: [{ batch: 1, code: 'unavailable', message: 'no' }], codes: [0, 1, 9, 2, 3] });
+    await writer.answer();
+    await writer.answer([['admitted', 'duplicate'], FAILED, ['late', 'unbuffered']]);
     expect(await answers[0]).toEqual(['admitted', 'duplicate']);
     await expect(answers[1]).rejects.toMatchObject({ code: 'unavailable' });
     expect(await answers[2]).toEqual(['late', 'unbuffered']);
@@ -207,28 +182,26 @@ describe('a failure', () => {
   });
 
   it('listeners are not called if all batches fail', async () => {
-    const engine = fakeEngine();
-    const commits = new GroupCommit(engine);
+    const { commits, writer } = setUp();
     let called = 0;
-    commits.onCommit(() => (called += 1));
+    commits.listeners.add(() => (called += 1));
     const appended = commits.append(batch(1));
-    engine.answer({ failures: [{ batch: 0, code: 'unavailable', message: 'no' }] });
+    await writer.answer([FAILED]);
     await expect(appended).rejects.toMatchObject({ code: 'unavailable' });
     expect(called).toBe(0);
   });
 });
 
-it('is drained when everything appended is answered', async () => {
-  const engine = fakeEngine();
-  const commits = new GroupCommit(engine, 1);
+it('drained resolves when every append is answered', async () => {
+  const { commits, writer } = setUp();
   await commits.drained();
   let drained = false;
   void commits.append(batch(1));
   void commits.append(batch(1));
   const done = commits.drained().then(() => (drained = true));
-  engine.answer();
+  await writer.answer();
   await turn();
   expect(drained).toBe(false);
-  engine.answer();
+  await writer.answer();
   await done;
 });

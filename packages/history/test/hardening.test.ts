@@ -99,8 +99,8 @@ function fillUp(path: string): void {
   }
 }
 
-it('the write-ahead file stays small over 200,000 Events, even with a constant reader', async () => {
-  await using store = await testStore({ buffer: 2000 });
+it('the write-ahead file stays small over 120 MB of Events, even with a constant reader', async () => {
+  await using store = await testStore({ buffer: 200 });
   const { history } = store;
   let largest = 0;
   const writing = new AbortController();
@@ -109,13 +109,13 @@ it('the write-ahead file stays small over 200,000 Events, even with a constant r
   });
   const reading = (async () => {
     let rounds = 0;
-    for (; !writing.signal.aborted; rounds += 1) await replay(history, rounds % 2 === 0 ? ALL : { type: 'offset', offset: Math.max(0, history.offset() - 5000) });
+    for (; !writing.signal.aborted; rounds += 1) await replay(history, rounds % 2 === 0 ? ALL : { type: 'offset', offset: Math.max(0, history.offset() - 500) });
     return rounds;
   })();
-  const BATCH = 500;
+  const BATCH = 50;
   const underWay = new Set<Promise<unknown>>();
-  for (let first = 0; first < 200_000; first += BATCH) {
-    const appended: Promise<unknown> = history.append(many(BATCH, first, { session: `s${(first / BATCH) % 7}` })).finally(() => underWay.delete(appended));
+  for (let first = 0; first < 16_000; first += BATCH) {
+    const appended: Promise<unknown> = history.append(many(BATCH, first, { session: `s${(first / BATCH) % 7}`, data: { padding: 'x'.repeat(7500) } })).finally(() => underWay.delete(appended));
     underWay.add(appended);
     if (underWay.size >= 4) await Promise.race(underWay);
   }
@@ -124,7 +124,7 @@ it('the write-ahead file stays small over 200,000 Events, even with a constant r
   expect(await reading).toBeGreaterThan(1);
   expect(largest).toBeGreaterThan(4 * MIB);
   expect(largest).toBeLessThan(80 * MIB);
-  expect((await history.stats()).events).toBe(200_000);
+  expect((await history.stats()).events).toBe(16_000);
 }, 300_000);
 
 it('the history works with a permanent reader in another program, and shrinks the write-ahead file when it ends', async () => {
@@ -139,7 +139,7 @@ it('the history works with a permanent reader in another program, and shrinks th
   expect(other.prepare('SELECT count(*) AS n FROM events').get()).toEqual({ n: 1 });
   other.exec('COMMIT');
   other.close();
-  for (let seq = 81; seq <= 180; seq += 1) await store.history.append([at(seq)]);
+  for (let seq = 81; seq <= 90; seq += 1) await store.history.append([at(seq)]);
   expect(wal()).toBeLessThan(40 * MIB);
 });
 

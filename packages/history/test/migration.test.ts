@@ -1,12 +1,14 @@
-import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { fileURLToPath } from 'node:url';
-import { launchNode, tempDir } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
-import { openHistory, type History } from '../src/index.js';
+
+import { tempDir } from '@aepkit/testkit';
+import { expect, it, vi } from 'vitest';
+
+import { Database } from '../src/database.js';
+import { type History, openHistory } from '../src/index.js';
 import { prepareFile } from '../src/prepare-file.js';
-import { SCHEMA_VERSION } from '../src/schema.js';
 import { ALL, at, from, position, query, replay } from './support.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -114,21 +116,30 @@ it('an upgraded store has the schema of a new one', async () => {
 
 it('a store is complete, old or upgraded, after any statement of an upgrade at which the process is killed', async () => {
   await using folder = await tempDir();
-  const program = fileURLToPath(new URL('./programs/die-while-upgrading.mjs', import.meta.url));
-  const versions = new Set<unknown>();
-  for (let statements = 1, done = false; !done; statements += 1) {
-    const path = folder.file(String(statements), 'history.db');
-    createStore1(path);
-    const exit = await launchNode(program, { args: [path, String(statements)] }).exit;
-    done = exit.stdout === 'done\n';
-    expect(exit.signal).toBe(done ? null : 'SIGKILL');
-    versions.add(inFile(path, 'PRAGMA user_version')[0]?.user_version);
-    const history = await openHistory({ path, buffer: 3 });
-    for (const question of ['sessions', 's1 0:0']) expect(await ask(history, question)).toEqual(ANSWERS_1[question]);
-    await history.close();
-    const copies = readdirSync(dirname(path)).filter((name) => name.includes('.bak'));
-    expect(copies.length).toBeGreaterThan(0);
-    for (const name of copies) expect(inFile(folder.file(String(statements), name), 'SELECT count(*) AS events FROM events')).toEqual([{ events: 18 }]);
-  }
-  expect(versions).toEqual(new Set([1, SCHEMA_VERSION]));
-}, 120_000);
+  const path = folder.file('live', 'history.db');
+  createStore1(path);
+  // A kill leaves the files as they are, so a copy of them stands for it.
+  const states = new Map<string, string>();
+  const exec = vi.spyOn(Database.prototype, 'exec').mockImplementation(function (this: Database, sql) {
+    for (const statement of sql.split(';')) {
+      // With a tiny cache, SQLite writes parts of the transaction before its end, as it does for a large file.
+      DatabaseSync.prototype.exec.call(this, `PRAGMA cache_size = 1; ${statement}`);
+      const state = hash('sha256', Buffer.concat([path, `${path}-wal`].map((file) => readFileSync(file))));
+      cpSync(dirname(path), folder.file(state), { recursive: true });
+      states.set(state, folder.file(state, 'history.db'));
+    }
+  });
+  prepareFile(path);
+  exec.mockRestore();
+  expect(states.size).toBeGreaterThan(10);
+  const content = (file: string): unknown => ['sqlite_schema', 'sessions', 'events', 'pragma_user_version'].map((table) => inFile(file, `SELECT * FROM ${table}`));
+  createStore1(folder.file('old.db'));
+  const [old, upgraded] = [folder.file('old.db'), path].map(content);
+  const files = [...states.values()];
+  expect(files.map(content)).toEqual([...files.slice(1).map(() => old), upgraded]);
+  for (const file of files) expect(inFile(`${file}.v1.bak`, 'SELECT count(*) AS events FROM events')).toEqual([{ events: 18 }]);
+  // The next start upgrades it.
+  const history = await openHistory({ path: files.at(-2) ?? '', buffer: 3 });
+  for (const question of ['sessions', 's1 0:0']) expect(await ask(history, question)).toEqual(ANSWERS_1[question]);
+  await history.close();
+});

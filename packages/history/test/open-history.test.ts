@@ -112,7 +112,7 @@ it('openHistory releases the lock if it fails', async () => {
   const refused = openHistory({ path: store.path, maxBytes: NaN });
   await expect(refused).rejects.toThrow(RangeError);
   const db = new DatabaseSync(store.path);
-  db.exec('DROP TABLE sources');
+  db.exec('DROP TABLE state');
   db.close();
   for (let round = 0; round < 2; round += 1) await expect(openHistory({ path: store.path })).rejects.toMatchObject({ code: 'unavailable' });
 });

@@ -1,17 +1,20 @@
-import { DatabaseSync, type StatementSync } from 'node:sqlite';
-import { expect, it } from 'vitest';
-import { CatchUp } from '../src/catch-up.js';
-import { EventQueries } from '../src/event-queries.js';
-import { Positions } from '../src/positions.js';
-import { Reader } from '../src/reader.js';
-import { LogReplay } from '../src/replay-log.js';
-import { SessionReplay } from '../src/replay-sessions.js';
-import { migrate } from '../src/schema.js';
-import { SearchQueries } from '../src/search-queries.js';
-import { SessionQueries } from '../src/session-queries.js';
-import { Sessions } from '../src/sessions.js';
+import type { StatementSync } from 'node:sqlite';
 
-class Explaining extends DatabaseSync {
+import { expect, it } from 'vitest';
+
+import { Database } from '../src/database.js';
+import { startDeletion } from '../src/deletion.js';
+import { deriveSome } from '../src/derive.js';
+import { rowOf } from '../src/group-commit.js';
+import { resolveOptions } from '../src/options.js';
+import { queriesOf } from '../src/read-history.js';
+import { Reader } from '../src/reader.js';
+import { replay } from '../src/replay.js';
+import { migrate } from '../src/schema.js';
+import { Writer } from '../src/writer.js';
+import { ALL, at, command, from, position } from './support.js';
+
+class Explaining extends Database {
   readonly plans: string[] = [];
 
   override prepare(sql: string): StatementSync {
@@ -20,16 +23,22 @@ class Explaining extends DatabaseSync {
   }
 }
 
-it('no query scans all Events or sessions to find a few', () => {
+it('no query scans all Events or sessions to find a few', async () => {
   const db = new Explaining(':memory:');
   migrate(db, 0);
-  const reader = new Reader('', () => db);
-  db.plans.length = 0;
-  for (const Reads of [SessionReplay, LogReplay, EventQueries, SearchQueries, SessionQueries]) new Reads(reader);
-  new Sessions(db, new Positions(db));
-  new CatchUp(db);
+  const writer = new Writer(db, resolveOptions({ path: 'unused', buffer: 1 }));
+  writer.commit([[at(2), at(3), at(1, { type: 'run.started', data: { prompt: 'word' } }), command(), command('s2')].map(rowOf)]);
+  deriveSome(db, 'search', writer.offset, Infinity);
+  for (const start of [ALL, from(position(0), position(0, 0, 'unknown')), { type: 'offset', offset: 0 } as const]) {
+    Array.from(replay(db, start, { buffer: 1, sessions: 1, upTo: writer.offset, wanted: undefined }));
+  }
+  const history = queriesOf(new Reader('unused', db));
+  for (const query of [{}, { key: 1 }, { session: 's1' }, { prefix: 's' }]) await history.sessions(query);
+  for (const query of [{}, { session: 's1', after: 1 }, { session: 's1', order: 'descending' } as const]) await Array.fromAsync(history.events(query));
+  await Promise.all([history.search({}), history.search({ text: 'word' }), history.changes(0), history.gaps(1), history.has(undefined, 'e'), history.event('s', 'e')]);
+  startDeletion(db, [1], false);
   const { plans } = db;
   db.close();
   expect(plans.filter((plan) => plan.startsWith('SEARCH')).length).toBeGreaterThan(20);
-  expect(plans.filter((plan) => /^SCAN (?:events|sessions|sources|calls|turns|e|p)\b/.test(plan))).toEqual([]);
+  expect(plans.filter((plan) => /^SCAN (?:events|sessions|sources|calls|turns)\b/.test(plan))).toEqual([]);
 });

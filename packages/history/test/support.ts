@@ -16,7 +16,7 @@ export interface TestStore extends AsyncDisposable {
 export const tested = { open: openHistory, isFile: true };
 
 /** Declares a test for SQLite only: it is about the file, or about load. */
-export function itWithFile(title: string, test: () => Promise<void>, timeout?: number): void {
+export function itWithFile(title: string, test: () => void | Promise<void>, timeout?: number): void {
   if (tested.isFile) it(title, test, timeout);
 }
 

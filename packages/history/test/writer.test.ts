@@ -1,8 +1,12 @@
 import { writeFileSync } from 'node:fs';
+
 import type { WireEvent } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
-import { ADMISSIONS, makeGroup } from '../src/group.js';
+
+import { openWriter } from '../src/database.js';
+import { rowOf } from '../src/group-commit.js';
+import { resolveOptions } from '../src/options.js';
 import { prepareFile } from '../src/prepare-file.js';
 import { Writer } from '../src/writer.js';
 import { at, command, large } from './support.js';
@@ -17,15 +21,17 @@ async function fixture(options: { buffer?: number; maxBytes?: number } = {}): Pr
   const path = folder.file('history.db');
   writeFileSync(path, '');
   prepareFile(path);
-  const writer = new Writer({ path, buffer: 3, synchronous: 'NORMAL', maxBytes: Infinity, ...options });
+  const resolved = resolveOptions({ path, buffer: 3, ...options });
+  const db = openWriter(resolved);
+  const writer = new Writer(db, resolved);
   return {
     writer,
-    commit(...batches) {
-      const { admissions, failures } = writer.commit(makeGroup(batches));
-      return { admissions: Array.from(admissions, (code) => ADMISSIONS[code] ?? '?'), failed: failures.map(({ batch }) => batch) };
+    commit(...group) {
+      const { batches } = writer.commit(group.map((batch) => batch.map(rowOf)));
+      return { admissions: batches.flatMap((batch) => ('code' in batch ? [] : batch)), failed: batches.flatMap((batch, index) => ('code' in batch ? [index] : [])) };
     },
     async [Symbol.asyncDispose]() {
-      writer.close();
+      db.close();
       await folder.remove();
     },
   };

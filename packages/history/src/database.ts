@@ -1,0 +1,132 @@
+import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+
+import { checkLimit } from '@aepkit/envelope/internal';
+
+import { HistoryError, NO_SHARED_MEMORY } from './errors.js';
+import type { HistoryOptions } from './options.js';
+import { PAGE_BYTES } from './schema.js';
+
+/** Longest wait for another program that uses the file, in milliseconds. */
+export const BUSY_TIMEOUT_MS = 5000;
+/** Size of the write-ahead log at which the writer moves its content into the database, between two commits. */
+export const CHECKPOINT_BYTES: number = 16 * 1024 ** 2;
+/** Writing needs few pages, at the ends of the trees. A larger cache costs fresh memory for each: with 64 MiB inserts took three times as long. */
+const WRITER_CACHE_KIB = 16 * 1024;
+const READER_CACHE_KIB = 4 * 1024;
+/** Mapped reads are several times faster. If the disk fails under a mapped page, the process dies. */
+const MAPPED_BYTES = 1024 ** 3;
+
+/** Values for each `?` of a statement, or one object with the values for names such as `:session`. */
+type Values = readonly SQLInputValue[] | readonly [Readonly<Record<string, SQLInputValue>>];
+
+/** A connection that prepares each statement once. So pass values as arguments, and never inside of the SQL. */
+export class Database extends DatabaseSync {
+  readonly #statements = new Map<string, StatementSync>();
+
+  /** Returns the number of changed rows. */
+  run(sql: string, ...values: Values): number {
+    return Number(this.#statement(sql, false).run(...(values as SQLInputValue[])).changes);
+  }
+
+  /** Returns the first row. */
+  get<Row>(sql: string, ...values: Values): Row | undefined {
+    return this.#statement(sql, false).get(...(values as SQLInputValue[])) as Row | undefined;
+  }
+
+  /** Returns the first value of the first row. Undefined if there is no row, or for `NULL`. */
+  value<T = number>(sql: string, ...values: Values): T | undefined {
+    return Object.values(this.get<Record<string, T>>(sql, ...values) ?? {})[0] ?? undefined;
+  }
+
+  all<Row>(sql: string, ...values: Values): Row[] {
+    return this.#statement(sql, false).all(...(values as SQLInputValue[])) as Row[];
+  }
+
+  /** Returns rows one by one, as arrays, which takes two thirds of the time of objects. End the loop before the transaction. */
+  arrays<Row extends readonly unknown[]>(sql: string, ...values: Values): Iterable<Row> {
+    return this.#statement(sql, true).iterate(...(values as SQLInputValue[])) as Iterable<unknown> as Iterable<Row>;
+  }
+
+  /** Runs a function in a transaction, which is rolled back if the function throws. */
+  transaction<T>(mode: 'read' | 'write', work: () => T): T {
+    this.run(mode === 'read' ? 'BEGIN' : 'BEGIN IMMEDIATE');
+    try {
+      const result = work();
+      this.run('COMMIT');
+      return result;
+    } finally {
+      if (this.isTransaction) this.exec('ROLLBACK');
+    }
+  }
+
+  #statement(sql: string, asArrays: boolean): StatementSync {
+    let statement = this.#statements.get(sql);
+    if (statement === undefined) {
+      statement = this.prepare(sql);
+      statement.setReturnArrays(asArrays);
+      this.#statements.set(sql, statement);
+    }
+    return statement;
+  }
+}
+
+/** Joins the conditions that have a value with `AND`. Each `?` stands for the value of its condition, and a list is bound as JSON. */
+export function conditions(parts: Readonly<Record<string, string | number | readonly unknown[] | undefined>>): { sql: string; values: SQLInputValue[] } {
+  const where = { sql: 'true', values: [] as SQLInputValue[] };
+  for (const [sql, value] of Object.entries(parts)) {
+    if (value === undefined) continue;
+    if (Number.isNaN(value)) throw new RangeError('times and keys must be numbers');
+    where.sql += ` AND ${sql}`;
+    for (const _ of sql.matchAll(/\?/g)) where.values.push(typeof value === 'object' ? JSON.stringify(value) : value);
+  }
+  return where;
+}
+
+/** End of a condition whose value is a list. */
+export const IN_LIST = 'IN (SELECT value FROM json_each(?))';
+
+/** Returns the value for `LIMIT`. Throws RangeError. */
+export function sqlLimit(limit: number, least = 0): number {
+  return checkLimit('limit', limit, least) === Infinity ? -1 : limit;
+}
+
+/** Opens a connection that writes. */
+export function openWriter({ path, synchronous = 'NORMAL', maxBytes = Infinity }: HistoryOptions): Database {
+  const db = new Database(path, { timeout: BUSY_TIMEOUT_MS });
+  db.exec(`
+    PRAGMA synchronous = ${synchronous};
+    PRAGMA cache_size = ${-WRITER_CACHE_KIB};
+    PRAGMA temp_store = MEMORY;
+    PRAGMA wal_autocheckpoint = ${(2 * CHECKPOINT_BYTES) / PAGE_BYTES};
+    PRAGMA journal_size_limit = ${CHECKPOINT_BYTES};
+  `);
+  if (db.value<string>('PRAGMA journal_mode = WAL') !== 'wal') {
+    db.close();
+    throw new HistoryError('unavailable', `${path}: ${NO_SHARED_MEMORY}`);
+  }
+  if (maxBytes !== Infinity) db.exec(`PRAGMA max_page_count = ${Math.floor(maxBytes / PAGE_BYTES)}`);
+  return db;
+}
+
+/** Opens a connection that reads. A URL may have parameters of SQLite. */
+export function openReader(path: string | URL): Database {
+  const db = new Database(path, { readOnly: true, timeout: BUSY_TIMEOUT_MS });
+  try {
+    // The query makes SQLite open the files now.
+    db.exec(`PRAGMA cache_size = ${-READER_CACHE_KIB}; PRAGMA mmap_size = ${MAPPED_BYTES}; PRAGMA application_id`);
+    return db;
+  } catch (error) {
+    db.close();
+    throw error;
+  }
+}
+
+/** Opens a database for one function. An open transaction ends with the connection. */
+export function withDatabase<T>(path: string, use: (db: Database) => T, options: { readonly readOnly?: boolean } = {}): T {
+  const db = new Database(path, options);
+  try {
+    return use(db);
+  } finally {
+    db.close();
+  }
+}

@@ -1,0 +1,170 @@
+// Derives activities, their rows and the index of words from the log. Inside of each commit, that would more than halve the speed of ingest, so it
+// follows in steps. A step is one transaction that begins with what is stored. So any process can continue, also after a crash.
+import { addEvent, type Change, emptyActivity, isNext, type SessionActivity, textOfEvent, type Usage } from '@aepkit/activity';
+import { type AepEvent, epochOf } from '@aepkit/envelope';
+
+import type { Database } from './database.js';
+import { DERIVED_TABLES, SEQUENCED, type State, stateOf } from './schema.js';
+
+/** `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index of words. */
+export type Derived = 'rows' | 'search';
+
+/** Events between two looks at the clock, and characters for the index of words, which take about 3 ms. */
+const PAGE_EVENTS = 100;
+const PAGE_CHARS = 32 * 1024;
+/** With it, each character of a text begins a group of three. That is how words of one or two characters are found. */
+const PADDING = '  ';
+
+/** Values of `activities.behind`. If an Event comes too late for its activity, the session is read again from its start. */
+const CURRENT = 0;
+const START_AGAIN = 1;
+const READING_AGAIN = 2;
+
+const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
+
+/** Returns whether all Events up to an offset are derived. */
+export function isDerived(db: Database, part: Derived, upTo: number): boolean {
+  const { activities, texts } = stateOf(db);
+  return activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined;
+}
+
+/** Derives Events up to an offset for about `ms` milliseconds. Rows come first, since people watch them. Returns whether all is done. */
+export function deriveSome(db: Database, part: Derived, upTo: number, ms: number): boolean {
+  return db.transaction('write', () => {
+    const until = performance.now() + ms;
+    const step = new Step(db);
+    let hasWorked: boolean;
+    do hasWorked = step.readLog(upTo) || step.readAgain() || (part === 'search' && step.indexTexts(upTo));
+    while (hasWorked && performance.now() < until);
+    step.save();
+    return !hasWorked;
+  });
+}
+
+interface Stored {
+  activity: SessionActivity;
+  behind: number;
+}
+
+/** Work of one transaction. Each of the three methods that read does one page of Events, and returns false if there are none left. */
+class Step {
+  readonly #db: Database;
+  readonly #state: State;
+  readonly #sessions = new Map<number, Stored>();
+  /** Rows to write, with their session. An Event often changes the row of the one before. */
+  readonly #changes = new Map<Change['row'], readonly [session: number, change: Change]>();
+
+  constructor(db: Database) {
+    this.#db = db;
+    this.#state = stateOf(db);
+  }
+
+  readLog(upTo: number): boolean {
+    if (this.#state.activities >= upTo) return false;
+    const end = Math.min(upTo, this.#state.activities + PAGE_EVENTS);
+    const sql = `SELECT session, json FROM events
+      WHERE offset > ? AND offset <= ? AND kind = ${SEQUENCED} AND session NOT IN (SELECT session FROM deleted) ORDER BY offset`;
+    for (const [session, json] of this.#db.arrays<[number, string]>(sql, this.#state.activities, end)) {
+      const event = JSON.parse(json) as AepEvent;
+      const stored = this.#load(session) ?? { activity: emptyActivity(event.source, event.session ?? ''), behind: CURRENT };
+      this.#sessions.set(session, stored);
+      if (!isNext(stored.activity, event)) stored.behind = START_AGAIN;
+      else if (stored.behind === CURRENT) this.#add(session, stored.activity, event);
+    }
+    this.#state.activities = end;
+    this.#writeRows();
+    return true;
+  }
+
+  readAgain(): boolean {
+    this.save();
+    const session = this.#db.value(NEXT_BEHIND);
+    if (session === undefined) return false;
+    const stored = this.#load(session) as Stored;
+    if (stored.behind === START_AGAIN) {
+      clearDerived(this.#db, session);
+      stored.activity = emptyActivity(stored.activity.source, stored.activity.session);
+    }
+    const sql = `SELECT json FROM events WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq, id) > (?, ?, ?) AND +offset <= ?
+      ORDER BY epoch, seq, id LIMIT ${PAGE_EVENTS}`;
+    const rows = this.#db.all<{ json: string }>(sql, session, ...(stored.activity.last ?? [0, 0, '']), this.#state.activities);
+    for (const { json } of rows) {
+      const event = JSON.parse(json) as AepEvent;
+      // SQLite and JavaScript order some ids differently. Only Events at one position are ordered by id.
+      if (isNext(stored.activity, event)) this.#add(session, stored.activity, event);
+      else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
+    }
+    this.#sessions.set(session, { ...stored, behind: rows.length === PAGE_EVENTS ? READING_AGAIN : CURRENT });
+    return true;
+  }
+
+  indexTexts(upTo: number): boolean {
+    if (this.#state.texts >= upTo) return false;
+    let end = Math.min(upTo, this.#state.texts + PAGE_EVENTS);
+    const sql = 'SELECT offset, recency, json FROM events WHERE offset > ? AND offset <= ? ORDER BY offset';
+    const texts: [recency: number, text: string][] = [];
+    let chars = 0;
+    for (const [offset, recency, json] of this.#db.arrays<[number, number, string]>(sql, this.#state.texts, end)) {
+      const text = textOfEvent(JSON.parse(json) as AepEvent)?.text;
+      if (text !== undefined) texts.push([recency, text + PADDING]);
+      chars += text?.length ?? 0;
+      if (chars < PAGE_CHARS) continue;
+      end = offset;
+      break;
+    }
+    // FTS5 writes a part of the index to the disk at each number that is lower than the one before.
+    for (const text of texts.sort(([a], [b]) => a - b)) this.#db.run('INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)', ...text);
+    this.#state.texts = end;
+    return true;
+  }
+
+  /** Writes what has changed. */
+  save(): void {
+    const state = this.#state;
+    this.#writeRows();
+    for (const [session, { activity, behind }] of this.#sessions) {
+      state.revision += 1;
+      this.#db.run('INSERT OR REPLACE INTO activities VALUES (?, ?, ?, ?)', session, JSON.stringify(activity), behind, state.revision);
+    }
+    this.#db.run('UPDATE state SET activities = ?, texts = ?, revision = ?', state.activities, state.texts, state.revision);
+    this.#sessions.clear();
+  }
+
+  #writeRows(): void {
+    for (const [session, change] of this.#changes.values()) writeChange(this.#db, session, change);
+    this.#changes.clear();
+  }
+
+  #load(session: number): Stored | undefined {
+    if (this.#sessions.has(session)) return this.#sessions.get(session);
+    const row = this.#db.get<{ json: string; behind: number }>('SELECT json, behind FROM activities WHERE session = ?', session);
+    return row && { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };
+  }
+
+  #add(session: number, activity: SessionActivity, event: AepEvent): void {
+    for (const change of addEvent(activity, event)) this.#changes.set(change.row, [session, change]);
+  }
+}
+
+/** Removes the activity of a session and its rows. */
+export function clearDerived(db: Database, session: number): void {
+  for (const table of DERIVED_TABLES) db.run(`DELETE FROM ${table} WHERE session = ?`, session);
+}
+
+function writeChange(db: Database, session: number, { kind, row }: Change): void {
+  if (kind === 'failure') {
+    db.run("UPDATE calls SET outcome = 'failed' WHERE session = ? AND number = ?", session, row.number);
+    return;
+  }
+  const stored = kind === 'usage' && row.turn === null ? { ...row, turn: addToOldTurn(db, session, row) } : row;
+  const names = Object.keys(stored);
+  db.run(`INSERT OR REPLACE INTO ${kind}s (session, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`, session, ...Object.values(stored));
+}
+
+/** An activity remembers the latest turns only, but transcripts bring the tokens of any turn. Returns the number of the turn. */
+function addToOldTurn(db: Database, session: number, { run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens }: Usage): number | null {
+  const sql = `UPDATE turns SET inputTokens = inputTokens + :inputTokens, outputTokens = outputTokens + :outputTokens,
+      cacheReadTokens = cacheReadTokens + :cacheReadTokens, cacheWriteTokens = cacheWriteTokens + :cacheWriteTokens
+    WHERE session = :session AND number = (SELECT max(number) FROM turns WHERE session = :session AND run = :run) RETURNING number`;
+  return run === null ? null : (db.value(sql, { session, run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens }) ?? null);
+}

@@ -1,0 +1,66 @@
+// Which Events a replay of a session returns (AEP-0003 §5). `@aepkit/history-postgres` follows the same rules.
+import { comparePositions } from '@aepkit/envelope';
+import type { SeqPosition } from '@aepkit/envelope/internal';
+import type { Replayed } from '@aepkit/hub';
+
+import { compareRows, NEWEST, type RowPosition, START } from './positions.js';
+import { ANCHORED, SEQUENCED } from './schema.js';
+
+/** Limits of a replay. */
+export interface ReplayBounds {
+  /** Replay depth: Events per session. */
+  readonly buffer: number;
+  /** Number of sessions in a replay of everything. */
+  readonly sessions: number;
+  /** Highest offset. Later commits do not move the window of a session, so nothing in it can be lost. */
+  readonly upTo: number;
+  /** Names of the only sessions that the consumer wants. */
+  readonly wanted: ReadonlySet<string> | undefined;
+}
+
+/** Place of an Event, if a session has such an Event. */
+type Landmark = RowPosition | null | undefined;
+
+/** The part of one `(source, session)` that can be replayed. */
+export interface ReplayWindow {
+  readonly session: number;
+  /** The earliest Event, unless it is known to be the start of the session. */
+  readonly unknownBefore: Landmark;
+  /** The first Event within the replay depth, and the last one below it. */
+  readonly first: Landmark;
+  readonly evicted: Landmark;
+  /** The last foreign-emitter Event below their own depth. */
+  readonly evictedForeign: Landmark;
+}
+
+/** The Events of one kind in a session, after a row. */
+export interface ReplayRun extends RowPosition {
+  readonly session: number;
+  readonly kind: number;
+}
+
+/** Returns where a replay begins. Foreign-emitter Events leave with their anchor. If the anchor is the position that was asked for, they come after it. */
+export function runsOf({ session, first, evicted, evictedForeign }: ReplayWindow, after: SeqPosition = START): readonly [sequenced: ReplayRun, anchored: ReplayRun] {
+  return [
+    { session, kind: SEQUENCED, ...highest({ ...after, offset: NEWEST }, evicted) },
+    { session, kind: ANCHORED, ...highest({ ...after, offset: -1 }, evictedForeign, first && { ...first, offset: -1 }) },
+  ];
+}
+
+/** Returns whether Events after a position are missing. If the start of a session is not known, the position has to directly precede its earliest Event. */
+export function isExhausted({ evicted, unknownBefore }: ReplayWindow, { epoch, seq }: SeqPosition): boolean {
+  return comparePositions({ epoch, seq }, evicted ?? START) < 0 || comparePositions({ epoch, seq: seq + 1 }, unknownBefore ?? START) < 0;
+}
+
+/** Returns the last of some places. */
+export function highest(...rows: readonly Landmark[]): RowPosition {
+  const { epoch, seq, offset } = rows.map((row) => row ?? START).sort(compareRows).at(-1) ?? START;
+  return { epoch, seq, offset };
+}
+
+/** Ends a session of which nothing is stored. There is no earliest position to name, so the hub reports the gap with its next Event (O-42). */
+export function endOfUnknown(session: string, { epoch, seq }: SeqPosition, deleted: SeqPosition | undefined): Replayed {
+  const after = { epoch, seq };
+  const isCertain = comparePositions(after, deleted ?? after) < 0;
+  return isCertain ? { type: 'session-end', session, gap: true } : { type: 'session-end', session, gap: true, after };
+}

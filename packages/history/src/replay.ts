@@ -1,0 +1,111 @@
+import { lowestPositions, type SeqPosition } from '@aepkit/envelope/internal';
+import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
+
+import { conditions, type Database, IN_LIST } from './database.js';
+import { evictedError } from './errors.js';
+import { LogEvent } from './log-event.js';
+import { deletedPosition, fromTop, keysOf, START } from './positions.js';
+import type { Read } from './reader.js';
+import { endOfUnknown, isExhausted, type ReplayBounds, type ReplayRun, type ReplayWindow, runsOf } from './replay-rules.js';
+import { ANCHORED, NOBODY, SEQUENCED } from './schema.js';
+import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
+
+/** One of the sources that share the name of a session. */
+interface Owner {
+  readonly session: number;
+  readonly source: string;
+  readonly events: number;
+  readonly startKnown: 0 | 1;
+}
+
+const OWNERS = `SELECT session, uri AS source, events, start_known AS startKnown FROM sessions JOIN sources USING (source)
+  WHERE name = ? AND sessions.source <> ${NOBODY} AND first_offset <= ? ORDER BY session`;
+const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
+
+/** Reads stored Events for a consumer (AEP-0003 §5). See `EventLog.replay` in `@aepkit/hub`. Throws `replay-evicted` if some of them are deleted. */
+export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
+  return from.type === 'offset' ? replayLog(db, from.offset, bounds) : replaySessions(db, from, bounds);
+}
+
+/** Returns all admitted Events after an offset, however deep. Late and unanchored Events, and those without a session, are not admitted. */
+function* replayLog(db: Database, after: LogOffset, { upTo, wanted }: ReplayBounds): Read<Replayed> {
+  const where = conditions({ [`session ${IN_LIST}`]: wanted && [...wanted].flatMap((name) => keysOf(db, name)) });
+  const sql = `SELECT offset, iif(late = 0 AND kind <= ${ANCHORED} AND ${where.sql}, json, NULL) FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
+  const rows = sortedRun({ ...START, offset: after }, 1, ({ offset }) => {
+    if (db.value('SELECT 1 FROM deleted WHERE last_offset > ?', offset) !== undefined) throw evictedError();
+    return db.arrays(sql, ...where.values, offset, upTo);
+  });
+  for (const { json, offset } of rows) yield json === null ? undefined : { type: 'event', event: new LogEvent(json, offset) };
+}
+
+/** Returns session by session, each by position. */
+function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
+  const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
+  for (const session of positions?.keys() ?? recentNames(db, bounds)) {
+    const after = positions?.get(session);
+    const isWanted = bounds.wanted?.has(session) !== false;
+    const owners = isWanted ? db.all<Owner>(OWNERS, session, bounds.upTo) : [];
+    const merge = yield* openSession(db, session, owners, after, bounds);
+    for (let next = merge.take(); next !== undefined; next = merge.take()) {
+      const { row: { json, offset, type, epoch, seq }, source } = next;
+      const head = source === undefined ? undefined : { type, source, session, epoch, seq };
+      yield { type: 'event', event: new LogEvent(json as string, offset, head) };
+    }
+    const isUnknown = isWanted && owners.length === 0 && after !== undefined;
+    yield isUnknown ? endOfUnknown(session, after, deletedPosition(db, session)) : { type: 'session-end', session };
+  }
+}
+
+/** Returns the Events of all sources as a merge, and yields a gap marker if some are missing. There can be any number of sources, so it pauses after each. */
+function* openSession(db: Database, session: string, owners: readonly Owner[], after: SeqPosition | undefined, bounds: ReplayBounds): Read<Replayed, Merge> {
+  const merge = new Merge();
+  const foreign: ReplayRun[] = [];
+  let hasGap = false;
+  for (const owner of owners) {
+    const window = windowOf(db, owner, after, bounds);
+    const [sequenced, anchored] = runsOf(window, after);
+    hasGap ||= after !== undefined && isExhausted(window, after);
+    merge.add(readRun(db, sequenced, owners.length, bounds.upTo), owner.source);
+    foreign.push(anchored);
+    yield;
+  }
+  // The marker names the first position that follows. Foreign-emitter Events have none, so they join afterwards.
+  if (hasGap && merge.first !== undefined) yield { type: 'exhausted', session, epoch: merge.first.epoch, seq: merge.first.seq };
+  for (const run of foreign) {
+    merge.add(readRun(db, run, owners.length, bounds.upTo));
+    yield;
+  }
+  return merge;
+}
+
+/** Landmarks below the position change nothing, and are left out. So a consumer that missed little costs little. */
+function windowOf(db: Database, { session, events, startKnown }: Owner, after: SeqPosition | undefined, { buffer, upTo }: ReplayBounds): ReplayWindow {
+  const hasForeign = fromTop(db, session, ANCHORED, 1, after, upTo) !== undefined;
+  return {
+    session,
+    unknownBefore: startKnown === 1 ? undefined : db.get(EARLIEST, session, upTo),
+    first: hasForeign ? fromTop(db, session, SEQUENCED, buffer, after, upTo) : undefined,
+    evicted: events > buffer ? fromTop(db, session, SEQUENCED, buffer + 1, after, upTo) : undefined,
+    evictedForeign: hasForeign ? fromTop(db, session, ANCHORED, buffer + 1, after, upTo) : undefined,
+  };
+}
+
+function readRun(db: Database, { session, kind, ...start }: ReplayRun, runs: number, upTo: LogOffset): Iterator<SortedRow> {
+  const sql = `SELECT offset, json, epoch, seq, type FROM events
+    WHERE session = ? AND kind = ? AND (epoch, seq, offset) > (?, ?, ?) AND offset <= ? ORDER BY epoch, seq, offset`;
+  return sortedRun(start, runs, ({ epoch, seq, offset }) => {
+    if (db.value('SELECT 1 FROM deleted WHERE session = ?', session) !== undefined) throw evictedError();
+    return db.arrays(sql, session, kind, epoch, seq, offset, upTo);
+  });
+}
+
+/** Returns the names with the latest commits, the oldest of these first. */
+function recentNames(db: Database, { sessions, upTo, wanted }: ReplayBounds): readonly string[] {
+  // As JSON: Node 22 ends a string at U+0000.
+  const sql = 'SELECT json_quote(name) FROM sessions WHERE last_offset IS NOT NULL AND first_offset <= ? ORDER BY last_offset DESC';
+  const names = new Set<string>();
+  for (const [name] of db.arrays<[string]>(sql, upTo)) {
+    if (names.add(JSON.parse(name) as string).size >= sessions) break;
+  }
+  return [...names].filter((name) => wanted?.has(name) !== false).reverse();
+}

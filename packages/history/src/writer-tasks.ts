@@ -1,0 +1,134 @@
+import { performance } from 'node:perf_hooks';
+import { setImmediate as nextTick, setTimeout as sleep } from 'node:timers/promises';
+
+import { ignoreErrors, serial, Wakeup } from '@aepkit/envelope/internal';
+
+import { type Database, openWriter } from './database.js';
+import { type Deleted, expiredSessions, finishDeletion, type Retention, startDeletion } from './deletion.js';
+import { type Derived, deriveSome } from './derive.js';
+import type { ResolvedOptions } from './options.js';
+import { stateOf } from './schema.js';
+import type { SessionMarks } from './session-queries.js';
+import { createCheckpoint } from './write-ahead-log.js';
+import { type Group, type Outcome, Writer } from './writer.js';
+
+/** Length of a step in the background, and of the pause after it. Commits wait for a step. */
+const STEP_MS = 5;
+/** Length of a step while a reader waits for it. */
+const URGENT_STEP_MS = 20;
+/** If commits take more than this part of a pause, another one follows, up to a number of pauses. */
+const FLOOD_SHARE = 0.25;
+const MAX_PAUSES = 30;
+
+/** Everything that changes a history. `History` describes the methods. */
+export interface WriterTasks {
+  offset(): number;
+  commit(group: Group): Outcome;
+  caughtUp(part: Derived, upTo: number): Promise<void>;
+  delete(sessions: readonly number[]): Promise<Deleted>;
+  /** Deletes some sessions. No Event or pin can come between their choice and their deletion. */
+  pruneSome(retention: Retention): Promise<Deleted>;
+  mark(session: number, marks: Partial<SessionMarks>): void;
+  setNote(name: string, value: number): void;
+  close(): void;
+}
+
+/**
+ * Opens a history for writing, in a thread of its own. It continues the derivation and deletions that a crash has interrupted.
+ *
+ * @param onChange called after activities have changed
+ * @param onError called if work in the background fails
+ */
+export function openTasks(options: ResolvedOptions, onChange: () => void, onError: (error: unknown) => void): WriterTasks {
+  const db = openWriter(options);
+  const writer = new Writer(db, options);
+  const checkpoint = createCheckpoint(db, options.path);
+  const committed = new Wakeup();
+  const deriving = serial();
+  const deleting = serial();
+  let { revision } = stateOf(db);
+
+  /** A disk that fails here fails at the next commit as well, which reports it. */
+  const checkpointSoon = (): void => void setImmediate(ignoreErrors, checkpoint);
+
+  /** Runs work that may change activities. */
+  function change<T>(work: () => T): T {
+    const result = work();
+    const before = revision;
+    ({ revision } = stateOf(db));
+    if (revision > before) onChange();
+    checkpointSoon();
+    return result;
+  }
+
+  async function deriveInBackground(): Promise<void> {
+    while (db.isOpen) {
+      await pause();
+      // After an error, the next commit starts another try.
+      const isDone = await deriving(() => change(() => deriveSome(db, 'search', writer.offset, STEP_MS))).catch(onError);
+      if (isDone !== false) await committed.wait();
+    }
+  }
+
+  async function deriveNow(part: Derived, upTo: number): Promise<void> {
+    while (!change(() => deriveSome(db, part, upTo, URGENT_STEP_MS))) await nextTick();
+  }
+
+  async function deleteSessions(sessions: readonly number[], erase: boolean): Promise<Deleted> {
+    writer.forgetSessions();
+    const deleted = change(() => db.transaction('write', () => startDeletion(db, sessions, erase)));
+    await deleteInSteps();
+    return deleted;
+  }
+
+  async function deleteInSteps(): Promise<void> {
+    try {
+      for (const _ of finishDeletion(db, options.path)) {
+        checkpointSoon();
+        await nextTick();
+      }
+    } finally {
+      // The last step deletes sources.
+      writer.forgetSessions();
+    }
+  }
+
+  void deriveInBackground();
+  deleting(() => pause().then(deleteInSteps)).catch(onError);
+
+  return {
+    offset: () => writer.offset,
+    commit(group) {
+      committed.wake();
+      checkpointSoon();
+      return writer.commit(group);
+    },
+    async caughtUp(part, upTo) {
+      // The background waits meanwhile. Otherwise each new Event that is late could make a session start again.
+      await deriving(() => deriveNow('rows', upTo));
+      if (part === 'search') await deriveNow(part, upTo);
+    },
+    delete: (sessions) => deleting(() => deleteSessions(sessions, true)),
+    pruneSome: (retention) => deleting(() => deleteSessions(expiredSessions(db, retention), false)),
+    mark: (session, marks) => change(() => db.transaction('write', () => mark(db, session, marks))),
+    setNote: (name, value) => void db.run('INSERT OR REPLACE INTO notes VALUES (?, ?)', name, value),
+    close: () => db.close(),
+  };
+}
+
+/** Leaves the thread to commits: briefly, or for long during a flood. */
+async function pause(): Promise<void> {
+  for (let count = 0; count < MAX_PAUSES; count += 1) {
+    const before = performance.eventLoopUtilization();
+    await sleep(STEP_MS);
+    if (performance.eventLoopUtilization(before).utilization < FLOOD_SHARE) return;
+  }
+}
+
+function mark(db: Database, session: number, { name, pinned, seenAt }: Partial<SessionMarks>): void {
+  if (name !== undefined) db.run('UPDATE sessions SET label = ? WHERE session = ?', name, session);
+  if (pinned !== undefined) db.run('UPDATE sessions SET pinned = ? WHERE session = ?', Number(pinned), session);
+  if (seenAt !== undefined) db.run('UPDATE sessions SET seen_at = ? WHERE session = ?', seenAt, session);
+  db.run('UPDATE state SET revision = revision + 1');
+  db.run('UPDATE activities SET revision = (SELECT revision FROM state) WHERE session = ?', session);
+}
