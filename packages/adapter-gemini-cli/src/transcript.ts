@@ -1,6 +1,6 @@
 import { countOf, type HelperFiles, type HookEvent, messageText, objects, own, parsePayload, textOf, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap, ignoreErrors, isObject } from '@aepkit/envelope/internal';
+import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/envelope/internal';
 
 import { AGENT } from './agent.js';
 import { documentReader } from './transcript-document.js';
@@ -16,6 +16,11 @@ const CONTEXT = /^(?:<session_context>\s*)?This is the Gemini CLI\. We are setti
 const FOLDER = /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
 /** After such a notice, the text before it was not the answer. */
 const BROKE_OFF = /^(?:Request cancelled|User cancelled|\[API Error)/;
+/** Words with which the model says what it does next. */
+const ANNOUNCEMENT = /\b(?:I will|I['’]ll|I am going to|I['’]m going to|let me(?! know)|let['’]s)\b/i;
+/** Length of a token in English, and tokens of a short call. */
+const TOKEN_CHARS = 4;
+const CALL_TOKENS = 8;
 /** Records that the agent makes itself have a digest as id. Those of a person and of the model have a UUID. */
 const OWN_ID = /^[\da-f]{32}$/;
 
@@ -121,7 +126,7 @@ class Reader implements TranscriptReader {
     const calls = objects(own(record, 'toolCalls'));
     const text = messageText(own(record, 'content'));
     if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#call(call, time))];
-    if (known === undefined) this.#last = text === undefined ? undefined : { time, text };
+    if (known === undefined) this.#last = text === undefined || announcesCall(text, countOf(tokens, 'output')) ? undefined : { time, text };
     return steps;
   }
 
@@ -144,4 +149,14 @@ class Reader implements TranscriptReader {
   #step(id: string, time: number, hook: string, members: object, event?: HookEvent): TranscriptStep {
     return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, run: this.#run, ...members }, event);
   }
+}
+
+/**
+ * Returns whether a message came with a call that is not in its record. The agent writes a call only when it has ended, so never if the agent is killed
+ * meanwhile. Only the tokens show it: the model has written more than the message.
+ */
+function announcesCall(text: string, outputTokens: number): boolean {
+  // In any language, a token has at least one byte.
+  if (outputTokens > utf8Length(text) + 2 * CALL_TOKENS) return true;
+  return outputTokens > text.length / TOKEN_CHARS + CALL_TOKENS && !text.trim().includes('\n') && ANNOUNCEMENT.test(text);
 }

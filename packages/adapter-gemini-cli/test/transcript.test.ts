@@ -66,6 +66,18 @@ it('a turn that broke off after a message of the agent is not finished', () => {
   }
 });
 
+it.each([
+  ['I will run the tests to see whether the price is right now.', 40, false],
+  ['Ich schreibe die Datei.', 300, false],
+  ['', 20, false],
+  ['I will remember that.', 5, true],
+  ['The hash is 3f9a1c07e2b84d65. Let me know if you need more.', 30, true],
+  ['测试都通过了。', 5, true],
+])('a transcript that ends with %j in %i tokens has a finished turn: %s', (content, output, isFinished) => {
+  const lines = [{ sessionId: 's' }, PROMPT, { ...TEXT, content, tokens: { output } }].map((line) => JSON.stringify(line));
+  expect(hooksOf('s.jsonl', lines).includes('AfterAgent')).toBe(isFinished);
+});
+
 it('a session of an older version, which is one JSON document, gives turns, calls and tokens', () => {
   const document = JSON.stringify({ sessionId: 's', projectHash: '0', messages: [PROMPT, CALL, TEXT] }, null, 2);
   expect(hooksOf('s.json', document.split('\n'))).toEqual(['SessionStart', 'BeforeAgent', 'BeforeTool', 'Answer', 'AfterAgent']);
