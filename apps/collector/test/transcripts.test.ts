@@ -17,7 +17,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 
 import { createHookIngest } from '../src/hooks/ingest.js';
 import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-tokens.js';
-import { createImports, type ImportProgress } from '../src/transcripts/import-job.js';
+import { createImports, type ImportProgress, type Imports } from '../src/transcripts/import-job.js';
 
 const RECORDED = recordingsOf(adapter.agent);
 const SESSION = 'a0000000-0000-4000-8000-00000000000a';
@@ -37,6 +37,7 @@ interface Machine {
   readonly folder: string;
   readonly hook: (payload: object, time: number) => Promise<readonly WireEvent[]>;
   readonly liveTokens: LiveTokens;
+  readonly imports: Imports;
   /** @param isWriting whether the agent still writes the transcripts */
   readonly runImport: (isWriting?: boolean) => Promise<ImportProgress>;
   readonly events: () => Promise<readonly AepEvent[]>;
@@ -72,6 +73,7 @@ async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, 
       folder: dir.file('projects', '-home-dev-shop'),
       hook,
       liveTokens,
+      imports,
       async runImport(isWriting = false) {
         const time = isWriting ? Date.now() / 1000 : 1000;
         for (const entry of readdirSync(past, { recursive: true, withFileTypes: true })) utimesSync(join(entry.parentPath, entry.name), time, time);
@@ -103,6 +105,14 @@ it('an import stores sessions, turns, calls and tokens, and another one nothing'
     expect(await runImport()).toMatchObject({ events: 0, unknownLines: 2 });
     const turns = await history.rows('turns', { limit: 20 });
     expect(turns.map(({ prompt, outcome, inputTokens }) => [prompt, outcome, inputTokens])).toContainEqual(['Fix the price of the red shoes', 'finished', 46_837]);
+  });
+});
+
+it('the past begins with the oldest session, although its files were copied later', async () => {
+  await withMachine(async ({ imports, runImport, history }) => {
+    const [found] = await imports.find({ from: [adapter.agent] });
+    await runImport();
+    expect(found?.since).toBe(Math.min(...(await history.sessions()).map(({ firstTime }) => firstTime)));
   });
 });
 

@@ -1,52 +1,43 @@
 import type { WireEvent } from '@aepkit/envelope';
+import { elementsOf, own } from '@aepkit/envelope/internal';
 
 /** Numbers of an import. */
 export interface ImportTotals {
   /** Sessions, turns and so on that were not in the history. */
-  readonly sessions: number;
-  readonly turns: number;
-  readonly calls: number;
-  readonly answers: number;
-  readonly inputTokens: number;
-  readonly outputTokens: number;
-  readonly events: number;
+  sessions: number;
+  turns: number;
+  calls: number;
+  answers: number;
+  inputTokens: number;
+  outputTokens: number;
+  events: number;
   /** Lines that aepkit does not understand, and versions of the agents that wrote such lines. */
-  readonly unknownLines: number;
-  readonly unknownVersions: readonly string[];
+  unknownLines: number;
+  unknownVersions: readonly string[];
 }
 
 const MAX_VERSIONS = 20;
 
-/** Counts what an import adds. */
-export class ImportCount {
-  readonly #totals = { sessions: 0, turns: 0, calls: 0, answers: 0, inputTokens: 0, outputTokens: 0, events: 0, unknownLines: 0 };
-  readonly #versions = new Set<string>();
+/** Returns the totals of an import that has not begun. */
+export function noTotals(): ImportTotals {
+  return { sessions: 0, turns: 0, calls: 0, answers: 0, inputTokens: 0, outputTokens: 0, events: 0, unknownLines: 0, unknownVersions: [] };
+}
 
-  get totals(): ImportTotals {
-    return { ...this.#totals, unknownVersions: [...this.#versions].sort() };
+/** Counts an Event that the import has stored. */
+export function countEvent(totals: ImportTotals, { event: { type, data } }: WireEvent): void {
+  totals.events += 1;
+  if (type === 'session.started') totals.sessions += 1;
+  if (type === 'run.started') totals.turns += 1;
+  if (type === 'tool.requested') totals.calls += 1;
+  for (const usage of type.endsWith('.run.usage') ? elementsOf(data?.models) : []) {
+    totals.answers += 1;
+    totals.inputTokens += Number(own(usage, 'input') ?? 0);
+    totals.outputTokens += Number(own(usage, 'output') ?? 0);
   }
+}
 
-  add(events: readonly WireEvent[]): void {
-    const totals = this.#totals;
-    totals.events += events.length;
-    for (const { event } of events) {
-      if (event.type === 'session.started') totals.sessions += 1;
-      else if (event.type === 'run.started') totals.turns += 1;
-      else if (event.type === 'tool.requested') totals.calls += 1;
-      else if (event.type.endsWith('.run.usage')) this.#addUsage(event.data?.models);
-    }
-  }
-
-  unknown(agent: string, version: string | undefined): void {
-    this.#totals.unknownLines += 1;
-    if (this.#versions.size < MAX_VERSIONS) this.#versions.add(`${agent} ${version ?? '(unknown version)'}`);
-  }
-
-  #addUsage(models: unknown): void {
-    for (const { input, output } of Array.isArray(models) ? (models as readonly { readonly input?: unknown; readonly output?: unknown }[]) : []) {
-      this.#totals.answers += 1;
-      this.#totals.inputTokens += Number(input ?? 0);
-      this.#totals.outputTokens += Number(output ?? 0);
-    }
-  }
+/** Counts a line that aepkit does not understand. */
+export function countUnknown(totals: ImportTotals, agent: string, version = '(unknown version)'): void {
+  totals.unknownLines += 1;
+  totals.unknownVersions = [...new Set(totals.unknownVersions).add(`${agent} ${version}`)].slice(0, MAX_VERSIONS).sort();
 }

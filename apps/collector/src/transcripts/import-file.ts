@@ -6,14 +6,16 @@ import type { Ingress } from '@aepkit/hub';
 
 import type { HookIngest } from '../hooks/ingest.js';
 import { Slices } from '../slices.js';
-import type { ImportCount } from './import-count.js';
+import { countEvent, countUnknown, type ImportTotals } from './import-count.js';
 import { StoredSession } from './stored-session.js';
 
 /** Events of one commit, and their characters. Hook calls wait for it. */
 const MAX_BATCH = 200;
 const MAX_BATCH_CHARS = 500_000;
+/** Part of a transcript in which its first step is looked for. */
+const START_BYTES = 1024 ** 2;
 /** Time without a new line after which the agent no longer writes a file, in milliseconds. */
-export const QUIET_MS = 300_000;
+const QUIET_MS = 300_000;
 
 /** Only this user can write transcripts. */
 export const FROM_TRANSCRIPTS: Ingress = { principal: { name: 'transcripts', scopes: new Set(['emit'] as const), authenticated: true }, via: 'adapter' };
@@ -30,7 +32,8 @@ export interface TranscriptParts {
 
 /** Options of {@link importFile}. */
 export interface FileOptions {
-  readonly count: ImportCount;
+  /** Numbers to which the file adds its own. */
+  readonly totals: ImportTotals;
   readonly signal: AbortSignal;
   /** Called with the number of bytes that were read so far. */
   readonly onRead: (bytes: number) => void;
@@ -52,9 +55,9 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
   // An adapter of its own, so that links depend on this file alone.
   const adapter = parts.createAdapter(file.agent);
   if (format === undefined || adapter === undefined) return 'done';
-  const { count, signal, isWanted, onRead } = options;
+  const { totals, signal, isWanted, onRead } = options;
   const reader = format.createReader(file.path);
-  const writer = new PastWriter(file.agent, parts, count);
+  const writer = createWriter(file.agent, parts, totals);
   const slices = new Slices();
   for await (const { lines, end } of transcriptLines(file)) {
     onRead(Math.min(end, file.bytes));
@@ -64,13 +67,12 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
       const steps = reader.read(line);
       if (steps?.some(({ payload }) => payload.hook_event_name === 'SessionStart' && typeof payload.cwd === 'string' && !isWanted(payload.cwd)) === true) return 'done';
       const events = steps && eventsOf(adapter, steps);
-      if (events === undefined) count.unknown(file.agent, reader.version);
+      if (events === undefined) countUnknown(totals, file.agent, reader.version);
       else await writer.add(events);
     }
   }
   if (isQuiet(file)) await writer.add(eventsOf(adapter, reader.end()) ?? []);
-  await writer.flush();
-  return writer.result;
+  return await writer.flush();
 }
 
 /** Returns whether the agent no longer writes a transcript. */
@@ -88,44 +90,49 @@ export function eventsOf(adapter: HookAdapter, steps: readonly TranscriptStep[])
   }
 }
 
-/** Stores the Events of a transcript that the history does not have, a few at a time. */
-class PastWriter {
-  result: FileResult = 'done';
-  readonly #agent: string;
-  readonly #parts: TranscriptParts;
-  readonly #count: ImportCount;
-  readonly #sessions = new Map<string, StoredSession>();
-  #batch: AepEvent[] = [];
-  #chars = 0;
-
-  constructor(agent: string, parts: TranscriptParts, count: ImportCount) {
-    this.#agent = agent;
-    this.#parts = parts;
-    this.#count = count;
-  }
-
-  async add(events: readonly WireEvent[]): Promise<void> {
-    for (const { event, json } of events) {
-      this.#batch.push(event);
-      this.#chars += json.length;
+/** Returns the time of the first step in a transcript, in milliseconds since 1970. Without one: when the file was last written. */
+export async function startOf(file: Transcript): Promise<number> {
+  const reader = (await TRANSCRIPT_FORMATS.get(file.agent)?.())?.createReader(file.path);
+  for await (const { lines, end } of transcriptLines(file)) {
+    for (const line of lines) {
+      const first = reader?.read(line)?.find(({ time }) => time > 0);
+      if (first !== undefined) return first.time;
     }
-    if (this.#batch.length >= MAX_BATCH || this.#chars >= MAX_BATCH_CHARS) await this.flush();
+    if (end > START_BYTES) break;
+  }
+  return file.modifiedAt;
+}
+
+/** Creates a writer that stores those Events of a transcript that the history does not have, a few at a time. */
+function createWriter(agent: string, { history, hookIngest }: TranscriptParts, totals: ImportTotals) {
+  const sessions = new Map<string, StoredSession>();
+  const batch: AepEvent[] = [];
+  let chars = 0;
+  let result: FileResult = 'done';
+
+  async function add(events: readonly WireEvent[]): Promise<void> {
+    for (const { event, json } of events) {
+      batch.push(event);
+      chars += json.length;
+    }
+    if (batch.length >= MAX_BATCH || chars >= MAX_BATCH_CHARS) await flush();
   }
 
-  async flush(): Promise<void> {
-    const bySession = Map.groupBy(this.#batch, ({ session = '' }) => session);
-    this.#batch = [];
-    this.#chars = 0;
-    for (const [session, events] of bySession) {
-      const stored = this.#sessions.get(session) ?? new StoredSession(this.#parts.history, this.#agent, session);
-      this.#sessions.set(session, stored);
+  async function flush(): Promise<FileResult> {
+    chars = 0;
+    for (const [session, events] of Map.groupBy(batch.splice(0), (event) => event.session ?? '')) {
+      const stored = sessions.get(session) ?? new StoredSession(history, agent, session);
+      sessions.set(session, stored);
       const create = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
         const found = await stored.newOnes(events);
-        if (found === undefined) this.result = 'orphan';
-        else if (stored.hasOpenTurn) this.result = 'open';
+        if (found === undefined) result = 'orphan';
+        else if (stored.hasOpenTurn) result = 'open';
         return found === undefined || found.length === 0 ? [] : adapter.append(session, found);
       };
-      this.#count.add(await this.#parts.hookIngest.add({ agent: this.#agent, session }, create, FROM_TRANSCRIPTS));
+      for (const event of await hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS)) countEvent(totals, event);
     }
+    return result;
   }
+
+  return { add, flush };
 }

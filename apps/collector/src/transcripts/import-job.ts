@@ -5,9 +5,9 @@ import { setFlagsFromString } from 'node:v8';
 import { findTranscripts, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { EndpointLog } from '@aepkit/endpoint';
 
-import { ImportCount, type ImportTotals } from './import-count.js';
-import { importFile, isQuiet, type TranscriptParts } from './import-file.js';
-import { ReadFiles } from './read-files.js';
+import { type ImportTotals, noTotals } from './import-count.js';
+import { importFile, isQuiet, startOf, type TranscriptParts } from './import-file.js';
+import { loadReadFiles, type ReadFiles } from './read-files.js';
 
 /** Sessions that an import covers. */
 export interface ImportQuery {
@@ -22,17 +22,17 @@ export interface ImportQuery {
 /** State of an import, for the page and the `aep` command. */
 export interface ImportProgress extends ImportTotals {
   /** `failed`: an error ended it; see `error`. The Events until then are stored. */
-  readonly state: 'running' | 'done' | 'stopped' | 'failed';
-  readonly startedAt: number;
-  readonly endedAt: number | null;
+  state: 'running' | 'done' | 'stopped' | 'failed';
+  startedAt: number;
+  endedAt: number | null;
   /** Transcripts, and how many were read or skipped. */
-  readonly files: number;
-  readonly filesDone: number;
-  readonly bytes: number;
-  readonly bytesDone: number;
+  files: number;
+  filesDone: number;
+  bytes: number;
+  bytesDone: number;
   /** Transcripts that could not be read. */
-  readonly unreadable: number;
-  readonly error: string | null;
+  unreadable: number;
+  error: string | null;
 }
 
 /** Transcripts of one agent. */
@@ -40,7 +40,7 @@ export interface FoundTranscripts {
   readonly agent: string;
   readonly files: number;
   readonly bytes: number;
-  /** When the oldest of them was last written, in milliseconds since 1970. Null if there are none. */
+  /** Start of the oldest session in them, in milliseconds since 1970. Null if there are none. */
   readonly since: number | null;
   /** Files, and their bytes, that were not read yet or have changed since. */
   readonly newFiles: number;
@@ -61,116 +61,94 @@ export interface Imports {
   stop(): Promise<void>;
 }
 
-/** Creates {@link Imports}. @param folder data folder of the collector */
-export function createImports(folder: string, parts: TranscriptParts, log: EndpointLog): Imports {
-  let job: Job | undefined;
-  return {
-    async find({ from, since, project }) {
-      const read = await ReadFiles.load(folder);
-      return Promise.all(
-        from.map(async (agent) => {
-          const files = (await findTranscripts(agent)).filter(({ modifiedAt }) => modifiedAt >= (since ?? 0));
-          const fresh = files.filter((file) => !read.has(file, project) && (isQuiet(file) || !read.has(whileRecent(file), project)));
-          const recentFiles = files.filter((file) => !isQuiet(file)).length;
-          return { agent, files: files.length, bytes: sizeOf(files), since: files[0]?.modifiedAt ?? null, newFiles: fresh.length, newBytes: sizeOf(fresh), recentFiles };
-        }),
-      );
-    },
-    start(query) {
-      if (job?.progress.state === 'running') return undefined;
-      job = new Job(folder, query, parts, log);
-      return job.progress;
-    },
-    progress: () => job?.progress,
-    stop: async () => job?.stop(),
-  };
-}
-
 /** Names of the agents whose transcripts can be imported. */
 export const IMPORTABLE: readonly string[] = [...TRANSCRIPT_FORMATS.keys()];
 
-class Job {
-  readonly #count = new ImportCount();
-  readonly #stopping = new AbortController();
-  readonly #done: Promise<void>;
-  readonly #state = { state: 'running' as ImportProgress['state'], startedAt: Date.now(), endedAt: null as number | null, files: 0, filesDone: 0, bytes: 0, bytesDone: 0, unreadable: 0, error: null as string | null };
+/** Number of files, the oldest first, that are opened to find the oldest session. A copy of a file has lost its date. */
+const DATED_FILES = 200;
 
-  constructor(folder: string, query: ImportQuery, parts: TranscriptParts, log: EndpointLog) {
-    this.#done = this.#run(folder, query, parts, log)
-      .then(
-        () => {
-          this.#state.state = this.#stopping.signal.aborted ? 'stopped' : 'done';
-        },
-        (error: unknown) => {
-          this.#state.state = 'failed';
-          this.#state.error = error instanceof Error ? error.message : String(error);
-          log.error({ err: error }, 'the import of transcripts failed');
-        },
-      )
-      .finally(() => {
-        this.#state.endedAt = Date.now();
-      });
-  }
+/** Creates {@link Imports} for the data folder of a collector. */
+export function createImports(folder: string, parts: TranscriptParts, log: EndpointLog): Imports {
+  let latest: ImportProgress | undefined;
+  let stopping = new AbortController();
+  let done = Promise.resolve();
 
-  get progress(): ImportProgress {
-    return { ...this.#state, ...this.#count.totals };
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#done;
-  }
-
-  async #run(folder: string, { from, since, project }: ImportQuery, parts: TranscriptParts, log: EndpointLog): Promise<void> {
-    const state = this.#state;
-    const { signal } = this.#stopping;
+  async function importAll({ from, since, project }: ImportQuery, progress: ImportProgress): Promise<void> {
+    const { signal } = stopping;
     await parts.ahead();
-    const read = await ReadFiles.load(folder);
-    const found = (await Promise.all(from.map(findTranscripts))).flat().filter(({ modifiedAt }) => modifiedAt >= (since ?? 0));
-    state.files = found.length;
-    state.bytes = sizeOf(found);
-    const orphans: Transcript[] = [];
-    const readAll = async (files: readonly Transcript[]): Promise<void> => {
-      for (const file of files) {
-        if (signal.aborted) break;
-        const before = state.bytesDone;
-        const onRead = (bytes: number): void => {
-          state.bytesDone = before + bytes;
-        };
-        let isDone = read.has(file, project);
-        if (!isDone) {
-          const wasQuiet = isQuiet(file);
-          try {
-            const result = await importFile(file, parts, { count: this.#count, signal, onRead, isWanted: isInside(project) });
-            // The session of a helper can come later, and even in a later import.
-            if (result === 'orphan' && files !== orphans) {
-              orphans.push(file);
-              onRead(0);
-              continue;
-            }
-            isDone = result === 'done';
-          } catch (error) {
-            if (!isFileError(error)) throw error;
-            state.unreadable += 1;
-            log.warn({ path: file.path, code: error.code }, 'cannot read a transcript');
-          }
-          // A file that the agent may still write is read again.
-          if (isDone) read.add(wasQuiet ? file : whileRecent(file), project);
-        }
-        state.filesDone += 1;
-        onRead(file.bytes);
-      }
-    };
-    // Otherwise V8 answers gigabytes of short-lived strings with a hundred megabytes more for its young generation. 2 is its default.
-    setFlagsFromString('--semi-space-growth-factor=1');
+    const read = await loadReadFiles(folder, project);
+    const files = (await Promise.all(from.map((agent) => writtenSince(agent, since)))).flat();
+    progress.files = files.length;
+    progress.bytes = sizeOf(files);
     try {
-      await readAll(found);
-      await readAll(orphans);
+      for (const [index, file] of files.entries()) {
+        if (signal.aborted) break;
+        const before = progress.bytesDone;
+        const onRead = (bytes: number): void => void (progress.bytesDone = before + bytes);
+        // A file that the agent may still write is read again.
+        const entry = isQuiet(file) ? file : whileRecent(file);
+        const result = read.has(file) ? 'done' : await importFile(file, parts, { totals: progress, signal, onRead, isWanted: isInside(project) }).catch((error: unknown) => {
+          if (!isFileError(error)) throw error;
+          progress.unreadable += 1;
+          log.warn({ path: file.path, code: error.code }, 'cannot read a transcript');
+        });
+        if (result === 'done') read.add(entry);
+        // The session of a helper can come later, so the helper gets a second try at the end.
+        const isPutOff = result === 'orphan' && index < progress.files;
+        if (isPutOff) files.push(file);
+        else progress.filesDone += 1;
+        onRead(isPutOff ? 0 : file.bytes);
+      }
     } finally {
-      setFlagsFromString('--semi-space-growth-factor=2');
       await read.save();
     }
   }
+
+  async function run(query: ImportQuery, progress: ImportProgress): Promise<void> {
+    // Otherwise V8 answers gigabytes of short-lived strings with a hundred megabytes more for its young generation. 2 is its default.
+    setFlagsFromString('--semi-space-growth-factor=1');
+    try {
+      await importAll(query, progress);
+      progress.state = stopping.signal.aborted ? 'stopped' : 'done';
+    } catch (error) {
+      progress.state = 'failed';
+      progress.error = error instanceof Error ? error.message : String(error);
+      log.error({ err: error }, 'the import of transcripts failed');
+    }
+    setFlagsFromString('--semi-space-growth-factor=2');
+    progress.endedAt = Date.now();
+  }
+
+  return {
+    async find({ from, since, project }) {
+      const read = await loadReadFiles(folder, project);
+      return await Promise.all(from.map(async (agent) => describe(agent, await writtenSince(agent, since), read)));
+    },
+    start(query) {
+      if (latest?.state === 'running') return undefined;
+      latest = { state: 'running', startedAt: Date.now(), endedAt: null, files: 0, filesDone: 0, bytes: 0, bytesDone: 0, unreadable: 0, error: null, ...noTotals() };
+      stopping = new AbortController();
+      done = run(query, latest);
+      return latest;
+    },
+    progress: () => latest,
+    stop() {
+      stopping.abort();
+      return done;
+    },
+  };
+}
+
+async function writtenSince(agent: string, since = 0): Promise<Transcript[]> {
+  return (await findTranscripts(agent)).filter(({ modifiedAt }) => modifiedAt >= since);
+}
+
+async function describe(agent: string, files: readonly Transcript[], read: ReadFiles): Promise<FoundTranscripts> {
+  const fresh = files.filter((file) => !read.has(file) && (isQuiet(file) || !read.has(whileRecent(file))));
+  const recentFiles = files.filter((file) => !isQuiet(file)).length;
+  let since: number | null = null;
+  for (const file of files.slice(0, DATED_FILES)) since = Math.min(since ?? Infinity, await startOf(file).catch(() => file.modifiedAt));
+  return { agent, files: files.length, bytes: sizeOf(files), since, newFiles: fresh.length, newBytes: sizeOf(fresh), recentFiles };
 }
 
 /** Returns the entry in {@link ReadFiles} for a file that was read before it was quiet. */

@@ -7,34 +7,21 @@ import { replaceFile } from '@aepkit/spool/files';
 import { importedFile } from '../data-folder.js';
 
 /** Transcripts that were imported as they are now, so that the next import skips them. It is harmless to lose this list. */
-export class ReadFiles {
-  readonly #path: string;
-  readonly #digests: Set<string>;
+export interface ReadFiles {
+  has(file: Transcript): boolean;
+  add(file: Transcript): void;
+  save(): Promise<void>;
+}
 
-  private constructor(path: string, digests: Set<string>) {
-    this.#path = path;
-    this.#digests = digests;
-  }
-
-  /** @param folder data folder of the collector */
-  static async load(folder: string): Promise<ReadFiles> {
-    const path = importedFile(folder);
-    const digests = await readFile(path, 'utf8').then((text) => new Set(JSON.parse(text) as string[])).catch(() => new Set<string>());
-    return new ReadFiles(path, digests);
-  }
-
-  /** @param project folder to which the import is limited */
-  has(file: Transcript, project: string | undefined): boolean {
-    return this.#digests.has(digestOf(file, undefined)) || this.#digests.has(digestOf(file, project));
-  }
-
-  add(file: Transcript, project: string | undefined): void {
-    this.#digests.add(digestOf(file, project));
-  }
-
-  async save(): Promise<void> {
-    await replaceFile(this.#path, JSON.stringify([...this.#digests]));
-  }
+/** Reads the list in a data folder, for an import that may be limited to a project. */
+export async function loadReadFiles(folder: string, project: string | undefined): Promise<ReadFiles> {
+  const path = importedFile(folder);
+  const digests = await readFile(path, 'utf8').then((text) => new Set(JSON.parse(text) as string[])).catch(() => new Set<string>());
+  return {
+    has: (file) => digests.has(digestOf(file, undefined)) || digests.has(digestOf(file, project)),
+    add: (file) => void digests.add(digestOf(file, project)),
+    save: () => replaceFile(path, JSON.stringify([...digests])),
+  };
 }
 
 /** The path names a project and a session, and must not outlast their deletion. */

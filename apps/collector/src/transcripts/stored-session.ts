@@ -1,6 +1,6 @@
 import { isCallKey } from '@aepkit/emitter/hooks';
 import type { AepEvent } from '@aepkit/envelope';
-import { timeMs } from '@aepkit/envelope/internal';
+import { own, timeMs } from '@aepkit/envelope/internal';
 import type { History, StoredEvent } from '@aepkit/history';
 
 /** Keys of Events from transcripts have no time; see `callKey` in `@aepkit/emitter/hooks`. */
@@ -24,7 +24,7 @@ export class StoredSession {
   readonly #same = new Map<string, string>();
   readonly #runs = new Map<string, string>();
   /** Runs with calls whose ids were not stored, as at the capture level `none`. */
-  readonly #secretive = new Set<string>();
+  readonly #runsWithoutCallIds = new Set<string>();
   readonly #namelessRuns: { readonly run: string; readonly time: number }[] = [];
   /** Whether Events of a turn were left out because hooks still report it. They may miss something. */
   hasOpenTurn = false;
@@ -56,8 +56,8 @@ export class StoredSession {
 
   /** Hook calls may have come since the last look. */
   async #refresh(): Promise<void> {
-    const after = this.#last === undefined ? {} : { after: this.#last.offset };
-    for await (const stored of this.#history.events({ session: this.#session, types: [...TYPES, `x.${this.#agent}.tool.unfinished`, `x.${this.#agent}.run.usage`], ...after })) {
+    const types = [...TYPES, `x.${this.#agent}.tool.unfinished`, `x.${this.#agent}.run.usage`];
+    for await (const stored of this.#history.events({ session: this.#session, types, after: this.#last?.offset })) {
       if (stored.event.agent !== this.#agent) continue;
       this.#last = stored;
       if (!IMPORTED.test(stored.event.id)) this.#add(stored.event);
@@ -68,7 +68,7 @@ export class StoredSession {
     const { id, type, run, time } = event;
     const unit = unitOf(event);
     if (unit !== undefined) this.#reported.set(unit, id);
-    else if (type.startsWith('tool.') && run !== undefined) this.#secretive.add(run);
+    else if (type.startsWith('tool.') && run !== undefined) this.#runsWithoutCallIds.add(run);
     if (run === undefined) return;
     this.#reported.set(`run ${run}`, id);
     if (type === 'run.started') {
@@ -105,7 +105,7 @@ export class StoredSession {
     if (reported !== undefined || run === undefined) return reported !== undefined;
     // Its next hook calls may tell the same.
     if (run === this.#openRun) this.hasOpenTurn = true;
-    return run === this.#openRun || (this.#secretive.has(run) && /(?:^|\.)tool\./.test(type));
+    return run === this.#openRun || (this.#runsWithoutCallIds.has(run) && /(?:^|\.)tool\./.test(type));
   }
 }
 
@@ -116,7 +116,6 @@ function unitOf({ type, run = '', time, data }: AepEvent): string | undefined {
   if (type.endsWith('.run.usage')) return `usage ${run}`;
   if (type === 'run.started') return `start ${run}`;
   if (type.startsWith('run.')) return `end ${run}`;
-  const tool = data?.tool;
-  const call = typeof tool === 'object' && tool !== null && 'call_id' in tool ? tool.call_id : undefined;
+  const call = own(data?.tool, 'call_id');
   return typeof call === 'string' ? `${type === 'tool.requested' ? 'call' : 'result'} ${call}` : undefined;
 }
