@@ -71,7 +71,7 @@ if (isEmpty) {
   for (let past = PAST; past > 0; past -= 1) await send(events(`past${past}`, 0, PAST_EVENTS, (seq) => start - past * 3_600_000 + seq * 100));
   for (let from = 0; from < LONG; from += 10_000) await send(events('long', from, Math.min(10_000, LONG - from), (seq) => start + seq * 15));
   // The index of words is the last thing that catches up.
-  while ((await get(`find?text=part-${LONG - 1}`)).hits.length === 0) await pause(size(5000, 50));
+  while ((await get(`find?text=part-${LONG - 1}`)).hits?.[0] === undefined) await pause(size(5000, 50));
   if (kept !== undefined) {
     await collector.close();
     process.exit(0);

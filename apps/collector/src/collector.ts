@@ -10,14 +10,13 @@ import { makeFolder, readPrivateFile } from '@aepkit/spool/files';
 import { agentsRoute } from './api/agents-route.js';
 import { createApi } from './api/api.js';
 import { keyRoutes } from './api/key-routes.js';
-import { apiRoutes } from './api/routes.js';
+import { historyRoutes } from './api/routes.js';
 import { retention } from './retention.js';
 import { setupRoutes } from './api/setup-routes.js';
 import { BrowserKeys } from './browser-keys.js';
 import { consolePage } from './console.js';
 import { browserKeyFile, historyFile, ownerTokenFile, tokenFile } from './data-folder.js';
 import { endpointId } from './endpoint-id.js';
-import { exportRoute } from './export-route.js';
 import { hookFolders } from './hooks/socket.js';
 import { loadHooks } from './hooks.js';
 import { importRoutes } from './import-routes.js';
@@ -88,7 +87,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
         positions: () => storedPositions(history),
         plugins: [
           consolePage,
-          ...createApi([importRoutes(history), uplink(history, centre, values['shutdown-ms']), ...apiRoutes(history), retention(history, values, centre), exportRoute(history), keyRoutes(keys, values['public-url']), ...local, notifications(history, settings)]),
+          ...createApi([importRoutes(history), uplink(history, centre, values['shutdown-ms']), historyRoutes(history), retention(history, values, centre), keyRoutes(keys, values['public-url']), ...local, notifications(history, settings)]),
           () => settings,
         ],
         check: () => history.sync?.() ?? history.stats(),

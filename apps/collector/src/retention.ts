@@ -15,9 +15,9 @@ export function retention(history: History, { 'keep-days': days, 'keep-mb': mega
   return ({ api, log }) => {
     const prune = async (): Promise<Deleted> => {
       const deleted = await history.prune({
-        ...(uplink === undefined ? {} : { keepAfter: await sentOffset(history, uplink) }),
-        ...(days === 0 ? {} : { before: Date.now() - days * DAY_MS }),
-        ...(megabytes === 0 ? {} : { maxBytes: megabytes * 1024 ** 2 }),
+        keepAfter: uplink && (await sentOffset(history, uplink)),
+        before: days === 0 ? undefined : Date.now() - days * DAY_MS,
+        maxBytes: megabytes === 0 ? undefined : megabytes * 1024 ** 2,
       });
       if (deleted.sessions > 0) log.info({ ...deleted }, 'old sessions were deleted, as the settings say');
       return deleted;

@@ -2,10 +2,11 @@ import { existsSync, rmSync } from 'node:fs';
 
 import type { Principal } from '@aepkit/access';
 import { EndpointError, errorResponse } from '@aepkit/endpoint';
-import { backupHistory, HistoryError, readHistory, type Rescued, rescueHistory, restoreHistory, type ReadOnlyHistory } from '@aepkit/history';
+import { backupHistory, HistoryError, readHistory, type ReadOnlyHistory, type Rescued, rescueHistory, restoreHistory } from '@aepkit/history';
 import { Hono } from 'hono';
 
 import { routeAdder } from './api/api.js';
+import { afterCatchingUp } from './api/caught-up.js';
 import { findRoute } from './api/find-route.js';
 import { seenRoute } from './api/marks-routes.js';
 import { sessionRoutes } from './api/session-routes.js';
@@ -24,9 +25,12 @@ export function openData(folder: string): ReadOnlyHistory {
   try {
     return readHistory(historyFile(folder));
   } catch (error) {
-    throw new EndpointError('data-unusable', `cannot read the data folder ${folder}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw unusable(`cannot read the data folder ${folder}`, error);
   }
 }
+
+/** Longest time to derive what a collector has left undone, in milliseconds. The next command continues. */
+const CATCH_UP_MS = 60_000;
 
 /** A user who can open the file can read all of it. */
 const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenticated: true };
@@ -42,7 +46,7 @@ export async function askData(folder: string, path: string): Promise<Response> {
   const history = openData(folder);
   const app = new Hono().onError((error, c) => errorResponse(c, error, readError));
   const api = routeAdder((pattern, _methods, _scope, handle) => app.get(pattern, (c) => handle(c, OWNER)));
-  for (const routes of [sessionRoutes, findRoute, trendRoutes, seenRoute]) routes(history)({ api });
+  for (const add of [sessionRoutes, findRoute, trendRoutes, seenRoute]) add(afterCatchingUp(api, history, CATCH_UP_MS), history);
   try {
     return await app.request(path);
   } finally {

@@ -1,21 +1,14 @@
-import { positionOf } from '@aepkit/envelope';
-import type { History, SessionSummary } from '@aepkit/history';
+import { type Position, positionOf } from '@aepkit/envelope';
+import type { HistoryReader, SessionSummary } from '@aepkit/history';
 
 const PAGE = 1000;
 
-/** Position of the last stored Event of a session. */
-export interface StoredPosition {
-  readonly source: string;
-  readonly session: string;
-  readonly epoch: number;
-  readonly seq: number;
-}
-
-/** Returns how far each session is stored. */
-export async function storedPositions(history: Pick<History, 'sessions' | 'events'>): Promise<StoredPosition[]> {
-  const positions: StoredPosition[] = [];
-  for (let before: SessionSummary | undefined, isLast = false; !isLast; ) {
-    const page = await history.sessions({ limit: PAGE, ...(before === undefined ? {} : { before }) });
+/** Returns the position of the last stored Event of each session. */
+export async function storedPositions(history: HistoryReader): Promise<(Position & { readonly source: string })[]> {
+  const positions = [];
+  let before: SessionSummary | undefined;
+  do {
+    const page = await history.sessions({ limit: PAGE, before });
     for (const { source, session } of page) {
       for await (const { event } of history.events({ source, session, order: 'descending' })) {
         const position = positionOf(event);
@@ -25,8 +18,7 @@ export async function storedPositions(history: Pick<History, 'sessions' | 'event
         break;
       }
     }
-    before = page.at(-1);
-    isLast = page.length < PAGE;
-  }
+    before = page[PAGE - 1];
+  } while (before !== undefined);
   return positions;
 }

@@ -1,15 +1,17 @@
-import { buildSession, tempDir } from '@aepkit/testkit';
+import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
+import { askData } from '../src/stored-events.js';
 import { launchCollector, ndjson, post, readReplay } from './support.js';
 
-const ROUNDS = 20;
+/** For a long run, set `AEPKIT_KILLS=20`. */
+const ROUNDS = Number(process.env.AEPKIT_KILLS ?? 3);
 const BATCH = 25;
 
 /** Posts batches of one session without pause until the collector is gone; gives the ids of those that got 202. */
 async function flood(url: string, session: string, acknowledged: string[][]): Promise<void> {
   for (let first = 0; ; first += BATCH) {
-    const events = buildSession(BATCH, { session, first });
+    const events = Array.from({ length: BATCH }, (_, index) => buildWire({ session, seq: first + index, type: 'tool.requested' }));
     try {
       const response = await post(url, ndjson(events));
       if (response.status !== 202) return;
@@ -21,19 +23,32 @@ async function flood(url: string, session: string, acknowledged: string[][]): Pr
   }
 }
 
+/** Returns the number of calls in a list of sessions. Each Event of a flood is one. */
+async function callsIn(response: Promise<Response>): Promise<number> {
+  const { sessions } = (await (await response).json()) as { sessions: { calls: number }[] };
+  return sessions.reduce((sum, { calls }) => sum + calls, 0);
+}
+
 describe('kill -9 in the middle of a flood', () => {
-  it(`loses no acknowledged batch and replays none twice, ${ROUNDS} times over`, { timeout: 240_000 }, async () => {
+  it('no acknowledged batch is lost or replayed twice, and the API and the data folder show its calls', { timeout: 240_000 }, async () => {
     await using dir = await tempDir();
     const acknowledged: string[][] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
       const collector = await launchCollector({ data: dir.path });
       const floods = Array.from({ length: 4 }, (_, lane) => flood(collector.url, `r${round}-${lane}`, acknowledged));
-      const before = acknowledged.length;
+      const more = async (count: number): Promise<void> => {
+        const wanted = acknowledged.length + count;
+        await expect.poll(() => acknowledged.length, { interval: 1 }).toBeGreaterThan(wanted);
+      };
+      await more(10);
+      const known = acknowledged.length * BATCH;
+      expect(await callsIn(fetch(`${collector.url}/api/sessions`))).toBeGreaterThanOrEqual(known);
       // Killed after a different number of answers each time, so at another point of a commit.
-      while (acknowledged.length < before + 3 + round * 2) await new Promise((resolve) => setImmediate(resolve));
+      await more(3 + round * 2);
       const exit = await collector.process.stop('SIGKILL');
       expect(exit.signal).toBe('SIGKILL');
       await Promise.all(floods);
+      expect(await callsIn(askData(dir.path, '/api/sessions'))).toBeGreaterThanOrEqual(acknowledged.length * BATCH);
     }
     const collector = await launchCollector({ data: dir.path });
     const { data } = await readReplay(collector.url);

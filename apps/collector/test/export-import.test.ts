@@ -3,7 +3,7 @@ import { chmod, writeFile } from 'node:fs/promises';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { EXPORT_PAGE_CHARS, EXPORT_PAGE_SCAN, exportPage } from '../src/export-page.js';
+import { EXPORT_PAGE_CHARS, EXPORT_PAGE_SCAN, exportPage } from '../src/api/export-route.js';
 import { startCollector } from '../src/index.js';
 import { openData } from '../src/stored-events.js';
 import { ndjson, post, readReplay } from './support.js';
@@ -50,14 +50,11 @@ describe('export', () => {
 
   it('ends a page that finds nothing, so that no request looks at everything', async () => {
     const event = buildWire();
-    const store = {
-      async *events({ after = 0 }: { after?: number } = {}) {
-        for (let offset = after + 1; ; offset += 1) yield await Promise.resolve({ ...event, offset });
-      },
-    };
-    const filter = { matches: () => false } as never;
-    expect(await exportPage(store, { after: 5, through: 1e9, filter })).toEqual({ texts: [], next: 5 + EXPORT_PAGE_SCAN });
-    expect(await exportPage(store, { after: 5, through: 7 })).toEqual({ texts: [event.json, event.json], next: undefined });
+    async function* events() {
+      for (let offset = 6; ; offset += 1) yield await Promise.resolve({ ...event, offset });
+    }
+    expect(await exportPage(events(), 1e9, () => undefined)).toEqual({ lines: [], next: 5 + EXPORT_PAGE_SCAN });
+    expect(await exportPage(events(), 7, ({ offset }) => String(offset))).toEqual({ lines: ['6\n', '7\n'] });
   });
 
   it('refuses what it does not understand', async () => {

@@ -1,13 +1,16 @@
 import { expect, it } from 'vitest';
 
 import { axisOf } from '../src/api/overview.js';
-import { type CallOutline, countRows, repeatedInputs, rowsOf } from '../src/api/turn-rows.js';
+import { type CallOutline, linkRepeated } from '../src/api/turn-outline.js';
+import { countRows, rowsOf } from '../src/api/turn-rows.js';
 
 const MINUTE = 60_000;
 
 /** Calls of one second each, `at` seconds after the start. */
 function calls(...given: readonly (Partial<CallOutline> & { readonly at: number })[]): CallOutline[] {
-  return given.map(({ at, ...more }, index) => ({ number: index + 1, tool: 'Read', helper: null, outcome: 'completed', startedAt: at * 1000, endedAt: at * 1000 + 1000, ms: 1000, inputDigest: `d${index}`, ...more }));
+  const made: CallOutline[] = given.map(({ at, ...more }, index) => ({ number: index + 1, tool: 'Read', helper: null, outcome: 'completed', startedAt: at * 1000, endedAt: at * 1000 + 1000, ms: 1000, inputDigest: `d${index}`, ...more }));
+  linkRepeated(made, new Map());
+  return made;
 }
 
 it('rowsOf puts quick calls of one tool into one row, and opens it on demand', () => {
@@ -29,7 +32,7 @@ it('rowsOf filters calls that failed, were slow, or had the same input before', 
   const numbers = (only: 'failed' | 'repeated' | 'slow'): unknown[] => rowsOf(given, [], [only], new Set()).map((row) => 'number' in row && row.number);
   expect([numbers('failed'), numbers('repeated'), numbers('slow')]).toEqual([[1], [1, 3], [3]]);
   expect(countRows(given)).toEqual({ failed: 1, repeated: 2, slow: 1 });
-  expect([...repeatedInputs(given).values()]).toMatchObject([{ number: 1 }]);
+  expect(given[2]?.firstSame?.number).toBe(1);
 });
 
 it('axisOf gives little room to pauses and to waiting', () => {

@@ -36,9 +36,6 @@ export type AddRoute = <Answer, P extends Parameters = Readonly<Record<string, n
 /** Adds routes of one subject to the API. */
 export type ApiPlugin = (endpoint: EndpointContext & { readonly api: AddRoute }) => Lifecycle | undefined;
 
-/** Adds routes that need no running collector. */
-export type ReadRoutes = (endpoint: { readonly api: AddRoute }) => undefined;
-
 /** Returns a function that adds routes, and collects their declarations. */
 export function routeAdder(route: Route, declarations?: Map<RouteName, Declaration>): AddRoute {
   return (name, declaration, handle) => {
@@ -56,7 +53,6 @@ export function createApi(plugins: readonly ApiPlugin[]): readonly Plugin[] {
   const declarations = new Map<RouteName, Declaration>();
   const description: ApiPlugin = ({ api }) => {
     api('GET /api/openapi.json', { summary: 'these routes as an OpenAPI document', scope: 'open', answer: anyObject }, () => describeApi(declarations));
-    return undefined;
   };
   return [...plugins, description].map((plugin) => (endpoint) => plugin({ ...endpoint, api: routeAdder(endpoint.route, declarations) }));
 }

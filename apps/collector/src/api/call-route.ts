@@ -3,10 +3,11 @@ import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
 
 import { CALL } from './answers.js';
-import type { ReadRoutes } from './api.js';
+import type { AddRoute } from './api.js';
 import { eventFor, visibleTo } from './content.js';
 import { inPath, sessionKey, whole, withDefault } from './parameters.js';
 import { anything, list, number, object, oneOf, optional, orNull, string } from './schema.js';
+import { eventOfSession } from './sessions.js';
 
 const DETAILS = {
   summary: 'one call with its whole input and error, and a page of its output. While there is an `output.next`, continue with it as `from`',
@@ -28,27 +29,23 @@ const DETAILS = {
 } as const;
 
 /** Adds the route for the details of a call. */
-export function callRoute(history: HistoryReader): ReadRoutes {
-  return ({ api }) => {
-    api('GET /api/sessions/{key}/calls/{call}', DETAILS, async ({ key, call: wanted, from, count }, reader) => {
-      const [summary] = await history.sessions({ key });
-      const [call] = await history.rows('calls', { session: key, after: wanted - 1, limit: 1 });
-      if (summary === undefined || call?.number !== wanted) throw new RouteError(404, 'unknown-call', 'the session has no such call');
-      const read = async (id: string | null): Promise<AepEvent | undefined> => {
-        const stored = id === null ? undefined : await history.event(summary.source, id);
-        return stored && eventFor(reader, stored).event;
-      };
-      const [start, end] = await Promise.all([read(call.startEvent), read(call.endEvent)]);
-      const input = start?.data?.args ?? start?.data?.args_redacted ?? null;
-      const result = end?.data?.result ?? end?.data?.result_redacted;
-      const missing: ('input' | 'output')[] = [];
-      if (input === null) missing.push('input');
-      if (result === undefined && end?.type === 'tool.completed') missing.push('output');
-      const output = result === undefined ? null : pageOf(result, from, count);
-      return { call: visibleTo(reader, call), capture: (end ?? start)?.capture ?? 'metadata', input, error: end?.data?.error ?? null, output, missing };
-    });
-    return undefined;
-  };
+export function callRoute(api: AddRoute, history: HistoryReader): void {
+  api('GET /api/sessions/{key}/calls/{call}', DETAILS, async ({ key, call: wanted, from, count }, reader) => {
+    const [call] = await history.rows('calls', { session: key, after: wanted - 1, limit: 1 });
+    if (call?.number !== wanted) throw new RouteError(404, 'unknown-call', 'the session has no such call');
+    const read = async (id: string | null): Promise<AepEvent | undefined> => {
+      const stored = id === null ? undefined : await eventOfSession(history, key, id);
+      return stored && eventFor(reader, stored).event;
+    };
+    const [start, end] = await Promise.all([read(call.startEvent), read(call.endEvent)]);
+    const input = start?.data?.args ?? start?.data?.args_redacted ?? null;
+    const result = end?.data?.result ?? end?.data?.result_redacted;
+    const missing: ('input' | 'output')[] = [];
+    if (input === null) missing.push('input');
+    if (result === undefined && end?.type === 'tool.completed') missing.push('output');
+    const output = result === undefined ? null : pageOf(result, from, count);
+    return { call: visibleTo(reader, call), capture: (end ?? start)?.capture ?? 'metadata', input, error: end?.data?.error ?? null, output, missing };
+  });
 }
 
 function pageOf(result: unknown, from: number, count: number) {

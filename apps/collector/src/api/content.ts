@@ -1,4 +1,5 @@
 import type { Principal } from '@aepkit/access';
+import { RouteError } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 
@@ -8,6 +9,11 @@ const TEXTS = new Set(['prompt', 'answer', 'error', 'text', 'folder', 'branch', 
 /** Returns whether a caller may read content. Other users of this machine can reach the collector as well, and get names, times and numbers only. */
 export function mayReadTexts({ ceiling = 'full' }: Principal): boolean {
   return ceiling === 'full';
+}
+
+/** Throws RouteError `key-needed` unless a caller may read content. Even the number of hits for a word or a folder would reveal it. */
+export function checkKey(reader: Principal): void {
+  if (!mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'words and folders need a key. Send a token, or open the page with: aep console');
 }
 
 /** Returns an Event as a caller may see it. */

@@ -36,7 +36,7 @@ export async function countHits(search: (query: SearchQuery) => ReturnType<Histo
   let from: number | undefined;
   let page: SearchPage | undefined;
   for (let pages = 0; pages < PAGES && (page === undefined || page.next !== undefined); pages += 1) {
-    page = await search({ ...query, ...(page?.next === undefined ? {} : { before: page.next }), limit: PAGE_HITS });
+    page = await search({ ...query, before: page?.next ?? query.before, limit: PAGE_HITS });
     hits += page.hits.length;
     for (const { event: stored, session, turn, call, found } of page.hits) {
       const { event } = eventFor(reader, stored);

@@ -5,12 +5,12 @@ import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 
 import { CALL, SESSIONS, TURN } from './answers.js';
-import type { ReadRoutes } from './api.js';
-import { mayReadTexts, visibleTo } from './content.js';
+import type { AddRoute } from './api.js';
+import { checkKey, visibleTo } from './content.js';
 import { countHits, largest } from './find-counts.js';
 import { filter, limit, text, texts, whole, withDefault } from './parameters.js';
 import { list, map, number, object, type ObjectOf, optional, string, tuple } from './schema.js';
-import { viewSession } from './sessions.js';
+import { viewSessions } from './sessions.js';
 
 const CONDITIONS = {
   text: text('words in the Event; needs a key'),
@@ -34,40 +34,33 @@ const HITS = object({ now: number, hits: list(HIT), looked: number, sessions: SE
 const COUNTS = object({ hits: number, from: optional(number), next: optional(number), sessions: map(object({ name: string, startedAt: number })), by: map(map(number)) });
 
 /** Adds `GET /api/find`, and the numbers of what it finds. */
-export function findRoute(history: HistoryReader): ReadRoutes {
-  return ({ api }) => {
-    const summary = 'Events that contain words or meet other conditions, the newest first. While there is a `next`, continue with it as `before`';
-    api('GET /api/find', { summary, scope: 'observe', parameters: { ...CONDITIONS, limit: limit(200, 50) }, answer: HITS }, async ({ limit, ...conditions }, reader) => {
-      const { hits, looked, next } = await search(history, { ...queryOf(conditions, reader), limit });
-      const now = Date.now();
-      const keys = new Set(hits.flatMap(({ session }) => session ?? []));
-      const summaries = await Promise.all([...keys].map((key) => history.sessions({ key })));
-      return { now, looked, hits: visibleTo(reader, hits.map(viewHit)), sessions: summaries.flat().flatMap((summary) => viewSession(summary, now, reader) ?? []), next };
-    });
+export function findRoute(api: AddRoute, history: HistoryReader): void {
+  const summary = 'Events that contain words or meet other conditions, the newest first. While there is a `next`, continue with it as `before`';
+  api('GET /api/find', { summary, scope: 'observe', parameters: { ...CONDITIONS, limit: limit(200, 50) }, answer: HITS }, async ({ limit, ...conditions }, reader) => {
+    const { hits, looked, next } = await search(history, { ...queryOf(conditions, reader), limit });
+    const sessions = await viewSessions(history, new Set(hits.flatMap(({ session }) => session ?? [])), reader);
+    return { now: Date.now(), looked, hits: visibleTo(reader, hits.map(viewHit)), sessions, next };
+  });
 
-    const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. It stops after 2,000: continue with `next` as `before`, and add up';
-    const step = withDefault(whole('width of a bar in `by.time`, in milliseconds', 1), 600_000);
-    const top = whole('most keys in each group but `time`: those with the largest numbers', 1);
-    api('GET /api/find/counts', { summary: counting, scope: 'observe', parameters: { ...CONDITIONS, step, top }, answer: COUNTS }, async ({ step, top, ...conditions }, reader) => {
-      const counts = await countHits((query) => search(history, query), queryOf(conditions, reader), step, reader);
-      const summaries = await Promise.all(Object.keys(counts.by.session).map((key) => history.sessions({ key: Number(key) })));
-      const sessions = summaries.flat().flatMap((summary) => viewSession(summary, Date.now(), reader) ?? []);
-      const folders = new Map<string, number>();
-      for (const { key, folder } of sessions) if (folder !== null) folders.set(folder, (folders.get(folder) ?? 0) + (counts.by.session[key] ?? 0));
-      const names = sessions.map(({ key, name, startedAt }) => [key, { name, startedAt }] as const);
-      const groups = Object.entries({ ...counts.by, folder: Object.fromEntries(folders) });
-      const by = groups.map(([name, tally]) => [name, top === undefined || name === 'time' ? tally : largest(tally, top)] as const);
-      return { ...counts, by: Object.fromEntries(by), sessions: Object.fromEntries(names) };
-    });
-    return undefined;
-  };
+  const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. It stops after 2,000: continue with `next` as `before`, and add up';
+  const step = withDefault(whole('width of a bar in `by.time`, in milliseconds', 1), 600_000);
+  const top = whole('most keys in each group but `time`: those with the largest numbers', 1);
+  api('GET /api/find/counts', { summary: counting, scope: 'observe', parameters: { ...CONDITIONS, step, top }, answer: COUNTS }, async ({ step, top, ...conditions }, reader) => {
+    const counts = await countHits((query) => search(history, query), queryOf(conditions, reader), step, reader);
+    const sessions = await viewSessions(history, Object.keys(counts.by.session).map(Number), reader);
+    const folders = new Map<string, number>();
+    for (const { key, folder } of sessions) if (folder !== null) folders.set(folder, (folders.get(folder) ?? 0) + (counts.by.session[key] ?? 0));
+    const names = sessions.map(({ key, name, startedAt }) => [key, { name, startedAt }] as const);
+    const groups = Object.entries({ ...counts.by, folder: Object.fromEntries(folders) });
+    const by = groups.map(([name, tally]) => [name, top === undefined || name === 'time' ? tally : largest(tally, top)] as const);
+    return { ...counts, by: Object.fromEntries(by), sessions: Object.fromEntries(names) };
+  });
 }
 
 function queryOf({ outcome, place, filter, ...query }: ObjectOf<typeof CONDITIONS>, reader: Principal): SearchQuery {
-  // Even the number of hits would reveal content.
-  if ((query.text ?? query.folder ?? place) !== undefined && !mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can search for words');
+  if ((query.text ?? query.folder ?? place) !== undefined) checkKey(reader);
   const matches = (event: AepEvent): boolean => filter?.matches(event) !== false && (place === undefined || place === textOfEvent(event)?.place);
-  return { ...query, ...(outcome === undefined ? {} : { outcomes: outcome }), ...(filter === undefined && place === undefined ? {} : { matches }) };
+  return { ...query, outcomes: outcome, matches };
 }
 
 /** Returns a page of a search. Rejects with RouteError `invalid-parameter`. */

@@ -1,7 +1,8 @@
 import { RouteError } from '@aepkit/endpoint';
+import { defined } from '@aepkit/envelope/internal';
 import type { History, HistoryReader } from '@aepkit/history';
 
-import type { ApiPlugin, ReadRoutes } from './api.js';
+import type { AddRoute } from './api.js';
 import { jsonBody } from './body.js';
 import { sessionKey } from './parameters.js';
 import { boolean, number, object, optional, stringOrNull } from './schema.js';
@@ -12,52 +13,44 @@ const MAX_ROWS = 5000;
 const LONGEST_TURN_MS = 86_400_000;
 
 /** Adds `GET /api/seen`. */
-export function seenRoute(history: HistoryReader): ReadRoutes {
-  return ({ api }) => {
-    const seen = object({ seenAt: number, finished: number, failed: number, waitedMs: number });
-    api('GET /api/seen', { summary: 'turns and waits since a person looked', scope: 'observe', answer: seen }, async () => {
-      const seenAt = (await history.note('seenAt')) ?? 0;
-      const turns = await history.rows('turns', { since: seenAt - LONGEST_TURN_MS, order: 'descending', limit: MAX_ROWS, columns: ['endedAt', 'outcome'] });
-      const ended = turns.filter(({ endedAt }) => endedAt !== null && endedAt > seenAt);
-      const requests = await history.rows('requests', { since: seenAt, order: 'descending', limit: MAX_ROWS, columns: ['askedAt', 'settledAt'] });
-      const now = Date.now();
-      const waitedMs = requests.reduce((sum, { askedAt, settledAt }) => sum + (settledAt ?? now) - askedAt, 0);
-      return { seenAt, finished: ended.length, failed: ended.filter(({ outcome }) => outcome === 'failed').length, waitedMs };
-    });
-  };
+export function seenRoute(api: AddRoute, history: HistoryReader): void {
+  const seen = object({ seenAt: number, finished: number, failed: number, waitedMs: number });
+  api('GET /api/seen', { summary: 'turns and waits since a person looked', scope: 'observe', answer: seen }, async () => {
+    const seenAt = (await history.note('seenAt')) ?? 0;
+    const turns = await history.rows('turns', { since: seenAt - LONGEST_TURN_MS, order: 'descending', limit: MAX_ROWS, columns: ['endedAt', 'outcome'] });
+    const ended = turns.filter(({ endedAt }) => endedAt !== null && endedAt > seenAt);
+    const requests = await history.rows('requests', { since: seenAt, order: 'descending', limit: MAX_ROWS, columns: ['askedAt', 'settledAt'] });
+    const now = Date.now();
+    const waitedMs = requests.reduce((sum, { askedAt, settledAt }) => sum + (settledAt ?? now) - askedAt, 0);
+    return { seenAt, finished: ended.length, failed: ended.filter(({ outcome }) => outcome === 'failed').length, waitedMs };
+  });
 }
 
 /** Adds routes that store notes of people: names, pins, and what they have seen. */
-export function marksRoutes(history: History): ApiPlugin {
-  return ({ api }) => {
-    api('PUT /api/seen', { summary: 'marks everything up to a time as seen', scope: 'control', body: object({ at: number }), answer: object({ seenAt: number }) }, async (_parameters, _caller, c) => {
-      const { at } = await jsonBody(c);
-      if (typeof at !== 'number' || !(at >= 0 && at <= Date.now() + 1000)) throw invalid('at is a time that has passed, in milliseconds since 1970');
-      await history.setNote('seenAt', Math.floor(at));
-      return { seenAt: at };
-    });
+export function marksRoutes(api: AddRoute, history: History): void {
+  api('PUT /api/seen', { summary: 'marks everything up to a time as seen', scope: 'control', body: object({ at: number }), answer: object({ seenAt: number }) }, async (_parameters, _caller, c) => {
+    const { at } = await jsonBody(c);
+    if (typeof at !== 'number' || !(at >= 0 && at <= Date.now() + 1000)) throw invalid('at is a time that has passed, in milliseconds since 1970');
+    await history.setNote('seenAt', Math.floor(at));
+    return { seenAt: at };
+  });
 
-    const change = {
-      summary: 'changes the name of a session, whether it is pinned, and when a person saw it. `null` removes the name', scope: 'control', parameters: { key: sessionKey },
-      body: object({ name: optional(stringOrNull), pinned: optional(boolean), seenAt: optional(number) }),
-      answer: object({ name: stringOrNull, pinned: boolean, seenAt: number }),
-    } as const;
-    api('PUT /api/sessions/{key}/marks', change, async ({ key }, _caller, c) => {
-      const [session] = await history.sessions({ key });
-      if (session === undefined) throw new RouteError(404, 'unknown-session', 'there is no such session');
-      const { name, pinned, seenAt } = await jsonBody(c);
-      if (name !== undefined && name !== null && (typeof name !== 'string' || name.trim() === '' || name.length > MAX_NAME_CHARS)) throw invalid(`name has 1 to ${MAX_NAME_CHARS} characters, or is null`);
-      if (pinned !== undefined && typeof pinned !== 'boolean') throw invalid('pinned is true or false');
-      if (seenAt !== undefined && (typeof seenAt !== 'number' || Math.abs(seenAt) > Number.MAX_SAFE_INTEGER)) throw invalid('seenAt must be milliseconds since 1970');
-      const marks = {
-        ...(name === undefined ? {} : { name: name?.trim() ?? null }),
-        ...(pinned === undefined ? {} : { pinned }),
-        ...(seenAt === undefined ? {} : { seenAt: Math.floor(seenAt) }),
-      };
-      await history.mark(key, marks);
-      return { ...session.marks, ...marks };
-    });
-  };
+  const change = {
+    summary: 'changes the name of a session, whether it is pinned, and when a person saw it. `null` removes the name', scope: 'control', parameters: { key: sessionKey },
+    body: object({ name: optional(stringOrNull), pinned: optional(boolean), seenAt: optional(number) }),
+    answer: object({ name: stringOrNull, pinned: boolean, seenAt: number }),
+  } as const;
+  api('PUT /api/sessions/{key}/marks', change, async ({ key }, _caller, c) => {
+    const [session] = await history.sessions({ key });
+    if (session === undefined) throw new RouteError(404, 'unknown-session', 'there is no such session');
+    const { name, pinned, seenAt } = await jsonBody(c);
+    if (name !== undefined && name !== null && (typeof name !== 'string' || name.trim() === '' || name.length > MAX_NAME_CHARS)) throw invalid(`name has 1 to ${MAX_NAME_CHARS} characters, or is null`);
+    if (pinned !== undefined && typeof pinned !== 'boolean') throw invalid('pinned is true or false');
+    if (seenAt !== undefined && (typeof seenAt !== 'number' || Math.abs(seenAt) > Number.MAX_SAFE_INTEGER)) throw invalid('seenAt must be milliseconds since 1970');
+    const marks = defined({ name: name && name.trim(), pinned, seenAt: seenAt && Math.floor(seenAt) });
+    await history.mark(key, marks);
+    return { ...session.marks, ...marks };
+  });
 }
 
 function invalid(detail: string): RouteError {

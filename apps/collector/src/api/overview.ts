@@ -75,7 +75,7 @@ function startOf(axis: Overview['axis'], segment: number): number {
 }
 
 function placeIn(axis: Overview['axis'], segment: number, time: number): number {
-  const [[from, start] = [0, 0], [to, end] = [0, 1]] = axis.slice(segment);
+  const [[from, start] = [0, 0], [to, end] = [0, 1]] = axis.slice(segment, segment + 2);
   return start + Math.min(1, Math.max(0, (time - from) / Math.max(1, to - from))) * (end - start);
 }
 

@@ -4,18 +4,18 @@ import type { Principal } from '@aepkit/access';
 import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/control';
 import { RouteError } from '@aepkit/endpoint';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap, isObject } from '@aepkit/envelope/internal';
 import type { History, StoredRow } from '@aepkit/history';
 import { type Hub, HubError, type PeerConnection, type Sink } from '@aepkit/hub';
 import type { Context } from 'hono';
 
 import { QUESTION, type Question } from './answers.js';
-import type { ApiPlugin } from './api.js';
+import type { AddRoute } from './api.js';
 import { jsonBody } from './body.js';
 import { eventFor, visibleTo } from './content.js';
 import { choice, inPath, limit, sessionKey, text, whole, withDefault } from './parameters.js';
 import { anyObject, list, number, object, optional } from './schema.js';
-import { viewSession } from './sessions.js';
+import { viewSessions } from './sessions.js';
 
 /** A real session has one source, or a few. With more, an attacker could hide the real one. */
 const MAX_SOURCES = 20;
@@ -26,36 +26,34 @@ const MAX_REMEMBERED = 1000;
 const STATES = ['open', 'settled'] as const;
 
 /** Adds the routes for questions of agents to people: those that wait, those that were answered, and answers. */
-export function requestRoutes(history: History): ApiPlugin {
-  return ({ api, hub }) => {
-    const questions = {
-      summary: 'questions of agents that wait for you, or those that were settled', scope: 'observe',
-      parameters: { state: withDefault(choice('which questions', STATES), 'open'), before: whole('`next` of the answer before'), limit: limit(200, 50) },
-      answer: object({ now: number, requests: list(QUESTION), next: optional(number) }),
-    } as const;
-    api('GET /api/requests', questions, async ({ state, before, limit }, reader) => {
-      const settled = state === 'settled';
-      const outcomes = settled ? ['answered', 'dismissed', 'auto', 'expired'] : ['open'];
-      const rest = before === undefined ? {} : settled ? { until: before } : { since: before + 1 };
-      const page = await history.rows('requests', { outcomes, ...rest, order: settled ? 'descending' : 'ascending', limit });
-      const next = page[limit - 1]?.askedAt;
-      // `next` is a time, so a page has all questions of its last millisecond.
-      const last = next === undefined ? [] : await history.rows('requests', { outcomes, since: next, until: next + 1, limit: MAX_AT_ONCE });
-      const rows = [...page.filter(({ askedAt }) => askedAt !== next), ...last];
-      return { now: Date.now(), next, requests: await Promise.all(rows.map((row) => withQuestion(history, row, reader))) };
-    });
+export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
+  const questions = {
+    summary: 'questions of agents that wait for you, or those that were settled', scope: 'observe',
+    parameters: { state: withDefault(choice('which questions', STATES), 'open'), before: whole('`next` of the answer before'), limit: limit(200, 50) },
+    answer: object({ now: number, requests: list(QUESTION), next: optional(number) }),
+  } as const;
+  api('GET /api/requests', questions, async ({ state, before, limit }, reader) => {
+    const settled = state === 'settled';
+    const outcomes = settled ? ['answered', 'dismissed', 'auto', 'expired'] : ['open'];
+    const rest = before === undefined ? {} : settled ? { until: before } : { since: before + 1 };
+    const page = await history.rows('requests', { outcomes, ...rest, order: settled ? 'descending' : 'ascending', limit });
+    const next = page[limit - 1]?.askedAt;
+    // `next` is a time, so a page has all questions of its last millisecond.
+    const last = next === undefined ? [] : await history.rows('requests', { outcomes, since: next, until: next + 1, limit: MAX_AT_ONCE });
+    const rows = [...page.filter(({ askedAt }) => askedAt !== next), ...last];
+    return { now: Date.now(), next, requests: await Promise.all(rows.map((row) => withQuestion(history, row, reader))) };
+  });
 
-    const remembered = new BoundedMap<Promise<CommandOutcome>>(MAX_REMEMBERED);
-    const answering = {
-      summary: 'answers a question, such as `{"answer":{"option":"allow"}}`. 409 `settled` if another answer came first', scope: 'control',
-      parameters: { key: sessionKey, event: inPath(text('`event` of the question')) }, body: object({ answer: anyObject }), answer: object({ outcome: anyObject }),
-    } as const;
-    api('POST /api/sessions/{key}/requests/{event}/answer', answering, async ({ key, event }, principal, c) => {
-      const given = { history, hub, principal, name: 'aepkit', key, event, answer: await readAnswer(c) };
-      const idempotencyKey = c.req.header('idempotency-key') ?? '';
-      return { outcome: await (idempotencyKey === '' ? answerRequest(given) : answerOnce(remembered, idempotencyKey, given)) };
-    });
-  };
+  const remembered = new BoundedMap<Promise<CommandOutcome>>(MAX_REMEMBERED);
+  const answering = {
+    summary: 'answers a question, such as `{"answer":{"option":"allow"}}`. 409 `settled` if another answer came first', scope: 'control',
+    parameters: { key: sessionKey, event: inPath(text('`event` of the question')) }, body: object({ answer: anyObject }), answer: object({ outcome: anyObject }),
+  } as const;
+  api('POST /api/sessions/{key}/requests/{event}/answer', answering, async ({ key, event }, principal, c) => {
+    const given = { history, hub, principal, name: 'aepkit', key, event, answer: await readAnswer(c) };
+    const idempotencyKey = c.req.header('idempotency-key') ?? '';
+    return { outcome: await (idempotencyKey === '' ? answerRequest(given) : answerOnce(remembered, idempotencyKey, given)) };
+  });
 }
 
 /** An answer to a question, and who gives it. */
@@ -118,16 +116,15 @@ async function hasLookalike(history: History, { id, source, session = '' }: AepE
 
 /** A request with the whole question, and the session that asks. */
 async function withQuestion(history: History, row: StoredRow<'requests'>, reader: Principal): Promise<Question> {
-  const [summary] = await history.sessions({ key: row.session });
-  const session = summary && viewSession(summary, Date.now(), reader);
-  const event = summary && (await history.event(summary.source, row.event));
+  const [session] = await viewSessions(history, [row.session], reader);
+  const event = session && (await history.event(session.source, row.event));
   const question = event && eventFor(reader, event).event.data;
   return { ...visibleTo(reader, row), agent: session?.agent, name: session?.name, folder: session?.folder, question: question ?? null };
 }
 
 async function readAnswer(c: Context): Promise<JsonObject> {
   const { answer } = await jsonBody(c);
-  if (typeof answer === 'object' && answer !== null && !Array.isArray(answer)) return answer as JsonObject;
+  if (isObject(answer)) return answer;
   throw new RouteError(400, 'invalid-answer', 'the body must be {"answer":{…}}');
 }
 

@@ -3,7 +3,7 @@ import type { HistoryReader, PeriodQuery, SessionSummary } from '@aepkit/history
 import { loadPrices } from '@aepkit/prices';
 
 import { Slices } from '../slices.js';
-import type { ReadRoutes } from './api.js';
+import type { AddRoute } from './api.js';
 import { choice, limit, whole, withDefault } from './parameters.js';
 import { list, number, numberOrNull, object, stringOrNull } from './schema.js';
 import { daysOf, PERIOD, periodOf, waitedMs } from './trend-routes.js';
@@ -39,33 +39,30 @@ const SERIES = {
 } as const;
 
 /** Adds `GET /api/series`, for charts. */
-export function seriesRoute(history: HistoryReader): ReadRoutes {
-  return ({ api }) => {
-    api('GET /api/series', SERIES, async ({ measure, percentile, by, step, limit, ...query }, reader) => {
-      const { period, calendar } = periodOf(query, reader);
-      const times = step === undefined ? daysOf(calendar, period).map(({ since }) => since) : stepsOf(period, step);
-      const sessions = new Map<number, SessionSummary | undefined>();
-      const groups = new Map<string | null, { total: number; readonly steps: number[][] }>();
-      const slices = new Slices();
-      let count = 0;
-      for await (const sample of samplesOf(history, measure, period)) {
-        if (++count > MAX_SAMPLES) throw new RouteError(400, 'invalid-parameter', `the period has more than ${MAX_SAMPLES} values. Choose a shorter one`);
-        await slices.next();
-        if (!sessions.has(sample.session)) sessions.set(sample.session, (await history.sessions({ key: sample.session }))[0]);
-        const session = sessions.get(sample.session);
-        if (sample.value === null || session === undefined || !isChosen(session, period)) continue;
-        const key = (by && { ...sample, agent: session.agent }[by]?.toString()) ?? null;
-        const group = groups.get(key) ?? { total: 0, steps: [] };
-        groups.set(key, group);
-        group.total += sample.value;
-        (group.steps[times.findLastIndex((time) => time <= sample.time)] ??= []).push(sample.value);
-      }
-      const largest = [...groups].sort(([, a], [, b]) => b.total - a.total).slice(0, limit);
-      const rows = largest.map(([key, { steps }]) => ({ key, values: times.map((_, index) => valueOf(steps[index] ?? [], percentile)) }));
-      return { times, groups: groups.size, rows };
-    });
-    return undefined;
-  };
+export function seriesRoute(api: AddRoute, history: HistoryReader): void {
+  api('GET /api/series', SERIES, async ({ measure, percentile, by, step, limit, ...query }, reader) => {
+    const { period, calendar } = periodOf(query, reader);
+    const times = step === undefined ? daysOf(calendar, period).map(({ since }) => since) : stepsOf(period, step);
+    const sessions = new Map<number, SessionSummary | undefined>();
+    const groups = new Map<string | null, { total: number; readonly steps: number[][] }>();
+    const slices = new Slices();
+    let count = 0;
+    for await (const sample of samplesOf(history, measure, period)) {
+      if (++count > MAX_SAMPLES) throw new RouteError(400, 'invalid-parameter', `the period has more than ${MAX_SAMPLES} values. Choose a shorter one`);
+      await slices.next();
+      if (!sessions.has(sample.session)) sessions.set(sample.session, (await history.sessions({ key: sample.session }))[0]);
+      const session = sessions.get(sample.session);
+      if (sample.value === null || session === undefined || !isChosen(session, period)) continue;
+      const key = (by && { ...sample, agent: session.agent }[by]?.toString()) ?? null;
+      const group = groups.get(key) ?? { total: 0, steps: [] };
+      groups.set(key, group);
+      group.total += sample.value;
+      (group.steps[times.findLastIndex((time) => time <= sample.time)] ??= []).push(sample.value);
+    }
+    const largest = [...groups].sort(([, a], [, b]) => b.total - a.total).slice(0, limit);
+    const rows = largest.map(([key, { steps }]) => ({ key, values: times.map((_, index) => valueOf(steps[index] ?? [], percentile)) }));
+    return { times, groups: groups.size, rows };
+  });
 }
 
 function stepsOf({ since, until }: PeriodQuery, step: number): number[] {

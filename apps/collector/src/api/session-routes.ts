@@ -1,17 +1,21 @@
 import { RouteError } from '@aepkit/endpoint';
+import { BoundedMap } from '@aepkit/envelope/internal';
 import type { HistoryReader, SearchQuery } from '@aepkit/history';
 
 import { CALL, REQUEST, SESSION, SESSIONS, TURN, USAGE } from './answers.js';
-import type { ReadRoutes } from './api.js';
-import { eventFor, mayReadTexts, visibleTo } from './content.js';
+import type { AddRoute } from './api.js';
+import { checkKey, eventFor, visibleTo } from './content.js';
 import { overviewOfSession } from './overview.js';
 import { choices, filter, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
 import { anyObject, either, list, number, numberOrNull, object, oneOf, optional, string, tuple } from './schema.js';
 import { sessionsWith } from './session-search.js';
-import { viewSession } from './sessions.js';
-import { indexOfRow, othersOf, ROW_FILTERS, targetOf, TurnOutlines, withCalls } from './turn-rows.js';
+import { eventOfSession, viewSession, viewSessions } from './sessions.js';
+import { readOutline, type TurnOutline } from './turn-outline.js';
+import { countRows, indexOfRow, othersOf, ROW_FILTERS, rowsOf, targetOf, withCalls } from './turn-rows.js';
 
 const MAX_ROWS = 500;
+/** Turns whose calls stay in memory. */
+const MAX_OUTLINES = 8;
 
 const OUTCOME = { outcome: texts('outcomes of the rows') };
 const CALL_CONDITIONS = { ...OUTCOME, input: text('`inputDigest` of the calls') };
@@ -31,89 +35,86 @@ const TURN_ROW = either(
 );
 
 /** Adds the routes under `/api/sessions`: what agents did, and what they do now. */
-export function sessionRoutes(history: HistoryReader): ReadRoutes {
-  const outlines = new TurnOutlines(history);
-  return ({ api }) => {
-    const sessions = {
-      summary: 'sessions with what they do and need, the latest first. While there is a `next`, continue with it as `before`', scope: 'observe',
-      parameters: {
-        id: text('beginning of the id of the session'), folder: text('folder, or one above it; needs a key'),
-        since: whole('sessions whose first Event is not before this time'), until: whole('sessions whose last Event is before this time'),
-        text: text('words in an Event of the session; needs a key'), filter,
-        state: texts('states, such as `asks-you`. A page can then have fewer sessions than `limit`'), before: sessionCursor, limit: limit(500, 100),
-      },
-      answer: object({ now: number, revision: number, sessions: SESSIONS, next: optional(string) }),
-    } as const;
-    api('GET /api/sessions', sessions, async ({ id, state, text, filter, ...query }, reader) => {
-      const now = Date.now();
-      // First, so that `/api/changes` repeats what changes meanwhile.
-      const revision = history.revision();
-      // The folder of a session is content.
-      if ((query.folder ?? text) !== undefined && !mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can search for folders and words');
-      const sessions = await history.sessions({ ...query, ...(id === undefined ? {} : { prefix: id }) });
-      const last = sessions[query.limit - 1];
-      const wanted: SearchQuery = { ...(text === undefined ? {} : { text }), matches: (event) => filter?.matches(event) !== false };
-      const page = (text ?? filter) === undefined ? undefined : await sessionsWith(history, sessions, wanted, query.before);
-      const next = page?.next ?? (last && `${last.lastTime}_${last.key}`);
-      const shown = (page?.found ?? sessions).flatMap((summary) => viewSession(summary, now, reader) ?? []);
-      return { now, revision, sessions: shown.filter((session) => state?.includes(session.state) !== false), next };
+export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
+  const outlines = new BoundedMap<TurnOutline>(MAX_OUTLINES);
+  const sessions = {
+    summary: 'sessions with what they do and need, the latest first. While there is a `next`, continue with it as `before`', scope: 'observe',
+    parameters: {
+      id: text('beginning of the id of the session'), folder: text('folder, or one above it; needs a key'),
+      since: whole('sessions whose first Event is not before this time'), until: whole('sessions whose last Event is before this time'),
+      text: text('words in an Event of the session; needs a key'), filter,
+      state: texts('states, such as `asks-you`. A page can then have fewer sessions than `limit`'), before: sessionCursor, limit: limit(500, 100),
+    },
+    answer: object({ now: number, revision: number, sessions: SESSIONS, next: optional(string) }),
+  } as const;
+  api('GET /api/sessions', sessions, async ({ id, state, text, filter, ...query }, reader) => {
+    const now = Date.now();
+    // First, so that `/api/changes` repeats what changes meanwhile.
+    const revision = history.revision();
+    if ((query.folder ?? text) !== undefined) checkKey(reader);
+    const sessions = await history.sessions({ ...query, prefix: id });
+    const last = sessions[query.limit - 1];
+    const wanted: SearchQuery = { text, matches: (event) => filter?.matches(event) !== false };
+    const page = (text ?? filter) === undefined ? undefined : await sessionsWith(history, sessions, wanted, query.before);
+    const next = page?.next ?? (last && `${last.lastTime}_${last.key}`);
+    const shown = (page?.found ?? sessions).flatMap((summary) => viewSession(summary, now, reader) ?? []);
+    return { now, revision, sessions: shown.filter((session) => state?.includes(session.state) !== false), next };
+  });
+
+  const session = object({ now: number, session: SESSION, turns: list(TURN) });
+  api('GET /api/sessions/{key}', { summary: 'one session with its latest turns', scope: 'observe', parameters: { key: sessionKey }, answer: session }, async ({ key }, reader) => {
+    const [session] = await viewSessions(history, [key], reader);
+    if (session === undefined) throw new RouteError(404, 'unknown-session', 'there is no such session');
+    const turns = await history.rows('turns', { session: key, order: 'descending', limit: MAX_ROWS });
+    // Numbers have the order of arrival, and an import adds past turns after later ones.
+    return { now: Date.now(), session, turns: visibleTo(reader, turns.toSorted((a, b) => b.startedAt - a.startedAt || b.number - a.number)) };
+  });
+
+  for (const table of ['turns', 'calls', 'requests', 'usages'] as const) {
+    const { summary, row, conditions } = TABLES[table];
+    const parameters = {
+      key: sessionKey, turn: whole('`number` of a turn'), after: whole('`number` of the last row in the answer before'), limit: limit(MAX_ROWS, 100),
+      // A condition that a table lacks is never given.
+      ...(conditions as typeof CALL_CONDITIONS),
+    };
+    api(`GET /api/sessions/{key}/${table}`, { summary, scope: 'observe', parameters, answer: object({ rows: list<object>(row) }) }, async ({ key, turn, outcome, input, ...query }, reader) => {
+      // A turn has its own number in another column than the rows in it.
+      const ofTurn = table === 'turns' && turn !== undefined ? { after: turn - 1, limit: 1 } : { turn };
+      const rows = await history.rows(table, { session: key, ...query, ...ofTurn, inputDigest: input, outcomes: outcome });
+      return { rows: visibleTo(reader, rows.filter(({ number }) => table !== 'turns' || number === (turn ?? number))) };
     });
+  }
 
-    const session = object({ now: number, session: SESSION, turns: list(TURN) });
-    api('GET /api/sessions/{key}', { summary: 'one session with its latest turns', scope: 'observe', parameters: { key: sessionKey }, answer: session }, async ({ key }, reader) => {
-      const now = Date.now();
-      const [summary] = await history.sessions({ key });
-      const session = summary && viewSession(summary, now, reader);
-      if (session === undefined) throw new RouteError(404, 'unknown-session', 'there is no such session');
-      const turns = await history.rows('turns', { session: key, order: 'descending', limit: MAX_ROWS });
-      // Numbers have the order of arrival, and an import adds past turns after later ones.
-      return { now, session, turns: visibleTo(reader, turns.toSorted((a, b) => b.startedAt - a.startedAt || b.number - a.number)) };
-    });
+  const turnRows = {
+    summary: 'rows of a turn as the page shows them: a window that begins `from` a row, or with the row of a `call` or `time`', scope: 'observe',
+    parameters: {
+      key: sessionKey, turn: inPath(whole('`number` of the turn')), only: choices('calls that failed, were repeated or took long; or settled questions', [...ROW_FILTERS, 'asks']),
+      open: withDefault(text('`number` of each `fold` whose calls have own rows, with commas between them'), ''), call: whole('`number` of a call'), time: whole('a time'),
+      at: text('`id` of an Event'), from: withDefault(whole('place of the first row'), 0), count: withDefault(whole('most rows in the answer', 1, MAX_ROWS), 200),
+    },
+    answer: object({ total: number, from: number, rows: list(TURN_ROW), counts: object({ failed: number, repeated: number, slow: number }) }),
+  } as const;
+  api('GET /api/sessions/{key}/turns/{turn}/rows', turnRows, async ({ key: session, turn, only, open, call, time, at, from: first, count }, reader) => {
+    const [summary] = await history.sessions({ key: session });
+    const outline = await readOutline(history, summary, turn, outlines.get(`${session} ${turn}`));
+    outlines.set(`${session} ${turn}`, outline);
+    const others = summary === undefined ? [] : await othersOf(history, summary, turn);
+    const rows = rowsOf(outline.calls, others, only, new Set(open.split(',').map(Number)));
+    const from = indexOfRow(rows, at === undefined ? { call, time } : await targetOf(history, session, turn, at)) ?? first;
+    const shown = rows.slice(from, from + count);
+    return { total: rows.length, from, rows: visibleTo(reader, await Promise.all(shown.map((row) => withCalls(history, session, row, outline)))), counts: countRows(outline.calls) };
+  });
 
-    for (const table of ['turns', 'calls', 'requests', 'usages'] as const) {
-      const { summary, row, conditions } = TABLES[table];
-      const parameters = {
-        key: sessionKey, turn: whole('`number` of a turn'), after: whole('`number` of the last row in the answer before'), limit: limit(MAX_ROWS, 100),
-        // A condition that a table lacks is never given.
-        ...(conditions as typeof CALL_CONDITIONS),
-      };
-      api(`GET /api/sessions/{key}/${table}`, { summary, scope: 'observe', parameters, answer: object({ rows: list<object>(row) }) }, async ({ key, outcome, input, ...query }, reader) => {
-        const rows = await history.rows(table, { session: key, ...query, ...(input === undefined ? {} : { inputDigest: input }), ...(outcome === undefined ? {} : { outcomes: outcome }) });
-        return { rows: visibleTo(reader, rows) };
-      });
-    }
+  const overview = {
+    summary: 'calls, failures and times of waiting over the whole session', scope: 'observe', parameters: { key: sessionKey },
+    answer: object({ axis: list(tuple(number, number)), bars: number, calls: list(tuple(number, number, number)), waits: list(tuple(number, numberOrNull)) }),
+  } as const;
+  api('GET /api/sessions/{key}/overview', overview, ({ key }) => overviewOfSession(history, key, Date.now()));
 
-    const turnRows = {
-      summary: 'rows of a turn as the page shows them: a window that begins `from` a row, or with the row of a `call` or `time`', scope: 'observe',
-      parameters: {
-        key: sessionKey, turn: inPath(whole('`number` of the turn')), only: choices('calls that failed, were repeated or took long; or settled questions', [...ROW_FILTERS, 'asks']),
-        open: withDefault(text('`number` of each `fold` whose calls have own rows, with commas between them'), ''), call: whole('`number` of a call'), time: whole('a time'),
-        at: text('`id` of an Event'), from: withDefault(whole('place of the first row'), 0), count: withDefault(whole('most rows in the answer', 1, MAX_ROWS), 200),
-      },
-      answer: object({ total: number, from: number, rows: list(TURN_ROW), counts: object({ failed: number, repeated: number, slow: number }) }),
-    } as const;
-    api('GET /api/sessions/{key}/turns/{turn}/rows', turnRows, async ({ key: session, turn, only, open, call, time, at, from: first, count }, reader) => {
-      const outline = await outlines.of(session, turn);
-      const [summary] = await history.sessions({ key: session });
-      const others = summary === undefined ? [] : await othersOf(history, summary, turn);
-      const rows = outline.rows(others, only, open);
-      const from = indexOfRow(rows, at === undefined ? { call, time } : await targetOf(history, summary, turn, at)) ?? first;
-      const shown = rows.slice(from, from + count);
-      return { total: rows.length, from, rows: visibleTo(reader, await Promise.all(shown.map((row) => withCalls(history, session, row, outline.repeated)))), counts: outline.counts };
-    });
-
-    const overview = {
-      summary: 'calls, failures and times of waiting over the whole session', scope: 'observe', parameters: { key: sessionKey },
-      answer: object({ axis: list(tuple(number, number)), bars: number, calls: list(tuple(number, number, number)), waits: list(tuple(number, numberOrNull)) }),
-    } as const;
-    api('GET /api/sessions/{key}/overview', overview, ({ key }) => overviewOfSession(history, key, Date.now()));
-
-    const event = { summary: 'one Event with its whole text: input, output, question', scope: 'observe', parameters: { key: sessionKey, id: inPath(text('`id` of the Event')) }, answer: anyObject } as const;
-    api('GET /api/sessions/{key}/events/{id}', event, async ({ key, id }, reader) => {
-      const [summary] = await history.sessions({ key });
-      const event = summary && (await history.event(summary.source, id));
-      if (event === undefined || event.event.session !== summary?.session) throw new RouteError(404, 'unknown-event', 'the session has no such Event');
-      return new Response(eventFor(reader, event).json, { headers: { 'content-type': 'application/json', 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' } });
-    });
-  };
+  const event = { summary: 'one Event with its whole text: input, output, question', scope: 'observe', parameters: { key: sessionKey, id: inPath(text('`id` of the Event')) }, answer: anyObject } as const;
+  api('GET /api/sessions/{key}/events/{id}', event, async ({ key, id }, reader) => {
+    const event = await eventOfSession(history, key, id);
+    if (event === undefined) throw new RouteError(404, 'unknown-event', 'the session has no such Event');
+    return new Response(eventFor(reader, event).json, { headers: { 'content-type': 'application/json', 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' } });
+  });
 }

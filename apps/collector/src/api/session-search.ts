@@ -18,8 +18,8 @@ export async function sessionsWith(
   for (const summary of sessions) {
     const { key, firstTime, lastTime } = summary;
     // Keys descend, so the list after `key + 1` begins with this session.
-    const rest = cursor?.search !== undefined && cursor.key === key + 1 ? { before: cursor.search } : {};
-    const { hits, next } = await search(history, { ...query, ...rest, session: key, since: firstTime, until: lastTime + 1, limit: 1 });
+    const before = cursor?.key === key + 1 ? cursor.search : undefined;
+    const { hits, next } = await search(history, { ...query, before, session: key, since: firstTime, until: lastTime + 1, limit: 1 });
     if (hits.length > 0) found.push(summary);
     else if (next !== undefined) return { found, next: `${lastTime}_${key + 1}_${next}` };
     if (performance.now() > deadline) return { found, next: `${lastTime}_${key}` };

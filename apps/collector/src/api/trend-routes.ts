@@ -4,13 +4,13 @@ import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/histor
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
 import { TOKENS } from './answers.js';
-import type { ReadRoutes } from './api.js';
-import { mayReadTexts, visibleTo } from './content.js';
+import type { AddRoute } from './api.js';
+import { checkKey, visibleTo } from './content.js';
 import { Calendar, type Day } from './days.js';
 import { choice, limit, text, whole, withDefault } from './parameters.js';
 import { list, number, numberOrNull, object, type ObjectOf, oneOf, optional, string, stringOrNull } from './schema.js';
-import { viewSession } from './sessions.js';
-import { byCost, noUsage, type UsageRow, type UsageSums, UsageTable } from './usage-table.js';
+import { viewSessions } from './sessions.js';
+import { byCost, noUsage, type UsageRow, type UsageSums, usageTable } from './usage-table.js';
 
 const MAX_ROWS = 1000;
 const MAX_DAYS = 400;
@@ -51,66 +51,58 @@ const WAITS = { requests: number, waitedMs: number, answered: number, medianMs: 
 const TOOL = { calls: number, failed: number, toolMs: number };
 
 /** Adds the routes of the trends: what agents cost, how long they waited for people, and the time and failures of their tools. */
-export function trendRoutes(history: HistoryReader): ReadRoutes {
+export function trendRoutes(api: AddRoute, history: HistoryReader): void {
   let prices: Promise<EstimateCost> | undefined;
-  return ({ api }) => {
-    const usage = {
-      summary: 'tokens, turns, calls and cost of a period, the dearest first', scope: 'observe',
-      parameters: { by: withDefault(choice('group that has a row', GROUPS), 'day'), ...PERIOD, limit: limit(MAX_ROWS, 100) },
-      answer: object({ ...DAY, zone: string, by: oneOf(...GROUPS), total: object(SUMS), groups: number, rows: list(USAGE_ROW) }),
-    } as const;
-    api('GET /api/usage', usage, async ({ by, limit, ...query }, reader) => {
-      if (by === 'folder') checkKey(reader);
-      const { period, calendar } = periodOf(query, reader);
-      // The list is large. Most collectors run for hours before a client asks for costs.
-      const table = new UsageTable<string | number | null>(await (prices ??= loadPrices()), by !== 'turn');
-      const days = by === 'day' ? daysOf(calendar, period) : [];
-      const keyOf = KEYS[by] ?? (({ time }) => dayOf(days, time)?.key ?? null);
-      for await (const usage of history.usage(period)) table.add(keyOf(usage), usage);
-      // Some usage has no turn. The total has it too.
-      const rows = table.rows().filter(({ example }) => by !== 'turn' || example.turn !== null);
-      const answer = { since: period.since, until: period.until, zone: calendar.zone, by, total: table.total, groups: rows.length };
-      if (by === 'day') {
-        const found = new Map(rows.map((row) => [row.key, row]));
-        return { ...answer, groups: days.length, rows: days.map((day) => ({ ...day, ...viewRow(found.get(day.key)) })) };
-      }
-      const shown = await Promise.all(rows.slice(0, limit).map(async (row) => ({ key: row.key, ...viewRow(row), ...(await detailsOf(history, by, row, reader)) })));
-      return { ...answer, rows: shown };
-    });
+  const usage = {
+    summary: 'tokens, turns, calls and cost of a period, the dearest first', scope: 'observe',
+    parameters: { by: withDefault(choice('group that has a row', GROUPS), 'day'), ...PERIOD, limit: limit(MAX_ROWS, 100) },
+    answer: object({ ...DAY, zone: string, by: oneOf(...GROUPS), total: object(SUMS), groups: number, rows: list(USAGE_ROW) }),
+  } as const;
+  api('GET /api/usage', usage, async ({ by, limit, ...query }, reader) => {
+    if (by === 'folder') checkKey(reader);
+    const { period, calendar } = periodOf(query, reader);
+    const days = by === 'day' ? daysOf(calendar, period) : [];
+    const keyOf = KEYS[by] ?? (({ time }) => days.find(({ until }) => time < until)?.key ?? null);
+    // The list of prices is large. Most collectors run for hours before a client asks for costs.
+    const table = await usageTable(history.usage(period), keyOf, await (prices ??= loadPrices()), by !== 'turn');
+    // Some usage has no turn. The total has it too.
+    const rows = table.rows.filter(({ example }) => by !== 'turn' || example.turn !== null);
+    const answer = { since: period.since, until: period.until, zone: calendar.zone, by, total: table.total, groups: rows.length };
+    if (by === 'day') {
+      const found = new Map(rows.map((row) => [row.key, row]));
+      return { ...answer, groups: days.length, rows: days.map((day) => ({ ...day, ...viewRow(found.get(day.key)) })) };
+    }
+    const shown = await Promise.all(rows.slice(0, limit).map(async (row) => ({ key: row.key, ...viewRow(row), ...(await detailsOf(history, by, row, reader)) })));
+    return { ...answer, rows: shown };
+  });
 
-    const waits = object({ ...DAY, zone: string, total: object(WAITS), rows: list(object({ ...DAY, ...WAITS, key: string })) });
-    api('GET /api/waits', { summary: 'how long agents waited for people, by day', scope: 'observe', parameters: PERIOD, answer: waits }, async (query, reader) => {
-      const { period, calendar } = periodOf(query, reader);
-      const days = daysOf(calendar, period).map((day) => ({ day, waits: [] as Wait[] }));
-      const now = Date.now();
-      for await (const wait of history.waits(period)) days.find(({ day }) => wait.askedAt < day.until)?.waits.push(wait);
-      const rows = days.map(({ day, waits }) => ({ ...day, ...sumWaits(waits, now) }));
-      return { since: period.since, until: period.until, zone: calendar.zone, total: sumWaits(days.flatMap(({ waits }) => waits), now), rows };
-    });
+  const waits = object({ ...DAY, zone: string, total: object(WAITS), rows: list(object({ ...DAY, ...WAITS, key: string })) });
+  api('GET /api/waits', { summary: 'how long agents waited for people, by day', scope: 'observe', parameters: PERIOD, answer: waits }, async (query, reader) => {
+    const { period, calendar } = periodOf(query, reader);
+    const days = daysOf(calendar, period).map((day) => ({ day, waits: [] as Wait[] }));
+    const now = Date.now();
+    for await (const wait of history.waits(period)) days.find(({ day }) => wait.askedAt < day.until)?.waits.push(wait);
+    const rows = days.map(({ day, waits }) => ({ ...day, ...sumWaits(waits, now) }));
+    return { since: period.since, until: period.until, zone: calendar.zone, total: sumWaits(days.flatMap(({ waits }) => waits), now), rows };
+  });
 
-    const tools = object({ ...DAY, total: object(TOOL), groups: number, rows: list(object({ ...TOOL, key: string, medianMs: numberOrNull })) });
-    api('GET /api/tools', { summary: 'calls, failures and time by tool', scope: 'observe', parameters: { ...PERIOD, limit: limit(MAX_ROWS, 100) }, answer: tools }, async ({ limit, ...query }, reader) => {
-      const { period } = periodOf(query, reader);
-      const tools = (await history.tools(period)).map(({ tool, calls, failed, ms, medianMs }) => ({ key: tool, calls, failed, toolMs: ms, medianMs }));
-      const sum = (name: 'calls' | 'failed' | 'toolMs'): number => tools.reduce((total, tool) => total + tool[name], 0);
-      return { since: period.since, until: period.until, total: { calls: sum('calls'), failed: sum('failed'), toolMs: sum('toolMs') }, groups: tools.length, rows: tools.slice(0, limit) };
-    });
-    return undefined;
-  };
+  const tools = object({ ...DAY, total: object(TOOL), groups: number, rows: list(object({ ...TOOL, key: string, medianMs: numberOrNull })) });
+  api('GET /api/tools', { summary: 'calls, failures and time by tool', scope: 'observe', parameters: { ...PERIOD, limit: limit(MAX_ROWS, 100) }, answer: tools }, async ({ limit, ...query }, reader) => {
+    const { period } = periodOf(query, reader);
+    const tools = (await history.tools(period)).map(({ tool, calls, failed, ms, medianMs }) => ({ key: tool, calls, failed, toolMs: ms, medianMs }));
+    const sum = (name: 'calls' | 'failed' | 'toolMs'): number => tools.reduce((total, tool) => total + tool[name], 0);
+    return { since: period.since, until: period.until, total: { calls: sum('calls'), failed: sum('failed'), toolMs: sum('toolMs') }, groups: tools.length, rows: tools.slice(0, limit) };
+  });
 }
 
 /** Returns the period of a request. Throws RouteError. */
 export function periodOf({ zone, until = Date.now(), since: given, ...query }: ObjectOf<typeof PERIOD>, reader: Principal): { readonly period: PeriodQuery; readonly calendar: Calendar } {
   const calendar = new Calendar(zone);
   const since = given ?? (query.session === undefined ? calendar.startOfDay(until, DEFAULT_DAYS - 1) : 0);
-  if (since >= until) throw new RouteError(400, 'invalid-parameter', 'since is before until');
+  if (since >= until) throw new RouteError(400, 'invalid-parameter', 'since must be before until');
   // The result would tell in which folders agents work.
   if (query.folder !== undefined) checkKey(reader);
   return { period: { ...query, since, until }, calendar };
-}
-
-function checkKey(reader: Principal): void {
-  if (!mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'only who has a key can see folders');
 }
 
 /** Returns the days of a period. Throws RouteError if there are too many. */
@@ -119,20 +111,15 @@ export function daysOf(calendar: Calendar, { since, until }: PeriodQuery): Day[]
   return calendar.daysOf(since, until);
 }
 
-function dayOf(days: readonly Day[], time: number): Day | undefined {
-  return days.find(({ until }) => time < until);
-}
-
-function viewRow(row: UsageRow<unknown> | undefined): UsageSums & { readonly models: readonly (UsageSums & { readonly key: string | null })[] } {
-  const models = [...(row?.models ?? [])].sort(([, a], [, b]) => byCost(a, b));
-  return { ...(row?.sums ?? noUsage()), models: models.map(([key, sums]) => ({ key, ...sums })) };
+function viewRow(row: UsageRow | undefined): UsageSums & { readonly models: readonly (UsageSums & { readonly key: string | null })[] } {
+  const models = Array.from(row?.models ?? [], ([key, { sums }]) => ({ key, ...sums }));
+  return { ...(row?.all.sums ?? noUsage()), models: models.sort(byCost) };
 }
 
 /** Returns what tells a session or a turn from others. */
-async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { example: { session: key, turn: number } }: UsageRow<unknown>, reader: Principal): Promise<object> {
+async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { example: { session: key, turn: number } }: UsageRow, reader: Principal): Promise<object> {
   if (by !== 'session' && by !== 'turn') return {};
-  const [summary] = await history.sessions({ key });
-  const session = summary && viewSession(summary, Date.now(), reader);
+  const [session] = await viewSessions(history, [key], reader);
   const details = { key, session: session?.session, name: session?.name, agent: session?.agent, folder: session?.folder };
   if (by === 'session' || number === null) return details;
   const [turn] = await history.rows('turns', { session: key, after: number - 1, limit: 1 });

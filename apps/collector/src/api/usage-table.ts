@@ -19,11 +19,11 @@ export interface UsageSums extends Tokens {
 }
 
 /** A row of a table of usage. */
-export interface UsageRow<Key> {
-  readonly key: Key;
-  readonly sums: UsageSums;
+export interface UsageRow {
+  readonly key: string | number | null;
+  readonly all: Adder;
   /** The same by model, for usage with tokens. */
-  readonly models: ReadonlyMap<string | null, UsageSums>;
+  readonly models: Map<string | null, Adder>;
   /** One of the usages in this row. */
   readonly example: TurnUsage;
 }
@@ -33,40 +33,28 @@ interface Cost {
   readonly isEstimate: boolean;
 }
 
-/** Adds up usage by a key, and by model within each key. Usage has to come by session and turn, as from `History.usage`. */
-export class UsageTable<Key> {
-  readonly #total = new Adder();
-  readonly #rows = new Map<Key, { readonly all: Adder; readonly models: Map<string | null, Adder>; readonly example: TurnUsage }>();
-  readonly #estimateCost: EstimateCost;
-  readonly #hasModels: boolean;
-
-  /** @param hasModels whether rows have {@link UsageRow.models}. This is slow for tens of thousands of rows. */
-  constructor(estimateCost: EstimateCost, hasModels: boolean) {
-    this.#estimateCost = estimateCost;
-    this.#hasModels = hasModels;
-  }
-
-  get total(): UsageSums {
-    return this.#total.sums;
-  }
-
-  add(key: Key, usage: TurnUsage): void {
-    let row = this.#rows.get(key);
-    if (row === undefined) this.#rows.set(key, (row = { all: new Adder(), models: new Map(), example: usage }));
-    const cost = costOf(usage, this.#estimateCost);
-    this.#total.add(usage, cost);
+/**
+ * Adds up usage by a key. The dearest row comes first.
+ *
+ * @param usages by session and turn, as from `History.usage`
+ * @param hasModels whether rows have {@link UsageRow.models}. This is slow for tens of thousands of rows
+ */
+export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageRow['key'], prices: EstimateCost, hasModels: boolean): Promise<{ total: UsageSums; rows: UsageRow[] }> {
+  const total = new Adder();
+  const rows = new Map<UsageRow['key'], UsageRow>();
+  for await (const usage of usages) {
+    const key = keyOf(usage);
+    const row: UsageRow = rows.get(key) ?? { key, all: new Adder(), models: new Map(), example: usage };
+    rows.set(key, row);
+    const cost = costOf(usage, prices);
+    total.add(usage, cost);
     row.all.add(usage, cost);
-    if (!this.#hasModels || (tokensOf(usage) === 0 && cost === undefined)) return;
-    let model = row.models.get(usage.model);
-    if (model === undefined) row.models.set(usage.model, (model = new Adder()));
+    if (!hasModels || (tokensOf(usage) === 0 && cost === undefined)) continue;
+    const model = row.models.get(usage.model) ?? new Adder();
+    row.models.set(usage.model, model);
     model.add(usage, cost);
   }
-
-  /** Returns the rows, the dearest first, then those with the most tokens. */
-  rows(): UsageRow<Key>[] {
-    const rows = Array.from(this.#rows, ([key, { all, models, example }]) => ({ key, sums: all.sums, models: new Map(Array.from(models, ([model, { sums }]) => [model, sums])), example }));
-    return rows.sort((a, b) => byCost(a.sums, b.sums));
-  }
+  return { total: total.sums, rows: [...rows.values()].sort((a, b) => byCost(a.all.sums, b.all.sums)) };
 }
 
 /** Returns a cost, if it is known. An agent knows best what it cost. Amounts in other currencies cannot be added, but the estimate can. */
@@ -90,8 +78,9 @@ export function noUsage(): UsageSums {
   };
 }
 
+/** Adds up usage, and counts each turn once. */
 class Adder {
-  readonly sums = noUsage();
+  readonly sums: UsageSums = noUsage();
   #session = 0;
   #turn: number | null = null;
 
