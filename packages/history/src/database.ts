@@ -1,11 +1,13 @@
+/* oxlint-disable typescript/no-unnecessary-type-parameters -- only the caller knows what its SQL returns */
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 
 import { checkLimit } from '@aepkit/envelope/internal';
 
 import { HistoryError, NO_SHARED_MEMORY } from './errors.js';
 import type { HistoryOptions } from './options.js';
-import { PAGE_BYTES } from './schema.js';
 
+/** Few system calls per commit, and still little to write for a single Event. */
+export const PAGE_BYTES = 8192;
 /** Longest wait for another program that uses the file, in milliseconds. */
 export const BUSY_TIMEOUT_MS = 5000;
 /** Size of the write-ahead log at which the writer moves its content into the database, between two commits. */

@@ -78,9 +78,9 @@ class Step {
 
   readAgain(): boolean {
     this.save();
-    const session = this.#db.value(NEXT_BEHIND);
-    if (session === undefined) return false;
-    const stored = this.#load(session) as Stored;
+    const session = this.#db.value(NEXT_BEHIND) ?? 0;
+    const stored = this.#load(session);
+    if (stored === undefined) return false;
     if (stored.behind === START_AGAIN) {
       clearDerived(this.#db, session);
       stored.activity = emptyActivity(stored.activity.source, stored.activity.session);

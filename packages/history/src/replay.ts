@@ -49,7 +49,7 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
     for (let next = merge.take(); next !== undefined; next = merge.take()) {
       const { row: { json, offset, type, epoch, seq }, source } = next;
       const head = source === undefined ? undefined : { type, source, session, epoch, seq };
-      yield { type: 'event', event: new LogEvent(json as string, offset, head) };
+      if (json !== null) yield { type: 'event', event: new LogEvent(json, offset, head) };
     }
     const isUnknown = isWanted && owners.length === 0 && after !== undefined;
     yield isUnknown ? endOfUnknown(session, after, deletedPosition(db, session)) : { type: 'session-end', session };

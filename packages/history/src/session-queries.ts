@@ -81,8 +81,15 @@ const SUMMARY = `session AS key, json_object('source', uri, 'session', name, 'ag
   label, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seenAt`;
 
 type Names = Pick<SessionSummary, 'source' | 'session' | 'agent'>;
-type Columns = { names: string; ended: 0 | 1; json: string | null; label: string | null; pinned: 0 | 1; seenAt: number };
-type SummaryRow = Omit<SessionSummary, keyof Names | 'ended' | 'activity' | 'marks'> & Columns;
+
+interface SummaryRow extends Omit<SessionSummary, keyof Names | 'ended' | 'activity' | 'marks'> {
+  readonly names: string;
+  readonly ended: 0 | 1;
+  readonly json: string | null;
+  readonly label: string | null;
+  readonly pinned: 0 | 1;
+  readonly seenAt: number;
+}
 
 function summaryOf({ names, json, label, pinned, seenAt, ...row }: SummaryRow): SessionSummary {
   const activity = json === null ? undefined : (JSON.parse(json) as SessionActivity);

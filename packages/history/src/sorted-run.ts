@@ -1,4 +1,4 @@
-import { compareRows, type RowPosition } from './positions.js';
+import { compareRows, type RowPosition, START } from './positions.js';
 import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
 /** One Event in the order of its session, or of the log. */
@@ -64,7 +64,7 @@ export class Merge {
     let high = this.#heads.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#direction * compareRows(next.value, (this.#heads[middle] as Head).row) < 0) low = middle + 1;
+      if (this.#direction * compareRows(next.value, this.#heads[middle]?.row ?? START) < 0) low = middle + 1;
       else high = middle;
     }
     this.#heads.splice(low, 0, { row: next.value, rest: run, source });

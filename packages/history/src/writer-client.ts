@@ -33,7 +33,7 @@ export class WriterClient {
   /** The latest error that found the file damaged. */
   damage: HistoryError | undefined;
   /** Functions that are called after activities have changed. */
-  readonly listeners: Set<() => void> = new Set();
+  readonly listeners: Set<() => void> = new Set<() => void>();
   readonly #options: ResolvedOptions;
   readonly #calls = new Map<number | undefined, PromiseWithResolvers<unknown>>();
   #thread: Worker | undefined;

@@ -58,7 +58,7 @@ it('finds rows by session, turn, outcome and time', async () => {
   const [session] = await store.history.sessions();
   expect(session).toMatchObject({ key: 1, activity: { turns: 1, calls: 2, failedCalls: 1, inputTokens: 7 } });
   expect(await store.history.rows('calls', { session: 1, turn: 1, outcomes: ['failed'] })).toMatchObject([{ session: 1, number: 1, tool: 'Bash', outcome: 'failed' }]);
-  const [{ startedAt = 0, startEvent } = {}] = await store.history.rows('calls', { session: 1 });
+  const { startedAt, startEvent } = (await store.history.rows('calls', { session: 1 }))[0]!;
   const startedBefore = (until: number) => store.history.rows('calls', { session: 1, turn: 1, until, limit: 1, columns: ['number', 'startEvent'] });
   expect([await startedBefore(startedAt), await startedBefore(startedAt + 1)]).toEqual([[], [{ number: 1, startEvent }]]);
   expect((await store.history.rows('calls', { session: 1, order: 'descending', after: 2 })).map(({ number }) => number)).toEqual([1]);

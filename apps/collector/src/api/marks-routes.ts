@@ -47,7 +47,7 @@ export function marksRoutes(api: AddRoute, history: History): void {
     if (name !== undefined && name !== null && (typeof name !== 'string' || name.trim() === '' || name.length > MAX_NAME_CHARS)) throw invalid(`name has 1 to ${MAX_NAME_CHARS} characters, or is null`);
     if (pinned !== undefined && typeof pinned !== 'boolean') throw invalid('pinned is true or false');
     if (seenAt !== undefined && (typeof seenAt !== 'number' || Math.abs(seenAt) > Number.MAX_SAFE_INTEGER)) throw invalid('seenAt must be milliseconds since 1970');
-    const marks = defined({ name: name && name.trim(), pinned, seenAt: seenAt && Math.floor(seenAt) });
+    const marks = defined({ name: name?.trim() ?? name, pinned, seenAt: seenAt && Math.floor(seenAt) });
     await history.mark(key, marks);
     return { ...session.marks, ...marks };
   });
