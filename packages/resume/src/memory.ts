@@ -1,5 +1,5 @@
 import { captureOf, captureRank, comparePositions, dedupeKey, type Position, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
+import { BoundedMap, lowestPositions, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
 
 import type { ResumeMode } from './resume-plan.js';
 
@@ -82,14 +82,13 @@ interface Seen {
 export class Memory {
   /** The least recently used session is dropped first. */
   readonly #tracks: BoundedMap<Track>;
-  #latest: Track | undefined;
   /** Sessions whose position has changed. Sessions that are dropped leave this set, because a client may never read it. */
   readonly #changed = new Set<Track>();
   // Events without a position have a map of their own, because only their id shows a duplicate. Others must not evict them.
   readonly #seen: BoundedMap<Seen>;
   readonly #seenWithoutPosition: BoundedMap<Seen>;
   /** Positions from the caller. Their sources are unknown. */
-  readonly #given = new Map<string, SeqPosition>();
+  #given = new Map<string, Position>();
   #resume: ResumeMode = 'live';
   /** Start of this connection's replay, for each session that it named. */
   #asked: ReadonlyMap<string, SeqPosition> = new Map();
@@ -116,10 +115,7 @@ export class Memory {
   /** Starts after these positions, and live for all other sessions. Earlier Events of those are not wanted, also in later replays. */
   startAfter(positions: readonly Position[]): void {
     this.#beganLive = true;
-    for (const { session, epoch, seq } of positions) {
-      const known = this.#given.get(session);
-      if (known === undefined || comparePositions(known, { epoch, seq }) > 0) this.#given.set(session, { epoch, seq });
-    }
+    this.#given = lowestPositions([...this.#given.values(), ...positions]);
   }
 
   /** Starts a connection. `resume` and `positions` are those of its request. */
@@ -144,30 +140,14 @@ export class Memory {
   }
 
   /** Records that the Event was handled, and moves its position. */
-  taken(wire: WireEvent): void {
-    const { event } = wire;
+  taken({ event }: WireEvent): void {
     const position = positionOf(event);
-    if (position === undefined) {
-      this.#remember(this.#seenWithoutPosition, dedupeKey(event), { rank: captureRank(captureOf(event)), connection: this.#connection, track: undefined, reached: undefined });
-      return;
-    }
-    const reached = { epoch: position.epoch, seq: position.seq };
-    const key = sessionKey({ source: event.source, session: position.session });
-    let track = this.#tracks.get(key);
-    if (track === undefined) {
-      track = this.#addTrack(event.source, position.session, reached);
-      if (this.#beganLive && !this.#given.has(position.session)) track.low = reached;
-      this.#changed.add(track);
-    } else {
-      if (track.low !== undefined && comparePositions(reached, track.low) < 0) track.low = reached;
-      if (comparePositions(reached, track.high) > 0) {
-        track.high = reached;
-        this.#changed.add(track);
-      }
-      if (track !== this.#latest) this.#tracks.touch(key);
-    }
-    this.#latest = track;
-    this.#remember(this.#seen, dedupeKey(event), { rank: captureRank(captureOf(event)), connection: this.#connection, track, reached });
+    const seen = position === undefined ? this.#seenWithoutPosition : this.#seen;
+    const key = dedupeKey(event);
+    const rank = Math.max(captureRank(captureOf(event)), seen.get(key)?.rank ?? 0);
+    // Do not keep the session of each Event in memory.
+    const reached = position && { epoch: position.epoch, seq: position.seq };
+    seen.set(key, { rank, connection: this.#connection, track: position && this.#advance(event.source, position), reached });
   }
 
   /** Returns the position of each session of each source. */
@@ -187,13 +167,9 @@ export class Memory {
    * positions, because the protocol has no positions per source (AEP-0003 §5).
    */
   resumePositions(): Position[] {
-    const lowest = new Map<string, SeqPosition>();
-    for (const { session, high } of [...this.#tracks.values()].reverse()) {
-      const known = lowest.get(session);
-      if (known === undefined || comparePositions(high, known) < 0) lowest.set(session, high);
-    }
-    for (const [session, reached] of this.#given) if (!lowest.has(session)) lowest.set(session, reached);
-    return Array.from(lowest, ([session, reached]) => ({ session, ...reached }));
+    const lowest = lowestPositions(this.positions().reverse());
+    for (const [session, given] of this.#given) if (!lowest.has(session)) lowest.set(session, given);
+    return Array.from(lowest.values(), ({ session, epoch, seq }) => ({ session, epoch, seq }));
   }
 
   #verdict(wire: WireEvent, position: Position | undefined, track: Track | undefined): Verdict {
@@ -240,13 +216,21 @@ export class Memory {
   #addTrack(source: string, session: string, high: SeqPosition): Track {
     const track: Track = { source, session, high, low: undefined, forgotten: this.#given.get(session), touched: 'no', passed: false, resumed: undefined };
     this.#tracks.set(sessionKey({ source, session }), track);
-    this.#latest = track;
     return track;
   }
 
-  #remember(seen: BoundedMap<Seen>, key: string, entry: Seen): void {
-    const known = seen.get(key);
-    seen.set(key, known === undefined || known.rank <= entry.rank ? entry : { ...entry, rank: known.rank });
+  /** Moves the position of a session, and makes it the most recently used one. */
+  #advance(source: string, { session, epoch, seq }: Position): Track {
+    const reached = { epoch, seq };
+    const known = this.#tracks.touch(sessionKey({ source, session }));
+    const track = known ?? this.#addTrack(source, session, reached);
+    if (known === undefined && this.#beganLive && !this.#given.has(session)) track.low = reached;
+    if (track.low !== undefined && comparePositions(reached, track.low) < 0) track.low = reached;
+    if (known === undefined || comparePositions(reached, track.high) > 0) {
+      track.high = reached;
+      this.#changed.add(track);
+    }
+    return track;
   }
 }
 

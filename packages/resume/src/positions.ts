@@ -12,24 +12,40 @@ export interface PositionStore {
 }
 
 /**
- * Positions of processed Events, for a client with a queue. {@link Memory} has the positions of received Events. Save these instead, so
+ * Positions of processed Events, for a client with a queue. {@link Memory} has the positions of received Events. Only these are saved, so
  * that queued Events are sent again after a restart. Limited: the session that changed longest ago is dropped first.
  */
 export class ProcessedPositions {
   readonly #positions: BoundedMap<SavedPosition>;
   readonly #changed = new Map<string, SavedPosition>();
+  readonly #store: PositionStore | undefined;
+  readonly #createError: (message: string, cause: unknown) => Error;
+  #saving: Promise<void> | undefined;
+  /** The error of the store. After it, nothing more is saved. */
+  #failure: Error | undefined;
 
-  constructor(options: MemoryOptions = {}) {
+  constructor(options: MemoryOptions & { readonly positions?: PositionStore }, createError: (message: string, cause: unknown) => Error) {
     this.#positions = new BoundedMap(resolveLimits(options, MEMORY_LIMITS).maxSessions, { onEvict: (_, key) => void this.#changed.delete(key) });
+    this.#store = options.positions;
+    this.#createError = createError;
   }
 
-  /** Continues from the positions that an earlier run saved. */
-  restore(saved: readonly SavedPosition[]): void {
-    for (const position of saved) this.#positions.set(sessionKey(position), position);
+  /** Returns the positions that an earlier run saved, and continues from them. */
+  async load(): Promise<readonly SavedPosition[]> {
+    try {
+      // The store may be empty, or contain data of another program.
+      const saved: unknown = (await this.#store?.load()) ?? [];
+      if (!Array.isArray(saved) || !saved.every(isSaved)) throw new TypeError('The store does not contain positions.');
+      for (const position of saved) this.#positions.set(sessionKey(position), position);
+      return saved;
+    } catch (cause) {
+      throw this.#createError('Positions could not be loaded.', cause);
+    }
   }
 
-  /** Records that the Event was processed. */
+  /** Records that the Event was processed, and starts to save its position. Throws if an earlier one could not be saved. */
   processed({ event }: WireEvent): void {
+    if (this.#failure !== undefined) throw this.#failure;
     const position = positionOf(event);
     if (position === undefined) return;
     const { session, epoch, seq } = position;
@@ -40,6 +56,7 @@ export class ProcessedPositions {
     if (known !== undefined && comparePositions(known, position) >= 0) return;
     this.#changed.set(key, saved);
     this.#positions.set(key, saved);
+    if (this.#store !== undefined) this.#saving ??= this.#save(this.#store);
   }
 
   /** Returns all positions. */
@@ -47,77 +64,27 @@ export class ProcessedPositions {
     return [...this.#positions.values()];
   }
 
-  /** Returns the positions that have changed since the last call. */
-  takeChanged(): SavedPosition[] {
-    const changed = [...this.#changed.values()];
-    this.#changed.clear();
-    return changed;
+  /** Waits until everything is saved. Rejects if the store has failed. */
+  async flush(): Promise<void> {
+    await this.#saving;
+    if (this.#failure !== undefined) throw this.#failure;
   }
-}
 
-/** Saves positions, one call at a time. Later changes are part of the next call. */
-export interface PositionSaver {
-  /** Returns the positions of an earlier run. */
-  load(): Promise<readonly SavedPosition[]>;
-  /** Starts saving if necessary. Throws the error of an earlier call, once. */
-  changed(): void;
-  /** Waits until everything is saved. Rejects with an error that was not thrown before. */
-  flush(): Promise<void>;
-}
-
-/**
- * Creates a {@link PositionSaver}.
- *
- * @param store - Storage of the positions.
- * @param takeChanged - Returns the positions that have changed since its last call, as {@link Memory} and {@link ProcessedPositions} do.
- * @param failed - Creates the error to throw. `cause` is the error of the store.
- */
-export function positionSaver(
-  store: PositionStore,
-  takeChanged: () => readonly SavedPosition[],
-  failed: (message: string, cause: unknown) => Error,
-): PositionSaver {
-  let running: Promise<void> | undefined;
-  let failure: Error | undefined;
-  let isReported = false;
-
-  const save = async (): Promise<void> => {
-    // Wait for all changes of this tick. `running` also has to be set before it can be cleared.
+  /** Makes one call at a time. Changes during a call are part of the next one. */
+  async #save(store: PositionStore): Promise<void> {
+    // Wait for all changes of this tick. `#saving` also has to be set before it can be cleared.
     await Promise.resolve();
     try {
-      for (let changed = takeChanged(); changed.length > 0; changed = takeChanged()) await store.save(changed);
-    } catch (cause) {
-      failure ??= failed('Positions could not be saved.', cause);
-    } finally {
-      running = undefined;
-    }
-  };
-  const report = (): void => {
-    if (failure === undefined || isReported) return;
-    isReported = true;
-    throw failure;
-  };
-  return {
-    async load() {
-      try {
-        // The store may be empty, or contain data of another program.
-        const saved = ((await store.load()) as unknown) ?? [];
-        if (!Array.isArray(saved) || !saved.every(isSaved)) throw new TypeError('The store does not contain positions.');
-        return saved;
-      } catch (cause) {
-        throw failed('Positions could not be loaded.', cause);
+      while (this.#changed.size > 0) {
+        const changed = [...this.#changed.values()];
+        this.#changed.clear();
+        await store.save(changed);
       }
-    },
-    changed() {
-      report();
-      running ??= save();
-    },
-    async flush() {
-      await running;
-      if (failure === undefined) await save();
-      report();
-    },
-  };
+    } catch (cause) {
+      this.#failure = this.#createError('Positions could not be saved.', cause);
+    }
+    this.#saving = undefined;
+  }
 }
 
 function isSaved(value: unknown): value is SavedPosition {

@@ -1,5 +1,5 @@
 import type { JsonObject, Position } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors, own } from '@aepkit/envelope/internal';
 
 /** How a request asks for missed Events. `live`: not at all. */
 export type ResumeMode = 'live' | 'positions' | 'all';
@@ -108,9 +108,7 @@ function withSessions({ filter, sessions }: Parameters<typeof sessionFilter>[0])
 
 function namedSessions(filter: JsonObject | string | undefined): ReadonlySet<string> | undefined {
   const value = typeof filter === 'string' ? ignoreErrors((): unknown => JSON.parse(filter)) : filter;
-  if (typeof value !== 'object' || value === null || !Object.hasOwn(value, 'session')) return undefined;
-  const predicate = (value as { readonly session: unknown }).session;
-  const named = Array.isArray(predicate) ? (predicate as unknown[]) : [predicate];
+  const named: unknown[] = [own(value, 'session')].flat();
   const sessions = named.filter((session) => typeof session === 'string');
   // Another value than a string may have a meaning in a later version of the filter language.
   return sessions.length === named.length && sessions.length > 0 ? new Set(sessions) : undefined;

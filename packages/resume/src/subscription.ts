@@ -3,7 +3,7 @@ import { Fifo, Wakeup } from '@aepkit/envelope/internal';
 
 import { eventItem, exhaustedItems, type ResumeItem } from './items.js';
 import { Memory, type MemoryOptions, type SavedPosition } from './memory.js';
-import { type PositionSaver, positionSaver, type PositionStore, ProcessedPositions } from './positions.js';
+import { type PositionStore, ProcessedPositions } from './positions.js';
 import { type ResumeOptions, resumePlan, type ResumeRequest, sessionFilter } from './resume-plan.js';
 
 /** Additional memory for a queued item in bytes. */
@@ -62,7 +62,6 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   readonly #sessions: ReadonlySet<string> | undefined;
   readonly #memory: Memory;
   readonly #processed: ProcessedPositions;
-  readonly #saver: PositionSaver | undefined;
   readonly #arrival = new Wakeup();
   readonly #stop = new AbortController();
   #items = new Fifo<ResumeItem<Reason>>();
@@ -82,8 +81,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
     this.counts = counts;
     this.#options = options;
     this.#memory = new Memory(options);
-    this.#processed = new ProcessedPositions(options);
-    this.#saver = options.positions && positionSaver(options.positions, () => this.#processed.takeChanged(), (message, cause) => this.createError('store-failed', message, cause));
+    this.#processed = new ProcessedPositions(options, (message, cause) => this.createError('store-failed', message, cause));
   }
 
   /** Returns the position of the last processed Event for each session and source. */
@@ -117,14 +115,12 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
         this.queuedBytes -= sizeOf(item);
         this.onQueueChange?.();
         yield item;
-        if (item.type !== 'event') continue;
-        this.#processed.processed(item.event);
-        this.#saver?.changed();
+        if (item.type === 'event') this.#processed.processed(item.event);
       }
       if (this.#failure !== undefined) throw this.#failure.error;
     } finally {
       this.close();
-      await this.#saver?.flush();
+      await this.#processed.flush();
     }
   }
 
@@ -146,8 +142,8 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
 
   /** Loads the saved positions, if there is a store, and connects. */
   protected start(): void {
-    if (this.#saver === undefined) this.#startAt([]);
-    else this.#saver.load().then((saved) => this.#startAt(saved), (error: unknown) => this.end({ error }));
+    if (this.#options.positions === undefined) this.#startAt([]);
+    else this.#processed.load().then((saved) => this.#startAt(saved), (error: unknown) => this.end({ error }));
   }
 
   /** Returns the best request for a new connection. */
@@ -220,7 +216,6 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
 
   #startAt(saved: readonly SavedPosition[]): void {
     const { from, live } = this.#options;
-    this.#processed.restore(saved);
     this.#memory.restore(saved);
     this.#isResuming = saved.length > 0;
     if (!this.#isResuming && from !== 'all') {
