@@ -1,5 +1,5 @@
-import { type JsonObject, type JsonValue, parseJson } from '@aepkit/envelope';
-import { bearer, defined, endpointUrl, type FetchLike, isObject, resolveLimits, responseText, systemTimers, type Timers, withDeadline } from '@aepkit/envelope/internal';
+import { type JsonObject, parseJson } from '@aepkit/envelope';
+import { bearer, defined, endpointUrl, type FetchLike, ignoreErrors, isObject, own, resolveLimits, responseText, systemTimers, type Timers, withDeadline } from '@aepkit/envelope/internal';
 
 import { DiscoverError } from './errors.js';
 
@@ -77,7 +77,7 @@ export async function discover(url: string | URL, options: DiscoverOptions = {})
 }
 
 function readDocument(text: string, url: string): Discovery {
-  const document = readJson(text);
+  const document = ignoreErrors(() => parseJson(text, { maxBytes: Infinity }));
   if (!isObject(document)) throw invalid('is not a JSON object');
   const { aep, endpoints, role, capabilities } = document;
   if (!Array.isArray(aep) || !aep.every((version): version is string => typeof version === 'string')) {
@@ -92,16 +92,8 @@ function readDocument(text: string, url: string): Discovery {
   return defined({ url, versions: aep, endpoints: defined({ events, stream, socket }), role, capabilities, document });
 }
 
-function readJson(text: string): JsonValue {
-  try {
-    return parseJson(text, { maxBytes: Infinity });
-  } catch (cause) {
-    throw invalid('is not JSON', cause);
-  }
-}
-
 function resolve(endpoints: JsonObject, name: 'events' | 'stream' | 'socket', url: string): string | undefined {
-  const reference = Object.hasOwn(endpoints, name) ? endpoints[name] : undefined;
+  const reference = own(endpoints, name);
   if (reference === undefined) return undefined;
   if (typeof reference !== 'string' || !URL.canParse(reference, url)) throw invalid(`needs a URL reference as endpoints.${name}`);
   const { href, protocol } = new URL(reference, url);
@@ -110,6 +102,6 @@ function resolve(endpoints: JsonObject, name: 'events' | 'stream' | 'socket', ur
   return href;
 }
 
-function invalid(problem: string, cause?: unknown): DiscoverError {
-  return new DiscoverError('invalid-document', `the discovery document ${problem}`, { status: 200, cause });
+function invalid(problem: string): DiscoverError {
+  return new DiscoverError('invalid-document', `the discovery document ${problem}`, { status: 200 });
 }

@@ -1,21 +1,5 @@
 import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import {
-  backoffMs,
-  bearer,
-  defined,
-  delay,
-  endpointUrl,
-  type FetchLike,
-  ignoreErrors,
-  isWireEvent,
-  parseRetryAfter,
-  resolveLimits,
-  responseObject,
-  systemTimers,
-  type Timers,
-  withDeadline,
-  within,
-} from '@aepkit/envelope/internal';
+import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, type Timers, withDeadline, within } from '@aepkit/envelope/internal';
 
 import { HttpEmitError, type HttpEmitErrorCode } from './errors.js';
 
@@ -150,7 +134,10 @@ export class HttpEmitter {
       attempt += 1;
       const error = await withDeadline(timers, requestTimeoutMs, signal, (deadline) => this.#post(batch, attempt, deadline));
       if (error === undefined) return attempt;
-      if (error.status === 413 && batch.lines.length > 1) return attempt + (await this.#sendBatches(halve(batch), signal));
+      if (error.status === 413 && batch.lines.length > 1) {
+        const halves = splitBatches(batch.lines, Math.ceil(batch.lines.length / 2), Infinity, batch.offset);
+        return attempt + (await this.#sendBatches(halves, signal));
+      }
       if (isAborted()) break;
       const delayMs = (error.retryAfterMs ?? 0) + backoffMs(attempt - 1, { minMs, maxMs, random });
       if (!TEMPORARY.has(error.code) || attempt >= maxAttempts || now() - startedAt + delayMs > maxRetryMs) throw error;
@@ -217,7 +204,7 @@ function codeOf(status: number): HttpEmitErrorCode {
 /** Events of one request. A repeated request sends the same bytes. */
 interface OutgoingBatch {
   readonly lines: readonly Uint8Array[];
-  /** EventLocation of the first Event in the call of `send`. */
+  /** Place of the first Event in the call of `send`. */
   readonly offset: number;
 }
 
@@ -227,28 +214,19 @@ export function encodeEvent(event: WireEvent | AepEvent): Uint8Array {
 }
 
 /** Splits Events by number and size, in order. A line that is larger than a batch is sent alone. The endpoint decides whether it is too large. */
-export function splitBatches(lines: readonly Uint8Array[], maxEvents: number, maxBytes: number): OutgoingBatch[] {
+export function splitBatches(lines: readonly Uint8Array[], maxEvents: number, maxBytes: number, firstOffset = 0): OutgoingBatch[] {
   const batches: { lines: Uint8Array[]; offset: number; bytes: number }[] = [];
-  for (const [offset, line] of lines.entries()) {
+  for (const [index, line] of lines.entries()) {
     const bytes = line.length + 1;
     const last = batches.at(-1);
     if (last === undefined || last.lines.length >= maxEvents || last.bytes + bytes > maxBytes) {
-      batches.push({ lines: [line], offset, bytes });
+      batches.push({ lines: [line], offset: firstOffset + index, bytes });
     } else {
       last.lines.push(line);
       last.bytes += bytes;
     }
   }
   return batches;
-}
-
-/** Splits a batch in two, in order. */
-export function halve(batch: OutgoingBatch): [OutgoingBatch, OutgoingBatch] {
-  const middle = Math.ceil(batch.lines.length / 2);
-  return [
-    { lines: batch.lines.slice(0, middle), offset: batch.offset },
-    { lines: batch.lines.slice(middle), offset: batch.offset + middle },
-  ];
 }
 
 /** Returns body and media type of a batch (AEP-0003 §3.2). */

@@ -14,7 +14,7 @@ export interface HttpRejection extends RejectedRequest {
   readonly route: 'events' | 'discovery';
 }
 
-/** EventLocation of an Event in its request: `index` from 0, `line` from 1. */
+/** Place of an Event in its request: `index` from 0, `line` from 1. */
 export interface EventLocation {
   readonly index: number;
   readonly line: number;

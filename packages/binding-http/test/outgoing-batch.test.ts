@@ -3,7 +3,7 @@ import { buildEvent, buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { encodeEvent, halve, renderBatch, splitBatches } from '../src/http-emitter.js';
+import { encodeEvent, renderBatch, splitBatches } from '../src/http-emitter.js';
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 const linesOf = (...sizes: readonly number[]): Uint8Array[] => sizes.map((size) => new Uint8Array(size).fill(0x61));
@@ -71,16 +71,6 @@ describe('splitBatches', () => {
         }
       }),
     );
-  });
-});
-
-describe('halve', () => {
-  it('halve keeps the order and the offsets', () => {
-    const [batch] = splitBatches(linesOf(1, 2, 3), 10, 1_000);
-    expect(halve(batch!).map(({ offset, lines }) => [offset, lines.map(({ length }) => length)])).toEqual([
-      [0, [1, 2]],
-      [2, [3]],
-    ]);
   });
 });
 

@@ -141,6 +141,8 @@ function rejectionOf(thrown: unknown): RouteError<SseRejectionError> {
   return new RouteError(status, status === 503 ? 'unavailable' : (code as SseRejectionError), detail, {}, { code });
 }
 
+/** Media ranges that include an event stream, the most specific first. */
+const RANGES = [['text/event-stream'], ['text/*'], ['*/*', '*']];
 const QVALUE = /^q=(0(?:\.\d{0,3})?|1(?:\.0{0,3})?)$/;
 
 /**
@@ -149,16 +151,11 @@ const QVALUE = /^q=(0(?:\.\d{0,3})?|1(?:\.0{0,3})?)$/;
  */
 export function acceptsEventStream(accept: string | undefined): boolean {
   if (accept === undefined || accept.trim() === '') return true;
-  let best = -1;
-  let accepted = false;
-  for (const entry of accept.toLowerCase().split(',')) {
-    const [range = '', ...parameters] = entry.split(';').map((part) => part.trim());
-    const rank = range === 'text/event-stream' ? 2 : range === 'text/*' ? 1 : range === '*/*' || range === '*' ? 0 : -1;
-    if (rank < 0 || rank < best) continue;
-    const weight = parameters.map((parameter) => QVALUE.exec(parameter.replaceAll(' ', ''))?.[1]).find((found) => found !== undefined);
-    const wanted = weight === undefined || Number(weight) > 0;
-    accepted = rank > best ? wanted : accepted || wanted;
-    best = rank;
-  }
-  return accepted;
+  const entries = accept.toLowerCase().split(',').map((entry) => entry.split(';').map((part) => part.trim()));
+  const byRange = RANGES.map((names) => entries.filter(([range = '']) => names.includes(range)));
+  return byRange.find((matching) => matching.length > 0)?.some((entry) => weightOf(entry) > 0) ?? false;
+}
+
+function weightOf(parameters: readonly string[]): number {
+  return Number(parameters.flatMap((parameter) => QVALUE.exec(parameter.replaceAll(' ', ''))?.[1] ?? [])[0] ?? 1);
 }

@@ -23,12 +23,7 @@ interface ConnectionEvents {
 }
 
 /** The end of a connection. */
-interface Ending {
-  readonly reason: ClosedReason;
-  readonly detail?: string | undefined;
-  readonly status?: number | undefined;
-  readonly code?: number | undefined;
-}
+type Ending = Pick<SocketEnd, 'status' | 'code'> & { readonly reason: ClosedReason; readonly detail?: string | undefined };
 
 /** Codes of permanent rejections. Others are temporary, such as too many connections. */
 const FINAL: ReadonlySet<string> = new Set(['version-unsupported', 'hello-required', 'invalid-hello', 'unauthorized']);

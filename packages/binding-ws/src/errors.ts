@@ -17,19 +17,15 @@ export type SocketClientErrorCode = (typeof SOCKET_CLIENT_ERROR_CODES)[number];
 export const SOCKET_CLIENT_ERROR_CODES = ['closed', 'refused', 'disconnected', 'queue-full', 'too-large', 'not-offered', 'timeout', 'already-running', 'store-failed'] as const;
 
 /** Optional properties of a {@link SocketClientError}. */
-export interface SocketClientErrorInfo {
-  /** Error code of the endpoint. */
-  readonly reason?: string | undefined;
-  /** Index of the first rejected Event in the call. */
-  readonly index?: number | undefined;
-  readonly cause?: unknown;
-}
+export type SocketClientErrorInfo = Partial<Pick<SocketClientError, 'reason' | 'index' | 'cause'>>;
 
 /** Thrown by the client. Contains no token and no URL. Strings from the endpoint are untrusted. */
 export class SocketClientError extends Error {
   override readonly name = 'SocketClientError';
   readonly code: SocketClientErrorCode;
+  /** Error code of the endpoint. */
   readonly reason: string | undefined;
+  /** Index of the first rejected Event in the call. */
   readonly index: number | undefined;
 
   constructor(code: SocketClientErrorCode, message: string, { reason, index, cause }: SocketClientErrorInfo = {}) {
