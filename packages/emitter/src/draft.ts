@@ -50,7 +50,16 @@ function isKnownType(type: unknown): type is string {
   return (typeEntry(type)?.status ?? 'reserved') !== 'reserved';
 }
 
-function timeOf(time: unknown = new Date()): string {
+/** Formatting a time is slow, so the Events of one millisecond share the string. */
+let lastTime = { ms: Number.NaN, text: '' };
+
+function currentTime(): string {
+  const ms = Date.now();
+  if (ms !== lastTime.ms) lastTime = { ms, text: new Date(ms).toISOString() };
+  return lastTime.text;
+}
+
+function timeOf(time: unknown = currentTime()): string {
   if (typeof time === 'string') return time;
   if (time instanceof Date && !Number.isNaN(time.getTime())) return time.toISOString();
   throw new EmitterError('invalid-attribute', 'must be an RFC 3339 string or a Date', { path: '$.time' });

@@ -34,8 +34,8 @@ interface UnitKind {
 const UNIT_KINDS: readonly UnitKind[] = [
   { start: 'run.started', ends: RUN_ENDS, idOf: ({ run }) => run },
   { start: 'run.step.started', ends: ['run.step.finished'], idOf: ({ step }) => step },
-  // A call without an id is known by the Event that started it.
-  { start: 'tool.requested', ends: TOOL_ENDS, idOf: (event) => callIdOf(event) ?? (event.type === 'tool.requested' ? event.id : event.cause) },
+  // If a call has no id, its ends are known by their cause.
+  { start: 'tool.requested', ends: TOOL_ENDS, idOf: (event) => callIdOf(event) ?? (event.type === 'tool.requested' ? undefined : event.cause) },
   { start: 'progress.task.planned', ends: ['progress.task.completed'], idOf: ({ data }) => ownString(own(data, 'task'), 'id') },
   { start: 'delegation.subagent.started', ends: ['delegation.subagent.stopped'], idOf: ({ subject }) => subject },
 ];

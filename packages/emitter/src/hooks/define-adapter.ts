@@ -3,8 +3,7 @@ import { BoundedMap, checkLimit, defined, timeMs } from '@aepkit/envelope/intern
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 
-import { ceilingOf, lowerCeilings, resolveCeilings } from '../ceilings.js';
-import { own } from '../members.js';
+import { ceilingOf, lowerCeilings, lowerLevel, resolveCeilings } from '../ceilings.js';
 import { REQUEST_ENDS, UNFINISHED, UNITS } from '../session-state.js';
 import { isCallKey } from './call-key.js';
 import { AdapterError } from './errors.js';
@@ -20,15 +19,11 @@ import { linkEvents } from './link-events.js';
 export type HookMapping = (call: HookCall) => HookEvent | readonly HookEvent[] | EndedCalls | undefined;
 
 /** An adapter as a table. */
-export interface AdapterSpec {
+export interface AdapterSpec extends PayloadNames {
   /** Name of the agent on every Event, and vendor token of its own types: lower-case letters, digits, `-` and `_`. */
   readonly agent: string;
   /** Events of each hook. A hook that is not listed becomes `x.{agent}.session.{hook}` with empty data. */
   readonly hooks: Readonly<Record<string, HookMapping>>;
-  /** Session of a payload. Default: `session_id`. */
-  readonly session?: PayloadNames['session'];
-  /** Name of the hook. Default: `hook_event_name`. */
-  readonly hook?: PayloadNames['hook'];
   /** Run that the agent names on a call. Default: none. */
   readonly run?: (call: HookCall) => string | undefined;
   /**
@@ -80,34 +75,28 @@ const AGENT = /^[a-z0-9][a-z0-9_-]{0,63}$/;
 export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
   const { agent, questions = {} } = spec;
   if (!AGENT.test(agent)) throw new AdapterError('invalid-definition', '$.agent', 'must have lower-case letters, digits, - and _ only');
-  const names: PayloadNames = {
-    session: spec.session ?? ((payload) => own(payload, 'session_id')),
-    hook: spec.hook ?? ((payload) => own(payload, 'hook_event_name')),
-  };
   const questionOf = (call: HookCall): QuestionHook | undefined => {
     const question = Object.hasOwn(questions, call.hook) ? questions[call.hook] : undefined;
     return question?.accepts?.(call) === false ? undefined : question;
   };
   const asking = {
     question(payload: unknown): TerminalPrompt | undefined {
-      const call = hookCall(payload, names);
+      const call = hookCall(payload, spec);
       const { terminal, helperTerminal = terminal } = questionOf(call) ?? {};
       return spec.helper?.(call) === undefined ? terminal : helperTerminal;
     },
     reply(payload: unknown, decision: Decision): string {
-      const call = hookCall(payload, names);
-      return questionOf(call)?.reply(call, decision) ?? refuseReply();
+      const call = hookCall(payload, spec);
+      const reply = questionOf(call)?.reply(call, decision);
+      if (reply === undefined) throw new AdapterError('invalid-payload', '$', 'this decision does not answer the call');
+      return reply;
     },
   };
   const terminals = Object.fromEntries(Object.entries(questions).map(([hook, { terminal }]) => [hook, terminal]));
-  return { agent, hooks: Object.freeze(Object.keys(spec.hooks)), questions: terminals, ...asking, create: (options) => createAdapter(spec, names, asking, options) };
+  return { agent, hooks: Object.freeze(Object.keys(spec.hooks)), questions: terminals, ...asking, create: (options) => createAdapter(spec, asking, options) };
 }
 
-function refuseReply(): never {
-  throw new AdapterError('invalid-payload', '$', 'this decision does not answer the call');
-}
-
-function createAdapter(spec: AdapterSpec, names: PayloadNames, asking: Pick<HookAdapter, 'question' | 'reply'>, options: AdapterOptions): HookAdapter {
+function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' | 'reply'>, options: AdapterOptions): HookAdapter {
   const { agent } = spec;
   const { host, redactor = defaultRedactor(), maxContentBytes = 262_144, maxSessions = 1000, now = Date.now, createId = () => createUlid(), namedRuns = spec.namedRuns === true } = options;
   if (host === '') throw new RangeError('host must not be empty');
@@ -143,7 +132,7 @@ function createAdapter(spec: AdapterSpec, names: PayloadNames, asking: Pick<Hook
 
     read(payload, { key, held = false, expiresAt, ceiling, time: given, events: reported } = {}) {
       if (key !== undefined && !isCallKey(key)) throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
-      const call = hookCall(payload, names);
+      const call = hookCall(payload, spec);
       const { hook, session } = call;
       const mapped = reported ?? (Object.hasOwn(spec.hooks, hook) ? spec.hooks[hook]?.(call) : {});
       const ended = mapped !== undefined && 'endedCalls' in mapped ? mapped.endedCalls : undefined;
@@ -190,7 +179,7 @@ function createAdapter(spec: AdapterSpec, names: PayloadNames, asking: Pick<Hook
       if (session === undefined) throw new AdapterError('unknown-session', '$.session', 'this session is not in memory');
       const level = ceilingOf(lowering.ceilings, type);
       const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
-      const shown = data === undefined ? { capture: level === 'none' ? level : 'metadata' } as const : lowered(type, data, level, { subject, fields }, lowering);
+      const shown = data === undefined ? { capture: lowerLevel(level, 'metadata') } : lowered(type, data, level, { subject, fields }, lowering);
       return session.place(defined({ type, subject, severity: SEVERITIES[type], ...shown }), { id: createId(), time: now(), run: run ?? session.run?.id, cause });
     },
   };

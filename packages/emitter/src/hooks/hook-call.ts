@@ -62,16 +62,18 @@ export interface HookCall extends Members {
 
 /** Names of session and hook in the payloads of an agent. */
 export interface PayloadNames {
-  readonly session: (payload: Readonly<Record<string, unknown>>) => unknown;
-  readonly hook: (payload: Readonly<Record<string, unknown>>) => unknown;
+  /** Returns the session of a payload. Default: `session_id`. */
+  readonly session?: (payload: Readonly<Record<string, unknown>>) => unknown;
+  /** Returns the name of the hook. Default: `hook_event_name`. */
+  readonly hook?: (payload: Readonly<Record<string, unknown>>) => unknown;
 }
 
 /** Reads a payload. Throws {@link AdapterError} `invalid-payload`. */
-export function hookCall(payload: unknown, names: PayloadNames): HookCall {
+export function hookCall(payload: unknown, { session, hook }: PayloadNames = {}): HookCall {
   const members = membersOf(payload, '$', 'invalid-payload');
   // Own members only, also for the functions of an adapter.
-  const plain = Object.fromEntries(Object.entries(payload as object)) as Readonly<Record<string, unknown>>;
-  const named = membersOf({ session_id: names.session(plain), hook_event_name: names.hook(plain) }, '$', 'invalid-payload');
+  const plain = { ...(payload as object) };
+  const named = membersOf({ ...plain, ...(session && { session_id: session(plain) }), ...(hook && { hook_event_name: hook(plain) }) }, '$', 'invalid-payload');
   return { session: named.required('session_id'), hook: named.required('hook_event_name'), ...members };
 }
 

@@ -50,21 +50,14 @@ export interface EndedCalls {
 }
 
 /** A {@link HookEvent} at its capture level, as JSON. */
-export interface RecordedEvent {
+export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' | 'isContent'> {
   readonly type: string;
-  readonly subject?: string;
-  readonly severity?: Severity;
   readonly capture: Capture;
   readonly data?: JsonObject;
   /** The tool call: `input` is a digest. */
   readonly tool?: { readonly name: string; readonly call?: string; readonly input?: string };
-  readonly prompt?: string;
-  readonly fields?: readonly JsonObject[];
   /** See {@link answerMarks}. */
   readonly marks?: JsonObject;
-  readonly unless?: readonly string[];
-  readonly endsCalls?: true;
-  readonly outsideRun?: true;
 }
 
 /** Capture levels and redaction of an adapter. */

@@ -19,7 +19,7 @@ const MAX_RECORD_EVENTS = 100;
 /** Maximum number of calls that one record ends. */
 export const MAX_CALLS = 1000;
 
-// An Event has four digits for the year.
+/** Latest time of a call, in milliseconds since 1970. An Event has four digits for the year. */
 export const MAX_TIME_MS: number = Date.UTC(9999, 11, 31);
 
 /**

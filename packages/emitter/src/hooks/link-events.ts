@@ -15,7 +15,7 @@ import type { HookSession } from './hook-session.js';
 const LATE_REMINDER_MS = 2000;
 
 /** How the Events of a hook call are made. */
-export interface LinkOptions {
+interface LinkOptions {
   readonly session: HookSession;
   readonly createId: () => string;
   /** Whether a call belongs to the run that it names and to no other. */

@@ -34,7 +34,7 @@ export function sessionReader(agent: string, headerOf: (line: JsonValue) => Sess
   let known: { readonly calls: SessionCalls; readonly header: SessionHeader } | undefined;
 
   const add = (step: TranscriptStep): void => {
-    const call = hookCall(step.payload, { session: (payload) => payload.session_id, hook: (payload) => payload.hook_event_name });
+    const call = hookCall(step.payload);
     // Other hooks ask questions, which nobody can answer any more.
     if (Object.hasOwn(hooks, call.hook)) steps.push({ ...step, events: [hooks[call.hook as CommonHook](call) as HookEvent] });
   };
