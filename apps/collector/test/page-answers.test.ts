@@ -112,6 +112,17 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, { subject: 'which' });
   });
 
+  it('a form with hostile names and labels stays in its card, and sends its values', async () => {
+    const fields = [{ id: 'parentNode', label: 'Count', type: 'number' }, { id: 'pick', type: 'choice', choices: [{ id: 'w', label: 'W'.repeat(200) }] }];
+    await test.tell('form', 'attention.requested', { kind: 'form', prompt: 'Which?', fields, respond_via: ['control'] }, 0, { id: 'form' });
+    await page.getByRole('spinbutton').fill('1.5');
+    await page.getByRole('radio').check();
+    expect(await page.evaluate(`[document.documentElement.scrollWidth, document.forms[0].parentNode.tagName]`)).toEqual([1440, 'FIELDSET']);
+    await button('Answer').click();
+    await expect.poll(() => sent).toEqual([{ answer: { values: { parentNode: 1.5, pick: 'w' } } }]);
+    await test.tell('form', 'attention.answered', { answer: {}, via: 'oob' }, 1, { subject: 'form' });
+  });
+
   it('title and icon of the tab count questions, and the browser notifies a person who has allowed it', async () => {
     await page.evaluate(`document.hasFocus = () => false;
       globalThis.Notification = class {

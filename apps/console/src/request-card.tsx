@@ -118,7 +118,7 @@ function Options({ options, onAnswer, onShowRest }: OptionsProps): VNode {
 
 function Form({ fields, onAnswer }: { readonly fields: readonly Field[]; readonly onAnswer: (values: Payload) => void }): VNode {
   const submit = (form: FormData): void => onAnswer(Object.fromEntries(fields.flatMap((field) => {
-    const given = form.getAll(field.id).filter((value) => value !== '');
+    const given = form.getAll(inputName(field.id)).filter((value) => value !== '');
     return given.length === 0 && field.type !== 'boolean' ? [] : [[field.id, valueOf(field, given as string[])]];
   })));
   return (
@@ -129,7 +129,13 @@ function Form({ fields, onAnswer }: { readonly fields: readonly Field[]; readonl
   );
 }
 
-function inputsOf({ id: name, label, type, required, multi, other, choices }: Field): VNode {
+/** The name of an input replaces the member of its form with that name, such as `parentNode`. So an agent must not choose it. */
+function inputName(id: string): string {
+  return `field-${id}`;
+}
+
+function inputsOf({ id, label, type, required, multi, other, choices }: Field): VNode {
+  const name = inputName(id);
   if (type === 'boolean') return <label class="line"><input type="checkbox" name={name} value="true" />Yes</label>;
   if (type === 'number') return <input class="field" name={name} type="number" step="any" required={required} aria-label={label} />;
   if (choices.length === 0) return <input class="field" name={name} required={required} aria-label={label} />;

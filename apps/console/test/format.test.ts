@@ -7,6 +7,7 @@ it('callLength shows tenths of a second below ten seconds', () => {
 
 it('visible shows characters that could hide what a command does', () => {
   expect(visible('a\u202eb\u0007\r\nc\td')).toBe('a\\u202eb\\u0007\\u000d\nc\td');
+  expect(visible(`e${'\u0301'.repeat(5)}`)).toBe(`e${'\u0301'.repeat(4)}\\u0301`);
   expect(visible('\u061c\u{e0041}')).toBe('\\u061c\\ue0041');
 });
 

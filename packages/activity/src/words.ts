@@ -30,5 +30,6 @@ export function formatCount(count: number, noun: string): string {
 
 /** Returns a string with codes such as `\u202e` for control and format characters, which could hide what a command does. Line feeds and tabs stay. */
 export function visibleText(text: string): string {
-  return text.replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => `\\u${(found.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
+  // After four accents on one letter, further ones become codes, too: a pile of them would cover the lines above.
+  return text.replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\p{M}(?<=\p{M}{5})/gu, (found) => `\\u${(found.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
 }

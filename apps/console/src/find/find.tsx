@@ -76,7 +76,7 @@ function Conditions({ named }: { readonly named: Counts['sessions'] }): VNode {
   };
   const labelOf = (name: Condition, value: string): string => {
     if (name === 'session') return sessions.value.get(Number(value))?.name ?? named[value]?.name ?? value;
-    if (name === 'since' || name === 'until') return time(Number(value), now.value);
+    if ((name === 'since' || name === 'until') && /^\d{1,14}$/.test(value)) return time(Number(value), now.value);
     return new Map(offered().find((group) => group.name === name)?.choices).get(value) ?? value;
   };
   return (

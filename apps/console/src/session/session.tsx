@@ -60,7 +60,7 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
     <main class="session-view stack">
       <Title session={session} cost={costs.size === 0 ? undefined : [...costs.values()].reduce((sum, cost) => sum + cost, 0)} onChange={reload} />
       <Overview session={session} turns={turns} sight={sight} onSeek={seekTo} onStep={(step) => show(turns[index - step])} />
-      <div class="session stack">
+      <div class={`session stack${call === undefined ? '' : ' has-call'}`}>
         <Turns turns={turns} costs={costs} total={session.turns} chosen={turn} onChoose={show} />
         <section class="flow" aria-label="Calls">
           {turn === undefined ? <p class="nothing">No prompt yet.</p> : (

@@ -39,7 +39,7 @@ export function Title({ session, cost, onChange }: { readonly session: Session; 
         {limits.length > 0 && <Dialog label="What is missing?" title={`Limits with ${agentName(agent)}`}>{limits.map((limit) => <p key={limit}>{limit}</p>)}</Dialog>}
         {alert}
       </div>
-      <div class="facts wrap apart push num quiet">
+      <div class="facts wrap apart num quiet">
         <span><b>{turns}</b> {turns === 1 ? 'turn' : 'turns'}</span>
         <span class="wide"><b>{calls.toLocaleString('en')}</b> {calls === 1 ? 'call' : 'calls'}</span>
         <span><b>{failedCalls}</b> failed</span>

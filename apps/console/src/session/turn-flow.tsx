@@ -47,15 +47,16 @@ export function TurnFlow({ session, turn, before, revision, picked, seek, hrefOf
   const route = `sessions/${session}/turns/${turn.number}/rows`;
   const path = withQuery(route, { only, open: [...open].join(',') });
   const rows = useRows(path, revision);
+  const isLoaded = rows.total !== undefined;
   const asks = questions.value.filter((question) => question.session === session);
   const isWorking = turn.endedAt === null;
   const { following, news, toEnd } = useFollow(isWorking && picked === undefined && seek === undefined && WIDE.matches, rows.total);
   const end = turn.endedAt ?? (asks.length > 0 ? Math.max(turn.startedAt + 1, ...asks.map(({ askedAt }) => askedAt)) : now.value);
   useEffect(() => {
-    if ((seek ?? picked) === undefined) return;
+    if (!isLoaded || (seek ?? picked) === undefined) return;
     const place = seek === undefined ? { call: picked } : { time: Math.round(seek) };
     get<{ from: number }>(withQuery(path, { ...place, count: 1 })).then(({ from }) => setTarget(from), () => undefined);
-  }, [picked, seek]);
+  }, [picked, seek, isLoaded]);
   const toFailure = async (step: 1 | -1): Promise<void> => {
     // The answer begins with the last failure that is not after `call`.
     const call = step === 1 ? picked : (picked ?? Number.MAX_SAFE_INTEGER) - 1;
@@ -88,7 +89,7 @@ export function TurnFlow({ session, turn, before, revision, picked, seek, hrefOf
           return <TurnRow row={row} span={[turn.startedAt, end]} picked={row?.kind === 'call' && row.call.number === picked} isOpen={row?.kind === 'fold' && open.has(row.number)} hrefOf={hrefOf} onFold={fold} />;
         }}
       />
-      {!isWorking && rows.total !== undefined && <Said session={session} turn={turn} part="answer" />}
+      {!isWorking && isLoaded && <Said session={session} turn={turn} part="answer" />}
       <Requests session={session} rowsAbove={rows.total} />
       {news > 0 && isWorking && <button class="btn small news" onClick={toEnd}>↓ {formatCount(news, 'new row')}</button>}
     </>

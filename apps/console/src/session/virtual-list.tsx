@@ -77,11 +77,12 @@ export function scroller(): Element {
   return (WIDE.matches ? document.querySelector('.flow') : null) ?? document.documentElement;
 }
 
-/** Returns the part of the window in which rows show. The head of the panel covers some of it. */
+/** Returns the part of the window in which rows show. The head of the panel and questions cover some of it. */
 function rowWindow(): { readonly top: number; readonly bottom: number } {
   const covered = document.querySelector('.flow-head')?.getBoundingClientRect().bottom ?? 0;
+  const questions = document.querySelector('.flow .card')?.getClientRects()[0]?.top ?? Infinity;
   const { top, bottom } = scroller().getBoundingClientRect();
-  return { top: Math.max(covered, top, 0), bottom: Math.min(bottom, innerHeight) };
+  return { top: Math.max(covered, top, 0), bottom: Math.min(bottom, questions, innerHeight) };
 }
 
 /** Returns the height of a row in pixels. It depends on the width of the window and on the density. */
