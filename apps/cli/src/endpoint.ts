@@ -67,7 +67,7 @@ export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<E
 
 async function readToken(path: string): Promise<string> {
   const text = await readPrivateFile(path).catch((error: unknown) => {
-    throw new CliError(`cannot read the token: ${causeOf(error)}. Check --token-file`, EXIT.usage);
+    throw new CliError(`cannot read the token: ${causeOf(error)}`, EXIT.usage);
   });
   const token = text.split('\n').map((line) => tokenOf(line.trim())).find(Boolean);
   if (token === undefined) throw new CliError(`${path} has no token with the scope control. Put one from aep token create there`, EXIT.usage);

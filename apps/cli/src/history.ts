@@ -8,7 +8,7 @@ import { historyFile } from '@aepkit/collector/data-folder';
 import { CliError, EXIT } from './command.js';
 import { type EndpointFlags, findEndpoint, usersCollector } from './endpoint.js';
 import { fetchJson, NotReachedError, type Query, responseError, withQuery } from './request.js';
-import { escapeText, say } from './terminal.js';
+import { say } from './terminal.js';
 
 /** A session of the collector. */
 export interface Session extends SessionOverview {
@@ -60,7 +60,7 @@ export class HistoryClient {
   /** Returns the session with an id, or the only one whose id starts with it. If several sources report that session, there is one for each. */
   async find(id: string): Promise<readonly [Session, ...Session[]]> {
     const [first, ...others] = id === '' ? [] : meantBy(id, await this.sessions({ id }));
-    if (first === undefined) throw new CliError(`found no session whose id starts with ${escapeText(id)}. List them with: aep sessions`);
+    if (first === undefined) throw new CliError(`found no session whose id starts with ${id}. List them with: aep sessions`);
     return [first, ...others];
   }
 

@@ -42,6 +42,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
   'Look after aepkit:': {
     doctor: async () => (await import('./commands/doctor.js')).doctorCommand,
     service: async () => (await import('./commands/service.js')).serviceCommand,
+    stop: async () => (await import('./commands/serve.js')).stopCommand,
     completion: async () => (await import('./commands/completion.js')).completionCommand,
     uninstall: async () => (await import('./commands/uninstall.js')).uninstallCommand,
     help: async () => (await import('./commands/help.js')).helpCommand,
@@ -104,7 +105,8 @@ async function createProgram(names: readonly string[]): Promise<CommandUnknownOp
 
 function configure(command: CommandUnknownOpts, words = 'aep'): void {
   command.helpOption('-h, --help', 'Print help').exitOverride().showHelpAfterError(`For help, run: ${words} --help`);
-  for (const inner of command.commands) configure(inner, `${words} ${inner.name()}`);
+  // `list` is a default command, so it also gets the misspelt names of the others.
+  for (const inner of command.commands) configure(inner, inner.name() === 'list' ? words : `${words} ${inner.name()}`);
 }
 
 /** Reports an error in one line, without a stack. Returns the exit code. */
@@ -112,14 +114,18 @@ function report(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
   const { name = '', code = '', message = String(error) } = error instanceof Error ? (error as Error & { code?: string }) : {};
   const hint = name === 'AccessConfigError' ? HINTS[code] : undefined;
-  say(`aep: ${hint ?? message}`);
+  const advice = FILE_ERROR.test(message) ? '. Check the path, your rights there, and the free space' : '';
+  say(`aep: ${hint ?? message}${advice}`);
   if (error instanceof CliError) return error.exitCode;
   const isUsage = USAGE_ERRORS.has(name) || UNUSABLE_SETTINGS.has(code) || (name === 'HookError' && code !== 'unwritable' && code !== 'changed');
   return isUsage ? EXIT.usage : EXIT.failure;
 }
 
+/** Matches a message that ends with an error of the file system, such as `ENOENT: no such file or directory, open 'x'`. */
+const FILE_ERROR = /\bE[A-Z]+: [a-z -]+, \w+(?: '.*')?$/;
+
 /** Errors of packages for a wrong flag or setting. */
-const USAGE_ERRORS: ReadonlySet<string> = new Set(['ConfigError', 'AccessConfigError', 'EnvelopeError', 'ControlError']);
+const USAGE_ERRORS: ReadonlySet<string> = new Set(['ConfigError', 'AccessConfigError', 'ControlError']);
 
 /** Errors of `@aepkit/access` in the names of the settings. */
 const HINTS: Readonly<Record<string, string | undefined>> = {

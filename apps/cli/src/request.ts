@@ -10,6 +10,8 @@ import { causeOf, type Endpoint, notReached } from './endpoint.js';
 /** Maximum size of an answer in bytes. The largest is a page of an export with an Event of the maximum size. */
 const MAX_ANSWER_BYTES = 83_886_080;
 
+const ADVICE: Readonly<Record<number, string>> = { 400: '. Check your arguments and flags with --help', 401: '. Set AEP_TOKEN to a token of this collector' };
+
 /** Parameters of a URL. Undefined ones are left out. */
 export type Query = Readonly<Record<string, string | number | undefined>>;
 
@@ -61,8 +63,7 @@ export async function fetchJson<T extends object>(endpoint: Endpoint, path: stri
 /** Returns an error response as an error for people. */
 export function responseError(sender: string, status: number, body: unknown): CliError {
   const detail = ['error', 'detail'].flatMap((name) => ownString(body, name) ?? []).join(': ');
-  const advice = status === 401 ? '. Set AEP_TOKEN to a token of this collector' : '';
-  return new CliError(`${sender} answered ${status}: ${detail || 'check that this is a collector'}${advice}`);
+  return new CliError(`${sender} answered ${status}: ${detail || 'check that this is a collector'}${ADVICE[status] ?? ''}`);
 }
 
 function jsonOf({ body }: Answer): unknown {

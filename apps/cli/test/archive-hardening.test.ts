@@ -214,7 +214,7 @@ describe(`${TOTAL.toLocaleString('en')} Events`, () => {
     const { url, process: collector } = await startCollector(aep, ['--data', home.file('data')]);
     // The Events have 54 MB. With a heap of 48 MB, the program fails if it collects them. It writes more than 100 files, so it must also close them.
     const run = async (...args: string[]): Promise<string> => {
-      const limited = ['-c', 'ulimit -n 100; exec "$0" "$@"', process.execPath, '--max-old-space-size=48', bin, ...args];
+      const limited = ['-c', 'ulimit -n 100; exec "$0" "$@"', process.execPath, '--max-old-space-size=48', '--max-semi-space-size=1', bin, ...args];
       const { code, signal, stderr } = await launch('/bin/sh', { args: limited, env: cleanEnv(home.path) }).exit;
       expect([args[0], code, signal]).toEqual([args[0], 0, null]);
       return stderr;

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 
 import { aepIn, startCollector } from './support.js';
 
-it('backup copies the history while the collector runs, and restore brings it back after that', { timeout: 60_000 }, async () => {
+it('backup copies the history while the collector runs, and restore brings it back after aep stop', { timeout: 60_000 }, async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
   const [data, copy] = [home.file('data'), home.file('copy.sqlite')];
@@ -13,8 +13,9 @@ it('backup copies the history while the collector runs, and restore brings it ba
   await fetch(`${collector.url}/events`, { method: 'POST', body: buildWire({ id: 'kept' }).json, headers });
   expect(await aep.run(['backup', copy], { env })).toMatchObject({ code: 0, stderr: `Copied the history to ${copy}. Only you can read that file.\n` });
   await fetch(`${collector.url}/events`, { method: 'POST', body: buildWire({ id: 'later', seq: 1 }).json, headers });
-  expect(await aep.run(['restore', copy], { env })).toMatchObject({ code: 1, stderr: 'aep: cannot restore: a collector uses it. Stop that one first\n' });
-  await collector.process.stop();
+  expect(await aep.run(['restore', copy], { env })).toMatchObject({ code: 1, stderr: 'aep: cannot restore: a collector uses it. Run aep stop first\n' });
+  expect(await aep.run(['stop'], { env })).toMatchObject({ code: 0, stderr: 'Stopped the collector.\n' });
+  expect(await collector.process.exit).toMatchObject({ code: 0 });
   expect(JSON.parse((await aep.run(['restore', copy, '--json'], { env })).stdout)).toEqual({ file: copy, replaced: expect.stringContaining('replaced.bak') as string });
   const { stdout } = await aep.run(['export', '-', '--data', data], { env });
   expect([stdout.includes('"kept"'), stdout.includes('"later"')]).toEqual([true, false]);

@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 
 import { buildEvent, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
@@ -18,6 +21,7 @@ describe('usage', () => {
     [['export', '--force']],
     [['export', '-', '--since', 'soon']],
     [['import']],
+    [['search', 'x', '--outcome', 'faild']],
     [['import', '-', '--dry-run']],
     [['import', '/nowhere']],
     [['emit', '--type', 'tool', '--session', 's']],
@@ -116,6 +120,15 @@ describe('usage', () => {
     expect(stderr).toContain(' {category}.{name}');
   });
 
+  it('status --watch continues while the collector catches up', async () => {
+    await using home = await tempDir();
+    await using server = createServer((_request, response) => response.writeHead(503).end('{"error":"catching-up"}'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const status = aepIn(home.path).start(['status', '--watch', '--url', `http://127.0.0.1:${(server.address() as AddressInfo).port}`]);
+    await status.output(/catching-up/);
+    expect(await status.stop('SIGINT')).toMatchObject({ code: 0 });
+  });
+
   it('tail says that it waits if a collector accepts the connection and does not answer', async () => {
     await using home = await tempDir();
     await using silent = await silentServer();
@@ -129,7 +142,7 @@ describe('emit --dry-run', () => {
   it('emit names the path of an invalid member once', async () => {
     await using home = await tempDir();
     const { code, stderr } = await aepIn(home.path).run(['emit', '--type', 'tool.requestd', '--session', 's', '--dry-run']);
-    expect([code, stderr]).toEqual([2, 'aep: $.type: is not a registered type of AEP 0.1\n']);
+    expect([code, stderr]).toEqual([2, 'aep: $.type: is not a registered type of AEP 0.1. Check --type\n']);
   });
 
   it('emit --dry-run prints a valid Event with a new epoch', async () => {

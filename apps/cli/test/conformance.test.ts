@@ -2,8 +2,8 @@ import { startRelay } from '@aepkit/relay';
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it } from 'vitest';
 
+import { runChecks } from '../src/commands/conformance.js';
 import type { Target } from '../src/conformance/probe.js';
-import { runChecks } from '../src/conformance/run-checks.js';
 import { brokenServer, type Mistake } from './broken-server.js';
 import { aepIn, silentServer } from './support.js';
 

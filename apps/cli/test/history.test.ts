@@ -1,9 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
-import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { buildWire, launch, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { aepIn, lines, startCollector } from './support.js';
+import { aepIn, bin, cleanEnv, lines, startCollector } from './support.js';
 
 // Codex gives sessions of the same minute the same first characters.
 const [FAILED, WORKING] = ['01a2a8bc-a511-7f01-a2e2-d3dd073eea4e', '01a2a8bc-b1a4-76b0-bf7d-641aaed45c15'];
@@ -75,6 +75,18 @@ it('delete removes the sessions of an id, a folder or a time span, and asks firs
   expect(await json('delete', '--agent', 'other', '--yes')).toEqual([{ sessions: 0, events: 0 }]);
   expect(await json('delete', '--since', '2020-02-01', '--before', '2020-04-01', '--yes')).toEqual([{ sessions: 1, events: 1 }]);
   expect(await json('sessions', '--folder', '/code')).toMatchObject([{ session: 'old2' }]);
+});
+
+it.runIf(existsSync('/usr/bin/script') && process.platform === 'linux').each([
+  ['Enter', '\r', 1, 'nothing was deleted'],
+  ['Ctrl-C', '\u0003', 130, 'interrupted'],
+  ['y', 'y', 0, 'Deleted 1 session'],
+])('delete lists sessions in colour and asks in a terminal, where only yes deletes: %s', async (_name, key, code, text) => {
+  const env = { ...cleanEnv(home.path), AEP_DATA: home.file('data'), SHELL: '/bin/sh', TERM: 'xterm', NO_COLOR: undefined, FORCE_COLOR: undefined };
+  const terminal = launch('/usr/bin/script', { args: ['-qec', `stty cols 100 rows 30; exec "${process.execPath}" "${bin}" delete old2`, '/dev/null'], env });
+  await terminal.output(/\u001b\[2mQuiet[^]*Delete 1 session for good/);
+  terminal.child.stdin?.write(key);
+  expect(await terminal.exit).toMatchObject({ code, stdout: expect.stringContaining(text) });
 });
 
 it.each([['sessions'], ['show', FAILED], ['search', 'migration'], ['usage']])('%s --json has the members that the docs name', async (...args) => {

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { resultLines } from '../src/commands/import-past.js';
+import { resultLines } from '../src/commands/import.js';
 import { aepIn, lines, startCollector } from './support.js';
 
 it('import --from says what it will store, imports past sessions once, and shows them', { timeout: 60_000 }, async () => {

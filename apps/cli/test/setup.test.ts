@@ -31,7 +31,7 @@ it.runIf(process.platform === 'linux')('aep setup connects agents, saves the ans
     expect((await aep.run(['setup'], { input: '\n'.repeat(10), env: { PATH: '' } })).stdout).toContain('Imported 1 session');
     // Another start finds the one that runs.
     expect(await aep.run(['collector'], { env })).toMatchObject({ code: 0, stderr: expect.stringContaining('aepkit runs already') as string });
-    expect(await aep.run(['collector', '--port', env.AEP_PORT, '--buffer', '5'])).toMatchObject({ code: 1, stderr: expect.stringMatching(/cannot apply --buffer: .* kill \d+/) });
+    expect(await aep.run(['collector', '--port', env.AEP_PORT, '--buffer', '5'])).toMatchObject({ code: 1, stderr: expect.stringMatching(/cannot apply --buffer: .* aep stop/) });
   } finally {
     process.kill(pid, 'SIGTERM');
   }

@@ -116,9 +116,10 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
   else if (other !== undefined) {
     const isMet = (key: string): boolean => key === 'data' || (key === 'port' && String(wanted.port) === new URL(other.url).port);
     const ignored = Object.keys(program.sources.flags ?? {}).filter((key) => !isMet(key)).map((key) => `--${key}`);
-    const advice = `Stop it first: kill ${other.pid}. To run a second collector, name another folder with --data`;
+    const stop = program.sources.flags?.data === undefined ? 'aep stop' : `aep stop --data ${wanted.data}`;
+    const advice = `Stop it first: ${stop}. To run a second collector, name another folder with --data`;
     if (ignored.length > 0) throw new EndpointError('data-unusable', `cannot apply ${ignored.join(', ')}: aepkit runs already (${other.url}). ${advice}`);
-    process.stderr.write(`${await greeting('aepkit runs already', other)}It runs as process ${other.pid}. To stop it: kill ${other.pid}\n`);
+    process.stderr.write(`${await greeting('aepkit runs already', other)}It runs as process ${other.pid}. To stop it: ${stop}\n`);
     return 0;
   }
   const start = async (values: CollectorValues, log: EndpointLog): Promise<Collector> => {

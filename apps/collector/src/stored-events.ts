@@ -77,6 +77,7 @@ export function restoreData(folder: string, file: string): string | undefined {
 /** Saves what is readable of a damaged history. Throws EndpointError `data-unusable`. */
 export function rescueData(folder: string): Rescued {
   try {
+    if (!existsSync(historyFile(folder))) throw new Error(`${folder} has no history. Name another folder with --data`);
     forgetImports(folder);
     return rescueHistory(historyFile(folder));
   } catch (error) {
@@ -91,6 +92,6 @@ function forgetImports(folder: string): void {
 
 function unusable(action: string, error: unknown): EndpointError {
   const isLocked = error instanceof HistoryError && error.code === 'locked';
-  const detail = isLocked ? 'a collector uses it. Stop that one first' : error instanceof Error ? error.message : String(error);
+  const detail = isLocked ? 'a collector uses it. Run aep stop first' : error instanceof Error ? error.message : String(error);
   return new EndpointError('data-unusable', `${action}: ${detail}`, { cause: error });
 }

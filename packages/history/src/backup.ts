@@ -43,7 +43,7 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
  * Throws HistoryError: `locked`, and as {@link openHistory} if the backup cannot be used. The history is unchanged then.
  */
 export function restoreHistory(path: string, copy: string): string | undefined {
-  if (!existsSync(copy) || !hasContent(copy)) throw new HistoryError('not-a-history', `${copy} is not a backup`);
+  if (!existsSync(copy) || !hasContent(copy)) throw new HistoryError('not-a-history', `${copy} is not a backup. Check its path`);
   withFileErrors(copy, () => withDatabase(copy, (db) => checkHistory(db, copy), { readOnly: true }));
   return replaceHistory(locateFile(path), (draft) => {
     copyFileSync(copy, draft);

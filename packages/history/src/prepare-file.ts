@@ -89,7 +89,7 @@ function readHead(path: string): string {
 }
 
 function notAHistory(path: string): HistoryError {
-  return new HistoryError('not-a-history', `${path} belongs to another program`);
+  return new HistoryError('not-a-history', `${path} belongs to another program. Choose another path`);
 }
 
 /** Returns the copies that are left of earlier states: from upgrades, and from {@link replaceHistory}. */

@@ -24,7 +24,7 @@ export const backupCommand = dataCommand('backup')
 
 /** `aep restore`. */
 export const restoreCommand = dataCommand('restore')
-  .description('Replace the history with a backup. Stop the collector first.')
+  .description('Replace the history with a backup. Run aep stop first.')
   .argument('<file>', 'File that aep backup wrote')
   .action(async (file, { data = ownData(), json }) => {
     const replaced = (await loadHistory()).restoreData(data, file);
@@ -35,7 +35,7 @@ export const restoreCommand = dataCommand('restore')
 
 /** `aep rescue`. */
 export const rescueCommand = dataCommand('rescue')
-  .description('Save the readable part of a damaged history. Stop the collector first.')
+  .description('Save the readable part of a damaged history. Run aep stop first.')
   .action(async ({ data = ownData(), json }) => {
     const { events, lost, damaged } = (await loadHistory()).rescueData(data);
     if (json === true) await print(JSON.stringify({ events, lost, damaged: damaged ?? null }));

@@ -15,25 +15,21 @@ configCommand
   .description('Show the settings in force and where each comes from, or report invalid ones.')
   .addArgument(new Argument('[program]', 'Program that has the settings').choices(['collector', 'relay']).default('collector'))
   .option('--config <file>', 'Settings file (TOML)')
-  .action((program, { config }) => checkConfig(config, program));
+  .action(checkConfig);
 
 configCommand
   .command('reference')
   .description('Print all settings with flag, environment variable, default and meaning.')
   .action(() => print(settingsReference()));
 
-/** A program that has settings. */
-export type Configured = 'collector' | 'relay';
-
-const SETTINGS: Readonly<Record<Configured, Settings>> = { collector: collectorSettings, relay: relaySettings };
-
 /** Prints the settings in force. Throws if they are invalid. */
-async function checkConfig(config: string | undefined, program: Configured): Promise<void> {
+async function checkConfig(program: string, { config }: { readonly config?: string }): Promise<void> {
+  const settings: Settings = program === 'collector' ? collectorSettings : relaySettings;
   const sources = { config, userConfig: program === 'collector' ? settingsFile() : undefined, env: process.env };
-  const resolved = loadSettings(SETTINGS[program], sources);
+  const resolved = loadSettings(settings, sources);
   if (program === 'collector') checkNotifySettings(loadSettings(collectorSettings, sources).values);
   const file = configPath(sources);
   if (file !== undefined) say(`settings file: ${file}${existsSync(file) ? '' : ' (does not exist)'}`);
   for (const warning of resolved.warnings) say(`aep: warning: ${warning}`);
-  await print(describeSettings(SETTINGS[program], resolved));
+  await print(describeSettings(settings, resolved));
 }

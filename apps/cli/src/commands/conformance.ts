@@ -1,8 +1,11 @@
 import { Command } from '@commander-js/extra-typings';
 
-import { EXIT, type FlagsOf, withExitCode } from '../command.js';
-import type { CheckResult } from '../conformance/run-checks.js';
-import { endpointOf, findEndpoint } from '../endpoint.js';
+import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
+import { DELIVERY_CHECKS } from '../conformance/delivery-checks.js';
+import { type Check, type Message, Probe, Skipped, type Target } from '../conformance/probe.js';
+import { REQUEST_CHECKS } from '../conformance/request-checks.js';
+import { SOCKET_CHECKS } from '../conformance/socket-checks.js';
+import { causeOf, endpointOf, findEndpoint, notReached } from '../endpoint.js';
 import { positive, TOKEN_FLAG } from '../flags.js';
 import { clip, escapeText, paint, print, say } from '../terminal.js';
 
@@ -27,7 +30,6 @@ conformanceCommand.action(withExitCode(checkEndpoint));
 async function checkEndpoint(url: string, { token, json, exhaust, timeout, ...flags }: FlagsOf<typeof conformanceCommand>): Promise<number> {
   if (token !== undefined) say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
   const endpoint = token === undefined ? await findEndpoint({ ...flags, url }) : { ...endpointOf(url), token };
-  const { runChecks } = await import('../conformance/run-checks.js');
   const checks: CheckResult[] = [];
   const counts = { passed: 0, failed: 0, skipped: 0 };
   const labels = { passed: paint.green('ok  '), failed: paint.red('FAIL'), skipped: paint.dim('skip') };
@@ -40,4 +42,39 @@ async function checkEndpoint(url: string, { token, json, exhaust, timeout, ...fl
   }
   await print(json === true ? JSON.stringify({ url: endpoint.url, ...counts, checks }) : `\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
   return counts.failed === 0 ? EXIT.ok : EXIT.failure;
+}
+
+/** Result of one check. */
+interface CheckResult extends Omit<Check, 'run'> {
+  readonly result: 'passed' | 'failed' | 'skipped';
+  /** Why it failed or was skipped. */
+  readonly detail?: string;
+}
+
+/** Runs all checks, one after the other. Throws CliError if the endpoint does not answer, or does not let the checks in. */
+export async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
+  const discovery = await discover(target);
+  for (const { run, ...check } of [...REQUEST_CHECKS, ...DELIVERY_CHECKS, ...SOCKET_CHECKS]) {
+    const probe = new Probe(target, discovery);
+    try {
+      await run(probe);
+      yield { ...check, result: 'passed' };
+    } catch (error) {
+      yield { ...check, result: error instanceof Skipped ? 'skipped' : 'failed', detail: causeOf(error) };
+    } finally {
+      probe.close();
+    }
+  }
+}
+
+async function discover(target: Target): Promise<Message | undefined> {
+  const probe = new Probe(target, { endpoints: { events: 'events' } });
+  const [document, post] = await Promise.all([probe.request(probe.url('events')), probe.post([])])
+    .catch((error: unknown) => {
+      throw new CliError(notReached(target.url, causeOf(error)));
+    })
+    .finally(() => probe.close());
+  // A missing right says nothing about the endpoint, but would fail nearly all checks.
+  if ([401, 403].includes(post.status)) throw new CliError(`${target.url} answered ${post.status}. Set AEP_TOKEN to a token that may emit, observe and control`, EXIT.usage);
+  return document.body;
 }

@@ -26,6 +26,8 @@ function controlCommand(name: string) {
     .addHelpText('after', '\nExit codes: 0 accepted; 1 no collector, or unknown question; 2 wrong usage; 3 rejected; 4 no answer in time.');
 }
 
+const sessionCommand = (name: string) => controlCommand(name).argument('<session>', 'Id of the session, or its first characters');
+
 type CommandFlags = FlagsOf<ReturnType<typeof controlCommand>>;
 
 /** `aep respond`. */
@@ -39,25 +41,22 @@ export const respondCommand = controlCommand('respond')
 respondCommand.action(withExitCode(respond));
 
 /** `aep cancel`. */
-export const cancelCommand = controlCommand('cancel')
+export const cancelCommand = sessionCommand('cancel')
   .description('Ask an agent to stop its session, or one turn.')
-  .argument('<session>', 'Id of the session, or its first characters')
   .option('--run <run>', 'Stop only the turn with this id')
   .option('--reason <text>', 'Reason that the agent gets')
   .addHelpText('after', '\nExample: aep cancel s1 --run r1')
   .action(withExitCode(cancel));
 
 /** `aep pause`. */
-export const pauseCommand = controlCommand('pause')
+export const pauseCommand = sessionCommand('pause')
   .description('Ask an agent to pause.')
-  .argument('<session>', 'Id of the session, or its first characters')
   .addHelpText('after', '\nExample: aep pause s1')
   .action(withExitCode((session, flags) => pauseOrResume('control.pause', session, flags)));
 
 /** `aep resume`. */
-export const resumeCommand = controlCommand('resume')
+export const resumeCommand = sessionCommand('resume')
   .description('Ask a paused agent to continue.')
-  .argument('<session>', 'Id of the session, or its first characters')
   .addHelpText('after', '\nExample: aep resume s1')
   .action(withExitCode((session, flags) => pauseOrResume('control.resume', session, flags)));
 

@@ -1,6 +1,6 @@
 import { formatCount } from '@aepkit/activity';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
-import { AEP_VERSION, type AepEvent, createId, isAgentScoped, isForeignEmitter, SEVERITIES, sourceUri, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { AEP_VERSION, type AepEvent, createId, EnvelopeError, isAgentScoped, isForeignEmitter, SEVERITIES, sourceUri, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
 import { checkEmission } from '@aepkit/taxonomy';
 import { Command, Option } from '@commander-js/extra-typings';
@@ -68,14 +68,24 @@ function eventOf({ type = '', session, agent, subject, run, severity, ...options
   const position = isAgentScoped(type) || isForeignEmitter(type) ? {} : { seq: options.seq ?? 0, epoch: options.epoch ?? Date.now() };
   const data = options.data === undefined ? undefined : jsonObjectFlag('data', options.data);
   const members = { aep: AEP_VERSION, id: createId(), type, subject, time: new Date().toISOString(), source, agent, session, run, ...position, severity, data };
-  const wire = wireEvent(defined(members) as AepEvent);
-  const forbidden = checkEmission(wire.event).find((issue) => issue.severity === 'error');
-  if (forbidden !== undefined) throw new CliError(forbidden.message, EXIT.usage);
+  const wire = checkedEvent(defined(members) as AepEvent);
   const problems = eventIssues(wire.event).map(issueText);
   problems.push(...unknownMembers(wire.event).map((path) => `unknown-member at ${path}: the schema of ${type} does not list it`));
   if (problems.length > 0 && options.strict === true) throw new CliError(`${problems.join('; ')}. Nothing was sent`);
   for (const text of problems) say(`aep: warning: ${text}`);
   return wire;
+}
+
+/** Each attribute has the flag of the same name. */
+function checkedEvent(event: AepEvent): WireEvent {
+  const invalid = ({ path, message }: { path: string; message: string }) => new CliError(`${message}. Check --${/\w+/.exec(path)?.[0] ?? 'data'}`, EXIT.usage);
+  try {
+    const wire = wireEvent(event);
+    for (const issue of checkEmission(wire.event)) if (issue.severity === 'error') throw invalid(issue);
+    return wire;
+  } catch (error) {
+    throw error instanceof EnvelopeError ? invalid(error) : error;
+  }
 }
 
 async function* readEvents(file: string, { strict }: EmitOptions): AsyncGenerator<WireEvent> {

@@ -1,8 +1,11 @@
+import { resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
+import type { FoundTranscripts, ImportProgress } from '@aepkit/collector';
 import type { FetchLike } from '@aepkit/envelope/internal';
 import { Command, Option } from '@commander-js/extra-typings';
 
@@ -10,10 +13,10 @@ import { CliError, EXIT, type FlagsOf, interruptSignal, withExitCode } from '../
 import { findEndpoint, routeOf, sendErrorText } from '../endpoint.js';
 import { issueText } from '../event-issues.js';
 import { pastTime, positive, URL_FLAG } from '../flags.js';
-import { findLogs } from '../logs/find-logs.js';
+import { findLogs, type LogFiles } from '../logs/find-logs.js';
 import { inBatches, type Line, MAX_LINE_BYTES, mergeByTime, readLines } from '../logs/read-lines.js';
-import { print, say, showProgress } from '../terminal.js';
-import { importPast } from './import-past.js';
+import { fetchJson, withQuery } from '../request.js';
+import { escapeText, print, say, showProgress } from '../terminal.js';
 
 /** `aep import`. */
 export const importCommand = new Command('import')
@@ -45,13 +48,16 @@ const FROM_OWN_FOLDERS = 'aepkit reads past sessions in the folder of their agen
 async function importEvents(paths: readonly string[], options: ImportOptions): Promise<number> {
   const { from } = options;
   if (from !== undefined && paths.length > 0) throw new CliError(`--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep import --from ${from}`, EXIT.usage);
-  if (from !== undefined) return await importPast({ ...options, from });
+  if (from !== undefined) return await importPast(options);
   if (paths.length === 0) throw new CliError('name an agent with --from, or files to import', EXIT.usage);
   if ((options.dryRun ?? options.since ?? options.project) !== undefined) throw new CliError('--dry-run, --since and --project need --from. To check a log, run: aep validate', EXIT.usage);
   if (paths.filter((path) => path === '-').length > 1) throw new CliError('use - only once: it is standard input', EXIT.usage);
-  const signal = interruptSignal();
+  const leftOut: string[] = [];
+  const groups = await findLogs(paths, (path) => leftOut.push(path));
+  for (const path of leftOut.slice(0, MAX_NAMED)) say(`skipped, because it is not a log: ${path}`);
+  if (leftOut.length > MAX_NAMED) say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
   // After an error, an open pipe would keep this process running.
-  const { accepted, duplicates, bad } = await sendLines(linesOf(paths, options, signal), options, signal).finally(() => process.stdin.destroy());
+  const { accepted, duplicates, bad } = await sendLogs(groups, options, interruptSignal()).finally(() => process.stdin.destroy());
   if (options.json === true) await print(JSON.stringify({ accepted, new: accepted - duplicates, duplicates, bad }));
   else {
     const skipped = bad === 0 ? '' : `, ${formatCount(bad, 'invalid line')} skipped`;
@@ -60,18 +66,10 @@ async function importEvents(paths: readonly string[], options: ImportOptions): P
   return bad === 0 ? EXIT.ok : EXIT.failure;
 }
 
-async function* linesOf(paths: readonly string[], { maxLineBytes }: ImportOptions, signal: AbortSignal): AsyncGenerator<Line> {
-  const leftOut: string[] = [];
-  const groups = await findLogs(paths, (path) => leftOut.push(path));
-  for (const path of leftOut.slice(0, MAX_NAMED)) say(`skipped, because it is not a log: ${path}`);
-  if (leftOut.length > MAX_NAMED) say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
-  for (const group of groups) if (!signal.aborted) yield* mergeByTime(group.map((files) => readLines(files, maxLineBytes, signal)));
-}
-
 /** Sends the Events of logs to a collector unchanged, and counts them. The collector ignores duplicates, so an import can be repeated. */
-async function sendLines(lines: AsyncIterable<Line>, { url, keepGoing }: ImportOptions, signal: AbortSignal) {
+async function sendLogs(groups: readonly LogFiles[][], { url, keepGoing, maxLineBytes }: ImportOptions, signal: AbortSignal) {
   const endpoint = await findEndpoint({ url });
-  const counts = { accepted: 0, duplicates: 0, bad: 0 };
+  const counts = { logs: 0, accepted: 0, duplicates: 0, bad: 0 };
   const soFar = (): string => `${formatCount(counts.accepted, 'Event')} accepted`;
   const countingFetch: FetchLike = async (input, init) => {
     const response = await fetch(input, init);
@@ -80,6 +78,14 @@ async function sendLines(lines: AsyncIterable<Line>, { url, keepGoing }: ImportO
     return response;
   };
   const emitter = new HttpEmitter({ ...routeOf(endpoint, 'api/import/events'), maxAttempts: 4, maxQueuedBytes: Infinity, fetch: countingFetch });
+
+  async function* readAll(): AsyncGenerator<Line> {
+    for (const group of groups) {
+      if (signal.aborted) return;
+      counts.logs += 1;
+      yield* mergeByTime(group.map((files) => readLines(files, maxLineBytes, signal)));
+    }
+  }
 
   function reportInvalid({ file, line }: Line, reason: string): void {
     counts.bad += 1;
@@ -118,11 +124,11 @@ async function sendLines(lines: AsyncIterable<Line>, { url, keepGoing }: ImportO
       reportInvalid(line, issueText(line));
     }
     await sendEvents(events);
-    showProgress(soFar());
+    showProgress(`${soFar()}, log ${counts.logs} of ${groups.length}`);
   }
 
   // The stream reads the next batch while one is in flight.
-  for await (const batch of Readable.from(inBatches(lines, BATCH_CHARS, sizeOf), { highWaterMark: 1 })) await sendBatch(batch as Line[]);
+  for await (const batch of Readable.from(inBatches(readAll(), BATCH_CHARS, sizeOf), { highWaterMark: 1 })) await sendBatch(batch as Line[]);
   showProgress('');
   if (signal.aborted) throw new CliError(`interrupted. ${soFar()}. Run the command again to continue`, EXIT.interrupted);
   return counts;
@@ -136,4 +142,79 @@ function sizeOf(line: Line): number {
 /** Returns whether the error concerns a single Event, so that the rest of the batch can be sent. */
 function blamesOne({ code, reason }: HttpEmitError): boolean {
   return code === 'invalid-event' || code === 'too-large' || (code === 'forbidden' && reason === 'command-refused');
+}
+
+/** The answer of `GET /api/transcripts`. */
+export interface Found {
+  readonly agents: readonly FoundTranscripts[];
+  readonly capture: keyof typeof STORED;
+}
+
+const POLL_MS = 100;
+
+/** Content that an import stores, by the setting `capture`. */
+const STORED = {
+  none: 'times only',
+  metadata: 'names, numbers and tokens, but no text',
+  default: 'names, numbers, tokens and folders, but no prompts and no output',
+  redacted: 'prompts, commands and output, with secrets removed',
+  full: 'prompts, commands and output as they are, with secrets',
+} as const;
+
+/** Imports the past sessions of agents from the files in which they keep them. */
+export async function importPast({ url, since, dryRun, json, ...options }: Partial<ImportOptions>): Promise<number> {
+  const endpoint = await findEndpoint({ url });
+  const from = options.from === 'all' ? undefined : options.from;
+  const project = options.project === undefined ? undefined : resolve(options.project);
+  const found = await fetchJson<Found>(endpoint, withQuery('api/transcripts', { from, since, project }), { missing: 'cannot import past sessions' });
+  if (!Array.isArray(found.agents)) throw new CliError(`${endpoint.url} is not a collector. Check --url`);
+  if (dryRun === true && json === true) await print(JSON.stringify(found));
+  else foundLines(found).forEach(say);
+  if (dryRun === true) return EXIT.ok;
+
+  const signal = interruptSignal();
+  const ask = async (method: string, body?: object) => (await fetchJson<{ import: ImportProgress }>(endpoint, 'api/import', { method, json: body })).import;
+  let progress = await ask('POST', { from: from && [from], since, project });
+  while (progress.state === 'running') {
+    showProgress(progressLine(progress));
+    await sleep(POLL_MS);
+    progress = await ask(signal.aborted ? 'DELETE' : 'GET');
+  }
+  showProgress('');
+  await print(json === true ? JSON.stringify(progress) : resultLines(progress));
+  if (progress.state === 'failed') throw new CliError(`the import failed: ${progress.error ?? 'unknown error'}. To continue, run the command again`);
+  return progress.state === 'stopped' ? EXIT.interrupted : EXIT.ok;
+}
+
+function foundLines({ agents, capture }: Found): string[] {
+  const lines = agents.flatMap(({ agent, files, bytes, since, newFiles, recentFiles }) => {
+    if (files === 0 || since === null) return [];
+    const done = recentFiles > 0 ? 'no changes' : 'all imported';
+    return `${agent}: ${formatCount(files, 'file')} since ${new Date(since).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })}, ${formatBytes(bytes)}; ${newFiles === 0 ? done : `${newFiles.toLocaleString('en')} new or changed`}`;
+  });
+  if (lines.length === 0) return [`found no past sessions of ${agents.map(({ agent }) => agent).join(', ')}`];
+  const recent = agents.reduce((sum, { recentFiles }) => sum + recentFiles, 0);
+  if (recent > 0) lines.push(`Agents may still write ${formatCount(recent, 'file')}, so the end of the last turn can be missing. To add it, import again in 5 minutes.`);
+  if (agents.every(({ newFiles }) => newFiles === 0)) return lines;
+  return [...lines, `Stores ${STORED[capture]}. A later import cannot add text to these sessions. The setting "capture" decides this: aep config check`];
+}
+
+function progressLine({ bytes, bytesDone, sessions, turns }: ImportProgress): string {
+  const percent = bytes === 0 ? 0 : Math.floor((100 * bytesDone) / bytes);
+  return `${'█'.repeat(percent / 5).padEnd(20, '░')} ${percent} %  ${formatCount(sessions, 'session')}, ${formatCount(turns, 'turn')}`;
+}
+
+/** Returns the result for people. */
+export function resultLines({ state, sessions, turns, calls, inputTokens, outputTokens, events, unreadable, unknownLines, unknownVersions }: ImportProgress): string[] {
+  const tokens = (inputTokens + outputTokens).toLocaleString('en');
+  return [
+    events === 0 ? 'Nothing new.' : `Imported ${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')} and ${tokens} tokens.`,
+    ...(state === 'stopped' ? ['Stopped before the end. Run it again to continue.'] : []),
+    ...(unreadable > 0 ? [`${formatCount(unreadable, 'file')} could not be read. The log of the collector says why.`] : []),
+    ...(unknownLines > 0 ? [`${formatCount(unknownLines, 'line')} ${unknownLines === 1 ? 'was' : 'were'} not understood, written by ${escapeText(unknownVersions.join(', '))}. A newer version of aepkit may know them.`] : []),
+  ];
+}
+
+function formatBytes(bytes: number): string {
+  return bytes < 1_000_000 ? `${Math.ceil(bytes / 1000)} KB` : `${Math.round(bytes / 1_000_000).toLocaleString('en')} MB`;
 }

@@ -44,7 +44,7 @@ async function removeKeys(ids: readonly string[], { all, ...flags }: EndpointFla
   const endpoint = await findEndpoint(flags);
   for (const id of all === true ? (await loadKeys(flags)).map((key) => key.id) : ids) {
     await request(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
-    say(`removed ${escapeText(id)}`);
+    say(`removed ${id}`);
   }
 }
 

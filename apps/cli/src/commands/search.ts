@@ -1,5 +1,5 @@
 import type { Call, TextPlace, Turn } from '@aepkit/activity';
-import { Option } from '@commander-js/extra-typings';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 import type { FlagsOf } from '../command.js';
 import { filterCommand, filterOf, positive, SINCE_FLAG, UNTIL_FLAG } from '../flags.js';
@@ -12,7 +12,7 @@ export const searchCommand = filterCommand('search')
   .argument('<words...>', 'Words, or parts of words. Put quotes around words that follow each other')
   .option('--folder <path>', 'Only sessions in this folder and below it')
   .option('--tool <name>', 'Only calls of this tool, such as Bash')
-  .option('--outcome <outcomes>', 'Only calls and turns with these outcomes, such as failed,denied')
+  .option('--outcome <outcomes>', 'Only calls and turns with these outcomes, such as failed,denied', outcomes)
   .addOption(new Option('--place <place>', 'Only words in this part').choices(['prompt', 'command', 'path', 'output', 'answer', 'error', 'question']))
   .option(...SINCE_FLAG)
   .option(...UNTIL_FLAG)
@@ -41,6 +41,12 @@ interface Page {
 }
 
 const MAX_PAGE = 200;
+const OUTCOMES = ['running', 'completed', 'failed', 'denied', 'working', 'finished', 'cancelled', 'unfinished'];
+
+function outcomes(text: string): string {
+  if (!text.split(',').every((word) => OUTCOMES.includes(word))) throw new InvalidArgumentError(`Use one or more of ${OUTCOMES.join(',')}.`);
+  return text;
+}
 
 /** Prints where words occur in prompts, commands, output, answers, errors and questions, the newest first. */
 async function search(words: readonly string[], options: SearchOptions): Promise<void> {

@@ -1,14 +1,28 @@
+import { stopCollector } from '@aepkit/collector/running';
 import { collectorSettings, flagHelp, flagUsage, loadSettings, relaySettings, type Setting, type Settings, type SettingSources } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
 import { Command, Option } from '@commander-js/extra-typings';
 
+import { usersCollector } from '../endpoint.js';
+import { DATA_FLAG } from '../flags.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
 import { upgradeService } from '../service/service.js';
+import { say } from '../terminal.js';
 
 /** `aep collector`. */
 export const collectorCommand = serverCommand('collector', collectorSettings, startCollector)
   .description('Run the collector. It stores what your agents do, and serves the page.')
   .addHelpText('after', 'Example: aep collector --port 9000 --data ./history');
+
+/** `aep stop`. */
+export const stopCommand = new Command('stop')
+  .description('Stop the collector. Hook calls wait on disk until it runs again.')
+  .option(...DATA_FLAG)
+  .action(async ({ data }) => {
+    const folder = data ?? usersCollector().data;
+    say((await stopCollector(folder)) ? 'Stopped the collector.' : `nothing to do: no collector uses ${folder}`);
+    if (data === undefined && usersCollector().autostart) say('Your agents will start it again. To change that, run: aep setup');
+  });
 
 /** `aep relay`. */
 export const relayCommand = serverCommand('relay', relaySettings, async (sources) => (await import('@aepkit/relay')).runRelay(sources))

@@ -3,12 +3,12 @@ import type { UplinkState } from '@aepkit/collector';
 import { delay, systemTimers } from '@aepkit/envelope/internal';
 import { Command } from '@commander-js/extra-typings';
 
-import { type FlagsOf, interruptSignal } from '../command.js';
+import { CliError, type FlagsOf, interruptSignal } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
 import { positive, URL_FLAG } from '../flags.js';
 import { HistoryClient, MAX_PAGE, NO_COLLECTOR, type Session, storedFolder } from '../history.js';
 import { request } from '../request.js';
-import { clip, column, exactJson, oneLine, paint, print, shortId, stringWidth } from '../terminal.js';
+import { clip, column, exactJson, oneLine, paint, print, say, shortId, stringWidth } from '../terminal.js';
 
 /** `aep status`. */
 export const statusCommand = new Command('status')
@@ -30,6 +30,7 @@ export const sessionsCommand = new Command('sessions')
   .action(async (flags) => {
     const history = new HistoryClient(flags);
     const found = await history.sessions({ folder: await storedFolder(history, flags.folder) }, flags.limit);
+    if (found.length === 0 && flags.json !== true) say('found no sessions. To add past ones, run: aep import --from all');
     await print(flags.json === true ? found.map(exactJson) : sessionLines(found, history.now));
   });
 
@@ -54,14 +55,22 @@ async function status(flags: FlagsOf<typeof statusCommand>): Promise<void> {
   const history = new HistoryClient(flags);
   const isRedrawn = flags.watch === true && flags.json !== true && process.stdout.isTTY;
   if (flags.seen === true) await request(await findEndpoint(flags), 'api/seen', { method: 'PUT', json: { at: Date.now() } });
-  const signal = flags.watch && interruptSignal();
-  do {
+  const show = async (): Promise<void> => {
     const [all, seen] = await Promise.all([history.sessions({}, MAX_PAGE), history.get<Seen>('seen')]);
     const current = all.filter((session) => isCurrent(session, history.now, seen)).sort(byUrgency);
     const lines = flags.json === true ? current.map(exactJson) : [...statusLines(current, history.now, seen), ...(await uplinkLines(history))];
     if (isRedrawn) process.stdout.write(history.isOffline ? `${CLEAR_SCREEN}${NO_COLLECTOR}\n` : CLEAR_SCREEN);
     await print(lines);
-  } while (signal !== undefined && (await delay(systemTimers, REFRESH_MS, signal)));
+  };
+  if (flags.watch !== true) return show();
+  const signal = interruptSignal();
+  do {
+    await show().catch((error: unknown) => {
+      // After an upgrade or many Events, the collector needs a while.
+      if (!(error instanceof CliError && error.message.includes(': catching-up'))) throw error;
+      say(error.message);
+    });
+  } while (await delay(systemTimers, REFRESH_MS, signal));
 }
 
 /** An agent that a script has started ends after its turn. Its result is news until you have seen it. */

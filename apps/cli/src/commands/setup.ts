@@ -14,7 +14,7 @@ import { collectorLog, launchCollector } from '../start-collector.js';
 import { escapeText, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
 import { paintedDiff } from './hooks.js';
-import { type Found, importPast } from './import-past.js';
+import { type Found, importPast } from './import.js';
 
 /** `aep setup`. */
 export const setupCommand = new Command('setup')
@@ -78,5 +78,5 @@ async function offerImport(): Promise<void> {
   const { agents } = await fetchJson<Found>(await findEndpoint({}), 'api/transcripts');
   if (agents.every(({ newFiles }) => newFiles === 0)) return;
   const period = await choose('Which past sessions should aepkit bring in?', { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' }, '1');
-  if (period !== '3') await importPast({ from: 'all', since: period === '1' ? pastTime('30d') : undefined });
+  if (period !== '3') await importPast(period === '1' ? { since: pastTime('30d') } : {});
 }

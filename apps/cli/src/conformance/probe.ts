@@ -2,7 +2,7 @@ import { on, once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 
 import { createId } from '@aepkit/envelope';
-import { bearer, own, responseObject } from '@aepkit/envelope/internal';
+import { bearer, own, responseObject, systemTimers, within } from '@aepkit/envelope/internal';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { WebSocket } from 'ws';
 
@@ -233,12 +233,10 @@ export class Probe {
     return this.#wait(`the headers of the response to ${method} ${url.pathname}`, response);
   }
 
-  #wait<T>(subject: string, result: Promise<T>): Promise<T> {
-    const { timeoutMs } = this.target;
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error(`waited ${timeoutMs / 1000} s for ${subject}`)), timeoutMs);
-      void result.then(resolve, reject).finally(() => clearTimeout(timer));
-    });
+  async #wait<T>(subject: string, result: Promise<T>): Promise<T> {
+    const inTime = await within(systemTimers, this.target.timeoutMs, result.then(() => true));
+    if (inTime === undefined) throw new Error(`waited ${this.target.timeoutMs / 1000} s for ${subject}`);
+    return result;
   }
 }
 

@@ -10,7 +10,7 @@ import { findCollector } from '@aepkit/collector/running';
 import type { CollectorValues } from '@aepkit/config';
 import { hookFolder } from '@aepkit/config/folders';
 
-import { endpointOf, findEndpoint, SETTINGS_FILE } from '../endpoint.js';
+import { findEndpoint, SETTINGS_FILE } from '../endpoint.js';
 import { HistoryClient } from '../history.js';
 import { HOOK_PROGRAM } from '../hook-program.js';
 import { fetchJson } from '../request.js';
@@ -38,7 +38,7 @@ export async function* checkCollector(values: CollectorValues): AsyncGenerator<F
   }
   yield await checkAnswer(own.url, `If it hangs, run: kill -9 ${own.pid}. Then run: aep collector`);
   const { port } = new URL(own.url);
-  if (port !== '' && Number(port) !== values.port) yield problem(`commands look for it on port ${values.port}`, `Put port = ${port} into ${SETTINGS_FILE}.`);
+  if (port !== '' && Number(port) !== values.port) yield warning(`your settings name another port, ${values.port}`, `To keep this one, put port = ${port} into ${SETTINGS_FILE}.`);
   if (own.isOutdated) yield warning('it runs the code from before your last upgrade', 'Run: aep collector');
   if (process.platform !== 'win32' && !(await accepts(join(hookFolder(values.data), 'socket')))) {
     yield warning('hooks cannot use its socket, so agents wait longer', 'Restart the collector. If that does not help, choose a data folder with a shorter path.');
@@ -98,7 +98,7 @@ export async function* checkStart({ data, autostart }: CollectorValues): AsyncGe
 export async function* checkClock({ data }: CollectorValues): AsyncGenerator<Finding> {
   const own = await findCollector(data);
   if (!isElsewhere() && own?.version === undefined) return;
-  const history = new HistoryClient(isElsewhere() ? {} : { url: endpointOf(own?.url).url });
+  const history = new HistoryClient(isElsewhere() ? {} : { url: own?.url });
   const sessions = await history.sessions({}, 50).catch(() => undefined);
   if (sessions === undefined) return;
   const skewMs = Math.abs(history.now - Date.now());

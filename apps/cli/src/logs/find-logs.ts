@@ -9,7 +9,7 @@ import { ignoreErrors } from '@aepkit/envelope/internal';
 import { unreadable } from '../command.js';
 
 /** Files of one log: the rotated ones, oldest first, then the current one. `-` is standard input. */
-type LogFiles = readonly string[];
+export type LogFiles = readonly string[];
 
 /** Maximum number of logs that are merged. More logs of a session are read after them. */
 const MAX_MERGED = 64;

@@ -76,7 +76,7 @@ export function keyRoutes(keys: BrowserKeys, publicUrls: readonly string[]): Api
 
     // Last, since it would also match the paths above.
     api('DELETE /api/keys/{id}', { summary: 'takes the rights of a browser away', scope: 'owner', parameters: { id: ID }, answer: anyObject }, async ({ id }) => {
-      if ((await keys.remove([id])) === 0) throw new RouteError(404, 'unknown-key', 'no browser has this key');
+      if ((await keys.remove([id])) === 0) throw new RouteError(404, 'unknown-key', 'no browser has this key. aep keys lists them');
       return {};
     });
 
