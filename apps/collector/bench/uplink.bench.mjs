@@ -1,4 +1,4 @@
-// The uplink under faults. It throws if the centre differs from the laptops.
+// The uplink under faults. It throws if the centre differs from the laptops. Arguments: kills, and Events of each of the many laptops.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,19 +6,22 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 import { SILENT_LOG } from '@aepkit/endpoint';
+import { ownerTokenFile, readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { createId } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';
 
-import { median, openBench, size } from '../../../bench/lib/bench.mjs';
+import { args, median, openBench, size } from '../../../bench/lib/bench.mjs';
 import { openData } from '../dist/stored-events.js';
 import { UplinkSender } from '../dist/uplink/sender.js';
 
 const { row, done } = openBench('uplink');
-const KILLS = size(40, 0);
+const KILLS = Number(args[0] ?? size(40, 0));
 const LAPTOPS = size(1000, 2);
 /** More than one request holds. A longer backlog only means more requests, one after the other. */
-const BACKLOG = size(600, 5);
+const BACKLOG = Number(args[1] ?? size(600, 5));
+/** Events of one day: three for each of 500 calls. */
+const DAY_EVENTS = size(1500, 2);
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 
 async function start(name, flags = {}) {
@@ -28,7 +31,7 @@ async function start(name, flags = {}) {
   return { url, port, stop: () => program.stop('SIGKILL') };
 }
 
-const eventOf = (session, seq) => buildWire({ id: `${session}-${seq}`, session, seq, capture: 'redacted', data: { tool: { name: 'Bash' }, args_redacted: { command: 'private' } } });
+const eventOf = (session, seq, more) => buildWire({ id: `${session}-${seq}`, session, seq, capture: 'redacted', data: { tool: { name: 'Bash' }, args_redacted: { command: 'private' } }, ...more });
 const post = (url, type, body) => fetch(url, { method: 'POST', body, headers: { 'aep-version': '0.1', 'content-type': type } });
 
 async function read(name, map) {
@@ -62,7 +65,18 @@ const [sent, received] = [await read('laptop', (event) => gate(event, 'metadata'
 if (sent.length < acknowledged || sent.join() !== received.join() || received.join().includes('private')) throw new Error('the centre differs from the laptop');
 row(`equal at laptop and centre after ${KILLS} kills`, received.length, { unit: 'Events' });
 
-// Many laptops return together. Their uplinks are real, and their histories are made up.
+// The laptop works for a week without the centre, and then starts with a retention of one day.
+await centre.stop();
+for (let day = 7; day > 0; day -= 1) {
+  const time = new Date(Date.now() - day * 86_400_000).toISOString();
+  await post(`${laptop.url}/events`, 'application/x-ndjson', Array.from({ length: DAY_EVENTS }, (_, seq) => eventOf(`week-${day}`, seq, { time }).json).join('\n'));
+}
+laptop = await laptop.stop().then(() => start('laptop', { uplink: centre.url, 'keep-days': '1' }));
+const { token } = await readOwnerToken(ownerTokenFile(join(folder, 'laptop')));
+if (!(await fetch(`${laptop.url}/api/prune`, { method: 'POST', body: '{}', headers: { authorization: `Bearer ${token}` } })).ok) throw new Error('the retention did not run');
+centre = await start('centre', { port: centre.port });
+
+// It returns together with many other laptops. Their uplinks are real, and their histories are made up.
 const alone = await start('alone');
 const senders = Array.from({ length: LAPTOPS }, (_, index) => {
   let saved = 0;
@@ -89,9 +103,10 @@ do {
   const metrics = await (await fetch(`${centre.url}/metrics`)).text();
   memory = Math.max(memory, Number(/^process_resident_memory_bytes (\d+)/m.exec(metrics)[1]));
 } while (senders.some(({ state }) => state.waiting > 0));
+while ((await waiting()).waiting > 0) await sleep(100);
 await Promise.all([...senders.map((sender) => sender.close()), centre.stop(), laptop.stop(), alone.stop()]);
-const arrived = (await read('centre', ({ json }) => json.includes('"laptop-'))).filter(Boolean).length;
-if (arrived !== LAPTOPS * BACKLOG) throw new Error(`${arrived} Events arrived`);
+const arrived = (await read('centre', ({ json }) => /"(?:laptop|week)-/.test(json) && !json.includes('private'))).filter(Boolean).length;
+if (arrived !== LAPTOPS * BACKLOG + 7 * DAY_EVENTS) throw new Error(`${arrived} Events arrived`);
 row(`memory of the centre while ${LAPTOPS} laptops return together`, memory / 1e6, { unit: 'MB' });
 row('hook call meanwhile, against a collector without an uplink', median(hookMs.get(laptop)) / median(hookMs.get(alone)));
 rmSync(folder, { recursive: true });

@@ -59,13 +59,6 @@ function isOwnHost(host: ParsedHost, access: ResolvedAccess): boolean {
   return isUnspecified(access.bound) && host.kind !== 'name';
 }
 
-/** Pages of other sites also send requests without `Origin`: for images, scripts and frames. Only opening a link is accepted. */
-function rejectCrossSite(request: RequestInfo): void {
-  const site = headerOf(request, 'sec-fetch-site');
-  if (site === undefined || site === 'same-origin' || site === 'none' || headerOf(request, 'sec-fetch-dest') === 'document') return;
-  throw new AccessError('origin-not-allowed', 'a page of another site sends this request');
-}
-
 /**
  * Checks `Host` and `Origin` (AEP-0003 §8.1). A page of another website can reach a local port in two ways. If it does so directly, the browser
  * sends its `Origin`. If its own name resolves to 127.0.0.1, that name is the `Host`.
@@ -80,8 +73,10 @@ export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess)
   }
   const origin = headerOf(request, 'origin');
   if (origin === undefined) {
-    rejectCrossSite(request);
-    return;
+    // Pages of other sites also send requests without `Origin`: for images, scripts and frames. Only opening a link is accepted.
+    const site = headerOf(request, 'sec-fetch-site');
+    if (site === undefined || site === 'same-origin' || site === 'none' || headerOf(request, 'sec-fetch-dest') === 'document') return;
+    throw new AccessError('origin-not-allowed', 'a page of another site sends this request');
   }
   const key = originKey(origin);
   if (key !== undefined && (access.publicOrigins.has(key) || access.allowedOrigins.has(key))) return;

@@ -1,12 +1,17 @@
-import * as crypto from 'node:crypto';
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
 import { inspect } from 'node:util';
+
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+
 import { AccessConfigError, AccessError, parseTokenFile, type RequestInfo } from '../src/index.js';
 import { access, ALL, bearer, EMIT, OBSERVE, request, TOKENS, verdict } from './request.js';
 
-vi.mock('node:crypto', { spy: true });
-afterEach(() => vi.clearAllMocks());
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+});
 
 describe('secrets', () => {
   it('never appear in the output of Access and Principal [B-175]', () => {
@@ -61,6 +66,8 @@ describe('secrets', () => {
 describe('comparison', () => {
   it('compares all tokens, even after a match', () => {
     const endpoint = access({ tokens: TOKENS });
+    vi.spyOn(crypto, 'timingSafeEqual');
+    syncBuiltinESMExports();
     for (const token of [EMIT, OBSERVE, ALL, 'x', 'x'.repeat(1024)]) {
       vi.mocked(crypto.timingSafeEqual).mockClear();
       verdict(() => endpoint.authenticate(request(bearer(token))));

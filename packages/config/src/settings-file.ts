@@ -4,19 +4,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'smol-toml';
 
 import { ConfigError } from './errors.js';
-import { type Resolved, resolveSettings } from './resolve.js';
+import { type Resolved, resolveSettings, type Sources } from './resolve.js';
 import type { Settings } from './setting.js';
 
 /** Where the settings of a program come from. */
-export interface SettingSources {
-  /** Flags by key, `config` aside. */
-  readonly flags?: Readonly<Record<string, unknown>>;
+export interface SettingSources extends Omit<Sources, 'file'> {
   /** Path of the settings file. Default: the one in `AEP_CONFIG`. */
   readonly config?: string | undefined;
   /** Path of the settings file that counts if no other is named. It may not exist. Default: none. */
   readonly userConfig?: string | undefined;
-  /** Default: none. */
-  readonly env?: Readonly<Record<string, string | undefined>>;
 }
 
 /** Returns the path of the settings file that counts. */
@@ -30,10 +26,9 @@ export function configPath({ config, userConfig, env = {} }: SettingSources): st
  * @throws {@link ConfigError}
  */
 export function loadSettings<const T extends Settings>(settings: T, sources: SettingSources): Resolved<T> {
-  const { flags = {}, userConfig, env = {} } = sources;
   const name = configPath(sources);
-  const text = name === undefined ? undefined : readText(name, name === userConfig);
-  return resolveSettings(settings, { flags, env, ...(name === undefined || text === undefined ? {} : { file: { name, text } }) });
+  const text = name === undefined ? undefined : readText(name, name === sources.userConfig);
+  return resolveSettings(settings, name === undefined || text === undefined ? sources : { ...sources, file: { name, text } });
 }
 
 function readText(name: string, mayBeMissing: boolean): string | undefined {

@@ -72,6 +72,21 @@ describe.each(['router', 'loop'])('%s, with sender and target at different repli
   await import(`../../control/test/${name}.test.ts`);
 });
 
+it('processes that commit at the same time emit the same Events in the same order, duplicates included', async () => {
+  const { replicas, settle } = await topology.start({});
+  const emitted = replicas.map(({ log }) => {
+    const seqs: unknown[] = [];
+    log.onCommit(({ events }) => seqs.push(...events.map(({ event }) => event.seq)));
+    return seqs;
+  });
+  const twice = at(9);
+  await Promise.all(replicas.map(async ({ log }, seq) => await log.append([at(seq)])));
+  expect(await replicas[0]?.log.append([twice, twice])).toEqual(['admitted', 'duplicate']);
+  await settle();
+  expect(emitted[0]?.toSorted()).toEqual([0, 1, 2, 9, 9]);
+  expect(emitted).toEqual(replicas.map(() => emitted[0]));
+});
+
 it('a history warns if the server confirms commits before it has stored them', async () => {
   const warn = vi.fn();
   await checkDurability(query, warn);
