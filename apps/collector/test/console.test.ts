@@ -76,6 +76,14 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await page.getByText('Your latest session').or(page.getByText('The first call is here')).waitFor();
   });
 
+  it('says why the collector cannot list sessions yet, and shows them as soon as it can', async () => {
+    const json = { error: 'catching-up', detail: 'the history is being upgraded' };
+    const { page } = await test.open('/', (tab) => tab.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json })));
+    await page.getByText('The history is being upgraded').waitFor();
+    await test.reset();
+    await page.getByText('Say hello').waitFor();
+  });
+
   it('deletes a session after a question', async () => {
     await test.tell('obsolete', 'run.started', { prompt: 'Forget this' });
     const { page } = await test.visit(`/s/${await test.keyOf('obsolete')}`);

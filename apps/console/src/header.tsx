@@ -2,9 +2,9 @@ import { formatCount } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
 import { codeError, hasKey } from './browser-key.js';
-import { asking, time } from './format.js';
+import { asking, sentence, time } from './format.js';
 import { Icon } from './icons.js';
-import { connection, isOutdated, loaded, needsKey, now, ordered, questions } from './live.js';
+import { connection, isOutdated, listError, loaded, needsKey, now, ordered, questions } from './live.js';
 import { spoken } from './notify.js';
 import { isDrawerOpen } from './requests.js';
 import { address } from './route.js';
@@ -39,6 +39,7 @@ export function Header(): VNode {
       </header>
       {codeError.value !== undefined && !hasKey() && <p class="notice" role="alert">{codeError.value}</p>}
       {!mayRead && <p class="notice">Names and numbers only. To read prompts and to answer, open the address that <code>npx --no aep console</code> prints.</p>}
+      {listError.value !== undefined && !needsKey.value && <p class="notice" role="status">{sentence(listError.value.message)}</p>}
       {isOutdated.value && <p class="notice">The page was updated. <button class="say" onClick={() => location.reload()}>Reload</button></p>}
       <p class="sr" aria-live="polite">{spoken.value}</p>
     </>

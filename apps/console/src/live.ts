@@ -43,8 +43,10 @@ export const minute = computed(() => now.value - (now.value % 60_000));
 export const changed = signal<ReadonlyMap<number, number>>(new Map());
 /** The collector has sessions that are older than those in {@link sessions}. */
 export const hasOlder = signal(false);
+/** Error response to the last request for sessions, for example while the collector upgrades its history. */
+export const listError = signal<ApiError | undefined>(undefined);
 /** The collector shows nothing to a browser without a key. */
-export const needsKey = signal(false);
+export const needsKey = computed(() => listError.value?.status === 401);
 /** The collector serves another version of this page. */
 export const isOutdated = signal(false);
 
@@ -160,7 +162,7 @@ export function loadOlder(): void {
 async function loadSessions(): Promise<Sessions> {
   const path = `sessions?limit=${PAGE_SESSIONS}`;
   const first = await get<Sessions>(path).catch((error: unknown) => {
-    needsKey.value = error instanceof ApiError && error.status === 401;
+    listError.value = error instanceof ApiError ? error : undefined;
     throw error;
   });
   const all = [...first.sessions];
@@ -169,7 +171,7 @@ async function loadSessions(): Promise<Sessions> {
     last = await get<Sessions>(`${path}&before=${encodeURIComponent(last.next)}`);
     all.push(...last.sessions);
   }
-  needsKey.value = false;
+  listError.value = undefined;
   hasOlder.value = last.next !== undefined;
   return { ...first, sessions: all };
 }
@@ -199,7 +201,8 @@ async function takeUpdate(update: Sessions): Promise<void> {
   const asked = ({ key, openRequests }: Session): boolean => openRequests > 0 || (before.get(key)?.openRequests ?? 0) > 0;
   sessions.value = new Map([...sessions.value, ...update.sessions.map((session) => [session.key, session] as const)].filter(([key]) => !deleted.has(key)));
   changed.value = new Map([...changed.value, ...[...update.sessions.map(({ key }) => key), ...deleted].map((key) => [key, update.revision] as const)]);
-  if (deleted.size > 0 || update.sessions.some(asked)) await loadQuestions().catch(() => undefined);
+  // Nobody may miss a question. If they cannot be loaded, the page loads everything within a second.
+  if (deleted.size > 0 || update.sessions.some(asked)) await loadQuestions().catch(() => (loadedAt = 0));
 }
 
 let questionLoads = 0;

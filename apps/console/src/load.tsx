@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { errorText, get } from './api.js';
+import { ApiError, errorText, get } from './api.js';
 import { connection } from './live.js';
 
 /** Answer of a route. After an error, `data` is the answer before. */
@@ -34,6 +34,8 @@ export function useLoad<T>(path: string | undefined, revision?: unknown, pauseMs
         load.isDue = false;
         const result = await get<T>(path).then((data) => ({ data }), (error: unknown) => ({ error }));
         setState((known) => (load.isCurrent ? { data: known.data, ...result } : known));
+        // The collector has waited for seconds before this response, so the next request does not come too soon.
+        if ('error' in result && result.error instanceof ApiError && result.error.code === 'catching-up') load.isDue = true;
         await new Promise((resolve) => setTimeout(resolve, pauseMs));
       }
       load.isRunning = false;
