@@ -45,6 +45,8 @@ export class LogFile {
   readonly #settings: WriterSettings;
   #open: OpenFile | undefined;
   #isSynced = true;
+  /** Reused for each write, because new memory is slow. */
+  #buffer = Buffer.alloc(0);
   /** After a failed rotation: the file size at which to try again. */
   #rotateAgainAt = 0;
 
@@ -116,7 +118,7 @@ export class LogFile {
   }
 
   async #writeBatch(lines: readonly QueuedLine[], size: number): Promise<void> {
-    const bytes = render(lines, size);
+    const bytes = this.#render(lines, size);
     let reached = 0;
     let failure: JsonlWriteError | undefined;
     try {
@@ -135,6 +137,15 @@ export class LogFile {
       lineEnd += line.size;
       if (failure !== undefined && (lineEnd > reached || failure.code === 'sync-failed')) line.error = failure;
     }
+  }
+
+  /** Returns a line feed, followed by the lines. */
+  #render(lines: readonly QueuedLine[], size: number): Buffer {
+    const bytes = size < this.#buffer.length ? this.#buffer : Buffer.allocUnsafe(size + 1);
+    if (size <= MAX_BATCH_BYTES) this.#buffer = bytes;
+    let at = bytes.writeUInt8(LF);
+    for (const { json } of lines) at = bytes.writeUInt8(LF, at + bytes.write(json, at));
+    return bytes.subarray(0, at);
   }
 
   /** Makes one system call. Returns the offset in `bytes` that it reached. */
@@ -176,14 +187,6 @@ export async function fileEnd(file: FileHandle): Promise<FileEnd> {
     if (!torn || size === previousSize || checks === MAX_END_CHECKS) return { size, torn };
     previousSize = size;
   }
-}
-
-/** Returns a line feed, followed by the lines. */
-function render(lines: readonly QueuedLine[], size: number): Buffer {
-  const bytes = Buffer.allocUnsafe(size + 1).fill(LF);
-  let at = 1;
-  for (const { json } of lines) at += bytes.write(json, at) + 1;
-  return bytes;
 }
 
 /**

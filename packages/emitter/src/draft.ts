@@ -19,9 +19,6 @@ export type AnyEmission = { [Name in Exclude<keyof SessionEnd, 'data'>]?: Sessio
 /** A checked Event without id and position. `data` still has all its content, and includes `members`. */
 export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & { type: string; time: string; data: JsonObject | undefined };
 
-/** For each attribute, the types that require it. */
-const REQUIRED = { run: /^run\./, step: /^run\.step\./, subject: /^attention\.(?!requested$)/, cause: /^control\.(?:accepted|rejected)$/ };
-
 /** Checks everything in the arguments of `emit` that does not depend on earlier Events. Throws {@link EmitterError}. */
 export function createDraft(scope: 'agent' | 'session', type: unknown, emission: AnyEmission | undefined): Draft {
   const given = copyArgument(emission, 'invalid-payload');
@@ -32,15 +29,20 @@ export function createDraft(scope: 'agent' | 'session', type: unknown, emission:
   if (given.capture !== undefined && !isCapture(given.capture)) {
     throw new EmitterError('invalid-attribute', 'must be none, metadata, redacted or full', { path: '$.capture' });
   }
-  if (given.subject !== undefined) subjectIdentifier(given.subject);
-  for (const name of ['run', 'step', 'subject', 'cause'] as const) {
-    if (given[name] !== undefined) identifier(name, given[name]);
-    else if (REQUIRED[name].test(type)) throw new EmitterError(`missing-${name}`, `must be set for ${type}`, { path: `$.${name}` });
-  }
-  const severity = given.severity ?? (type.startsWith('attention.') ? 'notice' : undefined);
   const { subject, run, step, cause, capture, traceparent, late, requests } = given;
+  if (subject !== undefined) subjectIdentifier(subject);
+  checkIdentifier('run', run, type.startsWith('run.'));
+  checkIdentifier('step', step, type.startsWith('run.step.'));
+  checkIdentifier('subject', subject, type.startsWith('attention.') && type !== 'attention.requested');
+  checkIdentifier('cause', cause, type === 'control.accepted' || type === 'control.rejected');
+  const severity = given.severity ?? (type.startsWith('attention.') ? 'notice' : undefined);
   const [time, extensions, data] = [timeOf(given.time), extensionsOf(given.extensions), payloadOf(given)];
   return { type, subject, time, run, step, cause, traceparent, severity, capture, data, extensions, late, requests };
+}
+
+function checkIdentifier(name: 'run' | 'step' | 'subject' | 'cause', value: unknown, isRequired: boolean): void {
+  if (value !== undefined) identifier(name, value);
+  else if (isRequired) throw new EmitterError(`missing-${name}`, 'must be set for this type', { path: `$.${name}` });
 }
 
 /** Vendor types of the category `agent` are not allowed in 0.1: such types have no session, but vendor types need one. */
@@ -67,8 +69,8 @@ function timeOf(time: unknown = currentTime()): string {
 
 function payloadOf(given: AnyEmission): JsonObject | undefined {
   // `data` is one level below the Event.
-  const copy = (name: 'data' | 'members') => (given[name] === undefined ? undefined : snapshot(given[name], name, DEFAULT_MAX_DEPTH - 1, MAX_PAYLOAD_LENGTH));
-  const [data, members] = [copy('data'), copy('members')];
+  const data = given.data === undefined ? undefined : snapshot(given.data, 'data', DEFAULT_MAX_DEPTH - 1, MAX_PAYLOAD_LENGTH);
+  const members = given.members === undefined ? undefined : snapshot(given.members, 'members', DEFAULT_MAX_DEPTH - 1, MAX_PAYLOAD_LENGTH);
   if (data === undefined || members === undefined) return data ?? members;
   const twice = Object.keys(members).find((name) => Object.hasOwn(data, name));
   if (twice !== undefined) throw new EmitterError('invalid-payload', 'must not be in data, too', { path: memberPath(twice, '$.members') });

@@ -56,7 +56,13 @@ export class EventMaker {
     if (this.drops !== this.#reportedDrops) attributes[DROPS_ATTRIBUTE] = this.drops;
     const event = attributes as AepEvent;
     throwIssues(checkEmission(event));
-    return toWire(event, maxEventBytes);
+    checkEnvelope(event);
+    // `wireEvent` is slower, because it parses the text again. But `JSON.stringify` cannot write a `bigint`.
+    const hasBigint = Object.values(draft.extensions ?? {}).some((value) => typeof value === 'bigint');
+    const wire = hasBigint ? wireEvent(event, { maxBytes: Infinity }) : { event, json: JSON.stringify(event) };
+    // A character has at most three bytes, so most Events need no count.
+    if (wire.json.length * 3 <= maxEventBytes || utf8Length(wire.json) <= maxEventBytes) return wire;
+    throw new EmitterError('too-large', `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`);
   }
 
   /** Records that an Event of `make` is used. */
@@ -82,15 +88,9 @@ function throwIssues(all: readonly PayloadIssue[]): void {
   if (issues[0] !== undefined) throw new EmitterError('invalid-payload', issues[0].message, { path: issues[0].path, issues });
 }
 
-function toWire(event: AepEvent, maxBytes: number): WireEvent {
+function checkEnvelope(event: AepEvent): void {
   const issue = validateEvent(event);
-  if (issue !== undefined) {
-    const cause = new EnvelopeError(issue);
-    throw new EmitterError(cause.path.startsWith('$.data') ? 'invalid-payload' : 'invalid-attribute', cause.message, { path: cause.path, cause });
-  }
-  // `wireEvent` is slower, because it parses the text again. But `JSON.stringify` cannot write a `bigint`.
-  const hasBigint = Object.values(event).some((value) => typeof value === 'bigint');
-  const wire = hasBigint ? wireEvent(event, { maxBytes: Infinity }) : { event, json: JSON.stringify(event) };
-  if (utf8Length(wire.json) > maxBytes) throw new EmitterError('too-large', `the Event has more than ${maxBytes} bytes. Shorten it, or raise maxEventBytes`);
-  return wire;
+  if (issue === undefined) return;
+  const cause = new EnvelopeError(issue);
+  throw new EmitterError(cause.path.startsWith('$.data') ? 'invalid-payload' : 'invalid-attribute', cause.message, { path: cause.path, cause });
 }
