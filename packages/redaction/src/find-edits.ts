@@ -40,7 +40,9 @@ export function findEdits(text: string, pipeline: Pipeline, level = 0): Edit[] {
   for (const { replacement, groups } of pipeline.steps) {
     const found: Edit[] = [];
     for (const [needs, rules] of groups) {
-      if (needs?.test(masked) !== false) for (const rule of rules) for (const { start, end } of findSecrets(rule, masked)) found.push({ start, end, text: replacement });
+      const starts = needs === undefined ? [0] : startsOf(needs, masked);
+      if (starts.length === 0) continue;
+      for (const rule of rules) for (const { start, end } of findSecrets(rule, masked, starts)) found.push({ start, end, text: replacement });
     }
     edits.push(...found);
     // The next step reads the text as a second redaction would.
@@ -68,10 +70,27 @@ function maskJson(text: string, reader: JsonReader): string {
   return masked + source.slice(at);
 }
 
-function findSecrets(rule: Rule, text: string): Span[] {
+/** Returns where a pattern matches: the first place, or for a global pattern all places, even if the matches overlap. */
+function startsOf(pattern: RegExp, text: string): number[] {
+  const starts: number[] = [];
+  for (let match = matchAt(pattern, text, 0); match !== null; match = pattern.global ? matchAt(pattern, text, match.index + 1) : null) starts.push(match.index);
+  return starts;
+}
+
+/** @param starts the only places at which a sticky pattern is tried. Many rules start with the same names, and so share one search for them */
+function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[] {
   const found: Span[] = [];
   const pattern = rule.match ?? rule.before;
-  for (let match = matchAt(pattern, text, 0); match !== null; match = pattern.exec(text)) {
+  let tried = 0;
+  const nextMatch = (from: number): RegExpExecArray | null => {
+    if (!pattern.sticky) return matchAt(pattern, text, from);
+    for (let start = starts[tried]; start !== undefined; start = starts[(tried += 1)]) {
+      const match = start < from ? null : matchAt(pattern, text, start);
+      if (match !== null) return match;
+    }
+    return null;
+  };
+  for (let match = nextMatch(0); match !== null; match = nextMatch(pattern.lastIndex)) {
     const { index } = match;
     const from = pattern.lastIndex;
     if (rule.command?.test(commandBefore(text, index)) === false) continue;

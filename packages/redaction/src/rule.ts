@@ -23,7 +23,7 @@ interface Matched {
 }
 
 interface Followed {
-  /** Matches the text before the secret. Global. */
+  /** Matches the text before the secret. Global, or sticky if it can only start where a global `needs` matches. */
   readonly before: RegExp;
   /** Matches the secret. Sticky. Default: a value as shells, code and settings files write it. */
   readonly value?: RegExp;

@@ -8,8 +8,9 @@ const MARKS = raw`(?:${QUOTE}\]?|\*{1,2}|</\w{1,6}>){0,3}`;
 const ASSIGNS = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</\w{1,6}>\s*|string\(\d+\) |\\\r?\n\s*)?`;
 /** The text between a flag and its argument, in shells and in lists of strings. */
 const ARGUMENT = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
-const NAMED = new RegExp(CREDENTIAL, 'i');
-const named = (before: string, after: string): RegExp => new RegExp(`${before}(?:${CREDENTIAL})${SUFFIX}${after}`, 'gi');
+const NAMED = new RegExp(CREDENTIAL, 'gi');
+/** Returns a pattern with the name of a credential in it. One that starts with the name is sticky, and its rule needs {@link NAMED}. */
+const named = (before: string, after: string): RegExp => new RegExp(`${before}(?:${CREDENTIAL})${SUFFIX}${after}`, before === '' ? 'yi' : 'gi');
 
 /** Prose about a flag, and the names that manuals write in place of a value. */
 const PROSE = /^(?:flags?|options?|arguments?|param(?:eter)?s?|values?|is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|sets?|here|required|support|string|file|path|env|stdin|missing|field|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|ID|PATH|FILE|URL))[\])>,.;]?$/;
