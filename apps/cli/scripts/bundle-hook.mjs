@@ -1,5 +1,5 @@
 // Bundles the hook command into one file, which replaces the compiled entry. `aep hooks install` copies that file. Loading many small files would
-// take longer than starting Node. The file is not minified, for readable stack traces.
+// take longer than starting Node.
 import { readdirSync, readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,32 +9,39 @@ import { build } from 'esbuild';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
-/** The list of agents names their transcripts, which the hook command never reads. */
-const withoutTranscripts = {
-  name: 'without-transcripts',
-  setup({ onLoad }) {
-    onLoad({ filter: /adapter-[\w-]+.dist.transcript\.js$/ }, () => ({ contents: 'export {};' }));
-  },
+const OPTIONS = {
+  absWorkingDir: ROOT,
+  bundle: true,
+  // `import` would load each module of Node with its lazy parts, such as Web Crypto.
+  format: 'cjs',
+  supported: { 'dynamic-import': false },
+  target: 'node20',
+  platform: 'neutral',
+  external: ['node:*'],
 };
+/** Loads a module of Node at its first use: `node:crypto` alone takes 4 ms. The proxy is the prototype, because esbuild keeps that for `import()`. */
+const REQUIRE = `const builtin = process.getBuiltinModule ?? (await import('node:module')).createRequire(import.meta.url);
+const require = (name) => Object.create(new Proxy({}, { get: (_, member) => builtin(name)[member] }));`;
+
+/** Returns a plugin that replaces some imports with a module in CommonJS. */
+function replacing(filter, contents) {
+  const setup = ({ onResolve, onLoad }) => {
+    onResolve({ filter }, ({ path }) => ({ path, namespace: 'replaced' }));
+    onLoad({ filter, namespace: 'replaced' }, () => ({ contents }));
+  };
+  return { name: 'replacing', setup };
+}
 
 /** Writes the hook command, and the licences of its libraries. */
 async function bundleHook() {
-  const { metafile } = await build({
-    absWorkingDir: ROOT,
-    entryPoints: ['src/run-hook.ts'],
-    outdir: 'dist',
-    bundle: true,
-    // `import` would load all of Node's modules at the start, each with its lazy parts, such as Web Crypto. `require` loads only what a call uses.
-    format: 'cjs',
-    banner: { js: "const require = process.getBuiltinModule ?? (await import('node:module')).createRequire(import.meta.url);" },
-    target: 'node20',
-    // The Node builds of some packages load `node:crypto`, which is slow.
-    platform: 'neutral',
-    external: ['node:*'],
-    plugins: [withoutTranscripts],
-    metafile: true,
-  });
-  await writeFile(join(ROOT, 'dist/run-hook.licenses.txt'), licences(Object.keys(metafile.inputs)));
+  // The list of agents names their transcripts, which the hook command never reads.
+  const withoutTranscripts = replacing(/^@aepkit\/adapter-.+\/transcript$/, '');
+  const slowPart = await build({ ...OPTIONS, entryPoints: ['src/hook-record.ts'], plugins: [withoutTranscripts], metafile: true, write: false });
+  // That is nine tenths of the code, and most calls do not need it. As a string, it is parsed only when it is imported. A second file could not be
+  // replaced in the same step as the first.
+  const compile = `require('node:vm').compileFunction(${JSON.stringify(slowPart.outputFiles[0].text)}, ['module', 'require'])(module, require);`;
+  await build({ ...OPTIONS, entryPoints: ['src/run-hook.ts'], outdir: 'dist', banner: { js: REQUIRE }, plugins: [replacing(/^\.\/hook-record\.js$/, compile)] });
+  await writeFile(join(ROOT, 'dist/run-hook.licenses.txt'), licences(Object.keys(slowPart.metafile.inputs)));
   // It would lead into the sources of the entry alone.
   await rm(join(ROOT, 'dist/run-hook.js.map'), { force: true });
 }

@@ -1,8 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 
-import { loadAgent } from '@aepkit/agents';
 import { hookProof, isSameProof, PROOF_HEADER } from '@aepkit/collector/hook-proof';
-import type { Decision } from '@aepkit/emitter/hooks';
 
 import { createCallKey, type HookCall, type HookTarget } from './hook-target.js';
 
@@ -34,11 +32,11 @@ export function report(problem: unknown): void {
 /** Result of sending a call. The collector would reject a `rejected` one again. It may accept a `failed` one later, or with another token. */
 export type Sent = 'taken' | 'too-large' | 'rejected' | 'failed';
 
-/** Sends a new call, and prints the answer to its question, if there is one. Never rejects. */
+/** Sends a new call, and waits for the answer if it is a question that may wait. Never rejects. */
 export async function sendCall(call: HookCall, request: HookRequest): Promise<Sent> {
   try {
     const answer = await postHook(call.target, { ...call, ...request }, call.target.timeoutMs);
-    if (answer !== '') await printReply(call, JSON.parse(answer) as HeldAnswer);
+    if (answer !== '') await call.onAnswer(answer);
     return 'taken';
   } catch (error) {
     report(error);
@@ -46,19 +44,6 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
     if (status === 413) return 'too-large';
     return status >= 400 && status < 500 && ![401, 403, 408, 425, 429].includes(status) ? 'rejected' : 'failed';
   }
-}
-
-/** Response to a question that has waited. */
-type HeldAnswer = Partial<Readonly<{ held: string; decision: Decision }>>;
-
-async function printReply({ agent, payload }: HookCall, { held, decision }: HeldAnswer): Promise<void> {
-  // Anything else must not count as an answer.
-  if (held !== 'answered' || decision === undefined || !['allow', 'deny'].includes(decision.behavior)) {
-    report(`no answer: ${held}`);
-    return;
-  }
-  const text = (await loadAgent(agent)).adapter.reply(await payload(), decision);
-  await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
 }
 
 /**

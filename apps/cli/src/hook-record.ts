@@ -1,12 +1,13 @@
 import { loadAgent } from '@aepkit/agents';
 import { captureOptions } from '@aepkit/collector/capture-options';
-import { AdapterError, type AdapterOptions, type HookAdapter, type HookRecord, isExpendable } from '@aepkit/emitter/hooks';
+import { AdapterError, type AdapterOptions, type Decision, type HookAdapter, type HookRecord, isExpendable } from '@aepkit/emitter/hooks';
 import { type DrainOutcome, hasLines, openSpool, type Spool, type SpoolLine } from '@aepkit/spool';
 
 import { type HookRequest, postHook, report, sendCall, type Sent } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { collectorLog, startCollector } from './start-collector.js';
 
+export { loadAgent } from '@aepkit/agents';
 export { parsePayload } from '@aepkit/emitter/hooks';
 
 /** Records in one request. */
@@ -63,6 +64,16 @@ async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapt
     if (result !== 'rejected') return result === 'taken';
   }
   return (await send(record, 0)) !== 'failed';
+}
+
+/** Prints the answer to the question of the agent, if the response of the collector has one. */
+export async function printReply({ agent, payload }: HookCall, response: string): Promise<void> {
+  const { held, decision } = JSON.parse(response) as { readonly held?: string; readonly decision?: Decision };
+  // Anything else must not count as an answer.
+  if (held === 'answered' && decision !== undefined && ['allow', 'deny'].includes(decision.behavior)) {
+    const text = (await loadAgent(agent)).adapter.reply(await payload(), decision);
+    await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
+  } else report(`no answer: ${held}`);
 }
 
 function recordsOf(lines: readonly string[]): HookRequest {

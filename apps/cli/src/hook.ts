@@ -1,4 +1,3 @@
-import { AGENTS, loadAgent } from '@aepkit/agents';
 import { ignoreErrors } from '@aepkit/envelope/internal';
 
 import { passLines } from './hook-lines.js';
@@ -18,6 +17,9 @@ const MAX_DISK_MS = 5000;
 /** A plugin does not block its agent, so its questions wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
 
+/** Loads adapters, redaction and spool. Most calls do not need them, so import them only here: see `scripts/bundle-hook.mjs`. */
+const slowPart = () => import('./hook-record.js');
+
 /**
  * Runs `aep hook AGENT [--hold SECONDS [--hold-helpers SECONDS]]`: sends a hook call from standard input to the collector, or puts it into the spool.
  *
@@ -36,16 +38,16 @@ async function takeCall(agent: string, options: readonly string[], line?: Buffer
   try {
     // First, whatever else is wrong: an agent that cannot write its call reports a broken hook.
     const body = line ?? (await readInput(process.stdin));
-    if (!AGENTS.has(agent)) throw new Error(`the agent must be one of ${[...AGENTS.keys()].join(', ')}`);
     let parsed: Promise<unknown> | undefined;
-    const payload = (): Promise<unknown> => (parsed ??= import('./hook-record.js').then(({ parsePayload }) => parsePayload(body)));
+    const payload = (): Promise<unknown> => (parsed ??= slowPart().then(({ parsePayload }) => parsePayload(body)));
     const holdMs = options.length === 0 ? 0 : await holdTimeMs(agent, payload, options);
     const target = await hookTarget(agent, process.env);
     // A disk that hangs must not hang the agent, and `process.exit` waits for the threads that wait for it.
     const giveUp = setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2 * target.timeoutMs + MAX_DISK_MS + (holdMs === 0 ? 0 : holdMs + HOLD_SLACK_MS));
     // The launcher has sent this call already, and the collector may have taken it. By the key it stores the call once.
     const sentKey = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
-    const call = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending };
+    const onAnswer = async (answer: string): Promise<void> => (await slowPart()).printReply(call, answer);
+    const call: HookCall = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending, onAnswer };
     await pass(call, body, sentKey !== undefined).finally(() => clearTimeout(giveUp));
   } catch (error) {
     report(error);
@@ -57,7 +59,7 @@ async function holdTimeMs(agent: string, payload: HookCall['payload'], options: 
   try {
     const [, seconds, helperSeconds = 0] = /^--hold[ =](\d{1,4})(?: --hold-helpers (\d{1,4}))?$/.exec(options.join(' ')) ?? [];
     if (seconds === undefined) throw new Error('the options are --hold SECONDS and then --hold-helpers SECONDS, each at most 9999');
-    const { adapter, hookSettings } = await loadAgent(agent);
+    const { adapter, hookSettings } = await (await slowPart()).loadAgent(agent);
     // Without a person at its terminal, the agent continues without an answer, and must not wait for one.
     if (hookSettings.isAttended?.(process.env) === false) return 0;
     const terminal = adapter.question(await payload());
@@ -79,8 +81,7 @@ async function pass(call: HookCall, body: Buffer, wasSent: boolean): Promise<voi
     // The record of a payload that is too large is small.
     reachable = sent === 'too-large';
   }
-  // The adapters take longer to load than all the rest.
-  const { passRecord } = await import('./hook-record.js');
+  const { passRecord } = await slowPart();
   await passRecord(call, reachable);
 }
 

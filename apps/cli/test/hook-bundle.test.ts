@@ -12,6 +12,10 @@ describe('the bundled hook command', () => {
     expect(text).not.toMatch(/^import /m);
   });
 
+  it('parses the adapters only when it needs them', async () => {
+    expect(await readFile(dist('run-hook.js'), 'utf8')).not.toMatch(/^\/\/ .*(?:packages\/(?:adapter|emitter|redaction)|node_modules)/m);
+  });
+
   it('has the licences of the libraries in it', async () => {
     const licences = await readFile(dist('run-hook.licenses.txt'), 'utf8');
     for (const name of ['@noble/hashes', 'canonicalize', 'ulid']) expect(licences).toMatch(new RegExp(`^${name} \\d+\\.\\d+\\.\\d+\\n\\n`, 'm'));

@@ -34,7 +34,7 @@ describe('aep hook', () => {
   });
 
   it.each([
-    [['claude'], 'one of claude-code, codex, gemini-cli'],
+    [['claude'], 'Known are claude-code, codex, gemini-cli'],
     [['claude-code', 'extra'], '--hold SECONDS'],
     [['claude-code', '--hold', '99999'], '--hold SECONDS'],
   ])('ends without an error for unknown arguments, because an agent would treat it as an answer: %j', async (args, reason) => {

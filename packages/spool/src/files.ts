@@ -1,4 +1,4 @@
-import { constants, mkdirSync, type Stats, statSync } from 'node:fs';
+import { closeSync, constants, fstatSync, mkdirSync, openSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
@@ -87,17 +87,22 @@ export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
  * Reads a file that holds secrets. Rejects if other users can read it, if it is too large, or if it is not a file, and with the error of the
  * file system.
  */
-export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
+export function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
+  // The file is small. To start the threads for asynchronous reading would cost each hook command 4 ms.
+  return Promise.resolve().then(() => readPrivateFileSync(path, maxBytes));
+}
+
+function readPrivateFileSync(path: string, maxBytes: number): string {
   // Opening a pipe would wait for its other end. Windows does not have the flag.
-  const file = await open(path, constants.O_RDONLY | ((constants as Partial<typeof constants>).O_NONBLOCK ?? 0));
+  const file = openSync(path, constants.O_RDONLY | ((constants as Partial<typeof constants>).O_NONBLOCK ?? 0));
   try {
-    const stats = await file.stat();
+    const stats = fstatSync(file);
     if (!stats.isFile()) throw new Error(`${path} is not a file`);
     if (!isPrivate(stats)) throw new Error(`other users can read ${path}. Run: chmod 600 ${path}`);
     if (stats.size > maxBytes) throw new Error(`${path} is larger than ${String(maxBytes)} bytes`);
-    return await file.readFile('utf8');
+    return readFileSync(file, 'utf8');
   } finally {
-    await file.close();
+    closeSync(file);
   }
 }
 
