@@ -117,43 +117,35 @@ class Reader implements TranscriptReader {
 
   /** Returns undefined for a line of an unknown form. */
   #steps(type: string, payload: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
-    switch (type) {
+    // A line of the type `event_msg` has the type that matters in its payload.
+    switch (type === 'event_msg' ? textOf(payload, 'type') : type) {
       case 'turn_context':
         this.#model = textOf(payload, 'model') ?? this.#model;
         return [];
-      case 'event_msg':
-        return this.#event(payload, time);
       case 'response_item':
         return this.#item(payload, time);
       case 'token_usage_record':
         return this.#answer(payload, time);
       case 'compacted':
         return this.#prompts > 0 ? [this.#step(`compact ${this.#session} ${time}`, time, 'PostCompact')] : [];
-      default:
-        return IGNORED.has(type) ? [] : undefined;
-    }
-  }
-
-  #event(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    switch (textOf(event, 'type')) {
       case 'task_started':
       case 'turn_started':
-        return this.#begin(event);
+        return this.#begin(payload);
       case 'user_message':
-        return this.#prompt(textOf(event, 'message'), time);
+        return this.#prompt(textOf(payload, 'message'), time);
       case 'agent_message':
-        return this.#rememberMessage(textOf(event, 'message'), time);
+        return this.#rememberMessage(textOf(payload, 'message'), time);
       case 'item_completed':
-        return this.#itemCompleted(own(event, 'item'), time);
+        return this.#itemCompleted(own(payload, 'item'), time);
       case 'token_count':
-        return this.#count(own(event, 'info'), time);
+        return this.#count(own(payload, 'info'), time);
       case 'turn_aborted':
         return this.#close(time, 'Interrupt');
       case 'task_complete':
       case 'turn_complete':
-        return this.#finish(event, time);
+        return this.#finish(payload, time);
       default:
-        return [];
+        return type === 'event_msg' || IGNORED.has(type) ? [] : undefined;
     }
   }
 

@@ -28,63 +28,43 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   const time = timeOf(line);
   if (id === undefined || Number.isNaN(time)) return false;
   // Lines from before the session are copies from another one.
-  if (time >= header.time) readEntry(calls.at(time, textOf(line, 'agentId')), id, textOf(line, 'type'), own(line, 'data'));
+  if (time < header.time) return true;
+  const type = textOf(line, 'type') ?? '';
+  if (Object.hasOwn(READERS, type)) READERS[type]?.(calls.at(time, textOf(line, 'agentId')), own(line, 'data'), id);
   return true;
 }
 
-function readEntry(calls: SessionCalls, id: string, type: string | undefined, data: unknown): void {
-  const call = textOf(data, 'toolCallId');
-  switch (type) {
-    case 'user.message':
-      calls.steer(id, textOf(data, 'content'));
-      break;
-    case 'assistant.message':
-      if (objects(own(data, 'toolRequests')).length === 0) calls.answered(textOf(data, 'content'));
-      break;
-    case 'hook.start':
-      if (textOf(data, 'hookType') === 'agentStop' && own(own(data, 'input'), 'agentId') === undefined) calls.endTurn();
-      break;
-    case 'abort':
-      calls.unfinished();
-      calls.endTurn();
-      break;
-    case 'session.error':
-      calls.failed(textOf(data, 'message'), textOf(data, 'errorType'));
-      calls.endTurn();
-      break;
-    case 'tool.execution_start':
-      calls.startCall(call, hookName(textOf(data, 'toolName')), own(data, 'arguments'));
-      break;
-    case 'permission.completed':
-      readPermission(calls, call, textOf(own(data, 'result'), 'kind'));
-      break;
-    case 'tool.execution_complete':
-      readResult(calls, call, data);
-      break;
-    case 'session.usage_record':
-      readUsage(calls, id, own(data, 'usage'));
-      break;
-    default:
-  }
-}
-
-function readPermission(calls: SessionCalls, call: string | undefined, kind = ''): void {
-  if (kind.startsWith('approved')) calls.reportCall(call, 'PermissionReply', { allowed: true });
-  else calls.endCall(call, 'denied');
-}
-
-function readResult(calls: SessionCalls, call: string | undefined, data: unknown): void {
-  const result = textOf(own(data, 'result'), 'content');
-  const error = own(data, 'success') === false ? (textOf(own(data, 'error'), 'message') ?? '') : commandError(result);
-  calls.endCall(call, error === undefined ? 'completed' : 'failed', error ?? result);
-}
-
-function readUsage(calls: SessionCalls, id: string, usage: unknown): void {
-  calls.usage(id, {
-    model: textOf(usage, 'model'),
-    input: countOf(usage, 'inputTokens'),
-    output: countOf(usage, 'outputTokens'),
-    cacheRead: countOf(usage, 'cacheReadTokens'),
-    cacheWrite: countOf(usage, 'cacheWriteTokens'),
-  });
-}
+/** Reports what a line means, by its type. */
+const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: string) => void>> = {
+  'user.message': (calls, data, id) => calls.steer(id, textOf(data, 'content')),
+  'assistant.message'(calls, data) {
+    if (objects(own(data, 'toolRequests')).length === 0) calls.answered(textOf(data, 'content'));
+  },
+  'hook.start'(calls, data) {
+    if (textOf(data, 'hookType') === 'agentStop' && own(own(data, 'input'), 'agentId') === undefined) calls.endTurn();
+  },
+  abort(calls) {
+    calls.unfinished();
+    calls.endTurn();
+  },
+  'session.error'(calls, data) {
+    calls.failed(textOf(data, 'message'), textOf(data, 'errorType'));
+    calls.endTurn();
+  },
+  'tool.execution_start': (calls, data) => calls.startCall(textOf(data, 'toolCallId'), hookName(textOf(data, 'toolName')), own(data, 'arguments')),
+  'permission.completed'(calls, data) {
+    const call = textOf(data, 'toolCallId');
+    if (textOf(own(data, 'result'), 'kind')?.startsWith('approved') === true) calls.reportCall(call, 'PermissionReply', { allowed: true });
+    else calls.endCall(call, 'denied');
+  },
+  'tool.execution_complete'(calls, data) {
+    const result = textOf(own(data, 'result'), 'content');
+    const error = own(data, 'success') === false ? (textOf(own(data, 'error'), 'message') ?? '') : commandError(result);
+    calls.endCall(textOf(data, 'toolCallId'), error === undefined ? 'completed' : 'failed', error ?? result);
+  },
+  'session.usage_record'(calls, data, id) {
+    const usage = own(data, 'usage');
+    const count = (kind: string): number => countOf(usage, `${kind}Tokens`);
+    calls.usage(id, { model: textOf(usage, 'model'), input: count('input'), output: count('output'), cacheRead: count('cacheRead'), cacheWrite: count('cacheWrite') });
+  },
+};

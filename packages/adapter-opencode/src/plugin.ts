@@ -60,6 +60,19 @@ class Project {
   /** Prompts that were typed while the agent worked, by id of their message. */
   readonly #queued = new BoundedMap<string>(MAX_ITEMS);
   readonly #reported = new BoundedMap<true>(MAX_ITEMS);
+  /** Handlers of events, by type. */
+  readonly #handlers: Readonly<Record<string, (session: Session, data: unknown) => void>> = {
+    'message.part.updated': (session, data) => this.#part(session, own(data, 'part')),
+    'message.updated': (session, data) => this.#message(session, own(data, 'info')),
+    'permission.asked': ({ calls }, data) => this.#askPermission(calls, data),
+    'permission.replied': ({ calls }, data) => this.#answered(calls, data, textOf(data, 'reply') !== 'reject'),
+    'question.asked': ({ calls }, data) => this.#ask(calls, data, 'question', { questions: own(data, 'questions') }),
+    'question.replied': ({ calls }, data) => this.#answered(calls, data, true),
+    'question.rejected': ({ calls }, data) => this.#answered(calls, data, false),
+    'session.error': ({ calls }, data) => noteError(calls, own(data, 'error')),
+    'session.compacted': ({ calls }) => calls.report('PostCompact'),
+    'session.idle': ({ calls, helper }) => (helper === undefined ? calls.endTurn() : calls.report('SubagentStop')),
+  };
 
   constructor(host: PluginHost, input: PluginInput) {
     this.#host = host;
@@ -94,39 +107,9 @@ class Project {
     const name = textOf(data, 'sessionID') ?? textOf(item, 'sessionID');
     const session = this.#session(name);
     if (session === undefined) return;
-    const { calls, helper } = session;
-    switch (type) {
-      case 'message.part.updated':
-        this.#part(session, item);
-        break;
-      case 'message.updated':
-        this.#message(session, item);
-        break;
-      case 'permission.asked':
-        this.#askPermission(calls, data);
-        break;
-      case 'question.asked':
-        this.#ask(calls, data, 'question', { questions: own(data, 'questions') });
-        break;
-      case 'permission.replied':
-      case 'question.replied':
-      case 'question.rejected':
-        this.#answered(calls, data, type !== 'question.rejected' && textOf(data, 'reply') !== 'reject');
-        break;
-      case 'session.error':
-        noteError(calls, own(data, 'error'));
-        break;
-      case 'session.compacted':
-        calls.report('PostCompact');
-        break;
-      case 'session.idle':
-        if (helper === undefined) calls.endTurn();
-        else calls.report('SubagentStop');
-        break;
-      default:
-        // An event of a later version may come for each word, or contain a secret.
-        if (!IGNORED.test(type) && this.#isNew(`${name} ${type}`)) calls.report(type);
-    }
+    if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
+    // An event of a later version may come for each word, or contain a secret.
+    else if (!IGNORED.test(type) && this.#isNew(`${name} ${type}`)) session.calls.report(type);
   }
 
   /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */

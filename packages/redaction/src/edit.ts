@@ -8,9 +8,7 @@ export const HOME = '~';
 export const PII = '[REDACTED:pii]';
 
 /** A replacement in a string. */
-export interface Edit {
-  readonly start: number;
-  readonly end: number;
+export interface Edit extends Span {
   readonly text: string;
 }
 

@@ -1,15 +1,14 @@
 import { applyEdits, decode, type Edit, SECRET, uniteEdits } from './edit.js';
 import { credentialName, isVagueSecret } from './names.js';
+import { matchAt, type Span } from './rule.js';
 
 /** A value in a JSON text. */
-interface JsonPart {
+interface JsonPart extends Span {
   readonly kind: 'object' | 'list' | 'strings' | 'string' | 'other';
   /** The name, if the value is a member. */
   readonly name: string;
   /** The decoded string, or the source of a number, boolean or null. */
   readonly text: string;
-  readonly start: number;
-  readonly end: number;
 }
 
 /** Members of a pair such as `{ "name": "DB_PASSWORD", "value": "…" }`. */
@@ -165,8 +164,7 @@ export class JsonReader {
   }
 
   #other(): string | undefined {
-    OTHER.lastIndex = this.at;
-    const text = OTHER.exec(this.#text)?.[0];
+    const text = matchAt(OTHER, this.#text, this.at)?.[0];
     this.at += text?.length ?? 0;
     return text;
   }

@@ -1,10 +1,8 @@
 import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/emitter/hooks';
-import { EnvelopeError, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
 import { BoundedMap, ownString } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';
-
-import { eventsOf } from './session-events.js';
 
 /** Calls that are remembered although the log does not know them, since they gave no Event. */
 const MAX_KNOWN_CALLS = 10_000;
@@ -226,4 +224,22 @@ function runsOf(calls: readonly Indexed[]): (readonly [Indexed, ...Indexed[]])[]
     else runs.push([call]);
   }
   return runs;
+}
+
+/**
+ * Yields the Events from which a session is restored. It does not collect them, because a session can have hundreds of thousands. The last Event
+ * comes last, so that Events of later commits are included.
+ */
+async function* eventsOf(history: HookIngestParts['history'], { agent, stateTypes }: HookAdapter, session: string): AsyncGenerator<AepEvent> {
+  // The latest source counts. Other agents may use the same session id.
+  const sessions = await history.sessions({ session, limit: Infinity });
+  const source = sessions.toSorted((a, b) => b.offset - a.offset).find((each) => each.agent === agent)?.source;
+  if (source === undefined) return;
+  for await (const { event } of history.events({ session, source, types: stateTypes })) yield event;
+  for await (const { event } of history.events({ session, source, order: 'descending' })) {
+    // An Event without a position is sorted after another one, so it may come before the last.
+    if (event.seq === undefined) continue;
+    yield event;
+    return;
+  }
 }

@@ -9,8 +9,11 @@ const ASSIGNS = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</
 /** The text between a flag and its argument, in shells and in lists of strings. */
 const ARGUMENT = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
 const NAMED = new RegExp(CREDENTIAL, 'gi');
-/** Returns a pattern with the name of a credential in it. One that starts with the name is sticky, and its rule needs {@link NAMED}. */
-const named = (before: string, after: string): RegExp => new RegExp(`${before}(?:${CREDENTIAL})${SUFFIX}${after}`, before === '' ? 'yi' : 'gi');
+
+/** Returns the patterns of a rule for values after the name of a credential. `start` and `end` match the text around the name. */
+function afterName(start: string, end: string): { readonly needs: RegExp; readonly before: RegExp } {
+  return { needs: NAMED, before: new RegExp(`${start}(?:${CREDENTIAL})${SUFFIX}${end}`, start === '' ? 'yi' : 'gi') };
+}
 
 /** Prose about a flag, and the names that manuals write in place of a value. */
 const PROSE = /^(?:flags?|options?|arguments?|param(?:eter)?s?|values?|is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|sets?|here|required|support|string|file|path|env|stdin|missing|field|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|ID|PATH|FILE|URL))[\])>,.;]?$/;
@@ -29,8 +32,7 @@ export const isStrong = (value: string): boolean => isTold(value) && !/[/\\().:]
 export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of names such as password, secret, api_key and token',
-    needs: NAMED,
-    before: named('', `${MARKS}${ASSIGNS}`),
+    ...afterName('', `${MARKS}${ASSIGNS}`),
     secret: [
       'password=⟦hunter2⟧',
       'PASSWORD : ⟦a,b;c⟧',
@@ -51,8 +53,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'values of the same names in the plural that look like a secret',
-    needs: NAMED,
-    before: named('', `s${MARKS}${ASSIGNS}`),
+    ...afterName('', `s${MARKS}${ASSIGNS}`),
     accepts: (value) => looksSecret(value, 6),
     secret: ['passwords: ⟦hunter2⟧'],
     harmless: ['secrets: inherit', 'const tokens = tokenize(source);'],
@@ -66,8 +67,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'phrases of words, and passwords in groups of four letters',
-    needs: NAMED,
-    before: named('', `${MARKS}${ASSIGNS}`),
+    ...afterName('', `${MARKS}${ASSIGNS}`),
     value: /[a-z]{3,12}(?: [a-z]{3,12}){11,23}(?! ?\w)|[a-z]{4}(?: [a-z]{4}){3}(?! ?\w)/y,
     secret: ['mnemonic: ⟦legal winner thank year wave sausage worth useful legal winner thank yellow⟧', 'mail.password = ⟦abcd efgh ijkl mnop⟧'],
     harmless: ['password rules: must have more than four'],
@@ -80,23 +80,20 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'values beside such a name, as in lists of variables',
-    needs: NAMED,
-    before: named('', raw`${QUOTE}?,?\s{1,64}${QUOTE}?(?:value|val|default|content)${QUOTE}?\s*[:=]\s*`),
+    ...afterName('', raw`${QUOTE}?,?\s{1,64}${QUOTE}?(?:value|val|default|content)${QUOTE}?\s*[:=]\s*`),
     secret: ['- name: DB_PASSWORD\n  value: "⟦x y⟧"', '<add key="passwd" value="⟦x⟧" />'],
     harmless: ['- name: PORT\n  value: "80"'],
   },
   {
     finds: 'contents of XML elements with such a name',
-    needs: NAMED,
-    before: named(raw`(?:<[\w:.-]{0,64}|<(?:string|entry|property|setting|add)\s[^<>]{0,64}["']|<key>\w{0,64})`, raw`(?:["'\s][^<>]{0,200}|</key>\s*<string)?>`),
+    ...afterName(raw`(?:<[\w:.-]{0,64}|<(?:string|entry|property|setting|add)\s[^<>]{0,64}["']|<key>\w{0,64})`, raw`(?:["'\s][^<>]{0,200}|</key>\s*<string)?>`),
     value: /[^<]+(?=<\/)/y,
     secret: ['<password>⟦a b⟧</password>', '<string name="api_key">⟦a⟧</string>', '<key>ApiKey</key>\n<string>⟦a⟧</string>', '<wsse:Password Type="PasswordText">⟦a b⟧</wsse:Password>'],
     harmless: ['--token <token>  the token', '<input type="password">'],
   },
   {
     finds: 'arguments after such a name in a call',
-    needs: NAMED,
-    before: named(raw`\(\s*${QUOTE}[\w.-]{0,64}`, raw`${QUOTE}\s*,\s*(?=["'${'`'}])`),
+    ...afterName(raw`\(\s*${QUOTE}[\w.-]{0,64}`, raw`${QUOTE}\s*,\s*(?=["'${'`'}])`),
     accepts: (value) => looksSecret(value, 6),
     secret: ["define('DB_PASSWORD', '⟦Rzx2dPlEa⟧');"],
     harmless: ["t('password', 'Password')"],
@@ -109,15 +106,14 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'arguments of functions such as setPassword',
-    needs: NAMED,
-    before: named('(?:set|with|use|update|change)[A-Za-z]{0,24}', raw`\(\s*(?=["'${'`'}])`),
+    ...afterName('(?:set|with|use|update|change)[A-Za-z]{0,24}', raw`\(\s*(?=["'${'`'}])`),
     secret: ['client.setPassword("⟦pw⟧")'],
     harmless: ['setPassword(event.target.value)', "useState('')"],
   },
   {
     finds: 'defaults of Terraform variables with such a name',
+    ...afterName(raw`variable\s+"[\w-]{0,64}`, raw`"\s*\{[^{}]{0,500}?\bdefault\s*=\s*`),
     needs: /\bvariable\b/,
-    before: named(raw`variable\s+"[\w-]{0,64}`, raw`"\s*\{[^{}]{0,500}?\bdefault\s*=\s*`),
     secret: ['variable "db_password" {\n  default = "⟦a⟧"\n}'],
     harmless: ['variable "region" {\n  default = "eu"\n}'],
   },
@@ -161,8 +157,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'arguments of flags such as --password and --token',
-    needs: NAMED,
-    before: named('', raw`(?<=(?:^|[\s"'${'`'}(,[|])--?[\w-]{0,80})${ARGUMENT}`),
+    ...afterName('', raw`(?<=(?:^|[\s"'${'`'}(,[|])--?[\w-]{0,80})${ARGUMENT}`),
     accepts: (value, { match }) => isLiteral(value) && !/^secret-id/i.test(match),
     secret: ['x --password ⟦hunter2⟧ -v', 'x --token \\\n  ⟦a1⟧', '"--password", "⟦a b⟧", "-v"'],
     harmless: ['usage: x [--token TOKEN] [--api-key <key>]', 'the --token flag', 'use --password-stdin here', '--token is required', '"--password","--force"', 'aws secretsmanager get-secret-value --secret-id prod/db'],
@@ -176,16 +171,14 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'passwords and tokens in sentences',
-    needs: NAMED,
-    before: named('', raw`[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:is|was|are|will be|to|from|->|–|—|→)[ \t]*:?)[ \t]+`),
+    ...afterName('', raw`[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:is|was|are|will be|to|from|->|–|—|→)[ \t]*:?)[ \t]+`),
     accepts: (value) => isTold(value) || PHRASE.test(value),
     secret: ['the password is ⟦hunter22⟧', 'password for bob: ⟦S3cretS3cret⟧', 'the password is ⟦correct-horse-battery-staple⟧', 'change the password from ⟦Old1!pass⟧'],
     harmless: ['the password is wrong', 'the token is base64 text', 'secret "db-creds" not found'],
   },
   {
     finds: 'new passwords in sentences',
-    needs: NAMED,
-    before: named('', raw`[ \t]+from[ \t]+\S{1,128}[ \t]+to[ \t]+`),
+    ...afterName('', raw`[ \t]+from[ \t]+\S{1,128}[ \t]+to[ \t]+`),
     accepts: isTold,
     secret: ['change the password from ⟦Old1!pass⟧ to ⟦New2!pass⟧'],
     harmless: ['move the token from a to b'],
@@ -206,8 +199,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'strong passwords and tokens directly after such a name, also in tables',
-    needs: NAMED,
-    before: named('', raw`(?:[ \t]*[|│┃║\t][ \t]*|[ \t]+)(?=\S)`),
+    ...afterName('', raw`(?:[ \t]*[|│┃║\t][ \t]*|[ \t]+)(?=\S)`),
     accepts: (value) => isStrong(value) || /^[0-9a-f]{32,64}$/.test(value),
     secret: ['log in with password ⟦aV0mvaB224⟧', 'with the token ⟦{x40}⟧', 'invalid token "⟦{a20}⟧"', '│ DB_PASSWORD │ ⟦hunter2$x⟧ │'],
     harmless: ['a password field', 'password rotation v2'],
