@@ -50,7 +50,7 @@ describe('aep hooks', () => {
     await mkdir(home.file('work'));
     await aep.run(['hooks', 'install', 'codex']);
     const exit = await aep.start(['hooks', 'install', 'codex', '--project'], {}, home.file('work')).exit;
-    expect(exit).toMatchObject({ code: 0, stderr: expect.stringContaining('every call is stored twice. Remove one: aep hooks uninstall codex\n') as string });
+    expect(exit).toMatchObject({ code: 0, stderr: expect.stringContaining('every call is reported twice. Remove one: aep hooks uninstall codex\n') as string });
     expect(await readFile(home.file('work/.codex/hooks.json'), 'utf8')).toContain(String.raw` && sh \"$HOME/.local/share/aepkit/hook/launch\" codex 2>/dev/null || cat >/dev/null"`);
     await aep.start(['hooks', 'uninstall', 'codex', '--project'], {}, home.file('work')).exit;
     expect(await readdir(home.file('work'))).toEqual([]);

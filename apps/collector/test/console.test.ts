@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir, readFile, symlink } from 'node:fs/promises';
+import { join } from 'node:path';
 
+import { hookFolder } from '@aepkit/config/folders';
+import { openSpool } from '@aepkit/spool';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
@@ -59,6 +62,18 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(await (await fetch(`${test.collector.url}/api/export`, { headers: { authorization: `Bearer ${key}` } })).text()).not.toContain('Too early');
     expect(problems).toEqual([]);
     expect(page.url()).not.toContain('code=');
+  });
+
+  it('the set-up page says how many calls of an agent wait on disk', async () => {
+    const spool = await openSpool({ path: test.dir.file('waiting') });
+    await spool.append([{ text: '{}' }, { text: '{}' }], 'codex');
+    const link = join(hookFolder(test.collector.data), 'spool');
+    // The collector cannot take the calls during this delivery.
+    await spool.drain(async () => {
+      await symlink(test.dir.file('waiting'), link);
+      const { page } = await test.open('/setup');
+      await page.getByText('Codex has 2 hook calls waiting on disk').waitFor();
+    });
   });
 
   it('draws its frame before the collector answers, and keeps the header in its place', async () => {

@@ -97,7 +97,7 @@ async function install(agent: string, { project, dryRun, hold, events }: HookFla
   const { title, hooks, problems, notes } = project === true ? inProject : user;
   say(escapeText(`${change.before === change.after ? 'nothing to do: ' : ''}${title} has ${describeHooks(hooks)} in ${change.file}`));
   for (const text of [...problems, ...notes]) say(escapeText(text));
-  if (user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0) say(escapeText(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is stored twice. Remove one: aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`));
+  if (user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0) say(escapeText(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is reported twice. Remove one: aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`));
   const url = process.env.AEP_URL ?? '';
   if (url !== '' && !(await accepts(socketPath()))) say(escapeText(`set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`));
   const terminal = (await AGENTS.get(agent)?.())?.adapter.questions.PermissionRequest;

@@ -1,3 +1,4 @@
+import { formatCount } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
@@ -5,7 +6,7 @@ import { get, send } from '../api.js';
 import { sentence, visible } from '../format.js';
 import { Icon } from '../icons.js';
 import { agents } from '../live.js';
-import { useAction } from '../load.js';
+import { useAction, useLoad } from '../load.js';
 import { Step } from './parts.js';
 
 /** An agent, and whether it is connected. */
@@ -24,10 +25,14 @@ export interface Agent {
 /** Connects agents. The change to their settings is shown first. */
 export function Agents({ all, onChange }: { readonly all: readonly Agent[]; readonly onChange: () => Promise<void> }): VNode {
   const found = all.filter((agent) => agent.found || agent.connected);
+  const { data } = useLoad<{ agents: { agent: string; title: string; hooks?: { waiting?: number } }[] }>('agents', all);
   const others = all.filter((agent) => !found.includes(agent));
   return (
     <Step title="Connect your agents" text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back.">
       <ul class="list">{(found.length === 0 ? all : found).map((agent) => <AgentRow key={agent.agent} agent={agent} onChange={onChange} />)}</ul>
+      {data?.agents.map(({ agent, title, hooks: { waiting = 0 } = {} }) => waiting > 0 && (
+        <p key={agent} class="note">{title} has {formatCount(waiting, 'hook call')} waiting on disk. If that stays so, run <code>aep doctor</code>.</p>
+      ))}
       {found.length > 0 && others.length > 0 && <p class="note">Not found on this machine: {others.map(({ title }) => title).join(', ')}</p>}
     </Step>
   );
