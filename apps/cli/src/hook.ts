@@ -17,7 +17,7 @@ const MAX_DISK_MS = 5000;
 /** A plugin does not block its agent, so its questions wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
 
-/** Loads adapters, redaction and spool. Most calls do not need them, so import them only here: see `scripts/bundle-hook.mjs`. */
+/** Loads adapters, redaction and spool. A usual call does not need them, so import them only here: see `scripts/bundle-hook.mjs`. */
 const slowPart = () => import('./hook-record.js');
 
 /**

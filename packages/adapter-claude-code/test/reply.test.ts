@@ -74,5 +74,5 @@ it.each([
   [{ CLAUDE_CODE_ENTRYPOINT: 'cli', CLAUDE_CODE_SESSION_ATTENDED: '0' }, false],
   [{ CLAUDE_CODE_ENTRYPOINT: 'cli', CI: 'true' }, false],
 ])('a hook with the environment %j has a person at the terminal: %s', (env, attended) => {
-  expect(hookSettings.isAttended(env)).toBe(attended);
+  expect(hookSettings.isAttended?.(env)).toBe(attended);
 });

@@ -38,6 +38,8 @@ export class PartialLine {
   /** Copies JSON without the ends of long strings. It never cuts inside an escape sequence. The target ignores bytes after its end. */
   #shorten(source: Buffer, target: Buffer, start: number): void {
     let { limit = Infinity, escapeRest = 0, isCut = false } = this.#scan ?? {};
+    // Usually this is the middle of an image.
+    if (isCut && escapeRest === 0 && !source.includes(QUOTE) && !source.includes(BACKSLASH)) return;
     let end = start;
     for (let at = 0, { length } = source; at < length; at += 1) {
       const byte = source[at] ?? 0;

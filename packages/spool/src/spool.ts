@@ -69,7 +69,7 @@ export class Spool {
     return { ...totalOf(entries), dropped: counters.reduce((sum, { number }) => sum + number, 0) };
   }
 
-  /** Returns how many lines wait with each label. It reads no line. Lines without a label count for the empty string. */
+  /** Returns how many lines wait with each label. It does not read them. Lines without a label count for the empty string. */
   async linesByLabel(): Promise<ReadonlyMap<string, number>> {
     const { entries } = await this.#use(() => this.#folder.list());
     return new Map(Array.from(Map.groupBy(entries, ({ label }) => label), ([label, group]) => [label, totalOf(group).lines]));

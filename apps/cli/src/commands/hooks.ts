@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { formatCount } from '@aepkit/activity';
-import { AGENTS } from '@aepkit/agents';
+import { AGENTS, loadAgent } from '@aepkit/agents';
 import { type HookChange, HookError, type HookStatus, hookStatus, installHooks, lostCalls, textDiff, uninstallHooks } from '@aepkit/agents/hooks';
 import { hookFolder } from '@aepkit/config/folders';
 import { Argument, Command } from '@commander-js/extra-typings';
@@ -79,7 +79,7 @@ async function forAgents(name: string | undefined, flags: HookFlags, run: (agent
       await run(agent, flags);
     } catch (error) {
       if (!(error instanceof HookError)) throw error;
-      say(escapeText(`${agent}: ${error.message}`));
+      say(`${agent}: ${error.message}`);
       code = EXIT.failure;
     }
   }
@@ -95,12 +95,12 @@ async function install(agent: string, { project, dryRun, hold, events }: HookFla
   sayBackup(change);
   const [user, inProject] = await bothStatuses(agent);
   const { title, hooks, problems, notes } = project === true ? inProject : user;
-  say(escapeText(`${change.before === change.after ? 'nothing to do: ' : ''}${title} has ${describeHooks(hooks)} in ${change.file}`));
-  for (const text of [...problems, ...notes]) say(escapeText(text));
-  if (user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0) say(escapeText(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is reported twice. Remove one: aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`));
+  say(`${change.before === change.after ? 'nothing to do: ' : ''}${title} has ${describeHooks(hooks)} in ${change.file}`);
+  for (const text of [...problems, ...notes]) say(text);
+  if (user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0) say(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is reported twice. Remove one: aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`);
   const url = process.env.AEP_URL ?? '';
-  if (url !== '' && !(await accepts(socketPath()))) say(escapeText(`set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`));
-  const terminal = (await AGENTS.get(agent)?.())?.adapter.questions.PermissionRequest;
+  if (url !== '' && !(await accepts(socketPath()))) say(`set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`);
+  const terminal = (await loadAgent(agent)).adapter.questions.PermissionRequest;
   if (hold === undefined && terminal === 'afterwards') {
     say(`${title} asks for permission in its terminal. To answer in aepkit first, run: aep hooks install ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`);
   }
@@ -111,7 +111,7 @@ async function uninstall(agent: string, { project, dryRun }: HookFlags): Promise
   const change = await uninstallHooks(agent, { project: project === true ? process.cwd() : undefined, dryRun });
   if (dryRun === true) return showDiff(change);
   sayBackup(change);
-  say(escapeText(change.before === change.after ? `nothing to do: no hooks of aep in ${change.file}` : change.after === undefined ? `removed ${change.file}, which had nothing but hooks of aep` : `removed the hooks of aep from ${change.file}`));
+  say(change.before === change.after ? `nothing to do: no hooks of aep in ${change.file}` : change.after === undefined ? `removed ${change.file}, which had nothing but hooks of aep` : `removed the hooks of aep from ${change.file}`);
 }
 
 /** `aep hooks status`. The exit code is 1 if calls of the named agent, or of any agent with hooks, do not arrive. */
@@ -185,7 +185,7 @@ async function showDiff(change: HookChange): Promise<void> {
 }
 
 function sayBackup({ backup }: HookChange): void {
-  if (backup !== undefined) say(escapeText(`copy of the file before the change: ${backup}`));
+  if (backup !== undefined) say(`copy of the file before the change: ${backup}`);
 }
 
 /** Returns a unified diff for people. Characters that a terminal would obey are escaped. */
