@@ -111,12 +111,13 @@ try {
   await entrance.goto(await pageAddress(owner));
   // Empty strips are there from the start. A prompt shows that the key is stored.
   await entrance.getByText('Step 0 of long').waitFor();
-  await entrance.close();
+  // Its window stays open, as a person's does. A new window would compete with the page for the processor.
+  await entrance.goto('about:blank');
   const firsts = [];
   const paints = [];
   const blanks = [];
   for (let round = 0; round < ROUNDS; round += 1) {
-    const blank = await browser.newPage();
+    const blank = await context.newPage();
     await blank.goto(`${collector.url}/assets/icon.svg`);
     blanks.push(await blank.evaluate('performance.getEntriesByType("navigation")[0].loadEventEnd'));
     await blank.close();
@@ -183,6 +184,8 @@ try {
   await page.keyboard.press('f');
   const live = underLoad(pause(SECONDS * 1000));
   row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(live), { unit: '% of a core', atMost: 20, note: await live });
+  const lastShown = Number(await page.locator('.rows li').last().getAttribute('aria-posinset'));
+  row('page: age of the last row under that load', (1000 * Math.max(0, nextSeq - 2 * lastShown)) / PER_SECOND, { unit: 'ms' });
 
   await page.mouse.move(700, 500);
   await page.mouse.wheel(0, -100);

@@ -102,7 +102,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     const rows = rowsOf(outline.calls, others, only, new Set(open.split(',').map(Number)));
     const from = indexOfRow(rows, at === undefined ? { call, time } : await targetOf(history, session, turn, at)) ?? first;
     const shown = rows.slice(from, from + count);
-    return { total: rows.length, from, rows: visibleTo(reader, await Promise.all(shown.map((row) => withCalls(history, session, row, outline)))), counts: countRows(outline.calls) };
+    return { total: rows.length, from, rows: visibleTo(reader, await withCalls(history, session, shown, outline)), counts: countRows(outline.calls) };
   });
 
   const overview = {

@@ -133,12 +133,18 @@ export function indexOfRow(rows: readonly Row[], { event, call, time }: RowTarge
   return question >= 0 ? question : Math.max(0, rows.findLastIndex(({ at }) => at <= time));
 }
 
-/** Returns a row with its calls: one, or the first ones of a fold. `sameAs` is the time of the first call of the turn with the same input. */
-export async function withCalls(history: HistoryReader, session: number, row: Row, { firsts }: TurnOutline): Promise<object> {
-  if (!('number' in row)) return row;
-  const found = await history.rows('calls', { session, after: row.number - 1, limit: row.kind === 'fold' ? MIN_FOLD : 1 });
-  if (row.kind === 'fold') return { ...row, calls: found };
-  const [call] = found;
-  const first = call && firsts.get(inputOf(call));
-  return { ...row, call, sameAs: first?.number === row.number ? undefined : first?.startedAt };
+/** Returns rows with their calls: one, or the first ones of a fold. `sameAs` is the time of the first call of the turn with the same input. */
+export async function withCalls(history: HistoryReader, session: number, rows: readonly Row[], { firsts }: TurnOutline): Promise<object[]> {
+  const numbersOf = (row: Row): number[] => ('number' in row ? Array.from({ length: row.kind === 'fold' ? MIN_FOLD : 1 }, (_, index) => row.number + index) : []);
+  // Numbers that follow each other need one query.
+  const stretches = Map.groupBy(new Set(rows.flatMap(numbersOf).sort((a, b) => a - b)), (number, index) => number - index);
+  const found = await Promise.all([...stretches.values()].map((numbers) => history.rows('calls', { session, after: Math.min(...numbers) - 1, limit: numbers.length })));
+  const calls = new Map(found.flat().map((call) => [call.number, call]));
+  return rows.map((row) => {
+    if (row.kind === 'fold') return { ...row, calls: numbersOf(row).flatMap((number) => calls.get(number) ?? []) };
+    if (row.kind !== 'call') return row;
+    const call = calls.get(row.number);
+    const first = call && firsts.get(inputOf(call));
+    return { ...row, call, sameAs: first?.number === row.number ? undefined : first?.startedAt };
+  });
 }
