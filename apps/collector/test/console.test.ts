@@ -263,8 +263,20 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       const place = (): Promise<unknown> => page.evaluate(`[...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('step 25')).getBoundingClientRect().top`);
       const before = await place();
       await send(40);
-      await page.getByRole('button', { name: '40 new rows' }).waitFor();
+      await page.getByRole('button', { name: '40 new calls' }).waitFor();
+      await page.locator('[aria-setsize="79"]').first().waitFor();
       expect([await place(), await page.evaluate('shift')]).toEqual([before, 0]);
+    });
+
+    it('opens a fold in its place, and leaves the focus on it', async () => {
+      const { page } = await test.visit(`/s/${key}?turn=3`);
+      const fold = page.locator('li[aria-posinset="21"] > button');
+      await fold.focus();
+      const place = await fold.boundingBox();
+      const total = await fold.locator('..').getAttribute('aria-setsize');
+      await page.keyboard.press('Enter');
+      await page.locator(`li:not([aria-setsize="${total}"]) > [aria-expanded=true]:focus`).waitFor();
+      expect(await fold.boundingBox()).toEqual(place);
     });
 
     it('reaches the last of two million rows by the scrollbar', async () => {

@@ -48,8 +48,8 @@ class Pages {
   readonly rows = new Map<number, readonly Row[]>();
   /** Number of the latest request for each page that is in flight. */
   readonly inFlight = new Map<number, number>();
-  /** Number of the request whose answer each page shows. */
-  readonly shown = new Map<number, number>();
+  /** Request whose answer each page shows. */
+  readonly shown = new Map<number, { readonly number: number; readonly open: string }>();
   requests = 0;
   /** Pages in sight. A window is never as high as a page, so these are one or two. */
   sight: ReadonlySet<number> = new Set([0]);
@@ -57,8 +57,8 @@ class Pages {
   error: unknown;
 }
 
-/** Loads the rows of a turn in pages around those in sight, and again when `revision` changes. */
-export function useRows(path: string, revision: unknown): Rows {
+/** Loads the rows of a turn in pages around those in sight, and again when `revision` or the `open` folds change. Meanwhile the old rows stay. */
+export function useRows(path: string, open: string, revision: unknown): Rows {
   const pages = useMemo(() => new Pages(), [path]);
   const [{ counts }, setLatest] = useState<{ readonly counts?: Page['counts'] }>({});
   const keepAtMost = (count: number): void => {
@@ -67,14 +67,14 @@ export function useRows(path: string, revision: unknown): Rows {
   const load = async (page: number): Promise<void> => {
     const number = ++pages.requests;
     // For rows that stay as they are, the new total is enough.
-    const count = canChange(pages.rows.get(page)) ? PAGE : 1;
+    const count = pages.shown.get(page)?.open !== open || canChange(pages.rows.get(page)) ? PAGE : 1;
     if (count === PAGE) pages.inFlight.set(page, number);
     try {
-      const answer = await get<Page>(withQuery(path, { from: page * PAGE, count }));
+      const answer = await get<Page>(withQuery(path, { open, from: page * PAGE, count }));
       if (pages.inFlight.get(page) === number) pages.inFlight.delete(page);
       // A slow answer counts although a later request is in flight. Otherwise a busy session would never show its rows.
-      if (number < (pages.shown.get(page) ?? 0)) return;
-      pages.shown.set(page, number);
+      if (number < (pages.shown.get(page)?.number ?? 0)) return;
+      pages.shown.set(page, { number, open });
       if (count === PAGE) pages.rows.set(page, answer.rows);
       pages.total = answer.total;
       pages.error = undefined;
@@ -92,7 +92,7 @@ export function useRows(path: string, revision: unknown): Rows {
     pages.inFlight.clear();
     for (const page of pages.sight) void load(page);
   };
-  useLayoutEffect(reload, [path, revision]);
+  useLayoutEffect(reload, [path, open, revision]);
   return {
     total: pages.total,
     counts,

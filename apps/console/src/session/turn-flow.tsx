@@ -45,17 +45,18 @@ export function TurnFlow({ session, turn, before, revision, picked, seek, hrefOf
   const [open, setOpen] = useState<ReadonlySet<number>>(new Set());
   const [target, setTarget] = useState<number>();
   const route = `sessions/${session}/turns/${turn.number}/rows`;
-  const path = withQuery(route, { only, open: [...open].join(',') });
-  const rows = useRows(path, revision);
+  const path = withQuery(route, { only });
+  const folds = [...open].join(',');
+  const rows = useRows(path, folds, revision);
   const isLoaded = rows.total !== undefined;
   const asks = questions.value.filter((question) => question.session === session);
   const isWorking = turn.endedAt === null;
-  const { following, news, toEnd } = useFollow(isWorking && picked === undefined && seek === undefined && WIDE.matches, rows.total);
+  const { following, news, toEnd } = useFollow(isWorking && picked === undefined && seek === undefined && WIDE.matches, turn.calls);
   const end = turn.endedAt ?? (asks.length > 0 ? Math.max(turn.startedAt + 1, ...asks.map(({ askedAt }) => askedAt)) : now.value);
   useEffect(() => {
     if (!isLoaded || (seek ?? picked) === undefined) return;
     const place = seek === undefined ? { call: picked } : { time: Math.round(seek) };
-    get<{ from: number }>(withQuery(path, { ...place, count: 1 })).then(({ from }) => setTarget(from), () => undefined);
+    get<{ from: number }>(withQuery(path, { ...place, open: folds, count: 1 })).then(({ from }) => setTarget(from), () => undefined);
   }, [picked, seek, isLoaded]);
   const toFailure = async (step: 1 | -1): Promise<void> => {
     // The answer begins with the last failure that is not after `call`.
@@ -91,33 +92,34 @@ export function TurnFlow({ session, turn, before, revision, picked, seek, hrefOf
       />
       {!isWorking && isLoaded && <Said session={session} turn={turn} part="answer" />}
       <Requests session={session} rowsAbove={rows.total} />
-      {news > 0 && isWorking && <button class="btn small news" onClick={toEnd}>↓ {formatCount(news, 'new row')}</button>}
+      {news > 0 && isWorking && <button class="btn small news" onClick={toEnd}>↓ {formatCount(news, 'new call')}</button>}
     </>
   );
 }
 
-/** Keeps the end in sight while it is there, and else counts what came. It never moves the page under a selection. */
-function useFollow(atStart: boolean, total: number | undefined): { readonly following: boolean; readonly news: number; readonly toEnd: () => void } {
+/** Keeps the end in sight while it is there, and else counts the calls that came. It never moves the page under a selection. */
+function useFollow(atStart: boolean, calls: number): { readonly following: boolean; readonly news: number; readonly toEnd: () => void } {
   const [following, setFollowing] = useState(atStart);
-  const seen = useRef(total);
+  const seen = useRef(calls);
   const isAtEnd = (): boolean => {
     const { scrollTop, clientHeight, scrollHeight } = scroller();
     return scrollTop + clientHeight >= scrollHeight - END_PX;
   };
   const scrollToEnd = (): void => scroller().scrollTo(0, scroller().scrollHeight);
   useListener('scroll', ({ target }) => (target === document || target === scroller()) && setFollowing(isAtEnd()));
+  // A fold that opens must stay in its place.
+  useListener('click', ({ target }) => (target as Element).closest('button.row') && setFollowing(false));
   useLayoutEffect(() => {
     if (following) {
-      seen.current = total;
+      seen.current = calls;
       if (getSelection()?.isCollapsed !== false && !isAtEnd()) scrollToEnd();
     }
-    seen.current ??= total;
   });
   const toEnd = (): void => {
     scrollToEnd();
     setFollowing(true);
   };
-  return { following, news: following ? 0 : Math.max(0, (total ?? 0) - (seen.current ?? total ?? 0)), toEnd };
+  return { following, news: following ? 0 : calls - seen.current, toEnd };
 }
 
 const ENDS: Readonly<Record<Turn['outcome'], string>> = {
