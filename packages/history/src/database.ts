@@ -1,5 +1,5 @@
 /* oxlint-disable typescript/no-unnecessary-type-parameters -- only the caller knows what its SQL returns */
-import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 
 import { checkLimit } from '@aepkit/envelope/internal';
 
@@ -21,32 +21,46 @@ const MAPPED_BYTES = 1024 ** 3;
 /** Values for each `?` of a statement, or one object with the values for names such as `:session`. */
 type Values = readonly SQLInputValue[] | readonly [Readonly<Record<string, SQLInputValue>>];
 
+/** A statement whose rows are arrays. Making objects of them here takes half the time that `node:sqlite` needs. */
+interface Prepared {
+  readonly names: readonly string[];
+  readonly statement: {
+    run(...values: Values): { readonly changes: number };
+    get(...values: Values): unknown[] | undefined;
+    all(...values: Values): unknown[][];
+    iterate(...values: Values): Iterable<unknown>;
+  };
+}
+
 /** A connection that prepares each statement once. So pass values as arguments, and never inside of the SQL. */
 export class Database extends DatabaseSync {
-  readonly #statements = new Map<string, StatementSync>();
+  readonly #statements = new Map<string, Prepared>();
 
   /** Returns the number of changed rows. */
   run(sql: string, ...values: Values): number {
-    return Number(this.#statement(sql, false).run(...(values as SQLInputValue[])).changes);
+    return this.#prepared(sql).statement.run(...values).changes;
   }
 
   /** Returns the first row. */
   get<Row>(sql: string, ...values: Values): Row | undefined {
-    return this.#statement(sql, false).get(...(values as SQLInputValue[])) as Row | undefined;
+    const { statement, names } = this.#prepared(sql);
+    const row = statement.get(...values);
+    return row && (objectOf(names, row) as Row);
   }
 
   /** Returns the first value of the first row. Undefined if there is no row, or for `NULL`. */
   value<T = number>(sql: string, ...values: Values): T | undefined {
-    return Object.values(this.get<Record<string, T>>(sql, ...values) ?? {})[0] ?? undefined;
+    return (this.#prepared(sql).statement.get(...values)?.[0] ?? undefined) as T | undefined;
   }
 
   all<Row>(sql: string, ...values: Values): Row[] {
-    return this.#statement(sql, false).all(...(values as SQLInputValue[])) as Row[];
+    const { statement, names } = this.#prepared(sql);
+    return statement.all(...values).map((row) => objectOf(names, row) as Row);
   }
 
-  /** Returns rows one by one, as arrays, which takes two thirds of the time of objects. End the loop before the transaction. */
+  /** Returns rows one by one, as arrays. End the loop before the transaction. */
   arrays<Row extends readonly unknown[]>(sql: string, ...values: Values): Iterable<Row> {
-    return this.#statement(sql, true).iterate(...(values as SQLInputValue[])) as Iterable<unknown> as Iterable<Row>;
+    return this.#prepared(sql).statement.iterate(...values) as Iterable<Row>;
   }
 
   /** Runs a function in a transaction, which is rolled back if the function throws. */
@@ -61,15 +75,22 @@ export class Database extends DatabaseSync {
     }
   }
 
-  #statement(sql: string, asArrays: boolean): StatementSync {
-    let statement = this.#statements.get(sql);
-    if (statement === undefined) {
-      statement = this.prepare(sql);
-      statement.setReturnArrays(asArrays);
-      this.#statements.set(sql, statement);
+  #prepared(sql: string): Prepared {
+    let prepared = this.#statements.get(sql);
+    if (prepared === undefined) {
+      const statement = this.prepare(sql);
+      statement.setReturnArrays(true);
+      prepared = { statement: statement as never, names: statement.columns().map(({ name }) => name) };
+      this.#statements.set(sql, prepared);
     }
-    return statement;
+    return prepared;
   }
+}
+
+function objectOf(names: readonly string[], values: readonly unknown[]): object {
+  const row: Record<string, unknown> = {};
+  names.forEach((name, index) => (row[name] = values[index]));
+  return row;
 }
 
 /** Joins the conditions that have a value with `AND`. Each `?` stands for the value of its condition, and a list is bound as JSON. */

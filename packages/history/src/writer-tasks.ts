@@ -1,4 +1,3 @@
-import { performance } from 'node:perf_hooks';
 import { setImmediate as nextTick, setTimeout as sleep } from 'node:timers/promises';
 
 import { ignoreErrors, serial, Wakeup } from '@aepkit/envelope/internal';
@@ -12,13 +11,14 @@ import type { SessionMarks } from './session-queries.js';
 import { createCheckpoint } from './write-ahead-log.js';
 import { type Group, type Outcome, Writer } from './writer.js';
 
-/** Length of a step in the background, and of the pause after it. Commits wait for a step. */
+/** Length of a step in the background. Commits wait for it. */
 const STEP_MS = 5;
 /** Length of a step while a reader waits for it. */
 const URGENT_STEP_MS = 20;
-/** If commits take more than this part of a pause, another one follows, up to a number of pauses. */
-const FLOOD_SHARE = 0.25;
-const MAX_PAUSES = 30;
+/** A pause comes before each step in the background. If a flood brings this many Events in it, another one follows, up to a limit. */
+const PAUSE_MS = 10;
+const FLOOD_EVENTS = 20;
+const MAX_PAUSES = 50;
 
 /** Everything that changes a history. `History` describes the methods. */
 export interface WriterTasks {
@@ -59,6 +59,17 @@ export function openTasks(options: ResolvedOptions, onChange: () => void, onErro
     if (revision > before) onChange();
     checkpointSoon();
     return result;
+  }
+
+  /** Leaves the thread to commits: briefly, or for long during a flood. */
+  async function pause(): Promise<void> {
+    for (let count = 0; count < MAX_PAUSES; count += 1) {
+      const { offset } = writer;
+      await sleep(PAUSE_MS);
+      // A checkpoint may have taken the whole pause, while commits wait.
+      if (writer.offset - offset < FLOOD_EVENTS && count > 0) await sleep(PAUSE_MS);
+      if (writer.offset - offset < FLOOD_EVENTS) return;
+    }
   }
 
   async function deriveInBackground(): Promise<void> {
@@ -114,15 +125,6 @@ export function openTasks(options: ResolvedOptions, onChange: () => void, onErro
     setNote: (name, value) => void db.run('INSERT OR REPLACE INTO notes VALUES (?, ?)', name, value),
     close: () => db.close(),
   };
-}
-
-/** Leaves the thread to commits: briefly, or for long during a flood. */
-async function pause(): Promise<void> {
-  for (let count = 0; count < MAX_PAUSES; count += 1) {
-    const before = performance.eventLoopUtilization();
-    await sleep(STEP_MS);
-    if (performance.eventLoopUtilization(before).utilization < FLOOD_SHARE) return;
-  }
 }
 
 function mark(db: Database, session: number, { name, pinned, seenAt }: Partial<SessionMarks>): void {

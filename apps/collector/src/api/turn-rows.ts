@@ -68,14 +68,14 @@ export function rowsOf(calls: readonly CallOutline[], others: readonly Other[], 
   let lastAt: number | undefined;
   let run: CallOutline[] = [];
   const endRun = (): void => {
-    const [first] = run;
+    const first = run.at(0);
     if (first !== undefined && run.length >= MIN_FOLD) rows.push(foldOf(first, run));
     if (first !== undefined && (run.length < MIN_FOLD || open.has(first.number))) for (const call of run) rows.push(rowOf(call));
     run = [];
   };
   for (const call of calls) {
     const before = run.at(-1);
-    const [other] = left;
+    const other = left.at(0);
     if (before === undefined || !continues(before, call) || (other !== undefined && other.at <= call.startedAt)) endRun();
     for (let next = other; next !== undefined && next.at <= call.startedAt; [next] = left) {
       left.shift();
