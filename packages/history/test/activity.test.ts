@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { Database } from '../src/database.js';
 import { deriveSome } from '../src/derive.js';
-import { rowOf } from '../src/group-commit.js';
+import { rowsOf } from '../src/group-commit.js';
 import { resolveOptions } from '../src/options.js';
 import { migrate } from '../src/schema.js';
 import { Writer } from '../src/writer.js';
@@ -38,7 +38,7 @@ itWithFile('turns, calls, requests and usage are right in whatever order Events 
         migrate(db, 0);
         const writer = new Writer(db, resolveOptions({ path: 'unused' }));
         for (const [index, event] of arriving.entries()) {
-          writer.commit([[rowOf(event)]]);
+          writer.commit([rowsOf([event])]);
           // One step, which may stop before the latest Event, or in a session that is read again.
           if (index % period === 0) deriveSome(db, 'rows', index - (index % 3), 0);
         }

@@ -176,22 +176,6 @@ it('keeps names apart, whatever they are, and writes nowhere but beside its file
   expect(readdirSync(new URL('.', `file://${store.path}`)).sort()).toEqual(['history.db', 'history.db-shm', 'history.db-wal', 'history.db.lock']);
 });
 
-it('forgets sources and sessions that are many or have endless names, and still knows them', async () => {
-  await using store = await testStore({ buffer: 2 });
-  const name = (index: number): string => `${String(index)}-${'n'.repeat(100_000)}`;
-  const events = (seq: number, from: number, to: number): WireEvent[] =>
-    Array.from({ length: to - from }, (_, index) => at(seq, { session: name(from + index), source: `aep://test/${name(from + index)}` }));
-  const SESSIONS = 60;
-  // There are more names than the cache can have.
-  for (const seq of [3, 4]) {
-    for (let first = 0; first < SESSIONS; first += 20) {
-      expect(new Set(await store.history.append(events(seq, first, first + 20)))).toEqual(new Set(['admitted']));
-    }
-  }
-  expect(new Set(await store.history.append(events(2, 0, SESSIONS)))).toEqual(new Set(['late']));
-  expect(await store.history.stats()).toMatchObject({ sessions: SESSIONS, events: 3 * SESSIONS });
-});
-
 it('reads own properties only', async () => {
   await using store = await testStore();
   const prototype = Object.prototype as unknown as Record<string, unknown>;

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { Database } from '../src/database.js';
 import { startDeletion } from '../src/deletion.js';
 import { deriveSome } from '../src/derive.js';
-import { rowOf } from '../src/group-commit.js';
+import { rowsOf } from '../src/group-commit.js';
 import { resolveOptions } from '../src/options.js';
 import { queriesOf } from '../src/read-history.js';
 import { Reader } from '../src/reader.js';
@@ -27,7 +27,7 @@ it('no query scans all Events or sessions to find a few', async () => {
   const db = new Explaining(':memory:');
   migrate(db, 0);
   const writer = new Writer(db, resolveOptions({ path: 'unused', buffer: 1 }));
-  writer.commit([[at(2), at(3), at(1, { type: 'run.started', data: { prompt: 'word' } }), command(), command('s2')].map(rowOf)]);
+  writer.commit([rowsOf([at(2), at(3), at(1, { type: 'run.started', data: { prompt: 'word' } }), command(), command('s2')])]);
   deriveSome(db, 'search', writer.offset, Infinity);
   for (const start of [ALL, from(position(0), position(0, 0, 'unknown')), { type: 'offset', offset: 0 } as const]) {
     Array.from(replay(db, start, { buffer: 1, sessions: 1, upTo: writer.offset, wanted: undefined }));

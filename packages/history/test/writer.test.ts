@@ -2,10 +2,10 @@ import { writeFileSync } from 'node:fs';
 
 import type { WireEvent } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { openWriter } from '../src/database.js';
-import { rowOf } from '../src/group-commit.js';
+import { rowsOf } from '../src/group-commit.js';
 import { resolveOptions } from '../src/options.js';
 import { prepareFile } from '../src/prepare-file.js';
 import { Writer } from '../src/writer.js';
@@ -27,7 +27,7 @@ async function fixture(options: { buffer?: number; maxBytes?: number } = {}): Pr
   return {
     writer,
     commit(...group) {
-      const { batches } = writer.commit(group.map((batch) => batch.map(rowOf)));
+      const { batches } = writer.commit(group.map(rowsOf));
       return { admissions: batches.flatMap((batch) => ('code' in batch ? [] : batch)), failed: batches.flatMap((batch, index) => ('code' in batch ? [index] : [])) };
     },
     async [Symbol.asyncDispose]() {
@@ -98,4 +98,15 @@ describe('an id', () => {
     ).toEqual({ admissions: ['admitted', 'duplicate', 'admitted', 'admitted'], failed: [] });
     expect(store.commit([command('s2', { id: 'x', source: 'aep://test/2' })]).admissions).toEqual(['duplicate']);
   });
+});
+
+it('the writer empties its cache when it is full of long names, and still knows its sessions', async () => {
+  await using store = await fixture({ buffer: 2 });
+  const forget = vi.spyOn(store.writer, 'forgetSessions');
+  const known = at(3);
+  store.commit([known, at(4)]);
+  // Duplicates fill the cache, but not the disk.
+  store.commit(Array.from({ length: 33 }, (_, index) => ({ ...known, event: { ...known.event, session: `${index}${'n'.repeat(1024 ** 2)}` } })));
+  expect(store.commit([at(2), at(5)]).admissions).toEqual(['late', 'admitted']);
+  expect(forget).toHaveBeenCalledOnce();
 });
