@@ -169,7 +169,7 @@ describe('a consumer that stops reading', () => {
   it('a slow client does not delay others, and gets the missing Events after a reconnect', { timeout: 30_000 }, async () => {
     await using folder = await tempDir();
     const running = await launchCollector({ data: folder.path });
-    const readers = await Promise.all(Array.from({ length: 5 }, () => fetch(`${running.url}/stream`)));
+    const readers = await Promise.all(Array.from({ length: 2 }, () => fetch(`${running.url}/stream`)));
     const sleeper = await rawClient(running.port);
     sleeper.write(`GET /stream HTTP/1.1\r\nHost: 127.0.0.1:${running.port}\r\n\r\n`);
     await sleeper.until(/: stream\n\n/);

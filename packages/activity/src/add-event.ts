@@ -36,7 +36,8 @@ export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
   activity.startedAt = activity.startedAt === 0 ? time : Math.min(activity.startedAt, time);
   activity.lastAt = Math.max(activity.lastAt, time);
   const changes = new Map<string, Change>();
-  readEvent({ activity, event, data: event.data ?? {}, time, changed: (change) => changes.set(`${change.kind} ${change.row.number}`, change) });
+  const read = READERS.get(VENDOR.exec(event.type)?.[1] ?? event.type);
+  read?.({ activity, event, data: event.data ?? {}, time, changed: (change) => changes.set(`${change.kind} ${change.row.number}`, change) });
   return [...changes.values()];
 }
 
@@ -61,79 +62,62 @@ function inOrder(a: AepEvent, b: AepEvent): number {
   return order === 0 ? Number(a.id > b.id) - Number(a.id < b.id) : order;
 }
 
+/** Types that agents send under their own name, such as `x.codex.run.usage`. */
 const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|session\.ended|session\.branch)$/;
 
-function readEvent(step: Step): void {
-  const { activity, event } = step;
-  const type = VENDOR.exec(event.type)?.[1] ?? event.type;
-  switch (type) {
-    case 'session.started':
-      startSession(step);
-      break;
-    case 'session.branch':
-      activity.branch = textOf(step.data, 'branch') ?? activity.branch;
-      break;
-    case 'session.ended':
-      giveUp(step);
-      for (const request of activity.openRequests) settleRequest(step, request, 'dismissed');
-      activity.endedAt = step.time;
-      break;
-    case 'run.started':
-      resume(step);
-      activity.openCalls = activity.openCalls.filter(({ outcome, startedAt }) => outcome === 'running' || startedAt > step.time);
-      // Agents do one thing after another. A turn that continues after all says so with its next call.
-      giveUp(step);
-      startTurn(step);
-      break;
-    case 'run.finished':
-      endRun(step, 'finished');
-      addUsage(step, turnOf(step));
-      break;
-    case 'run.failed':
-      endRun(step, 'failed');
-      break;
-    case 'run.error':
-      correctEnd(step);
-      break;
-    case 'run.cancelled':
-      endRun(step, 'cancelled');
-      break;
-    case 'run.usage':
-      addUsage(step, turnOf(step));
-      break;
-    case 'tool.requested':
-      resume(step);
-      continueTurn(step);
-      startCall(step);
-      break;
-    case 'tool.completed':
-      endCall(step, 'completed');
-      break;
-    case 'tool.failed':
-      endCall(step, 'failed');
-      break;
-    case 'tool.denied':
-      endCall(step, 'denied');
-      break;
-    case 'tool.unfinished':
-      endCall(step, 'unfinished');
-      break;
-    case 'tool.status':
-      failCall(step);
-      break;
-    case 'attention.requested':
-      resume(step);
-      // Claude Code reports that it waits for a prompt like a question. Nobody has to answer it.
-      if (event.subject === 'idle_prompt') giveUp(step);
-      else startRequest(step);
-      break;
-    case 'attention.answered':
-    case 'attention.resolved':
-    case 'attention.timeout':
-      endRequest(step);
-      break;
-    default:
-  }
+/** Effect of each type of Event. Other types only show that the session is alive. */
+const READERS = new Map<string, (step: Step) => void>([
+  ['session.started', startSession],
+  ['session.branch', ({ activity, data }) => (activity.branch = textOf(data, 'branch') ?? activity.branch)],
+  ['session.ended', endSession],
+  ['run.started', startRun],
+  ['run.finished', finishRun],
+  ['run.failed', (step) => endRun(step, 'failed')],
+  ['run.cancelled', (step) => endRun(step, 'cancelled')],
+  ['run.error', correctEnd],
+  ['run.usage', addUsage],
+  ['tool.requested', useTool],
+  ['tool.completed', (step) => endCall(step, 'completed')],
+  ['tool.failed', (step) => endCall(step, 'failed')],
+  ['tool.denied', (step) => endCall(step, 'denied')],
+  ['tool.unfinished', (step) => endCall(step, 'unfinished')],
+  ['tool.status', failCall],
+  ['attention.requested', ask],
+  ['attention.answered', endRequest],
+  ['attention.resolved', endRequest],
+  ['attention.timeout', endRequest],
+]);
+
+function endSession(step: Step): void {
+  giveUp(step);
+  for (const request of step.activity.openRequests) settleRequest(step, request, 'dismissed');
+  step.activity.endedAt = step.time;
+}
+
+function startRun(step: Step): void {
+  resume(step);
+  step.activity.openCalls = step.activity.openCalls.filter(({ outcome, startedAt }) => outcome === 'running' || startedAt > step.time);
+  // Agents do one thing after another. A turn that continues after all says so with its next call.
+  giveUp(step);
+  startTurn(step);
+}
+
+function finishRun(step: Step): void {
+  endRun(step, 'finished');
+  addUsage(step);
+}
+
+function useTool(step: Step): void {
+  resume(step);
+  continueTurn(step);
+  startCall(step);
+}
+
+function ask(step: Step): void {
+  resume(step);
+  // Claude Code reports that it waits for a prompt like a question. Nobody has to answer it.
+  if (step.event.subject === 'idle_prompt') giveUp(step);
+  else startRequest(step);
 }
 
 /** A session that has ended continues, unless this was before its end. */

@@ -1,4 +1,5 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
+import { own } from '@aepkit/envelope/internal';
 
 import type { Change, SessionActivity } from './activity.js';
 
@@ -16,12 +17,7 @@ export interface Step {
 
 /** Returns the member at a path. Any emitter may send any form. */
 export function memberOf(data: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
-  let value = data;
-  for (const name of path) {
-    if (typeof value !== 'object' || value === null || Array.isArray(value) || !Object.hasOwn(value, name)) return undefined;
-    value = (value as JsonObject)[name];
-  }
-  return value;
+  return path.reduce(own, data);
 }
 
 /** Returns the string at a path, or null. An empty string says nothing. */

@@ -1,13 +1,15 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { memberOf, numberOf, type Step, textOf } from './payload.js';
-import type { Tokens, Turn, Usage } from './rows.js';
+import type { Tokens, Usage } from './rows.js';
+import { turnOf } from './turns.js';
 
 /** Models of one report. No turn uses as many. */
 const MAX_MODELS = 100;
 
 /** `run.finished` with usage, and `x.*.run.usage`, which brings what the agent reports later. */
-export function addUsage(step: Step, turn: Turn | undefined): void {
+export function addUsage(step: Step): void {
+  const turn = turnOf(step);
   const { activity, data, time } = step;
   const models = memberOf(data, 'models');
   const parts = Array.isArray(models) ? models.slice(0, MAX_MODELS).map(modelTokens) : [turnTokens(data)];
@@ -19,17 +21,12 @@ export function addUsage(step: Step, turn: Turn | undefined): void {
     activity.usages += 1;
     addTokens(activity, part);
     const usage: Usage = {
+      ...part,
       number: activity.usages,
       turn: turn?.number ?? null,
       run: step.event.run ?? null,
       time,
       model: part.model ?? activity.model,
-      requests: part.requests,
-      cacheWrite1hTokens: part.cacheWrite1hTokens,
-      inputTokens: part.inputTokens,
-      outputTokens: part.outputTokens,
-      cacheReadTokens: part.cacheReadTokens,
-      cacheWriteTokens: part.cacheWriteTokens,
       cost: stated,
       currency: stated === null ? null : textOf(data, 'cost', 'currency'),
     };
@@ -40,11 +37,7 @@ export function addUsage(step: Step, turn: Turn | undefined): void {
   }
 }
 
-interface Part extends Tokens {
-  readonly model: string | null;
-  readonly requests: number | null;
-  readonly cacheWrite1hTokens: number;
-}
+type Part = Pick<Usage, keyof Tokens | 'model' | 'requests' | 'cacheWrite1hTokens'>;
 
 function turnTokens(data: JsonValue): Part {
   const count = (name: string): number => numberOf(data, `gen_ai.usage.${name}`) ?? 0;

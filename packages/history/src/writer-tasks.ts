@@ -15,10 +15,12 @@ import { type Group, type Outcome, Writer } from './writer.js';
 const STEP_MS = 5;
 /** Length of a step while a reader waits for it. */
 const URGENT_STEP_MS = 20;
-/** A pause comes before each step in the background. If a flood brings this many Events in it, another one follows, up to a limit. */
+/** A pause comes before each step in the background. If it brings this many Events, that is a flood, and another pause follows. */
 const PAUSE_MS = 10;
 const FLOOD_EVENTS = 20;
-const MAX_PAUSES = 50;
+/** Most pauses in a row. A short flood gets nearly all the time. In a lasting one the number falls, so that the background gets a tenth. */
+const FIRST_PAUSES = 50;
+const LASTING_PAUSES = 4;
 
 /** Everything that changes a history. `History` describes the methods. */
 export interface WriterTasks {
@@ -61,20 +63,22 @@ export function openTasks(options: ResolvedOptions, onChange: () => void, onErro
     return result;
   }
 
-  /** Leaves the thread to commits: briefly, or for long during a flood. */
-  async function pause(): Promise<void> {
-    for (let count = 0; count < MAX_PAUSES; count += 1) {
-      const { offset } = writer;
+  /** Leaves the thread to commits. Returns whether a flood has lasted through all pauses. */
+  async function pause(maxPauses: number): Promise<boolean> {
+    for (let count = 0; count < maxPauses; count += 1) {
+      const flood = writer.offset + FLOOD_EVENTS;
       await sleep(PAUSE_MS);
       // A checkpoint may have taken the whole pause, while commits wait.
-      if (writer.offset - offset < FLOOD_EVENTS && count > 0) await sleep(PAUSE_MS);
-      if (writer.offset - offset < FLOOD_EVENTS) return;
+      if (writer.offset < flood && count > 0) await sleep(PAUSE_MS);
+      if (writer.offset < flood) return false;
     }
+    return true;
   }
 
   async function deriveInBackground(): Promise<void> {
+    let maxPauses = FIRST_PAUSES;
     while (db.isOpen) {
-      await pause();
+      maxPauses = (await pause(maxPauses)) ? Math.max(LASTING_PAUSES, maxPauses / 2) : FIRST_PAUSES;
       // After an error, the next commit starts another try.
       const isDone = await deriving(() => change(() => deriveSome(db, 'search', writer.offset, STEP_MS))).catch(onError);
       if (isDone !== false) await committed.wait();
@@ -105,7 +109,7 @@ export function openTasks(options: ResolvedOptions, onChange: () => void, onErro
   }
 
   void deriveInBackground();
-  deleting(() => pause().then(deleteInSteps)).catch(onError);
+  deleting(() => nextTick().then(deleteInSteps)).catch(onError);
 
   return {
     offset: () => writer.offset,
