@@ -132,18 +132,18 @@ function childOf<T>(parent: Node<T>, key: string): Node<T> {
 
 /** Visits the node of each pattern that matches a type (§2.1). Passes each node at most once, so the cost never exceeds their number. */
 function visitPatterns<T>(root: Node<T>, type: string, visit: (node: Node<T> | undefined) => void): void {
-  const waiting = [{ node: root, from: 0 }];
-  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-    const { node, from } = next;
+  const waiting: { node: Node<T> | undefined; from: number }[] = [{ node: root, from: 0 }];
+  for (let { node, from } of waiting) {
+    // Follow the equal segments. The wildcards next to them wait for a later round.
+    while (node?.children !== undefined && from <= type.length) {
+      const dot = type.indexOf('.', from);
+      const segment = type.slice(from, dot < 0 ? type.length : dot);
+      from += segment.length + 1;
+      // A final `.*` needs at least one more segment, which is this one (S-O1).
+      visit(node.children.get(REST));
+      if (segment !== '*' && node.children.has('*')) waiting.push({ node: node.children.get('*'), from });
+      node = node.children.get(segment);
+    }
     if (from > type.length) visit(node);
-    if (from > type.length || node.children === undefined) continue;
-    const dot = type.indexOf('.', from);
-    const end = dot < 0 ? type.length : dot;
-    // A final `.*` needs at least one more segment, which is this one (S-O1).
-    visit(node.children.get(REST));
-    const exact = node.children.get(type.slice(from, end));
-    const any = node.children.get('*');
-    if (exact !== undefined) waiting.push({ node: exact, from: end + 1 });
-    if (any !== undefined && any !== exact) waiting.push({ node: any, from: end + 1 });
   }
 }

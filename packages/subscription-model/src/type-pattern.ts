@@ -65,9 +65,15 @@ function matcherOf(text: string, segments: readonly string[], open: boolean): (t
     const prefix = text.slice(0, -1);
     return (type) => type.length > prefix.length && type.startsWith(prefix);
   }
+  // Splitting the type would take several times as long.
   return (type) => {
-    const given = type.split('.');
-    if (open ? given.length <= segments.length : given.length !== segments.length) return false;
-    return segments.every((segment, at) => segment === WILDCARD || segment === given[at]);
+    let start = 0;
+    for (const segment of segments) {
+      const dot = type.indexOf('.', start);
+      const end = dot < 0 ? type.length : dot;
+      if (start > type.length || (segment !== WILDCARD && segment !== type.slice(start, end))) return false;
+      start = end + 1;
+    }
+    return open ? start <= type.length : start > type.length;
   };
 }
