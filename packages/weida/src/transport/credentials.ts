@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 
 import { WeidaError } from '../errors.js';
+import { descriptorOf } from './descriptor.js';
 import { type PeerIdentity } from './link.js';
 
 /** Returns the process at the other end of a socket, or `undefined` if the kernel does not report it. */
@@ -12,6 +13,9 @@ function socketOption(): readonly [number, number] {
   if (process.platform === 'linux') return [1, process.arch === 'ppc64' ? 21 : 17];
   throw new WeidaError('unavailable', 'weida+unix:// works on Linux and macOS only. Use weida+inproc://');
 }
+
+/** Linux reports this uid for a socket that is not connected. */
+const NO_USER = 0xffff_ffff;
 
 let loading: Promise<Identify> | undefined;
 
@@ -30,11 +34,11 @@ async function load(): Promise<Identify> {
   const value = new Uint32Array(19);
   const length = new Uint32Array(1);
   return (socket) => {
-    // Node.js has no public way to get the descriptor.
-    const fd = (socket as { _handle?: { fd?: unknown } | null })._handle?.fd;
+    const fd = descriptorOf(socket);
     length[0] = value.byteLength;
-    if (typeof fd !== 'number' || getsockopt(fd, level, name, value, length) !== 0) return undefined;
-    const uid = value[1] ?? -1;
+    if (fd === undefined || getsockopt(fd, level, name, value, length) !== 0) return undefined;
+    const uid = value[1] ?? NO_USER;
+    if (uid === NO_USER) return undefined;
     return process.platform === 'linux' ? { uid, gid: value[2] ?? -1, pid: value[0] } : { uid, gid: value[3] ?? -1 };
   };
 }

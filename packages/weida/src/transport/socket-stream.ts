@@ -4,6 +4,7 @@ import { encodePipeChunk, PipeReader, type StreamRole } from '@aepkit/weida-code
 
 import { fromWire, toWeidaError } from '../errors.js';
 import { type Limits } from '../options.js';
+import { writeNow } from './descriptor.js';
 import { Stream } from './stream.js';
 
 /** The two forms of a stream on a socket. Only chunks can tell a finished stream from an abandoned one. */
@@ -85,19 +86,18 @@ export class SocketStream extends Stream {
 
   protected send(parts: readonly Uint8Array[], isLast: boolean): boolean {
     const socket = this.#socket;
-    socket.write(toWire(this.framing ?? 'chunks', parts, isLast, this.preamble), (error) => {
+    const hasLeft = writeNow(socket, toWire(this.framing ?? 'chunks', parts, isLast, this.preamble), (error) => {
       if (error) this.fail('connection-lost');
       else if (!socket.destroyed && socket.writableLength === 0) this.flushed();
     });
     this.preamble = NOTHING;
-    const hasLeft = socket.writable && socket.writableLength === 0;
     if (isLast && this.framing === 'plain') socket.end();
     return hasLeft;
   }
 
   protected sendReset(code: number): void {
     if (this.framing === 'plain') this.abort('canceled');
-    else if (this.#socket.writable) this.#socket.write(Buffer.concat([this.preamble, encodePipeChunk({ type: 'reset', code })]));
+    else if (this.#socket.writable) writeNow(this.#socket, Buffer.concat([this.preamble, encodePipeChunk({ type: 'reset', code })]));
   }
 
   protected resume(): void {

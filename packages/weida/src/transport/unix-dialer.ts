@@ -7,6 +7,7 @@ import { ignoreError, WeidaError } from '../errors.js';
 import { type Limits } from '../options.js';
 import { Semaphore } from '../waiting.js';
 import { type Identify, loadIdentify } from './credentials.js';
+import { writeNow } from './descriptor.js';
 import { Link, type LinkHandler, type PeerIdentity, type TransportOptions } from './link.js';
 import { endOfBurst, turnToReplace } from './pauses.js';
 import { type Framing, SocketStream, toWire } from './socket-stream.js';
@@ -35,14 +36,17 @@ function openSocket(path: string, identify: Identify, uid: number | undefined): 
     };
     const socket = createConnection({ path, allowHalfOpen: true, onread: { buffer: readBuffer, callback } });
     socket.on('error', (cause) => reject(connectError(path, cause)));
-    socket.on('connect', () => {
-      const identity = identify(socket);
+    const check = (identity: PeerIdentity | undefined): void => {
       if (identity !== undefined && (uid === undefined || identity.uid === uid)) resolve((connection = { socket, identity }));
       else {
         socket.destroy();
         reject(new WeidaError('unavailable', `the server at ${path} does not belong to the expected user. Check who created the socket`));
       }
-    });
+    };
+    // A Unix socket usually connects immediately, and only then does the kernel know its peer.
+    const known = identify(socket);
+    if (known === undefined) socket.on('connect', () => check(identify(socket)));
+    else check(known);
   });
 }
 
@@ -144,7 +148,7 @@ class DialedLink extends Link {
   /** Resolves when it is time to replace the connection: to true if the server has used it, or to false if it has ended unused. */
   #park(connection: Connection, onStreamClose: () => void): Promise<boolean> {
     const { socket } = connection;
-    if (this.endReason === undefined) socket.write(this.#preamble('reverse'));
+    if (this.endReason === undefined) writeNow(socket, this.#preamble('reverse'));
     else socket.destroy();
     this.#parked.add(socket);
     return new Promise((resolve) => {
