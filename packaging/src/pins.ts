@@ -21,14 +21,23 @@ export interface Pins {
 export const pinsFile = ({ folder }: Pick<Published, 'folder'>): string => join(folder, 'test/pins.json');
 
 const UNION = /^export (?:declare )?type (\w*(?:Code|Error|Reason)) =((?:\s*\|?\s*'[^']*')+);/gm;
+/** A type that is defined as the keys of a table. */
+const KEYS = /^export type (\w*Code) = keyof typeof (\w+);/gm;
 
 function codesOf(folder: string): Record<string, readonly string[]> {
-  const unions = filesOf(folder)
-    .filter((path) => path.endsWith('.d.ts'))
-    .flatMap((path) => [...readFileSync(join(folder, path), 'utf8').matchAll(UNION)])
-    .map(([, name = '', union = '']): [string, string[]] => [name, [...union.matchAll(/'([^']*)'/g)].map(([, code = '']) => code)]);
-  return Object.fromEntries(unions.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  const codes: [name: string, codes: string[]][] = [];
+  for (const path of filesOf(folder).filter((name) => name.endsWith('.d.ts'))) {
+    const text = readFileSync(join(folder, path), 'utf8');
+    for (const [, name = '', union = ''] of text.matchAll(UNION)) codes.push([name, captures(union, /'([^']*)'/g)]);
+    for (const [, name = '', table = ''] of text.matchAll(KEYS)) {
+      const members = new RegExp(`const ${table}: \\{[^}]*`).exec(text)?.[0] ?? '';
+      codes.push([name, captures(members, /^ +(?:readonly )?["']?([\w.-]+)/gm)]);
+    }
+  }
+  return Object.fromEntries(codes.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
+
+const captures = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, captured = '']) => captured);
 
 /** Returns the exports of an installed package. */
 export async function pinsOf(lab: string, each: Published, tried?: Tried): Promise<Pins> {

@@ -15,7 +15,7 @@ else {
   const { createRequire, enableCompileCache } = process.getBuiltinModule('node:module');
   // Not in the default folder: other users can write there, and it would outlast this package. Node ignores a read-only folder.
   enableCompileCache(`${import.meta.dirname}/../node_modules/.cache`);
-  const require = createRequire(import.meta.url);
-  if (command === '--version') process.stdout.write(`${require('../package.json').version}\n`);
-  else require('../dist/program/main.js');
+  const load = createRequire(import.meta.url);
+  if (command === '--version') process.stdout.write(`${load('../package.json').version}\n`);
+  else load('../dist/program/main.js');
 }

@@ -38,7 +38,8 @@ const { metafile } = await build({
   // These are large, and rarely loaded. weida has a native addon.
   external: ['pg', '@aepkit/prices', '@aepkit/weida', '@aepkit/weida-codec'],
   banner: { js: "'use strict';\nconst resolveUrl = (name) => require('node:url').pathToFileURL(require.resolve(name)).href;" },
-  define: { 'import.meta.resolve': 'resolveUrl' },
+  // Without the two variables, ws would search for optional addons that are not our dependencies.
+  define: { 'import.meta.resolve': 'resolveUrl', 'process.env.WS_NO_BUFFER_UTIL': 'true', 'process.env.WS_NO_UTF_8_VALIDATE': 'true' },
   plugins: [ownAddresses],
   metafile: true,
 });
