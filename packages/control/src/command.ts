@@ -53,8 +53,9 @@ export function draftCommand(type: string, request: CommandRequest, author: Comm
   } catch (error) {
     throw new ControlError('invalid-command', error instanceof Error ? error.message : 'the command is not a valid Event', { cause: error });
   }
-  const issue = checkCommand(wire.event, 'message');
-  if (issue !== undefined) throw new ControlError('invalid-command', issue);
+  const [issue] = validatePayload(wire.event);
+  const problem = issue === undefined ? missingMember(wire.event) : `${issue.path}: ${issue.message}`;
+  if (problem !== undefined) throw new ControlError('invalid-command', problem);
   return wire;
 }
 
@@ -89,20 +90,24 @@ function mapped(object: JsonObject, change: (name: string, value: JsonValue) => 
   return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(name, value)]));
 }
 
-/** Returns the problem of a command's payload, or `undefined` (AEP-0004 §5). A nack has the `code` of a schema issue, and the author gets its `message`. */
-export function checkCommand(command: AepEvent, wording: 'code' | 'message' = 'code'): string | undefined {
-  const { type, data } = command;
+/** Returns the problem of a command's payload, for a nack with the reason `invalid`, or `undefined` (AEP-0004 §5). */
+export function checkCommand(command: AepEvent): string | undefined {
   const [issue] = validatePayload(command);
-  if (issue !== undefined) return `${issue.path}: ${issue[wording]}`;
+  if (issue !== undefined) return `${issue.path}: ${issue.code}`;
+  const hasAnswer = ['option', 'text', 'values'].some((name) => own(own(command.data, 'answer'), name) !== undefined);
+  return command.type === 'control.attention.respond' && !hasAnswer ? 'answer: expected option, text or values' : missingMember(command);
+}
+
+/** Checks the rules that the schema of the payload lacks. Only the target judges the content of an answer. */
+function missingMember({ type, subject = '', run, data }: AepEvent): string | undefined {
   if (type === 'control.attention.respond') {
-    if (command.subject === undefined || command.subject === '') return 'subject: expected the id of the request';
-    const answer = own(data, 'answer');
-    if (['option', 'text', 'values'].every((name) => own(answer, name) === undefined)) return 'answer: expected option, text or values';
+    if (subject === '') return 'subject: expected the id of the request';
+    if (data === undefined) return 'data: missing';
   }
   if (type === 'control.cancel') {
     const scope = own(data, 'scope');
     if (scope !== 'run' && scope !== 'session') return 'scope: expected run or session';
-    if (scope === 'run' && command.run === undefined) return 'run: required if the scope is run';
+    if (scope === 'run' && run === undefined) return 'run: required if the scope is run';
   }
   return undefined;
 }
