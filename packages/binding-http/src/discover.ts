@@ -1,5 +1,5 @@
 import { type JsonObject, parseJson } from '@aepkit/envelope';
-import { bearer, defined, endpointUrl, type FetchLike, ignoreErrors, isObject, own, resolveLimits, responseText, systemTimers, type Timers, withDeadline } from '@aepkit/envelope/internal';
+import { bearer, defined, endpointUrl, type FetchLike, ignoreErrors, isObject, own, resolveLimits, responseText, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 
 import { DiscoverError } from './errors.js';
 
@@ -39,8 +39,6 @@ export interface DiscoverOptions extends Partial<Readonly<typeof LIMITS>> {
   /** Default: the global `fetch`. */
   readonly fetch?: FetchLike;
   readonly signal?: AbortSignal;
-  /** Default: the global timers. */
-  readonly timers?: Timers;
 }
 
 /**
@@ -55,11 +53,11 @@ export interface DiscoverOptions extends Partial<Readonly<typeof LIMITS>> {
  * ```
  */
 export async function discover(url: string | URL, options: DiscoverOptions = {}): Promise<Discovery> {
-  const { fetch = globalThis.fetch, timers = systemTimers, token, signal } = options;
+  const { fetch = globalThis.fetch, token, signal } = options;
   const { timeoutMs, maxBytes } = resolveLimits(options, LIMITS);
   const target = endpointUrl(url).href;
   const headers = { accept: 'application/json', ...bearer(token) };
-  return withDeadline(timers, timeoutMs, signal, async (deadline) => {
+  return withDeadline(systemTimers, timeoutMs, signal, async (deadline) => {
     const response = await fetch(target, { method: 'GET', headers, signal: deadline, credentials: 'omit' });
     const { status } = response;
     if (status !== 200) {

@@ -1,5 +1,3 @@
-import { setImmediate as yieldTick } from 'node:timers/promises';
-
 import type { Access } from '@aepkit/access';
 import { isSupportedVersion } from '@aepkit/envelope';
 import { defined, ignoreErrors, resolveLimits, RouteError } from '@aepkit/envelope/internal';
@@ -7,7 +5,7 @@ import { type Hub, HubError } from '@aepkit/hub';
 import { Hono } from 'hono';
 
 import { type BodyReaderOptions, resolveBodyOptions, viewReader, type WithBody } from './read-body.js';
-import { type EventBounds, readEvents } from './read-events.js';
+import { readEvents } from './read-events.js';
 import { errorResponse, type HttpRejection, rejectionOf } from './rejections.js';
 import { bodyShape, corsHeaders, preflightHeaders, requestView, type RequestView } from './request.js';
 
@@ -75,7 +73,7 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
  */
 export function httpBinding(options: HttpBindingOptions): Hono {
   const resolved = resolveOptions(options);
-  const settings = { ...resolved, yieldTick, withBody: viewReader(resolved) };
+  const settings = { ...resolved, withBody: viewReader(resolved) };
   // Use one handler per path, because Hono then does not create a chain.
   const app = new Hono();
   app.all('/events', (c) => answer(requestView(c), 'events', settings));
@@ -83,10 +81,10 @@ export function httpBinding(options: HttpBindingOptions): Hono {
   return app;
 }
 
-type Settings = Required<HttpBindingOptions> & EventBounds & { readonly withBody: WithBody };
+type Settings = Required<HttpBindingOptions> & { readonly withBody: WithBody };
 
 async function answer(request: RequestView, route: HttpRejection['route'], settings: Settings): Promise<Response> {
-  const { hub, access, endpoints, onRejection, timers } = settings;
+  const { hub, access, endpoints, onRejection } = settings;
   const { method, info } = request;
   const origin = request.header('origin') === undefined ? undefined : access.crossOrigin(info);
   const cors = corsHeaders(origin);
@@ -107,7 +105,7 @@ async function answer(request: RequestView, route: HttpRejection['route'], setti
   } catch (thrown) {
     const error = rejectionOf(thrown);
     ignoreErrors(() => onRejection({ route: method === 'GET' || method === 'HEAD' ? 'discovery' : route, ...error.describe(thrown) }));
-    return errorResponse(request, error, cors, timers);
+    return errorResponse(request, error, cors);
   }
 }
 

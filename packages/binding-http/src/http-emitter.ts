@@ -1,5 +1,5 @@
 import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, type Timers, withDeadline, within } from '@aepkit/envelope/internal';
+import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, withDeadline, within } from '@aepkit/envelope/internal';
 
 import { HttpEmitError, type HttpEmitErrorCode } from './errors.js';
 
@@ -46,16 +46,10 @@ export interface HttpEmitterOptions extends Partial<Readonly<typeof LIMITS>> {
   readonly fetch?: FetchLike;
   /** Called before each repeated attempt. For counters. Errors that it throws are ignored. */
   readonly onRetry?: (retry: HttpRetry) => void;
-  /** Milliseconds since 1970. Default `Date.now`. */
-  readonly now?: () => number;
-  /** Returns a number from 0 up to but not including 1. Default `Math.random`. */
-  readonly random?: () => number;
-  /** Default: the global timers. */
-  readonly timers?: Timers;
 }
 
 /** {@link HttpEmitterOptions} with all defaults. */
-type EmitterSettings = HttpEmitterOptions & typeof LIMITS & Required<Pick<HttpEmitterOptions, 'now' | 'random' | 'timers'>> & { readonly url: string };
+type EmitterSettings = HttpEmitterOptions & typeof LIMITS & { readonly url: string };
 
 /** Result of {@link HttpEmitter.send}. Every Event was accepted. */
 export interface Receipt {
@@ -90,8 +84,8 @@ export class HttpEmitter {
   readonly #authorization: Record<string, string>;
 
   /** Throws RangeError or TypeError for invalid options. The message never contains URL or token. */
-  constructor({ now = Date.now, random = Math.random, timers = systemTimers, ...options }: HttpEmitterOptions) {
-    this.#settings = { ...options, ...resolveLimits(options, LIMITS), url: endpointUrl(options.url).href, now, random, timers };
+  constructor(options: HttpEmitterOptions) {
+    this.#settings = { ...options, ...resolveLimits(options, LIMITS), url: endpointUrl(options.url).href };
     this.#authorization = bearer(options.token);
   }
 
@@ -107,13 +101,13 @@ export class HttpEmitter {
    * `EnvelopeError` for an invalid Event, and sends nothing. After an error, later calls continue.
    */
   async send(events: WireEvent | AepEvent | readonly (WireEvent | AepEvent)[], { signal }: SendOptions = {}): Promise<Receipt> {
-    const { maxQueuedBytes, maxBatchEvents, maxBatchBytes, timers } = this.#settings;
+    const { maxQueuedBytes, maxBatchEvents, maxBatchBytes } = this.#settings;
     const lines = [events].flat().map(encodeEvent);
     const bytes = lines.reduce((sum, line) => sum + line.length, 0);
     if (this.#queuedBytes + bytes > maxQueuedBytes) throw new HttpEmitError('queue-full', `more than ${maxQueuedBytes} bytes are waiting`);
     this.#queuedBytes += bytes;
     // An aborted call settles immediately, but later calls still wait for earlier ones.
-    const sending = within(timers, Infinity, this.#tail, signal).then(() => this.#sendBatches(splitBatches(lines, maxBatchEvents, maxBatchBytes), signal));
+    const sending = within(systemTimers, Infinity, this.#tail, signal).then(() => this.#sendBatches(splitBatches(lines, maxBatchEvents, maxBatchBytes), signal));
     this.#tail = Promise.allSettled([this.#tail, sending]).then(() => undefined);
     return { accepted: lines.length, requests: await sending.finally(() => (this.#queuedBytes -= bytes)) };
   }
@@ -126,23 +120,23 @@ export class HttpEmitter {
   }
 
   async #sendBatch(batch: OutgoingBatch, signal: AbortSignal | undefined): Promise<number> {
-    const { minBackoffMs: minMs, maxBackoffMs: maxMs, maxAttempts, maxRetryMs, requestTimeoutMs, onRetry, now, random, timers } = this.#settings;
+    const { minBackoffMs: minMs, maxBackoffMs: maxMs, maxAttempts, maxRetryMs, requestTimeoutMs, onRetry } = this.#settings;
     const isAborted = (): boolean => signal?.aborted === true;
-    const startedAt = now();
+    const startedAt = Date.now();
     let attempt = 0;
     while (!isAborted()) {
       attempt += 1;
-      const error = await withDeadline(timers, requestTimeoutMs, signal, (deadline) => this.#post(batch, attempt, deadline));
+      const error = await withDeadline(systemTimers, requestTimeoutMs, signal, (deadline) => this.#post(batch, attempt, deadline));
       if (error === undefined) return attempt;
       if (error.status === 413 && batch.lines.length > 1) {
         const halves = splitBatches(batch.lines, Math.ceil(batch.lines.length / 2), Infinity, batch.offset);
         return attempt + (await this.#sendBatches(halves, signal));
       }
       if (isAborted()) break;
-      const delayMs = (error.retryAfterMs ?? 0) + backoffMs(attempt - 1, { minMs, maxMs, random });
-      if (!TEMPORARY.has(error.code) || attempt >= maxAttempts || now() - startedAt + delayMs > maxRetryMs) throw error;
+      const delayMs = (error.retryAfterMs ?? 0) + backoffMs(attempt - 1, { minMs, maxMs });
+      if (!TEMPORARY.has(error.code) || attempt >= maxAttempts || Date.now() - startedAt + delayMs > maxRetryMs) throw error;
       ignoreErrors(() => onRetry?.(defined({ attempt, delayMs, status: error.status })));
-      await delay(timers, delayMs, signal);
+      await delay(systemTimers, delayMs, signal);
     }
     throw new HttpEmitError('aborted', 'the caller aborted the request', { accepted: batch.offset, attempts: attempt, cause: signal?.reason });
   }
@@ -161,7 +155,7 @@ export class HttpEmitter {
   }
 
   async #readResponse(response: Response, { lines, offset }: OutgoingBatch, attempts: number): Promise<HttpEmitError | undefined> {
-    const { token, now } = this.#settings;
+    const { token } = this.#settings;
     const { status } = response;
     const body = await responseObject(response);
     if (status === 202) return undefined;
@@ -171,7 +165,7 @@ export class HttpEmitter {
     // If the request had only one Event, that one is invalid.
     const index = hasIndex ? offset + Number(body.index) : lines.length === 1 && (status === 400 || status === 413) ? offset : undefined;
     const versions = Array.isArray(body.versions) ? body.versions.filter((version) => typeof version === 'string') : undefined;
-    const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'), now());
+    const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'));
     const message = `the endpoint answered ${status}${problem === '' ? '' : `, ${problem}`}`;
     return new HttpEmitError(codeOf(status), message, { status, accepted: offset, attempts, reason, detail, index, versions, retryAfterMs });
   }

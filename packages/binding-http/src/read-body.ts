@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate as inflateDeflate, type Zlib } from 'node:zlib';
 
-import { after, resolveLimits, RouteError, serial, systemTimers, type Timers } from '@aepkit/envelope/internal';
+import { after, resolveLimits, RouteError, serial, systemTimers } from '@aepkit/envelope/internal';
 import type { Context } from 'hono';
 
 import { type Coding, contentCoding, requestView, type RequestView } from './request.js';
@@ -19,14 +19,11 @@ const BODY_LIMITS = {
 };
 
 /** Options of {@link bodyReader}. `Infinity` means no limit. */
-export interface BodyReaderOptions extends Partial<Readonly<typeof BODY_LIMITS>> {
-  /** Default: the global timers. */
-  readonly timers?: Timers;
-}
+export type BodyReaderOptions = Partial<Readonly<typeof BODY_LIMITS>>;
 
 /** Fills in the default limits of bodies. Throws RangeError. */
 export function resolveBodyOptions(options: BodyReaderOptions, maxEventBytes?: number): Required<BodyReaderOptions> {
-  const resolved = { ...resolveLimits(options, BODY_LIMITS), timers: options.timers ?? systemTimers };
+  const resolved = resolveLimits(options, BODY_LIMITS);
   if (resolved.maxPendingBytes < Math.min(resolved.maxBodyBytes, maxEventBytes ?? Infinity)) throw new RangeError('maxPendingBytes must not be smaller than one body');
   return resolved;
 }
@@ -58,7 +55,7 @@ export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
 export type WithBody = <T>(request: RequestView, maxBytes: number, use: (body: Buffer) => T | Promise<T>) => Promise<T>;
 
 /** Creates a {@link WithBody} whose calls share one byte budget. */
-export function viewReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs, timers }: Required<BodyReaderOptions>): WithBody {
+export function viewReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs }: Required<BodyReaderOptions>): WithBody {
   const openShare = byteBudget(maxPendingBytes);
   // A body counts only after it was decompressed, so decompress one at a time. That also keeps a core for the event loop.
   const oneAtATime = serial();
@@ -66,7 +63,7 @@ export function viewReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs, timers }
     const { header, incoming } = request;
     const coding = contentCoding(header('content-encoding'));
     if (Number(header('content-length') ?? 0) > maxBytes) throw tooLarge(maxBytes, 'sent');
-    const bounds = { maxBytes, timeoutMs, timers, share: openShare() };
+    const bounds = { maxBytes, timeoutMs, share: openShare() };
     try {
       const sent = await (incoming === undefined || incoming.readableDidRead ? readStream(request.body(), bounds) : readIncoming(incoming, bounds));
       return await use(coding === undefined ? sent : await oneAtATime(() => inflate(sent, coding, bounds)));
@@ -80,12 +77,11 @@ export function viewReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs, timers }
 export interface BodyBounds {
   readonly maxBytes: number;
   readonly timeoutMs: number;
-  readonly timers: Timers;
   readonly share: BudgetShare;
 }
 
 /** Reads the body of a Node request. Rejects with {@link RouteError}. */
-export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, timers, share }: BodyBounds): Promise<Buffer> {
+export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, share }: BodyBounds): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let size = 0;
@@ -102,7 +98,7 @@ export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, timers, 
       else stop(overloaded());
     };
     const onClose = (): void => stop(new RouteError(400, 'invalid-event', 'the body is incomplete', {}, { code: 'body-aborted' }));
-    const cancel = after(timers, timeoutMs, () => stop(new RouteError(408, 'timeout', `the body took longer than ${timeoutMs} ms`, {}, { code: 'body-timeout' })));
+    const cancel = after(systemTimers, timeoutMs, () => stop(new RouteError(408, 'timeout', `the body took longer than ${timeoutMs} ms`, {}, { code: 'body-timeout' })));
     // The listener for errors stays, because a late reset needs one.
     incoming.on('data', onData).on('end', stop).on('close', onClose).on('error', onClose);
     if (incoming.destroyed) onClose();

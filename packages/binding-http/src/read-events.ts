@@ -1,4 +1,5 @@
 import { isAscii, isUtf8 } from 'node:buffer';
+import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { DEFAULT_MAX_BYTES, parseEvent, type ParseOptions, type WireEvent } from '@aepkit/envelope';
 import { RouteError } from '@aepkit/envelope/internal';
@@ -10,8 +11,6 @@ import type { BodyShape } from './request.js';
 export interface EventBounds {
   readonly maxEventBytes: number;
   readonly maxLines: number;
-  /** Lets other work run. */
-  readonly yieldTick: () => Promise<void>;
 }
 
 /** Events of a body, and for each the number of its line, from 1. */
@@ -45,7 +44,7 @@ export async function readEvents(bytes: Buffer, shape: BodyShape, bounds: EventB
   for (const next of found) {
     if (next.start - tickStart >= TICK_BYTES) {
       tickStart = next.start;
-      await bounds.yieldTick();
+      await nextTick();
     }
     try {
       events.push(parse(next));

@@ -3,7 +3,7 @@ import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
-import { type RejectedRequest, RouteError, type Timers, within } from '@aepkit/envelope/internal';
+import { type RejectedRequest, RouteError, systemTimers, within } from '@aepkit/envelope/internal';
 import { HubError } from '@aepkit/hub';
 
 import type { RequestView } from './request.js';
@@ -47,7 +47,7 @@ const LINGER_MS = 3_000;
  * Returns an error response. If the body of the request may still arrive (O-19), the whole response is sent immediately. But the connection closes
  * only after the rest of the body was read, up to a limit. If it closed on unread data, the system of the client would drop the response.
  */
-export async function errorResponse({ incoming, header }: RequestView, error: RouteError, cors: Record<string, string> | undefined, timers: Timers): Promise<Response> {
+export async function errorResponse({ incoming, header }: RequestView, error: RouteError, cors: Record<string, string> | undefined): Promise<Response> {
   const { status, members: { index, line, path, code, versions } } = error;
   const text = JSON.stringify({ error: error.code, detail: error.message, index, line, path, code, versions });
   const headers = { 'content-type': 'application/json', ...error.headers, ...(status === 503 ? { 'retry-after': '1' } : {}), ...cors };
@@ -59,7 +59,7 @@ export async function errorResponse({ incoming, header }: RequestView, error: Ro
   const body = new ReadableStream<Uint8Array>({
     async start(controller) {
       controller.enqueue(bytes);
-      await within(timers, LINGER_MS, discardBody(incoming));
+      await within(systemTimers, LINGER_MS, discardBody(incoming));
       controller.close();
     },
   });

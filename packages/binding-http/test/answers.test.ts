@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { systemTimers } from '@aepkit/envelope/internal';
 import type { EventLog } from '@aepkit/hub';
 import { buildEvent, httpRequest, recordAnswers } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import { endpoint, failing, TOKEN, WITH_TOKEN } from './support.js';
 
@@ -87,9 +87,10 @@ const AUTHORIZED = {
 
 // To record the answers again after an intended change: npx vitest run --project binding-http answers -u
 it('HTTP binding answers as recorded in answers.txt, byte for byte', async () => {
+  using _timers = vi.spyOn(systemTimers, 'setTimeout').mockImplementation((run, ms) => setTimeout(run, Math.min(ms, 100)));
   const state = { failing: false };
   await using open = await endpoint({
-    binding: { maxEventBytes: 1000, maxBodyBytes: 4000, maxLines: 5, bodyTimeoutMs: 100, timers: { ...systemTimers, setTimeout: (run, ms) => setTimeout(run, Math.min(ms, 100)) }, endpoints: { stream: '/stream', socket: '/socket' } },
+    binding: { maxEventBytes: 1000, maxBodyBytes: 4000, maxLines: 5, bodyTimeoutMs: 100, endpoints: { stream: '/stream', socket: '/socket' } },
     log: (log: EventLog) => failing(log, state),
   });
   const { access } = WITH_TOKEN;

@@ -89,19 +89,9 @@ describe('bodyReader', () => {
   });
 
   it('bodyReader rejects a body that takes too long', async () => {
-    let expire = (): void => undefined;
-    const timers = {
-      setTimeout: (callback: () => void): unknown => ((expire = callback), 1),
-      clearTimeout: (): void => undefined,
-    };
-    let arrived = (): void => undefined;
-    const reading = new Promise<void>((resolve) => (arrived = resolve));
-    const reader = { ...timers, setTimeout: (callback: () => void): unknown => (arrived(), timers.setTimeout(callback)) };
-    await withReader({ timers: reader }, text, async ({ port, next }) => {
+    await withReader({ bodyTimeoutMs: 1 }, text, async ({ port, next }) => {
       const client = await rawClient(port);
       client.write(`${head(100)}half`);
-      await reading;
-      expire();
       expect(await next()).toMatchObject({ status: 408, members: { code: 'body-timeout' } });
       client.destroy();
     });

@@ -1,4 +1,5 @@
-import { manualClock, turn } from '@aepkit/testkit';
+import { turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { discover, DiscoverError, type DiscoverOptions } from '../src/client.js';
@@ -118,12 +119,12 @@ describe('discover', () => {
           reject(new Error('aborted'));
         });
       });
-    const clock = manualClock();
-    const late = failure(discover('http://h/events', { fetch, timers: clock, timeoutMs: 50 }));
+    const clock = fakeClock();
+    const late = failure(discover('http://h/events', { fetch, timeoutMs: 50 }));
     await clock.advance(50);
     expect((await late).code).toBe('network');
     const caller = new AbortController();
-    const left = failure(discover('http://h/events', { fetch, timers: clock, signal: caller.signal }));
+    const left = failure(discover('http://h/events', { fetch, signal: caller.signal }));
     await turn();
     caller.abort('enough');
     expect(await left).toMatchObject({ code: 'aborted', cause: 'enough' });

@@ -3,10 +3,10 @@ import type { AddressInfo } from 'node:net';
 
 import { systemTimers } from '@aepkit/envelope/internal';
 import { buildSession, buildWire } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { discover, HttpEmitter } from '../src/client.js';
-import { endpoint, failing, TOKEN, WITH_TOKEN, type Endpoint } from './support.js';
+import { endpoint, type Endpoint, failing, TOKEN, WITH_TOKEN } from './support.js';
 
 /** A proxy that drops a number of responses after the Events were stored. */
 async function lossyProxy(at: Endpoint, losses: number): Promise<AsyncDisposable & { readonly url: string }> {
@@ -63,11 +63,11 @@ describe('client and server', () => {
     const state = { failing: true };
     await using at = await endpoint({ log: (log) => failing(log, state) });
     let attempts = 0;
+    // The endpoint asks for a delay of one second.
+    using _timers = vi.spyOn(systemTimers, 'setTimeout').mockImplementation((run, ms) => setTimeout(run, ms > 2_000 ? ms : 1));
     const emitter = new HttpEmitter({
       url: `${at.url}/events`,
       minBackoffMs: 1,
-      // The endpoint asks for a delay of one second.
-      timers: { ...systemTimers, setTimeout: (run, ms) => setTimeout(run, ms > 2_000 ? ms : 1) },
       maxBatchEvents: 2,
       onRetry: ({ status }) => {
         expect(status).toBe(503);

@@ -1,4 +1,5 @@
-import { manualClock, buildEvent, buildWire, turn, type ManualClock } from '@aepkit/testkit';
+import { buildEvent, buildWire, turn } from '@aepkit/testkit';
+import { fakeClock, type FakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { HttpEmitError, HttpEmitter, type HttpEmitterOptions, type HttpRetry } from '../src/client.js';
@@ -14,20 +15,18 @@ type Step = Response | Error | 'hang' | ((seen: Seen) => Response | Promise<Resp
 interface Setup {
   readonly emitter: HttpEmitter;
   readonly seen: Seen[];
-  readonly clock: ManualClock;
+  readonly clock: FakeClock;
   readonly retries: HttpRetry[];
 }
 
 /** An emitter with a scripted endpoint. After the script it answers 202. */
 function setup(steps: Step[] = [], options: Partial<HttpEmitterOptions> = {}): Setup {
-  const clock = manualClock();
+  const clock = fakeClock();
+  fakeRandom(0);
   const seen: Seen[] = [];
   const retries: HttpRetry[] = [];
   const emitter = new HttpEmitter({
     url: 'http://127.0.0.1:1/events',
-    now: clock.now,
-    timers: clock,
-    random: () => 0,
     minBackoffMs: 100,
     onRetry: (retry) => retries.push(retry),
     fetch: async (url, init) => {

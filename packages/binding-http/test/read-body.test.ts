@@ -1,7 +1,9 @@
+import { vi } from 'vitest';
+import { fakeClock, type FakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { PassThrough } from 'node:stream';
 import type { IncomingMessage } from 'node:http';
 
-import { manualClock, turn } from '@aepkit/testkit';
+import {  turn } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { byteBudget } from '../src/read-body.js';
@@ -14,7 +16,7 @@ const readStream = (...given: Parameters<typeof body.readStream>): Promise<unkno
 const text = Buffer.from('{"a":"zwölf 漢字 👍 \u2028"}\n');
 
 function bounds(overrides: Partial<body.BodyBounds> = {}): body.BodyBounds {
-  return { maxBytes: Infinity, timeoutMs: Infinity, timers: manualClock(), share: byteBudget(Infinity)(), ...overrides };
+  return { maxBytes: Infinity, timeoutMs: Infinity, share: byteBudget(Infinity)(), ...overrides };
 }
 
 /** The part of a Node request that the reader uses. */
@@ -85,9 +87,9 @@ describe('readIncoming', () => {
   });
 
   it('readIncoming rejects a body that takes too long, and removes its timer otherwise', async () => {
-    const clock = manualClock();
+    const clock = fakeClock();
     const slow = incoming();
-    const body = readIncoming(slow, bounds({ timeoutMs: 1_000, timers: clock }));
+    const body = readIncoming(slow, bounds({ timeoutMs: 1_000 }));
     await turn();
     slow.write(text);
     await clock.advance(999);
@@ -95,7 +97,7 @@ describe('readIncoming', () => {
     await clock.advance(1);
     expect(await body).toMatchObject({ status: 408, error: 'timeout' });
     const quick = incoming();
-    const other = readIncoming(quick, bounds({ timeoutMs: 1_000, timers: clock }));
+    const other = readIncoming(quick, bounds({ timeoutMs: 1_000 }));
     await turn();
     expect(clock.pending()).toBe(1);
     quick.end();
@@ -104,8 +106,8 @@ describe('readIncoming', () => {
   });
 
   it('readIncoming needs no timer without a limit', async () => {
-    const clock = manualClock();
-    void readIncoming(incoming(), bounds({ timers: clock }));
+    const clock = fakeClock();
+    void readIncoming(incoming(), bounds());
     await turn();
     expect(clock.pending()).toBe(0);
   });
@@ -140,11 +142,11 @@ describe('readStream', () => {
   });
 
   it('readStream rejects a body that takes too long', async () => {
-    const clock = manualClock();
-    const body = readStream(web([text], 'hang').stream, bounds({ timeoutMs: 1_000, timers: clock }));
+    const clock = fakeClock();
+    const body = readStream(web([text], 'hang').stream, bounds({ timeoutMs: 1_000 }));
     await clock.advance(1_000);
     expect(await body).toMatchObject({ status: 408 });
-    await readStream(web([text]).stream, bounds({ timeoutMs: 1_000, timers: clock }));
+    await readStream(web([text]).stream, bounds({ timeoutMs: 1_000 }));
     expect(clock.pending()).toBe(0);
   });
 

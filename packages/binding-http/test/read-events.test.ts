@@ -1,11 +1,11 @@
-import { buildEvent, buildWire } from '@aepkit/testkit';
+import { buildEvent, buildWire, turn } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import type { BodyShape } from '../src/request.js';
 import { type EventBounds, readEvents } from '../src/read-events.js';
+import type { BodyShape } from '../src/request.js';
 import { outcome } from './support.js';
 
-const BOUNDS: EventBounds = { maxEventBytes: 1_048_576, maxLines: 10_000, yieldTick: () => Promise.resolve() };
+const BOUNDS: EventBounds = { maxEventBytes: 1_048_576, maxLines: 10_000 };
 
 async function read(body: string | Uint8Array | readonly Uint8Array[], shape: BodyShape, bounds: Partial<EventBounds> = {}): Promise<unknown> {
   const chunks = typeof body === 'string' ? [Buffer.from(body)] : body instanceof Uint8Array ? [body] : body;
@@ -130,15 +130,15 @@ describe('readEvents of a batch', () => {
 
   it('readEvents lets other work run during a large batch', async () => {
     const events = Array.from({ length: 3_000 }, () => buildWire({ data: { text: 'x'.repeat(400) } }).json);
-    let turns = 0;
-    const yieldTick = (): Promise<void> => ((turns += 1), Promise.resolve());
-    expect(await read(events.join('\n'), 'batch', { yieldTick })).toEqual(events);
-    expect(turns).toBe(3);
-    expect(await read([...events, '[]', a].join('\n'), 'batch', { yieldTick })).toMatchObject({ status: 400, index: 3_000, line: 3_001 });
+    const reading = read(events.join('\n'), 'batch');
+    let ticks = 1;
+    while ((await Promise.race([reading, turn()])) === undefined) ticks += 1;
+    expect([ticks, await reading]).toEqual([3, events]);
+    expect(await read([...events, '[]', a].join('\n'), 'batch')).toMatchObject({ status: 400, index: 3_000, line: 3_001 });
   });
 
   it('readEvents reads a small batch within one tick', async () => {
-    expect(await read(`${a}\n`, 'batch', { yieldTick: () => expect.unreachable() })).toEqual([a]);
+    expect(await Promise.race([turn(), read(`${a}\n`, 'batch')])).toEqual([a]);
   });
 });
 

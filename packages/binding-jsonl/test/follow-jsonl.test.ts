@@ -3,10 +3,11 @@ import { appendFileSync, chmodSync, copyFileSync, mkdirSync, readFileSync, renam
 import { gzipSync } from 'node:zlib';
 
 import { buildSession, tempDir } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { type FollowItem, followJsonl, type FollowOptions, type JsonlPosition } from '../src/follow.js';
-import { afterStat, fakeClock, faultyFileSystem, ids, others, probe, type Probe, replace, systemError } from './support.js';
+import { afterStat, faultyFileSystem, ids, others, probe, type Probe, replace, systemError } from './support.js';
 
 const events = buildSession(60);
 const names = events.map(({ event }) => event.id);

@@ -3,11 +3,12 @@ import { dirname } from 'node:path';
 
 import type { AepEvent } from '@aepkit/envelope';
 import { buildSession, buildWire, tempDir, turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
 import { type JsonlItem, JsonlReader } from '../src/reader.js';
 import { JsonlWriteError, JsonlWriter, type JsonlWriterOptions } from '../src/writer.js';
-import { fakeClock, type Faults, faultyFileSystem, ids, others, systemError } from './support.js';
+import { type Faults, faultyFileSystem, ids, others, systemError } from './support.js';
 
 function items(path: string): JsonlItem[] {
   const reader = new JsonlReader();

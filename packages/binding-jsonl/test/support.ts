@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 
 import { build } from 'esbuild';
-import { onTestFinished, vi } from 'vitest';
+import { onTestFinished } from 'vitest';
 
 import { type FollowItem, followJsonl, type FollowOptions, type JsonlFollower } from '../src/follow.js';
 import type { JsonlItem } from '../src/reader.js';
@@ -163,13 +163,6 @@ export function faultyFileSystem(): Faults {
     },
   });
   return faults;
-}
-
-/** Replaces timers and clocks until the end of the test. */
-export function fakeClock(): { advance(ms: number): Promise<unknown>; pending(): number } {
-  vi.useRealTimers().useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
-  onTestFinished(() => void vi.useRealTimers());
-  return { advance: (ms) => vi.advanceTimersByTimeAsync(ms), pending: () => vi.getTimerCount() };
 }
 
 export function systemError(code: string): Error {

@@ -1,11 +1,12 @@
 import fs from 'node:fs';
 
 import { tempDir, turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it } from 'vitest';
 
 import { resolveFollowOptions } from '../src/follow-options.js';
 import { compareAge, type FoundFile, Watcher } from '../src/watcher.js';
-import { fakeClock, replace, systemError } from './support.js';
+import { replace, systemError } from './support.js';
 
 /** Starts a watcher of `logs/a` with a fake clock, and records its calls of `fs.watch`. */
 async function start() {

@@ -2,14 +2,14 @@ import type { IncomingMessage } from 'node:http';
 
 import { type Access, type Principal, requestInfo, streamRejection } from '@aepkit/access';
 import type { Position } from '@aepkit/envelope';
-import { backgroundTimers, checkInteger, defined, ignoreErrors, queryParameters, type RejectedRequest, resolveLimits, RouteError } from '@aepkit/envelope/internal';
+import { checkInteger, defined, ignoreErrors, queryParameters, type RejectedRequest, resolveLimits, RouteError } from '@aepkit/envelope/internal';
 import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { type Context, Hono } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
 import { readLastEventId } from './format.js';
 import type { NodeResponse } from './response-writer.js';
-import { type SinkOptions, SseSink } from './sse-sink.js';
+import { SseSink } from './sse-sink.js';
 
 /** The `error` member of a rejected request. The first three are from AEP-0003 §6.5. */
 export type SseRejectionError = 'invalid-filter' | 'limit-exceeded' | 'unauthorized' | 'not-acceptable' | 'method-not-allowed' | 'unavailable' | 'internal-error';
@@ -17,16 +17,22 @@ export type SseRejectionError = 'invalid-filter' | 'limit-exceeded' | 'unauthori
 /** Information about a rejected request. Contains no token and no content. */
 export type SseRejection = RejectedRequest<SseRejectionError>;
 
+/** Limits of the binding, with defaults. */
+const LIMITS = {
+  /** Time without data until a `: ping` is sent, in milliseconds. At most 30,000 (AEP-0003 §3.3), or `Infinity` for none. Default: 15 s. */
+  heartbeatMs: 15_000,
+  /** Maximum length of the query string in characters, or `Infinity`. Default: 65,536. */
+  maxQueryChars: 65_536,
+};
+
 /** Options of {@link sseBinding}. */
-export interface SseBindingOptions extends Partial<SinkOptions> {
+export interface SseBindingOptions extends Partial<Readonly<typeof LIMITS>> {
   /** Hub that streams subscribe to. */
   readonly hub: Pick<Hub, 'connect'>;
   /** Decides who may observe, and which other origins may read. */
   readonly access: Pick<Access, 'admit' | 'crossOrigin'>;
   /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
   readonly onRejection?: (rejection: SseRejection) => void;
-  /** Maximum length of the query string in characters, or `Infinity`. Default: 65,536. */
-  readonly maxQueryChars?: number;
 }
 
 /** Parameters of `GET /stream` (AEP-0003 §3.3). */
@@ -50,9 +56,8 @@ const HEAD: Readonly<Record<string, string>> = {
  * serve({ fetch: app.fetch, port: 4319 });
  */
 export function sseBinding(options: SseBindingOptions): Hono {
-  const { heartbeatMs = 15_000, timers = backgroundTimers, now = () => performance.now() } = options;
-  if (heartbeatMs !== Infinity) checkInteger('heartbeatMs', heartbeatMs, 1, 30_000);
-  const resolved = { ...options, ...resolveLimits(options, { maxQueryChars: 65_536 }), heartbeatMs, timers, now };
+  const resolved = { ...options, ...resolveLimits(options, LIMITS) };
+  if (resolved.heartbeatMs !== Infinity) checkInteger('heartbeatMs', resolved.heartbeatMs, 1, 30_000);
   const app = new Hono();
   app.all('/stream', (c) => {
     const cors: Record<string, string> = {};
@@ -65,7 +70,7 @@ export function sseBinding(options: SseBindingOptions): Hono {
   return app;
 }
 
-function answer(c: Context, options: SseBindingOptions & SinkOptions & { readonly maxQueryChars: number }, cors: Record<string, string>): Response {
+function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Record<string, string>): Response {
   const { incoming, outgoing } = (c.env ?? {}) as { readonly incoming?: IncomingMessage; readonly outgoing?: NodeResponse };
   const { url, method } = c.req;
   const info = requestInfo(incoming ?? c.req.raw);
@@ -84,7 +89,7 @@ function answer(c: Context, options: SseBindingOptions & SinkOptions & { readonl
 
   // With `from`, the header is ignored (AEP-0003 §3.3).
   const last = parameters.from === undefined ? readLastEventId(c.req.header('last-event-id')) : undefined;
-  const sink = new SseSink(options, outgoing?.headersSent === false ? outgoing : undefined);
+  const sink = new SseSink(options.heartbeatMs, outgoing?.headersSent === false ? outgoing : undefined);
   const connection = connect(options, sink, principal);
   subscribe(connection, parameters, typeof last === 'object' ? [last] : undefined);
   const body = sink.start(last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'], () => connection.close());

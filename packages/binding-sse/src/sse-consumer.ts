@@ -1,5 +1,5 @@
 import { EnvelopeError, parseEvent, type Position } from '@aepkit/envelope';
-import { defined, Wakeup, within } from '@aepkit/envelope/internal';
+import { defined, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
 import { Reconnector, type Refused, type ResumeRequest, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
 import { SseConsumerError, type SseConsumerErrorCode } from './errors.js';
@@ -118,13 +118,13 @@ export class SseConsumer extends Subscription<ClosedReason> {
   }
 
   async #readChunks(source: ReadableStreamDefaultReader<Uint8Array>): Promise<ClosedReason> {
-    const { timers, heartbeatTimeoutMs, maxMessageBytes } = this.#settings;
+    const { heartbeatTimeoutMs, maxMessageBytes } = this.#settings;
     const parse = sseReader(maxMessageBytes, (step) => this.#handle(step));
     try {
       for (;;) {
         // Measure time only while waiting for bytes. A slow reader does not mean that the endpoint is dead.
         await this.#waitForReader();
-        const read = await within(timers, heartbeatTimeoutMs, source.read(), this.ended);
+        const read = await within(systemTimers, heartbeatTimeoutMs, source.read(), this.ended);
         if (read === undefined) return 'silent';
         if (read.done) return 'ended';
         parse(read.value);

@@ -1,5 +1,5 @@
 import { headOf, type WireEvent } from '@aepkit/envelope';
-import { after, type Timers, Wakeup } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, Wakeup } from '@aepkit/envelope/internal';
 import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
 
 import { type CLOSING_COMMENTS, formatEventId, formatExhausted } from './format.js';
@@ -12,27 +12,17 @@ const CLOSE_GRACE_MS = 2_000;
 /** The same for a complete replay. This time starts again while the client reads. */
 const REPLAY_GRACE_MS = 30_000;
 
-/** Options of an {@link SseSink}. */
-export interface SinkOptions {
-  /** Time without data until a `: ping` is sent, in milliseconds. At most 30,000 (AEP-0003 §3.3), or `Infinity` for none. Default: 15 s. */
-  readonly heartbeatMs: number;
-  /** Default: the global timers, without keeping the process alive. */
-  readonly timers: Timers;
-  /** Returns milliseconds on a scale that never goes back. Default: `performance.now`. */
-  readonly now: () => number;
-}
-
 /** Connects the hub with the response of one stream. The hub must not write to it before `start`. */
 export class SseSink implements Sink {
-  readonly #options: SinkOptions;
+  readonly #heartbeatMs: number;
   readonly #writer: ResponseWriter;
   readonly #drain = new Wakeup();
   #wroteAt = 0;
   #cancelTimer: (() => void) | undefined;
   #onClose: (() => void) | undefined;
 
-  constructor(options: SinkOptions, outgoing?: NodeResponse) {
-    this.#options = options;
+  constructor(heartbeatMs: number, outgoing?: NodeResponse) {
+    this.#heartbeatMs = heartbeatMs;
     const onSent = (): void => {
       if (this.#writer.buffered <= HIGH_WATER_MARK_BYTES / 2) this.#drain.wake();
     };
@@ -74,7 +64,7 @@ export class SseSink implements Sink {
 
   #send(bytes: Uint8Array): void {
     this.#writer.write(bytes);
-    this.#wroteAt = this.#options.now();
+    this.#wroteAt = performance.now();
   }
 
   #isFull(): boolean {
@@ -82,18 +72,18 @@ export class SseSink implements Sink {
   }
 
   #heartbeat(): void {
-    const { timers, now, heartbeatMs } = this.#options;
-    if (now() - this.#wroteAt >= heartbeatMs) {
-      this.#wroteAt = now();
+    const now = performance.now();
+    if (now - this.#wroteAt >= this.#heartbeatMs) {
+      this.#wroteAt = now;
       // If bytes are waiting, the stream is not idle, and a ping after them would be useless.
       if (!this.#isFull()) this.#writer.write(comment('ping'));
     }
-    if (this.#writer.isOpen) this.#cancelTimer = after(timers, Math.max(1, this.#wroteAt + heartbeatMs - now()), () => this.#heartbeat());
+    if (this.#writer.isOpen) this.#cancelTimer = after(backgroundTimers, Math.max(1, this.#wroteAt + this.#heartbeatMs - now), () => this.#heartbeat());
   }
 
   /** A full socket does not transmit the end of a response (AEP-0003 §8.4). */
   #destroyLater(isReplay: boolean, buffered: number): void {
-    this.#cancelTimer = after(this.#options.timers, isReplay ? REPLAY_GRACE_MS : CLOSE_GRACE_MS, () => {
+    this.#cancelTimer = after(backgroundTimers, isReplay ? REPLAY_GRACE_MS : CLOSE_GRACE_MS, () => {
       if (isReplay && this.#writer.buffered < buffered) this.#destroyLater(true, this.#writer.buffered);
       else this.#writer.destroy();
     });

@@ -44,8 +44,6 @@ export interface SseConsumerOptions extends SubscribeOptions, ReconnectOptions, 
   readonly signal?: AbortSignal;
   /** Default: the global one. */
   readonly fetch?: FetchLike;
-  /** Returns milliseconds since 1970, for dates in `Retry-After`. Default `Date.now`. */
-  readonly now?: () => number;
 }
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` for invalid options. */
@@ -56,11 +54,11 @@ export function resolveConsumerOptions(options: SseConsumerOptions): ConsumerSet
   }
   const given = Object.fromEntries(Object.entries(options.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]));
   const headers = { ...given, accept: 'text/event-stream', ...bearer(options.token) };
-  return { ...options, ...resolveLimits(options, LIMITS), url: url.href, headers, live: options.live ?? true, timers: options.timers ?? systemTimers };
+  return { ...options, ...resolveLimits(options, LIMITS), url: url.href, headers, live: options.live ?? true };
 }
 
 /** {@link SseConsumerOptions} with defaults. */
-export type ConsumerSettings = SseConsumerOptions & typeof LIMITS & Required<Pick<SseConsumerOptions, 'headers' | 'live' | 'timers'>> & { readonly url: string };
+export type ConsumerSettings = SseConsumerOptions & typeof LIMITS & Required<Pick<SseConsumerOptions, 'headers' | 'live'>> & { readonly url: string };
 
 /** Returns the URL that requests a stream from these positions. `filter` is JSON text. */
 export function streamUrl({ url, capture, live }: ConsumerSettings, filter: string | undefined, { resume, positions }: Omit<ResumeRequest, 'unlisted'>): string {
@@ -78,10 +76,10 @@ type Answer = { readonly type: 'stream'; readonly body: ReadableStream<Uint8Arra
 
 /** Sends one request. Never rejects. `abort` ends it, and the stream that it opened. */
 export async function openStream(settings: ConsumerSettings, url: string, abort: AbortController): Promise<Answer> {
-  const { fetch = globalThis.fetch, now = Date.now, headers, timers, connectTimeoutMs } = settings;
-  const cancel = after(timers, connectTimeoutMs, () => abort.abort());
+  const { fetch = globalThis.fetch, headers, connectTimeoutMs } = settings;
+  const cancel = after(systemTimers, connectTimeoutMs, () => abort.abort());
   try {
-    return await readAnswer(await fetch(url, { headers, cache: 'no-store', signal: abort.signal }), now());
+    return await readAnswer(await fetch(url, { headers, cache: 'no-store', signal: abort.signal }));
   } catch (thrown) {
     // Do not pass on the message, because it can contain the URL with a token.
     const code = (thrown as { cause?: { code?: unknown } } | undefined)?.cause?.code;
@@ -91,11 +89,11 @@ export async function openStream(settings: ConsumerSettings, url: string, abort:
   }
 }
 
-async function readAnswer(response: Response, now: number): Promise<Answer> {
+async function readAnswer(response: Response): Promise<Answer> {
   const { status, headers, body } = response;
   if (status === 204) return { type: 'closed', reason: 'no-content' };
   if (status === 429 || status === 408 || status === 425 || status >= 500) {
-    return { type: 'closed', reason: 'unavailable', status, retryAfterMs: parseRetryAfter(headers.get('retry-after'), now) };
+    return { type: 'closed', reason: 'unavailable', status, retryAfterMs: parseRetryAfter(headers.get('retry-after')) };
   }
   if (status !== 200) {
     const { error, detail } = await responseObject(response);

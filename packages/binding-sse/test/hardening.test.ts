@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 
-import { type WireEvent } from '@aepkit/envelope';
+import type { WireEvent } from '@aepkit/envelope';
+import { backgroundTimers } from '@aepkit/envelope/internal';
 import { buildSession, buildWire, cuttingProxy } from '@aepkit/testkit';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { SseConsumer, type SseConsumerOptions, type SseItem } from '../src/client.js';
 import { parseEventId } from '../src/server.js';
@@ -157,7 +158,8 @@ describe('a reader that stops reading', () => {
     Array.from({ length: 100 }, (_, index) => buildWire({ id: `e-${first + index}`, seq: first + index, severity: (first + index) % 10 === 0 ? 'notice' : 'info', data: { text: size } }));
 
   it('a client that stops reading needs bounded memory, and later gets all Events from notice up [B-179, B-180, B-181, B-226]', { timeout: 60_000 }, async () => {
-    const { url, get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 }, hub: { maxQueueBytes: 256 * 1024 }, sse: { timers: shortGrace } });
+    using _grace = shortenGrace();
+    const { url, get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 }, hub: { maxQueueBytes: 256 * 1024 } });
     const client = await get('/stream');
     await client.until(/: stream\n\n/);
     client.stall();
@@ -249,7 +251,8 @@ describe('shutdown with open streams', () => {
   });
 
   it('the server shuts down although a client does not read', async () => {
-    const { get, hub, server, emit } = await endpoint({ sse: { timers: shortGrace }, hub: { closeTimeoutMs: 50, maxQueueBytes: 64 * 1024 * 1024 } });
+    using _grace = shortenGrace();
+    const { get, hub, server, emit } = await endpoint({ hub: { closeTimeoutMs: 50, maxQueueBytes: 64 * 1024 * 1024 } });
     const client = await get('/stream');
     await client.until(/: stream\n\n/);
     client.stall();
@@ -301,5 +304,5 @@ describe('hostile requests', () => {
   });
 });
 
-/** Timers that shorten the 2 s for the end of a stream. */
-const shortGrace = { setTimeout: (callback: () => void, ms: number) => setTimeout(callback, ms === 2_000 ? 50 : ms), clearTimeout: (timer: unknown) => clearTimeout(timer as NodeJS.Timeout) };
+/** Shortens the 2 s for the end of a stream. */
+const shortenGrace = () => vi.spyOn(backgroundTimers, 'setTimeout').mockImplementation((run, ms) => setTimeout(run, ms === 2_000 ? 50 : ms).unref());

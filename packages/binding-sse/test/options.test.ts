@@ -1,17 +1,19 @@
-import { sseBinding } from '../src/server.js';
-import { SseConsumer } from '../src/client.js';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
+import { SseConsumer } from '../src/client.js';
+import { sseBinding } from '../src/server.js';
 import { resolveConsumerOptions, type SseConsumerOptions } from '../src/stream-request.js';
 
 describe('options of sseBinding', () => {
   const create = (heartbeatMs: number) => () => sseBinding({ hub: {} as never, access: {} as never, heartbeatMs });
 
   it('sseBinding plans its first ping after 15 s', async () => {
-    const timers = { setTimeout: vi.fn(), clearTimeout: vi.fn() };
+    const clock = fakeClock();
     const hub = { connect: () => ({ subscribe: vi.fn() }) };
-    await sseBinding({ hub: hub as never, access: { admit: vi.fn(), crossOrigin: vi.fn() }, timers, now: () => 0 }).request('/stream');
-    expect(timers.setTimeout).toHaveBeenCalledWith(expect.any(Function), 15_000);
+    await sseBinding({ hub: hub as never, access: { admit: vi.fn(), crossOrigin: vi.fn() } }).request('/stream');
+    vi.advanceTimersToNextTimer();
+    expect(clock.now()).toBe(15_000);
   });
 
   it('sseBinding accepts a heartbeat of up to 30 s, or none', () => {

@@ -1,5 +1,6 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { manualClock, type ManualClock, turn } from '@aepkit/testkit';
+import { turn } from '@aepkit/testkit';
+import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 
 import { SseConsumer, type SseConsumerOptions, type SseItem } from '../src/client.js';
 import { sseEncoder } from '../src/sse-sink.js';
@@ -79,15 +80,13 @@ export function scriptedFetch() {
 
 /** A consumer with a scripted endpoint and a manual clock. */
 export function scripted(options: Partial<SseConsumerOptions> = {}, handler?: (item: SseItem) => void | Promise<void>) {
-  const clock: ManualClock = manualClock();
+  const clock = fakeClock();
+  fakeRandom(0.5);
   const endpoint = scriptedFetch();
   const items: SseItem[] = [];
   const consumer = new SseConsumer({
     url: 'http://127.0.0.1:1/stream',
     fetch: endpoint.fetch,
-    random: () => 0.5,
-    now: () => clock.now(),
-    timers: { setTimeout: (callback, ms) => clock.setTimeout(callback, ms), clearTimeout: (timer) => clock.clearTimeout(timer as number) },
     ...options,
   });
   const run = consumer.run(async (item) => {

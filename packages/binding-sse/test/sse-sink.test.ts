@@ -1,10 +1,11 @@
 import type { DeliveryBatch, Encoder } from '@aepkit/hub';
-import { buildWire, manualClock, turn } from '@aepkit/testkit';
+import { buildWire, turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
+import { ResponseWriter } from '../src/response-writer.js';
 import { sseEncoder } from '../src/server.js';
 import { SseSink } from '../src/sse-sink.js';
-import { ResponseWriter } from '../src/response-writer.js';
 
 const decoder = new TextDecoder();
 
@@ -79,10 +80,10 @@ async function serveBody(body: ReadableStream<Uint8Array>, response: ReturnType<
 }
 
 function setUp(options: { readonly tellsCallbacks?: boolean; readonly heartbeatMs?: number } = {}) {
-  const clock = manualClock();
+  const clock = fakeClock();
   const response = fakeResponse(options);
   let disconnects = 0;
-  const sink = new SseSink({ heartbeatMs: options.heartbeatMs ?? 15_000, now: () => clock.now(), timers: clock }, response);
+  const sink = new SseSink(options.heartbeatMs ?? 15_000, response);
   const begin = (...comments: string[]): void => {
     const body = sink.start(comments, () => {
       disconnects += 1;

@@ -1,5 +1,5 @@
 import type { Access } from '@aepkit/access';
-import { backgroundTimers, type RejectedRequest, resolveLimits, type Timers } from '@aepkit/envelope/internal';
+import { type RejectedRequest, resolveLimits } from '@aepkit/envelope/internal';
 import type { Hub } from '@aepkit/hub';
 
 /** The `error` member of the response to a rejected upgrade. */
@@ -66,14 +66,10 @@ export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>
   readonly onRejection?: (rejection: WsRejection) => void;
   /** Called for each connection that ended with `internal-error`. Exceptions are ignored. */
   readonly onIncident?: (incident: WsIncident) => void;
-  /** Default: global timers that do not keep the process alive. */
-  readonly timers?: Timers;
-  /** Monotonic clock in milliseconds. Default: `performance.now`. */
-  readonly now?: () => number;
 }
 
 /** {@link WebSocketBindingOptions} with defaults. */
-export type ResolvedBindingOptions = WebSocketBindingOptions & typeof LIMITS & typeof FIXED_LIMITS & Required<Pick<WebSocketBindingOptions, 'timers' | 'now'>>;
+export type ResolvedBindingOptions = WebSocketBindingOptions & typeof LIMITS & typeof FIXED_LIMITS;
 
 /** Adds defaults. Throws `RangeError` or `TypeError` for invalid options. */
 export function resolveBindingOptions(options: WebSocketBindingOptions): ResolvedBindingOptions {
@@ -82,7 +78,6 @@ export function resolveBindingOptions(options: WebSocketBindingOptions): Resolve
   if (limits.idleTimeoutMs <= limits.pingMs && limits.idleTimeoutMs !== Infinity) {
     throw new RangeError('idleTimeoutMs must be longer than pingMs, because healthy connections would end between two pings');
   }
-  const { identity, timers = backgroundTimers, now = () => performance.now() } = options;
-  if (identity?.agent === '') throw new TypeError('identity.agent must not be empty');
-  return { ...options, ...limits, ...FIXED_LIMITS, timers, now };
+  if (options.identity?.agent === '') throw new TypeError('identity.agent must not be empty');
+  return { ...options, ...limits, ...FIXED_LIMITS };
 }

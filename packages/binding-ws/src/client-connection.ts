@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { after, defined, ignoreErrors, utf8Length } from '@aepkit/envelope/internal';
+import { after, defined, ignoreErrors, systemTimers, utf8Length } from '@aepkit/envelope/internal';
 import { type Closed, Reconnector, type Refused } from '@aepkit/resume';
 
 import type { ClosedReason, EndpointHello, SocketClientSettings } from './client-options.js';
@@ -212,7 +212,7 @@ export class ClientConnection {
 
   #setTimer(ms: number, callback: () => void): void {
     this.#cancelTimer();
-    this.#cancelTimer = after(this.#settings.timers, ms, callback);
+    this.#cancelTimer = after(systemTimers, ms, callback);
   }
 
   #handleEnd({ code, reason, status, errno }: SocketEnd): void {
@@ -250,7 +250,7 @@ export class ClientConnection {
     this.#cancelTimer();
     this.#socket = this.endpoint = this.#closingReason = undefined;
     this.#isPaused = false;
-    if (socket !== undefined) await closeSocket(socket, closeCode, this.#settings.timers);
+    if (socket !== undefined) await closeSocket(socket, closeCode);
   }
 }
 

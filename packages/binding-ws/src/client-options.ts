@@ -1,5 +1,5 @@
 import { type JsonObject, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { bearer, endpointUrl, resolveLimits, systemTimers } from '@aepkit/envelope/internal';
+import { bearer, endpointUrl, resolveLimits } from '@aepkit/envelope/internal';
 import type { Closed, MemoryOptions, ReconnectOptions, Refused, ResumeItem } from '@aepkit/resume';
 
 import type { WebSocketConstructor } from './client-socket.js';
@@ -90,7 +90,7 @@ export interface SocketClientOptions extends MemoryOptions, ReconnectOptions, Pa
 }
 
 /** Validated {@link SocketClientOptions} with defaults. `url` contains the token if `tokenIn` is `query`, so never show it. */
-export type SocketClientSettings = SocketClientOptions & typeof LIMITS & Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'webSocket' | 'timers'>>;
+export type SocketClientSettings = SocketClientOptions & typeof LIMITS & Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'webSocket'>>;
 
 /** Differences between Node and browsers. */
 interface SocketPlatform {
@@ -100,7 +100,7 @@ interface SocketPlatform {
 
 /** Adds defaults. Throws `RangeError` or `TypeError` for invalid options. */
 export function resolveClientOptions(options: SocketClientOptions, platform: SocketPlatform): SocketClientSettings {
-  const { token, identity, tokenIn = platform.tokenIn, webSocket = platform.webSocket, versions = SUPPORTED_VERSIONS, timers = systemTimers } = options;
+  const { token, identity, tokenIn = platform.tokenIn, webSocket = platform.webSocket, versions = SUPPORTED_VERSIONS } = options;
   const role = options.role ?? (identity?.agent === undefined ? 'consumer' : 'both');
   const limits = resolveLimits(options, LIMITS);
   const authorization = bearer(token);
@@ -110,7 +110,7 @@ export function resolveClientOptions(options: SocketClientOptions, platform: Soc
   if (limits.pingIntervalMs > limits.silenceTimeoutMs) throw new RangeError('pingIntervalMs must not exceed silenceTimeoutMs');
   const url = socketUrl(options.url, tokenIn === 'query' ? token : undefined);
   const headers = { ...options.headers, ...(tokenIn === 'query' ? {} : authorization) };
-  return { ...options, ...limits, url, headers, role, versions, webSocket, timers };
+  return { ...options, ...limits, url, headers, role, versions, webSocket };
 }
 
 function socketUrl(given: string | URL, token: string | undefined): string {

@@ -1,4 +1,4 @@
-import { after, type Timers } from '@aepkit/envelope/internal';
+import { after, systemTimers } from '@aepkit/envelope/internal';
 
 /** Information about the end of a socket. */
 export interface SocketEnd {
@@ -49,9 +49,9 @@ export interface WebSocketSettings {
 export type WebSocketConstructor = new (url: string, protocols: string[], settings: WebSocketSettings) => WebSocketLike;
 
 /** Closes a socket and ignores its further events. Destroys it after `CLOSE_TIMEOUT_MS`. Resolves when it is closed. */
-export function closeSocket(socket: WebSocketLike, code: number, timers: Timers): Promise<void> {
+export function closeSocket(socket: WebSocketLike, code: number): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<undefined>();
-  const cancel = after(timers, CLOSE_TIMEOUT_MS, () => {
+  const cancel = after(systemTimers, CLOSE_TIMEOUT_MS, () => {
     socket.terminate?.();
     resolve(undefined);
   });

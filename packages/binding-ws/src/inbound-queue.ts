@@ -1,5 +1,5 @@
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { after, Fifo } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, Fifo } from '@aepkit/envelope/internal';
 import { HubError, type Ingress } from '@aepkit/hub';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
@@ -152,7 +152,7 @@ export class InboundQueue {
     }
     this.#batches.push(batch);
     this.pendingBytes += batch.bytes;
-    void this.#offer(batch, this.#host.options.now());
+    void this.#offer(batch, performance.now());
   }
 
   /**
@@ -171,11 +171,11 @@ export class InboundQueue {
   }
 
   #handleRejection(batch: Batch, since: number, error: unknown): void {
-    const { timers, now, overloadTimeoutMs } = this.#host.options;
+    const { overloadTimeoutMs } = this.#host.options;
     if (!(error instanceof HubError)) {
       this.#host.fail('internal-error', error);
-    } else if (error.code === 'overloaded' && now() - since < overloadTimeoutMs) {
-      this.#cancelRetry = after(timers, OVERLOAD_RETRY_MS, () => void this.#offer(batch, since));
+    } else if (error.code === 'overloaded' && performance.now() - since < overloadTimeoutMs) {
+      this.#cancelRetry = after(backgroundTimers, OVERLOAD_RETRY_MS, () => void this.#offer(batch, since));
     } else if (error.code === 'overloaded' || error.code === 'unavailable') {
       this.#host.fail('unavailable', error);
     } else if (error.code === 'closing') {

@@ -1,4 +1,4 @@
-import { after } from '@aepkit/envelope/internal';
+import { after, backgroundTimers } from '@aepkit/envelope/internal';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
 import type { Wire } from './wire.js';
@@ -32,7 +32,7 @@ export class Liveness {
 
   constructor(host: LivenessHost) {
     this.#host = host;
-    this.#aliveAt = host.options.now();
+    this.#aliveAt = performance.now();
     this.#pingAt = this.#aliveAt + host.options.pingMs;
     this.#scheduleCheck();
   }
@@ -40,7 +40,7 @@ export class Liveness {
   /** Called when data has arrived. */
   alive(): void {
     this.#heard++;
-    this.#aliveAt = this.#host.options.now();
+    this.#aliveAt = performance.now();
   }
 
   stop(): void {
@@ -51,14 +51,14 @@ export class Liveness {
   /** Sends a ping immediately, and ends the connection if there is no sign of life. */
   probe(): void {
     if (this.#stopProbe !== undefined) return;
-    const { timers, probeTimeoutMs, highWaterMarkBytes } = this.#host.options;
+    const { probeTimeoutMs, highWaterMarkBytes } = this.#host.options;
     const heard = this.#heard;
     const { buffered } = this.#host.wire;
     this.#ping();
-    this.#stopProbe = after(timers, probeTimeoutMs, () => {
+    this.#stopProbe = after(backgroundTimers, probeTimeoutMs, () => {
       // With a full buffer, no ping can be sent. But if the buffer shrinks, the peer is still reading.
       const dead = (): boolean => this.#heard === heard && !(buffered >= highWaterMarkBytes && this.#host.wire.buffered < buffered);
-      this.#stopProbe = after(timers, 1, () => {
+      this.#stopProbe = after(backgroundTimers, 1, () => {
         this.#stopProbe = undefined;
         if (dead()) this.#host.end('idle-timeout');
       });
@@ -67,37 +67,37 @@ export class Liveness {
 
   #check(): void {
     const { wire, options } = this.#host;
-    const { now, idleTimeoutMs, messageTimeoutMs, pingMs, maxBufferedBytes } = options;
+    const { idleTimeoutMs, messageTimeoutMs, pingMs, maxBufferedBytes } = options;
     // We stopped reading from this peer, so its silence proves nothing.
     if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
     const { unfinished } = wire;
-    const idle = now() - this.#aliveAt >= idleTimeoutMs;
-    const late = unfinished !== undefined && !this.#host.paused() && now() - unfinished.since >= messageTimeoutMs;
+    const idle = performance.now() - this.#aliveAt >= idleTimeoutMs;
+    const late = unfinished !== undefined && !this.#host.paused() && performance.now() - unfinished.since >= messageTimeoutMs;
     if ((idle || late) && this.#isSuspected) {
       this.#host.end(idle ? 'idle-timeout' : 'message-timeout');
       return;
     }
     // If this process was blocked, data may have arrived but not been read. So check twice.
     this.#isSuspected = idle || late;
-    if (!this.#isSuspected && now() >= this.#pingAt) {
-      this.#pingAt = now() + pingMs;
+    if (!this.#isSuspected && performance.now() >= this.#pingAt) {
+      this.#pingAt = performance.now() + pingMs;
       this.#ping();
     }
     this.#scheduleCheck();
   }
 
   #scheduleCheck(): void {
-    const { timers, now, idleTimeoutMs, messageTimeoutMs } = this.#host.options;
+    const { idleTimeoutMs, messageTimeoutMs } = this.#host.options;
     const { unfinished } = this.#host.wire;
-    const due = Math.min(this.#pingAt, this.#aliveAt + idleTimeoutMs, (unfinished?.since ?? now()) + messageTimeoutMs);
-    this.#stopTimer = after(timers, Math.max(1, due - now()), () => this.#check());
+    const due = Math.min(this.#pingAt, this.#aliveAt + idleTimeoutMs, (unfinished?.since ?? performance.now()) + messageTimeoutMs);
+    this.#stopTimer = after(backgroundTimers, Math.max(1, due - performance.now()), () => this.#check());
   }
 
   #ping(): void {
     const { wire, options } = this.#host;
     // A ping after many unsent bytes would arrive too late to be useful.
     if (wire.buffered >= options.highWaterMarkBytes) return;
-    this.#host.ping(Math.round(options.now()));
+    this.#host.ping(Math.round(performance.now()));
     wire.ping();
   }
 }

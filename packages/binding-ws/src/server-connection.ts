@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
 import type { ExactJsonObject, WireEvent } from '@aepkit/envelope';
-import { after, defined, ignoreErrors, Wakeup } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, defined, ignoreErrors, Wakeup } from '@aepkit/envelope/internal';
 import type { Connection, DeliveredPosition, PeerConnection, Sink } from '@aepkit/hub';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
@@ -51,7 +51,7 @@ export class ServerConnection implements WireEvents {
     this.#init = init;
     this.#wire = wire;
     this.#options = options;
-    this.#stopHelloTimer = after(options.timers, options.helloTimeoutMs, () => this.#rejectOpening('hello-required', 'there was no hello in time'));
+    this.#stopHelloTimer = after(backgroundTimers, options.helloTimeoutMs, () => this.#rejectOpening('hello-required', 'there was no hello in time'));
   }
 
   /** Size of queued messages and uncommitted Events in bytes. */
@@ -269,7 +269,7 @@ export class ServerConnection implements WireEvents {
 
   /** Destroys the socket after `closeGraceMs`, because a full one transmits neither `closing` nor a close frame (AEP-0003 §8.4). */
   #destroyLater(): void {
-    this.#stopGrace ??= after(this.#options.timers, this.#options.closeGraceMs, () => {
+    this.#stopGrace ??= after(backgroundTimers, this.#options.closeGraceMs, () => {
       this.#leave();
       this.#wire.destroy();
     });

@@ -1,5 +1,5 @@
 import { type AepEvent, createId, isCommand, type WireEvent } from '@aepkit/envelope';
-import { defined, ignoreErrors, isObject, within } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors, isObject, systemTimers, within } from '@aepkit/envelope/internal';
 import type { RosterEntry } from '@aepkit/hub';
 import type { Refused, SubscribeOptions, SubscriptionStats } from '@aepkit/resume';
 
@@ -126,7 +126,7 @@ export class SocketClient implements AsyncDisposable {
     const answer = Promise.withResolvers<readonly RosterEntry[]>();
     this.#rosters.set(id, answer);
     this.#requestRoster(id);
-    const entries = await within(this.#settings.timers, this.#settings.requestTimeoutMs, answer.promise).finally(() => this.#rosters.delete(id));
+    const entries = await within(systemTimers, this.#settings.requestTimeoutMs, answer.promise).finally(() => this.#rosters.delete(id));
     if (entries === undefined) throw new SocketClientError('timeout', 'No answer in time.');
     return entries;
   }

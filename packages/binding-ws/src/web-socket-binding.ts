@@ -87,7 +87,7 @@ export class WebSocketBinding {
       this.#peers.delete(id);
       if (this.#peers.size === 0) this.#empty.wake();
     };
-    const wire: Wire = nodeWire(ws, socket, this.#options.now, () => connection, (change) => this.#countUnfinished(change));
+    const wire: Wire = nodeWire(ws, socket, () => connection, (change) => this.#countUnfinished(change));
     const connection = new ServerConnection({ id, principal, wire, options: this.#options, opened: () => this.#opening--, gone });
     this.#opening++;
     this.#peers.set(id, { connection, wire });

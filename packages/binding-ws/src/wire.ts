@@ -52,14 +52,14 @@ const CONTROL_HEADER_BYTES = 6;
  * An incomplete message counts with the bytes since the last complete one, without control frames. If a chunk completes a message, the rest of
  * this chunk is not counted. `onUnfinished` receives every change, for a sum over all connections.
  */
-export function nodeWire(ws: WebSocket, socket: Duplex, now: () => number, events: () => WireEvents, onUnfinished: (change: number) => void): Wire {
+export function nodeWire(ws: WebSocket, socket: Duplex, events: () => WireEvents, onUnfinished: (change: number) => void): Wire {
   let unfinished: Wire['unfinished'];
   /** Bytes of the current chunk that do not count. */
   let finishedBytes = 0;
   const sent = (): void => events().sent();
   const setUnfinished = (bytes: number): void => {
     const change = bytes - (unfinished?.bytes ?? 0);
-    unfinished = bytes === 0 ? undefined : { bytes, since: unfinished?.since ?? now() };
+    unfinished = bytes === 0 ? undefined : { bytes, since: unfinished?.since ?? performance.now() };
     onUnfinished(change);
   };
   ws.on('message', (data, isBinary) => {
@@ -96,7 +96,7 @@ export function nodeWire(ws: WebSocket, socket: Duplex, now: () => number, event
     resume() {
       ws.resume();
       // The time in which we did not read does not count.
-      unfinished &&= { ...unfinished, since: now() };
+      unfinished &&= { ...unfinished, since: performance.now() };
     },
     close: (code, reason) => ws.close(code, reason),
     destroy() {

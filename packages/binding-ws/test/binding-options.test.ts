@@ -1,7 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { describe, expect, it, vi } from 'vitest';
 
 import { resolveBindingOptions } from '../src/binding-options.js';
 import type { WebSocketBindingOptions } from '../src/server.js';
+import { machine } from './server-support.js';
 
 const given = { hub: {}, access: {} } as unknown as WebSocketBindingOptions;
 const DEFAULTS = {
@@ -53,13 +55,9 @@ describe('options of the binding', () => {
   });
 
   it('timers of the binding do not keep the process alive', async () => {
-    const { timers, now } = resolveBindingOptions(given);
-    expect(now()).toBeLessThanOrEqual(now());
-    await new Promise<void>((resolve) => {
-      timers.clearTimeout(timers.setTimeout(() => expect.unreachable(), 0));
-      timers.setTimeout(resolve, 1);
-      // Keeps the process alive for the timer above, which does not.
-      setTimeout(() => undefined, 50);
-    });
+    fakeClock();
+    using planned = vi.spyOn(globalThis, 'setTimeout');
+    await machine().say({ type: 'hello', versions: ['0.1'], role: 'consumer' });
+    expect(planned.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef())).toEqual([false, false]);
   });
 });

@@ -3,7 +3,8 @@ import type { Socket } from 'node:net';
 import { createRouter } from '@aepkit/control';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildSession, buildWire, clientFrame, manualClock, turn } from '@aepkit/testkit';
+import { buildSession, buildWire, clientFrame, turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { BOTH, closeAll, CONSUMER, EMITTER, type Endpoint, endpoint, ids, opened, settle } from './server-support.js';
@@ -98,10 +99,8 @@ describe('peer that has disappeared', () => {
   });
 
   it('server keeps a silent peer whose runtime answers pings', async () => {
-    const clock = manualClock();
-    const server = await endpoint({
-      ws: { now: () => clock.now(), timers: { setTimeout: (run, ms) => clock.setTimeout(run, ms), clearTimeout: (timer) => clock.clearTimeout(timer as number | undefined) } },
-    });
+    const clock = fakeClock();
+    const server = await endpoint();
     const sockets: Socket[] = [];
     server.server.on('connection', (socket: Socket) => sockets.push(socket));
     const peer = await server.client({ hello: CONSUMER });

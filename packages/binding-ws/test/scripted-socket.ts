@@ -1,5 +1,6 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { manualClock, type ManualClock, turn } from '@aepkit/testkit';
+import { turn } from '@aepkit/testkit';
+import { fakeClock, type FakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 
 import { connectSocket, type SocketClient, type SocketClientOptions, type SocketItem, type SocketSubscription, type WebSocketLike, type WebSocketSettings } from '../src/client.js';
 
@@ -102,22 +103,23 @@ export class ScriptedSocket implements WebSocketLike {
 export interface Scripted {
   readonly client: SocketClient;
   readonly sockets: ScriptedSocket[];
-  readonly clock: ManualClock;
+  readonly clock: FakeClock;
   /** Returns the latest connection. */
   socket(): ScriptedSocket;
 }
 
-/** Creates a client with scripted sockets and a manual clock. */
+/** Creates a client with scripted sockets and a fake clock. */
 export function scripted(options: Partial<SocketClientOptions> = {}, pausable = false): Scripted {
   const sockets: ScriptedSocket[] = [];
-  const clock = manualClock();
+  const clock = fakeClock();
+  fakeRandom(0);
   class Socket extends ScriptedSocket {
     constructor(url: string, _protocols: string[], settings: WebSocketSettings) {
       super(url, settings, pausable);
       sockets.push(this);
     }
   }
-  const client = connectSocket({ url: 'ws://endpoint.test/socket', webSocket: Socket, random: () => 0, timers: clock, ...options });
+  const client = connectSocket({ url: 'ws://endpoint.test/socket', webSocket: Socket, ...options });
   return { client, sockets, clock, socket: () => sockets.at(-1)! };
 }
 

@@ -6,13 +6,14 @@ import { Access, type AccessOptions, type Principal, type Scope } from '@aepkit/
 import type { WireEvent } from '@aepkit/envelope';
 import { Hub, type HubOptions, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
-import { manualClock, type ManualClock, rawClient, type RawClient, turn, upgradeRequest } from '@aepkit/testkit';
+import { rawClient, type RawClient, turn, upgradeRequest } from '@aepkit/testkit';
+import { fakeClock, type FakeClock } from '@aepkit/testkit/fake-clock';
 import { type ClientOptions, WebSocket } from 'ws';
 
 import { resolveBindingOptions, type ResolvedBindingOptions } from '../src/binding-options.js';
+import { ServerConnection } from '../src/server-connection.js';
 import { attachWebSocket, type WebSocketBindingOptions } from '../src/server.js';
 import { WebSocketBinding } from '../src/web-socket-binding.js';
-import { ServerConnection } from '../src/server-connection.js';
 import type { Wire } from '../src/wire.js';
 
 /** A parsed message. */
@@ -123,7 +124,6 @@ export interface MachineOptions {
   readonly buffer?: Partial<ReplayBufferOptions>;
   readonly binding?: Partial<ResolvedBindingOptions>;
   readonly principal?: Principal;
-  readonly clock?: ManualClock;
 }
 
 /** A peer and its connection, without sockets. */
@@ -131,7 +131,7 @@ export interface Machine {
   readonly hub: Hub;
   readonly wire: FakeWire;
   readonly connection: ServerConnection;
-  readonly clock: ManualClock;
+  readonly clock: FakeClock;
   /** Number of calls of `opened` and `gone`. */
   readonly calls: { opened: number; gone: number };
   /** Sends messages in one tick, strings unchanged, and waits until they are handled. */
@@ -150,7 +150,7 @@ let made = 0;
 
 export function machine(options: MachineOptions = {}): Machine {
   const hub = options.hub ?? newHub(options);
-  const clock = options.clock ?? manualClock();
+  const clock = fakeClock();
   const wire = new FakeWire();
   const calls = { opened: 0, gone: 0 };
   const connection = new ServerConnection({
@@ -160,8 +160,6 @@ export function machine(options: MachineOptions = {}): Machine {
     options: withLimits({
       hub,
       access: { authenticate: () => principal() },
-      timers: { setTimeout: (callback, ms) => clock.setTimeout(callback, ms), clearTimeout: (timer) => clock.clearTimeout(timer as number | undefined) },
-      now: () => clock.now(),
       ...options.binding,
     }),
     opened: () => {

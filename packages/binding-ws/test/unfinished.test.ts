@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { nodeWire } from '../src/wire.js';
 
@@ -11,7 +11,9 @@ describe('Unfinished', () => {
     const socket = Object.assign(new EventEmitter(), { destroyed: false });
     const ws = Object.assign(new EventEmitter(), { resume: vi.fn(), terminate: () => (socket.destroyed = true) });
     const events = { receive: vi.fn(), alive: vi.fn(), sent: vi.fn(), gone: vi.fn() };
-    const wire = nodeWire(ws as never, socket as never, () => now, () => events, (change) => (sum += change));
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
+    onTestFinished(() => clock.mockRestore());
+    const wire = nodeWire(ws as never, socket as never, () => events, (change) => (sum += change));
     const peer = {
       received: (bytes: number) => socket.emit('data', Buffer.alloc(bytes)),
       control: (bytes: number) => ws.emit('ping', Buffer.alloc(bytes - 6)),

@@ -213,7 +213,7 @@ export class Sender {
     const attempt = this.#attempts + 1;
     const willRetry = retryable && attempt < maxAttempts;
     const maxMs = this.#flushes > 0 ? Math.min(retryMaxMs, FLUSH_PAUSE_MS) : retryMaxMs;
-    const delayMs = willRetry ? Math.max(retryAfterMs, backoffMs(attempt - 1, { minMs, maxMs, random: Math.random })) : 0;
+    const delayMs = willRetry ? Math.max(retryAfterMs, backoffMs(attempt - 1, { minMs, maxMs })) : 0;
     if (retryable) this.#attempts = willRetry ? attempt : 0;
     this.#failures += 1;
     this.#errors.send = describeFailure(error);

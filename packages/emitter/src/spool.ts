@@ -193,7 +193,7 @@ class SpoolTransport implements Required<Transport> {
   #drainLater(): void {
     const { retryBaseMs: minMs, retryMaxMs: maxMs } = this.#options;
     this.#cancelRetry?.();
-    this.#cancelRetry = after(backgroundTimers, backoffMs(this.#failures++, { minMs, maxMs, random: Math.random }), () => void this.#drain());
+    this.#cancelRetry = after(backgroundTimers, backoffMs(this.#failures++, { minMs, maxMs }), () => void this.#drain());
   }
 
   async #deliverAll(): Promise<void> {

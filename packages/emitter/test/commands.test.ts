@@ -1,10 +1,11 @@
 import { turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 
 import { type CommandHandler, createEmitter, memoryTransport } from '../src/index.js';
 import { ACCEPTS, acks, target } from './command-target.js';
-import { fakeClock, faults, redactorOf } from './support.js';
+import { faults, redactorOf } from './support.js';
 
 describe('emitter', () => {
   it('emitter states what it accepts, and within which time it answers [C-061, E-114]', async () => {

@@ -1,11 +1,12 @@
 import { type AepEvent, captureOf, captureRank, epochOf, parseEvent, type Severity, severityOf, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
 import { turn } from '@aepkit/testkit';
+import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { createEmitter, type Emitter, type EmitterOptions, type Session, TransportError } from '../src/index.js';
-import { fakeClock, faults } from './support.js';
+import { faults } from './support.js';
 
 /** Next step. */
 type Step =
@@ -24,7 +25,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 /** Compares an emitter with a simple model: a list of emitted Events and a list of lost ones. */
 async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQueuedEvents' | 'maxBatchEvents' | 'ceiling'>): Promise<void> {
   const clock = fakeClock();
-  vi.spyOn(Math, 'random').mockReturnValue(0.5);
+  fakeRandom(0.5);
   const arrived: WireEvent[] = [];
   const lost = { told: 0, named: new Set<string>() };
   const emitted = new Map<string, Severity>();
@@ -173,8 +174,6 @@ const bounds = fc.record({
   maxBatchEvents: fc.constantFrom(1, 4, 100),
   ceiling: fc.constantFrom('none' as const, 'metadata' as const, 'redacted' as const, 'full' as const),
 });
-
-afterEach(() => void vi.restoreAllMocks());
 
 describe('whatever happens', () => {
   it('emitter keeps the order and the ceiling, and sends every Event or counts it as lost [E-070, E-071, B-148, B-183, B-184]', { timeout: 300_000 }, async () => {

@@ -1,9 +1,10 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { turn } from '@aepkit/testkit';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
+import { describe, expect, it } from 'vitest';
 
 import { createEmitter, type EmitterOptions, type Loss, memoryTransport, type Transport, TransportError, type TransportFailure } from '../src/index.js';
-import { collect, fakeClock } from './support.js';
+import { collect } from './support.js';
 
 const phases = (events: readonly WireEvent[]): unknown[] => events.map(({ event }) => event.data?.phase);
 
@@ -30,7 +31,7 @@ function scripted(script: (batch: readonly WireEvent[], call: number) => Error |
 
 async function emitterOn(transport: Transport, options: Partial<EmitterOptions> = {}, random = 1) {
   const clock = fakeClock();
-  vi.spyOn(Math, 'random').mockReturnValue(random);
+  fakeRandom(random);
   const failures: TransportFailure[] = [];
   const losses: Loss[] = [];
   const emitter = createEmitter({ agent: 'a', transport, onError: (failure) => failures.push(failure), onLoss: (loss) => losses.push(loss), ...options });
@@ -40,8 +41,6 @@ async function emitterOn(transport: Transport, options: Partial<EmitterOptions> 
   };
   return { clock, emitter, session, emit, failures, losses };
 }
-
-afterEach(() => void vi.restoreAllMocks());
 
 describe('batches', () => {
   it('emitter sends a batch after its delay, with all Events of that time in order', async () => {

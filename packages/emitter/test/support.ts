@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { AepEvent, JsonValue } from '@aepkit/envelope';
 import { type Redactor, type StreamIssue, StreamValidator } from '@aepkit/taxonomy';
 import { build } from 'esbuild';
-import { expect, onTestFinished, vi } from 'vitest';
+import { expect, vi } from 'vitest';
 
 import { createEmitter, type Emitter, EmitterError, type EmitterErrorCode, type EmitterOptions, memoryTransport, type MemoryTransport, type Session, type Transport, type VendorType } from '../src/index.js';
 
@@ -67,13 +67,6 @@ export async function bundle(name: string, folder: string): Promise<string> {
   const outfile = `${folder}/${name}`;
   await build({ entryPoints: [fileURLToPath(new URL(name, import.meta.url))], outfile, bundle: true, platform: 'node', format: 'esm', logLevel: 'silent' });
   return outfile;
-}
-
-/** Replaces the timers until the end of the test. */
-export function fakeClock(): { advance(ms: number): Promise<unknown>; pending(): number } {
-  vi.useRealTimers().useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
-  return { advance: (ms) => vi.advanceTimersByTimeAsync(ms), pending: () => vi.getTimerCount() };
 }
 
 /** Delivers the Events in the spool of a transport. Returns whether none is left. */

@@ -1,4 +1,4 @@
-import { after, isObject, Wakeup } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, isObject, Wakeup } from '@aepkit/envelope/internal';
 
 import type { CloseReason, DeliveredPosition, DeliveryBatch, Sink } from './contracts.js';
 import { joinBatches, sourcePositionOf } from './delivery.js';
@@ -321,9 +321,9 @@ export class ConsumerQueue implements Consumer {
 
   /** A replay drops nothing. So a consumer that accepts nothing is closed after a while (AEP-0003 §8.4). */
   #armStall(): void {
-    const { replayStallMs, timers } = this.#hub.options;
+    const { replayStallMs } = this.#hub.options;
     if (this.#segments.length === 1 || this.#closed) return;
-    this.#cancelStall ??= after(timers, replayStallMs, () => this.#owner.end('replay-stalled'));
+    this.#cancelStall ??= after(backgroundTimers, replayStallMs, () => this.#owner.end('replay-stalled'));
   }
 
   #disarmStall(): void {

@@ -1,5 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
-import { backgroundTimers, checkDuration, resolveLimits, type Timers } from '@aepkit/envelope/internal';
+import { checkDuration, resolveLimits } from '@aepkit/envelope/internal';
 
 import type { Commands, PeerConnection } from './contracts.js';
 import type { EventLog, LogOffset } from './event-log.js';
@@ -58,8 +58,6 @@ export interface HubOptions {
   readonly replayWriteBytes?: number;
   /** Longest time that `Hub.close` waits for commits and queues, in milliseconds. Default 2,000. */
   readonly closeTimeoutMs?: number;
-  /** Default: `setTimeout`, unreferenced. */
-  readonly timers?: Timers;
   /** Called for each incident. Must not throw. `stats()` counts them as well. */
   readonly onIncident?: (incident: HubIncident) => void;
 }
@@ -103,6 +101,5 @@ export function resolveOptions(options: HubOptions): ResolvedOptions {
     closeTimeoutMs: checkDuration('closeTimeoutMs', options.closeTimeoutMs ?? 2_000, 0),
     role: options.role ?? 'collector',
     replayAll: options.replayAll ?? true,
-    timers: options.timers ?? backgroundTimers,
   };
 }

@@ -1,5 +1,5 @@
 import { CAPTURES, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { within } from '@aepkit/envelope/internal';
+import { backgroundTimers, within } from '@aepkit/envelope/internal';
 
 import type { CloseReason, Connection, ConnectOptions, Ingress } from './contracts.js';
 import { HubError } from './errors.js';
@@ -120,9 +120,9 @@ export class Hub {
   }
 
   async #shutDown(reason: CloseReason): Promise<void> {
-    const { closeTimeoutMs, timers } = this.#state.options;
+    const { closeTimeoutMs } = this.#state.options;
     const flushed = this.#ingest.idle().then(() => Promise.all([...this.#connections.values()].map((each) => each.flushed())));
-    await within(timers, closeTimeoutMs, flushed);
+    await within(backgroundTimers, closeTimeoutMs, flushed);
     this.#unlisten();
     this.#unlistenReset?.();
     for (const connection of [...this.#connections.values()]) connection.end(reason);

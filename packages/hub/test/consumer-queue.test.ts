@@ -1,9 +1,11 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { buildSession, buildWire, manualClock, turn } from '@aepkit/testkit';
+import { buildSession, buildWire, turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
-import type { HubOptions, SubscribeRequest } from '../src/index.js';
+
 import { DELIVERY_OVERHEAD_BYTES } from '../src/delivery.js';
-import { testEndpoint, EVERYTHING, settle, TestSink, textEncoder } from './support.js';
+import type { HubOptions, SubscribeRequest } from '../src/index.js';
+import { EVERYTHING, settle, testEndpoint, TestSink, textEncoder } from './support.js';
 
 function consumer(endpoint: ReturnType<typeof testEndpoint>, sink: TestSink, ...requests: Partial<SubscribeRequest>[]) {
   const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
@@ -306,8 +308,8 @@ describe('positions', () => {
 
 describe('a replay', () => {
   const stalling = (options: Partial<HubOptions> = {}) => {
-    const clock = manualClock();
-    return { clock, ...testEndpoint({ timers: clock, replayStallMs: 1_000, replayWriteBytes: 1, ...options }) };
+    const clock = fakeClock();
+    return { clock, ...testEndpoint({ replayStallMs: 1_000, replayWriteBytes: 1, ...options }) };
   };
 
   it('hub closes a replay that makes no progress for replayStallMs, not earlier [B-226]', async () => {

@@ -1,7 +1,9 @@
-import { buildSession, buildWire, manualClock } from '@aepkit/testkit';
+import { buildSession, buildWire } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
+
 import { type Commands, Hub, HubError, type PeerConnection } from '../src/index.js';
-import { testEndpoint, EVERYTHING, POST, settle, TestLog, TestSink } from './support.js';
+import { EVERYTHING, POST, settle, testEndpoint, TestLog, TestSink } from './support.js';
 
 function commandsOf(calls: string[] = []): Commands {
   return {
@@ -154,8 +156,8 @@ describe('close', () => {
   });
 
   it('hub waits at most closeTimeoutMs for consumers and log', async () => {
-    const clock = manualClock();
-    const { hub, publish } = testEndpoint({ timers: clock, closeTimeoutMs: 500 });
+    const clock = fakeClock();
+    const { hub, publish } = testEndpoint({ closeTimeoutMs: 500 });
     const sink = new TestSink(1);
     hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
     for (const event of buildSession(3)) await publish(event);
@@ -172,8 +174,8 @@ describe('close', () => {
   });
 
   it('hub does not wait for replays when it closes', async () => {
-    const clock = manualClock();
-    const { hub, publish } = testEndpoint({ timers: clock, replayWriteBytes: 1 });
+    const clock = fakeClock();
+    const { hub, publish } = testEndpoint({ replayWriteBytes: 1 });
     await publish(...buildSession(50));
     const sink = new TestSink(2);
     hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: 'all' });
@@ -250,8 +252,8 @@ describe('options', () => {
   });
 
   it('hub sets no timers if its waits are Infinity', async () => {
-    const clock = manualClock();
-    const { hub, publish } = testEndpoint({ timers: clock, replayStallMs: Infinity, closeTimeoutMs: Infinity });
+    const clock = fakeClock();
+    const { hub, publish } = testEndpoint({ replayStallMs: Infinity, closeTimeoutMs: Infinity });
     await publish(...buildSession(2));
     hub.connect({ sink: new TestSink(1), principal: EVERYTHING }).subscribe({ id: 's', from: 'all' });
     await settle();

@@ -1,4 +1,4 @@
-import { after, backoffMs, resolveLimits, systemTimers, type Timers } from '@aepkit/envelope/internal';
+import { after, backoffMs, resolveLimits, systemTimers } from '@aepkit/envelope/internal';
 
 /** Default delays of a {@link Reconnector}. */
 const BACKOFF = {
@@ -12,12 +12,7 @@ const BACKOFF = {
 const MAX_RETRY_AFTER_MS = 300_000;
 
 /** Options of a {@link Reconnector}. */
-export interface ReconnectOptions extends Partial<Readonly<typeof BACKOFF>> {
-  /** Returns a number from 0 up to but not including 1. Default: `Math.random`. */
-  readonly random?: () => number;
-  /** Default: the global timers. */
-  readonly timers?: Timers;
-}
+export type ReconnectOptions = Partial<Readonly<typeof BACKOFF>>;
 
 /** Connects again after each break. The delay doubles until a connection was useful. */
 export class Reconnector {
@@ -29,8 +24,8 @@ export class Reconnector {
   #cancel: (() => void) | undefined;
 
   /** Throws `RangeError` for invalid options. */
-  constructor({ random = Math.random, timers = systemTimers, ...delays }: ReconnectOptions, connect: () => void) {
-    this.#options = { ...resolveLimits(delays, BACKOFF), random, timers };
+  constructor(options: ReconnectOptions, connect: () => void) {
+    this.#options = resolveLimits(options, BACKOFF);
     this.#connect = connect;
     if (this.#options.minBackoffMs > this.#options.maxBackoffMs) throw new RangeError('minBackoffMs must not exceed maxBackoffMs');
   }
@@ -42,12 +37,12 @@ export class Reconnector {
 
   /** Plans the next attempt, and returns its delay in milliseconds. `retryAfterMs` is the `Retry-After` of the endpoint. */
   schedule(retryAfterMs?: number): number {
-    const { minBackoffMs, maxBackoffMs: maxMs, random, timers } = this.#options;
+    const { minBackoffMs, maxBackoffMs: maxMs } = this.#options;
     const minMs = Math.min(maxMs, Math.max(minBackoffMs, this.retryMs));
     // Add a random delay. Otherwise all rejected clients would return at the same time.
-    const requestedMs = retryAfterMs === undefined ? 0 : Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + Math.round(minMs * random());
-    const delayMs = Math.max(requestedMs, backoffMs(this.#failures++, { minMs, maxMs, random }));
-    this.#cancel = after(timers, delayMs, this.#connect);
+    const requestedMs = retryAfterMs === undefined ? 0 : Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + Math.round(minMs * Math.random());
+    const delayMs = Math.max(requestedMs, backoffMs(this.#failures++, { minMs, maxMs }));
+    this.#cancel = after(systemTimers, delayMs, this.#connect);
     return delayMs;
   }
 

@@ -8,7 +8,7 @@ import { type Link, type Transport } from './transport/link.js';
 import { type Stream } from './transport/stream.js';
 import { type Cancellation } from './waiting.js';
 
-const BACKOFF = { minMs: 100, maxMs: 5000, random: Math.random };
+const BACKOFF = { minMs: 100, maxMs: 5000 };
 /** A connection that has lasted this long resets the delay between attempts, in milliseconds. */
 const STABLE_MS = 1000;
 /** Delay before the next try to open a stream on a connected link, in milliseconds. */

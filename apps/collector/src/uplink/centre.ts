@@ -100,7 +100,7 @@ export class Centre {
       const detail = (token === undefined ? said : said.replaceAll(token, '[token]')).slice(0, MAX_DETAIL_CHARS);
       // Without an index, the body was damaged in transit.
       const code = status === 413 || (status === 400 && answer.index !== undefined) ? 'events-rejected' : 'request-rejected';
-      const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'), Date.now()) ?? 0;
+      const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
       throw new CentreError(code, `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`, retryAfterMs);
     });
   }

@@ -16,7 +16,7 @@ const BATCH_CHARS = 131_072;
 const GATHER_MS = 100;
 /** Longest wait for the centre in a check, in milliseconds. */
 const CHECK_MS = 5000;
-const BACKOFF = { minMs: 500, maxMs: 60_000, random: Math.random };
+const BACKOFF = { minMs: 500, maxMs: 60_000 };
 /** Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that the centre still has everything. */
 const MAX_WAIT_MS = 3_600_000;
 

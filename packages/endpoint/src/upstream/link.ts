@@ -19,7 +19,7 @@ const RECHECK_SOON_MS = 500;
 const RECHECK_MS = 10_000;
 /** This many redelivered Events are a sign of a loop. */
 const SUSPICIOUS_EVENTS = 64;
-const BACKOFF = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs, random: Math.random };
+const BACKOFF = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs };
 
 /** State of a link. `rejected`: the upstream rejects this endpoint, or cannot be read as it is. */
 export type LinkState = 'connecting' | 'open' | 'rejected';

@@ -30,8 +30,6 @@ export async function responseObject(response: Response): Promise<Readonly<Recor
 export interface Backoff {
   readonly minMs: number;
   readonly maxMs: number;
-  /** A number from 0 up to but not including 1. */
-  readonly random: () => number;
 }
 
 /**
@@ -40,18 +38,18 @@ export interface Backoff {
  *
  * @param failures failures in a row before this one, from 0
  */
-export function backoffMs(failures: number, { minMs, maxMs, random }: Backoff): number {
+export function backoffMs(failures: number, { minMs, maxMs }: Backoff): number {
   const span = Math.min(maxMs, minMs * 2 ** Math.min(failures, 52));
-  return Math.round((span / 2) * (1 + random()));
+  return Math.round((span / 2) * (1 + Math.random()));
 }
 
 const HTTP_DATE = /^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]{0,6}, .{1,40} GMT$/;
 
 /** Returns the delay that a `Retry-After` header asks for, in milliseconds, or undefined if it is neither seconds nor a date. */
-export function parseRetryAfter(header: string | null, now: number): number | undefined {
+export function parseRetryAfter(header: string | null): number | undefined {
   const value = header?.trim() ?? '';
   if (/^\d{1,12}$/.test(value)) return Number(value) * 1_000;
   // `Date.parse` alone accepts much more than the header allows.
   const date = HTTP_DATE.test(value) ? Date.parse(value) : Number.NaN;
-  return Number.isNaN(date) ? undefined : Math.max(0, date - now);
+  return Number.isNaN(date) ? undefined : Math.max(0, date - Date.now());
 }

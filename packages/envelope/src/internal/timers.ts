@@ -1,7 +1,7 @@
 /** Longest delay of a timer, in milliseconds: 24.8 days. A timer with a longer delay fires immediately. */
 export const MAX_TIMER_MS = 2_147_483_647;
 
-/** Timers that a test can replace. */
+/** A kind of timers: {@link systemTimers} or {@link backgroundTimers}. */
 export interface Timers {
   setTimeout(callback: () => void, ms: number): unknown;
   clearTimeout(timer: unknown): void;

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { after, backgroundTimers, backoffMs, checkDuration, checkInteger, checkLimit, delay, MAX_TIMER_MS, parseRetryAfter, resolveLimits, systemTimers, type Timers, utf8Length } from '../../src/internal.js';
 
@@ -78,7 +78,10 @@ describe('timers', () => {
 
 describe('retries', () => {
   it('backoffMs doubles the delay up to the maximum, and randomises its upper half', () => {
-    const range = (failures: number): number[] => [0, 1].map((random) => backoffMs(failures, { minMs: 500, maxMs: 30_000, random: () => random }));
+    const range = (failures: number): number[] => [0, 1].map((random) => {
+      using _random = vi.spyOn(Math, 'random').mockReturnValue(random);
+      return backoffMs(failures, { minMs: 500, maxMs: 30_000 });
+    });
     expect([0, 1, 2, 5, 6, 7, 5_000].map(range)).toEqual([[250, 500], [500, 1_000], [1_000, 2_000], [8_000, 16_000], [15_000, 30_000], [15_000, 30_000], [15_000, 30_000]]);
   });
 
@@ -90,11 +93,12 @@ describe('retries', () => {
     ['Thu, 01 Jan 2026 00:00:30 GMT', 30_000],
     ['Thu, 01 Jan 2025 00:00:00 GMT', 0],
   ])('parseRetryAfter reads %s as %i ms', (header, ms) => {
-    expect(parseRetryAfter(header, NOW)).toBe(ms);
+    using _now = vi.spyOn(Date, 'now').mockReturnValue(NOW);
+    expect(parseRetryAfter(header)).toBe(ms);
   });
 
   it.each([[null], [''], ['-1'], ['1.5'], ['1e3'], ['soon'], ['Soon, 99'], ['2026-01-01'], ['9'.repeat(13)]])('parseRetryAfter ignores %s', (header) => {
-    expect(parseRetryAfter(header, NOW)).toBeUndefined();
+    expect(parseRetryAfter(header)).toBeUndefined();
   });
 });
 
