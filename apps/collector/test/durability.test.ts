@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { askData } from '../src/stored-events.js';
 import { launchCollector, ndjson, post, readReplay } from './support.js';
 
-/** For a long run, set `AEPKIT_KILLS=20`. */
-const ROUNDS = Number(process.env.AEPKIT_KILLS ?? 3);
+/** aepkit promises that it survives this many kills, so do not lower the number to save time. */
+const ROUNDS = 20;
 const BATCH = 25;
 
 /** Posts batches of one session without pause until the collector is gone; gives the ids of those that got 202. */
@@ -40,11 +40,11 @@ describe('kill -9 in the middle of a flood', () => {
         const wanted = acknowledged.length + count;
         await expect.poll(() => acknowledged.length, { interval: 1 }).toBeGreaterThan(wanted);
       };
-      await more(10);
+      await more(2);
       const known = acknowledged.length * BATCH;
       expect(await callsIn(fetch(`${collector.url}/api/sessions`))).toBeGreaterThanOrEqual(known);
       // Killed after a different number of answers each time, so at another point of a commit.
-      await more(3 + round * 2);
+      await more(1 + (round % 7));
       const exit = await collector.process.stop('SIGKILL');
       expect(exit.signal).toBe('SIGKILL');
       await Promise.all(floods);

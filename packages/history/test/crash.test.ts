@@ -6,8 +6,8 @@ import { openHistory, readHistory, type History } from '../src/index.js';
 import { from, position, query, replay } from './support.js';
 
 const PROGRAM = fileURLToPath(new URL('./programs/append-until-killed.mjs', import.meta.url));
-/** For a long run, set `AEPKIT_KILLS=20`. */
-const ROUNDS = Number(process.env.AEPKIT_KILLS ?? 4);
+/** aepkit promises that it survives this many kills, so do not lower the number to save time. */
+const ROUNDS = 20;
 
 /** Events per batch; each batch whole, each Event once. */
 async function keptBatches(history: History, session?: string): Promise<Map<string, number>> {
