@@ -174,6 +174,6 @@ async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uin
   try {
     for (let read = await reader.read(); !read.done; read = await reader.read()) yield read.value;
   } finally {
-    await reader.cancel();
+    await reader.cancel().finally(() => reader.releaseLock());
   }
 }

@@ -28,8 +28,8 @@ export class Tail {
   #reader = new JsonlReader();
   /** The bytes before `offset`, to compare at the next read. */
   #window: Buffer = Buffer.alloc(0);
-  /** End of the last line that the caller received, and the bytes before it. */
-  #delivered = { offset: 0, line: 1, window: this.#window };
+  /** End of the last line that the caller received, and the bytes before it. `position` saves computing their hash again. */
+  #delivered: { offset: number; line: number; window: Buffer; position?: JsonlPosition } = { offset: 0, line: 1, window: this.#window };
 
   private constructor(path: string, stats: BigIntStats, file: FileHandle, maxLineBytes: number) {
     this.path = path;
@@ -81,7 +81,7 @@ export class Tail {
   /** Returns the position after the last item that the caller received. */
   position(): JsonlPosition {
     const { offset, line, window } = this.#delivered;
-    return { file: this.id, offset, line, check: createHash('sha256').update(window).digest('hex').slice(0, 32) };
+    return (this.#delivered.position ??= { file: this.id, offset, line, check: createHash('sha256').update(window).digest('hex').slice(0, 32) });
   }
 
   /** Returns the item that says where reading starts. */

@@ -142,6 +142,20 @@ describe('followJsonl', () => {
     });
   });
 
+  it('follower computes a position once, and resumes there only if the bytes before it are the same', async () => {
+    await at(async ({ path }) => {
+      writeFileSync(path, lines(0, 3));
+      const follower = followJsonl(path, { once: true });
+      await Array.fromAsync(follower);
+      const position = follower.position()!;
+      for (const offset of [position.offset - 1, position.offset + 1]) {
+        const [first] = await Array.fromAsync(followJsonl(path, { once: true, from: { ...position, offset } }));
+        expect(first).toMatchObject({ type: 'lost', offset });
+      }
+      expect(follower.position()).toBe(position);
+    });
+  });
+
   it('follower keeps the position of the last received item if the signal aborts', async () => {
     await at(async ({ path }) => {
       writeFileSync(path, lines(0, 3));

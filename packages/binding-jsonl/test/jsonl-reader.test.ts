@@ -2,7 +2,7 @@ import { buildEvent, buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { type JsonlItem, JsonlReader, type JsonlReaderOptions } from '../src/reader.js';
+import { type JsonlItem, JsonlReader, type JsonlReaderOptions, readJsonl } from '../src/reader.js';
 import { ids } from './support.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -94,6 +94,12 @@ describe('JsonlReader', () => {
     const lone = String.raw`{"aep":"2.0","data":"\ud800"}`;
     expect(read(bytes(`${deep}\n${lone}\n${E1}\n`)).map(({ type }) => type)).toEqual(['skipped-version', 'event']);
     expect(read(bytes(`${deep.replace('2.0', '0.1')}\n`))).toMatchObject([{ type: 'bad', code: 'too-deep' }]);
+  });
+
+  it('readJsonl releases a web stream at its end', async () => {
+    const stream = new Blob(['\n']).stream();
+    await Array.fromAsync(readJsonl(stream));
+    expect(stream.locked).toBe(false);
   });
 
   it('reader measures lines in bytes, without line feed and whatever the chunks are', () => {

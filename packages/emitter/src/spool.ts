@@ -175,6 +175,7 @@ class SpoolTransport implements Required<Transport> {
     return this.#exclusive(async () => {
       this.#waiting = (await this.#spool.stats()).lines;
       this.#hasBacklog = this.#waiting > 0;
+      if (!this.#hasBacklog) this.#failures = 0;
     });
   }
 

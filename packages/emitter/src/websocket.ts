@@ -6,8 +6,11 @@ import { TransportError } from './errors.js';
 import { resolveTimes } from './options.js';
 import type { Transport } from './transport.js';
 
+/** If the endpoint rejects the connection, Events wait until the configuration is corrected. The emitter limits the queue. */
+const FIXED = { role: 'emitter', retryRefused: true, maxQueuedBytes: Infinity } as const;
+
 /** Options of the client that the transport sets itself, or that are not about sending. */
-type Reserved = 'role' | 'identity' | 'capabilities' | 'onCommand' | 'retryRefused' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
+type Reserved = keyof typeof FIXED | 'identity' | 'capabilities' | 'onCommand' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
 
 /** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
 export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Reserved> {
@@ -57,8 +60,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
       if (onCommand !== undefined) claims = new Map();
       const identity = defined({ agent, instance, card });
       const capabilities = (emits ?? control) && defined({ emits, control });
-      // If the endpoint rejects the connection, the Events wait until the configuration is corrected.
-      client = connectSocket({ ...socket, ...defined({ identity, capabilities, onCommand }), role: 'emitter', retryRefused: true, onStatus: handleStatus });
+      client = connectSocket({ ...socket, ...defined({ identity, capabilities, onCommand }), ...FIXED, onStatus: handleStatus });
       attached.resolve(client);
     },
 
@@ -86,8 +88,10 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
 
 function transportError(error: SocketClientError, lastStatus: SocketStatus | undefined): TransportError {
   const { code, reason, index, message } = error;
+  // Without a reason, the client itself has rejected the Event, and has sent nothing of the batch.
+  const accepted = reason === undefined ? 0 : (index ?? 0);
   // A token can get the missing scope later. All other errors with an index concern that Event.
-  if (index !== undefined && reason !== 'unauthorized') return new TransportError(message, { retryable: false, accepted: index, index, code, cause: error });
+  if (index !== undefined && reason !== 'unauthorized') return new TransportError(message, { retryable: false, accepted, index, code, cause: error });
   if (code !== 'disconnected') return new TransportError(message, { retryable: true, code: reason === 'unauthorized' ? 'forbidden' : code, cause: error });
   // The error only says that the connection has ended. The reason is in the status. Use the same codes as over HTTP.
   const { detail = message, status = 0 } = lastStatus?.type === 'closed' ? lastStatus : {};

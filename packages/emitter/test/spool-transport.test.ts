@@ -1,7 +1,9 @@
 import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
+import { backgroundTimers } from '@aepkit/envelope/internal';
 import { openSpool } from '@aepkit/spool';
 import { buildEvent, tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { describe, expect, it, vi } from 'vitest';
 
 import { memoryTransport, type Transport, TransportError } from '../src/index.js';
 import { spoolTransport, type SpoolTransportOptions } from '../src/spool.js';
@@ -51,6 +53,22 @@ describe('spoolTransport', () => {
     inner.fail(true);
     await send(wire(0));
     await expect.poll(() => seqs(inner.events)).toEqual([0]);
+    await transport.close();
+  });
+
+  it('spool starts with the shortest delay again after another process has emptied it', async () => {
+    await using dir = await tempDir();
+    fakeClock();
+    using planned = vi.spyOn(backgroundTimers, 'setTimeout');
+    const { inner, transport, send } = await spooled(dir.path, { retryBaseMs: 1_000, retryMaxMs: 60_000 });
+    const other = await openSpool({ path: dir.path });
+    inner.fail(true);
+    for (const seq of [0, 1, 2]) {
+      await send(wire(seq));
+      expect(planned.mock.lastCall?.[1]).toBeLessThanOrEqual(1_000);
+      await other.drain(() => Promise.resolve());
+      await transport.flush({ signal });
+    }
     await transport.close();
   });
 

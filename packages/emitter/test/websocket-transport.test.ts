@@ -126,16 +126,25 @@ describe('webSocketTransport', () => {
     expect(losses).toEqual([]);
   });
 
-  it('an Event that the endpoint does not take is lost alone', async () => {
-    const { url } = await start(0, buffer(), { maxEventBytes: 2_000 });
-    const { emitter, losses } = emitting(url);
+  it.each([
+    ['endpoint', { maxEventBytes: 2_000 }, {}],
+    ['transport', {}, { maxEventBytes: 2_000 }],
+  ])('an Event that is too large for the %s is lost alone', async (_who, endpointOptions, transportOptions) => {
+    const { url } = await start(0, buffer(), endpointOptions);
+    const { emitter, losses } = emitting(url, transportOptions);
     const session = await emitter.session();
     const [, bad] = ['a', 'x'.repeat(3_000), 'c'].map((phase) => session.emit('progress.status', { data: { phase } }));
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 1 });
     expect(losses).toMatchObject([{ reason: 'refused', events: [{ id: bad }] }]);
     const { events, until } = following(url);
-    await until((all) => all.length >= 2);
+    await until((all) => phases(all).includes('c'));
     expect(phases(events)).toEqual(['a', 'c']);
+  });
+
+  it('only the emitter limits the queue, so that every batch fits into the transport', async () => {
+    const { emitter, failures } = emitting((await start()).url, { maxQueuedBytes: 1 } as object, { maxAttempts: 1 });
+    (await emitter.session()).emit('progress.status');
+    expect([await emitter.flush({ timeoutMs: Infinity }), failures]).toMatchObject([{ lost: 0 }, []]);
   });
 
   it('a wrong token loses no Events, is reported, and is never quoted', async () => {

@@ -29,7 +29,9 @@ export class Spool {
    * be stored.
    */
   append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
-    const outcome = this.#appends.then(() => this.#use(() => this.#append(lines, label)));
+    // The caller may change its list while this append waits.
+    const copy = lines.map((line) => ({ ...line }));
+    const outcome = this.#appends.then(() => this.#use(() => this.#append(copy, label)));
     this.#appends = outcome.catch(() => undefined);
     return outcome;
   }

@@ -34,6 +34,17 @@ describe('append and drain', () => {
     expect(await drainAll(spool)).toEqual(['2', 'häß', '2', 'häß', '2', 'häß', '2']);
   });
 
+  it('spool writes the lines that it has checked, even if the caller reuses its list meanwhile', async () => {
+    await using dir = await tempDir();
+    const spool = await openSpool({ path: dir.path });
+    const list = [{ text: 'checked' }];
+    const appending = spool.append(list);
+    list[0]!.text = 'two\nlines';
+    list.length = 0;
+    await appending;
+    expect(await drainAll(spool)).toEqual(['checked']);
+  });
+
   it('spool keeps the order of calls that were not awaited', async () => {
     await using dir = await tempDir();
     const spool = await openSpool({ path: dir.file('s') });
