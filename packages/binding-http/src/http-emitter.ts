@@ -1,10 +1,7 @@
 import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, withDeadline, within } from '@aepkit/envelope/internal';
+import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, utf8Length, withDeadline, within } from '@aepkit/envelope/internal';
 
 import { HttpEmitError, type HttpEmitErrorCode } from './errors.js';
-
-const LF = 0x0a;
-const utf8 = new TextEncoder();
 
 /** Default limits of {@link HttpEmitter}. */
 const LIMITS = {
@@ -103,7 +100,7 @@ export class HttpEmitter {
   async send(events: WireEvent | AepEvent | readonly (WireEvent | AepEvent)[], { signal }: SendOptions = {}): Promise<Receipt> {
     const { maxQueuedBytes, maxBatchEvents, maxBatchBytes } = this.#settings;
     const lines = [events].flat().map(encodeEvent);
-    const bytes = lines.reduce((sum, line) => sum + line.length, 0);
+    const bytes = lines.reduce((sum, line) => sum + utf8Length(line), 0);
     if (this.#queuedBytes + bytes > maxQueuedBytes) throw new HttpEmitError('queue-full', `more than ${maxQueuedBytes} bytes are waiting`);
     this.#queuedBytes += bytes;
     // An aborted call settles immediately, but later calls still wait for earlier ones.
@@ -144,8 +141,9 @@ export class HttpEmitter {
   /** Sends one request, and returns its error. */
   async #post(batch: OutgoingBatch, attempts: number, signal: AbortSignal): Promise<HttpEmitError | undefined> {
     const { fetch = globalThis.fetch, url } = this.#settings;
-    const { body, contentType } = renderBatch(batch);
-    const headers = { 'content-type': contentType, 'aep-version': AEP_VERSION, ...this.#authorization };
+    const isSingle = batch.lines.length === 1;
+    const body = batch.lines.join('\n') + (isSingle ? '' : '\n');
+    const headers = { 'content-type': isSingle ? 'application/json' : 'application/x-ndjson', 'aep-version': AEP_VERSION, ...this.#authorization };
     try {
       // A redirected POST becomes a GET, and its 200 would look like success.
       return await this.#readResponse(await fetch(url, { method: 'POST', headers, body, signal, redirect: 'manual', credentials: 'omit' }), batch, attempts);
@@ -197,21 +195,21 @@ function codeOf(status: number): HttpEmitErrorCode {
 
 /** Events of one request. A repeated request sends the same bytes. */
 interface OutgoingBatch {
-  readonly lines: readonly Uint8Array[];
+  readonly lines: readonly string[];
   /** Place of the first Event in the call of `send`. */
   readonly offset: number;
 }
 
 /** Returns the text of an Event, or serialises one that was built in code. Throws `EnvelopeError` for an invalid Event. */
-export function encodeEvent(event: WireEvent | AepEvent): Uint8Array {
-  return utf8.encode((isWireEvent(event) ? event : wireEvent(event)).json);
+export function encodeEvent(event: WireEvent | AepEvent): string {
+  return (isWireEvent(event) ? event : wireEvent(event)).json;
 }
 
 /** Splits Events by number and size, in order. A line that is larger than a batch is sent alone. The endpoint decides whether it is too large. */
-export function splitBatches(lines: readonly Uint8Array[], maxEvents: number, maxBytes: number, firstOffset = 0): OutgoingBatch[] {
-  const batches: { lines: Uint8Array[]; offset: number; bytes: number }[] = [];
+export function splitBatches(lines: readonly string[], maxEvents: number, maxBytes: number, firstOffset = 0): OutgoingBatch[] {
+  const batches: { lines: string[]; offset: number; bytes: number }[] = [];
   for (const [index, line] of lines.entries()) {
-    const bytes = line.length + 1;
+    const bytes = utf8Length(line) + 1;
     const last = batches.at(-1);
     if (last === undefined || last.lines.length >= maxEvents || last.bytes + bytes > maxBytes) {
       batches.push({ lines: [line], offset: firstOffset + index, bytes });
@@ -221,15 +219,4 @@ export function splitBatches(lines: readonly Uint8Array[], maxEvents: number, ma
     }
   }
   return batches;
-}
-
-/** Returns body and media type of a batch (AEP-0003 §3.2). */
-export function renderBatch({ lines }: OutgoingBatch): { body: Uint8Array<ArrayBuffer>; contentType: string } {
-  const body = new Uint8Array(lines.reduce((sum, line) => sum + line.length + 1, 0)).fill(LF);
-  let at = 0;
-  for (const line of lines) {
-    body.set(line, at);
-    at += line.length + 1;
-  }
-  return lines.length === 1 ? { body: body.subarray(0, -1), contentType: 'application/json' } : { body, contentType: 'application/x-ndjson' };
 }

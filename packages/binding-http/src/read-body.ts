@@ -56,19 +56,26 @@ export type WithBody = <T>(request: RequestView, maxBytes: number, use: (body: B
 
 /** Creates a {@link WithBody} whose calls share one byte budget. */
 export function viewReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs }: Required<BodyReaderOptions>): WithBody {
-  const openShare = byteBudget(maxPendingBytes);
+  let pendingBytes = 0;
   // A body counts only after it was decompressed, so decompress one at a time. That also keeps a core for the event loop.
   const oneAtATime = serial();
   return async (request, maxBytes, use) => {
     const { header, incoming } = request;
     const coding = contentCoding(header('content-encoding'));
     if (Number(header('content-length') ?? 0) > maxBytes) throw tooLarge(maxBytes, 'sent');
-    const bounds = { maxBytes, timeoutMs, share: openShare() };
+    let reservedBytes = 0;
+    const reserve = (bytes: number): boolean => {
+      if (pendingBytes + bytes > maxPendingBytes) return false;
+      pendingBytes += bytes;
+      reservedBytes += bytes;
+      return true;
+    };
+    const bounds = { maxBytes, timeoutMs, reserve };
     try {
       const sent = await (incoming === undefined || incoming.readableDidRead ? readStream(request.body(), bounds) : readIncoming(incoming, bounds));
       return await use(coding === undefined ? sent : await oneAtATime(() => inflate(sent, coding, bounds)));
     } finally {
-      bounds.share.close();
+      pendingBytes -= reservedBytes;
     }
   };
 }
@@ -77,11 +84,12 @@ export function viewReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs }: Requir
 export interface BodyBounds {
   readonly maxBytes: number;
   readonly timeoutMs: number;
-  readonly share: BudgetShare;
+  /** Reserves bytes until the request ends. Returns false if all bodies together would be too large. */
+  readonly reserve: (bytes: number) => boolean;
 }
 
 /** Reads the body of a Node request. Rejects with {@link RouteError}. */
-export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, share }: BodyBounds): Promise<Buffer> {
+export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, reserve }: BodyBounds): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let size = 0;
@@ -94,7 +102,7 @@ export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, share }:
     const onData = (chunk: Buffer): void => {
       size += chunk.length;
       if (size > maxBytes) stop(tooLarge(maxBytes, 'sent'));
-      else if (share.take(chunk.length)) chunks.push(chunk);
+      else if (reserve(chunk.length)) chunks.push(chunk);
       else stop(overloaded());
     };
     const onClose = (): void => stop(new RouteError(400, 'invalid-event', 'the body is incomplete', {}, { code: 'body-aborted' }));
@@ -114,43 +122,15 @@ export function readStream(body: ReadableStream<Uint8Array> | null, bounds: Body
 const DECOMPRESSORS = { gzip: promisify(gunzip), deflate: promisify(inflateDeflate), br: promisify(brotliDecompress) };
 
 /** Decompresses a body up to a limit, whatever length it states. Several gzip members are one body. Rejects with {@link RouteError}. */
-export async function inflate(bytes: Uint8Array, coding: Coding, { maxBytes, share }: Pick<BodyBounds, 'maxBytes' | 'share'>): Promise<Buffer> {
+export async function inflate(bytes: Uint8Array, coding: Coding, { maxBytes, reserve }: Pick<BodyBounds, 'maxBytes' | 'reserve'>): Promise<Buffer> {
   const options = { maxOutputLength: Math.min(maxBytes, constants.MAX_LENGTH), chunkSize: 65_536, info: true };
   const result = (await DECOMPRESSORS[coding](bytes, options).catch((error: unknown) => {
     if (error instanceof RangeError) throw tooLarge(maxBytes, 'inflated');
   })) as { readonly buffer: Buffer; readonly engine: Zlib } | undefined;
   // zlib ignores data after the end. Events in there would be lost although the response is 202.
   if (result?.engine.bytesWritten !== bytes.length) throw new RouteError(400, 'invalid-event', `the body is not valid ${coding}`, {}, { code: 'invalid-encoding' });
-  if (!share.take(result.buffer.length)) throw overloaded();
+  if (!reserve(result.buffer.length)) throw overloaded();
   return result.buffer;
-}
-
-/** Bytes that one request has reserved. */
-interface BudgetShare {
-  /** Reserves bytes. Returns `false`, and reserves none, if that would exceed the limit. */
-  take(bytes: number): boolean;
-  /** Releases everything. */
-  close(): void;
-}
-
-/** Limits the size of all bodies that are being read. Returns a function that opens the share of a request. */
-export function byteBudget(maxBytes: number): () => BudgetShare {
-  let total = 0;
-  return () => {
-    let reserved = 0;
-    return {
-      take(bytes) {
-        if (total + bytes > maxBytes) return false;
-        total += bytes;
-        reserved += bytes;
-        return true;
-      },
-      close() {
-        total -= reserved;
-        reserved = 0;
-      },
-    };
-  };
 }
 
 /** The body is too large. */

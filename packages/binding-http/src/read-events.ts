@@ -13,12 +13,6 @@ export interface EventBounds {
   readonly maxLines: number;
 }
 
-/** Events of a body, and for each the number of its line, from 1. */
-interface BodyEvents {
-  readonly events: readonly WireEvent[];
-  readonly lines: readonly number[];
-}
-
 /** Where an Event is in its body. */
 interface Line {
   readonly start: number;
@@ -34,8 +28,11 @@ const SPACE = 0x20;
 const TAB = 0x09;
 const UNBOUNDED: ParseOptions = { maxBytes: Infinity };
 
-/** Reads the Events of a body, or rejects with {@link RouteError} for the whole (AEP-0003 §3.2). Checks the sizes of all lines before it parses any (O-10). */
-export async function readEvents(bytes: Buffer, shape: BodyShape, bounds: EventBounds): Promise<BodyEvents> {
+/**
+ * Returns the Events of a body with their line numbers, or rejects with {@link RouteError} for the whole (AEP-0003 §3.2). Checks the sizes of all lines
+ * before it parses any (O-10).
+ */
+export async function readEvents(bytes: Buffer, shape: BodyShape, bounds: EventBounds): Promise<{ events: WireEvent[]; lines: number[] }> {
   if (shape === 'single' && bytes.length > bounds.maxEventBytes) throw oversize({ index: 0, line: 1 }, bounds);
   const found = shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : findLines(bytes, bounds);
   const parse = parser(bytes, bounds);

@@ -113,6 +113,8 @@ describe('bodyReader', () => {
       const first = fetch(url, { method: 'POST', body: 'x'.repeat(60) });
       await start;
       expect((await fetch(url, { method: 'POST', body: 'x'.repeat(50) })).status).toBe(503);
+      // The rejected body has neither taken nor released any room.
+      for (const [size, status] of [[41, 503], [40, 200]] as const) expect((await fetch(url, { method: 'POST', body: 'x'.repeat(size) })).status).toBe(status);
       release();
       expect((await first).status).toBe(200);
       expect((await fetch(url, { method: 'POST', body: 'x'.repeat(50) })).status).toBe(200);

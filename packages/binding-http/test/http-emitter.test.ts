@@ -30,7 +30,7 @@ function setup(steps: Step[] = [], options: Partial<HttpEmitterOptions> = {}): S
     minBackoffMs: 100,
     onRetry: (retry) => retries.push(retry),
     fetch: async (url, init) => {
-      const entry = { url, init: init as Seen['init'], body: new TextDecoder().decode(init.body as Uint8Array) };
+      const entry = { url, init: init as Seen['init'], body: init.body as string };
       seen.push(entry);
       const step = steps.shift() ?? accepted();
       if (step === 'hang') {

@@ -2,11 +2,11 @@ import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 
 import { describe, expect, it } from 'vitest';
 
-import { byteBudget, inflate as undo } from '../src/read-body.js';
+import { inflate as undo } from '../src/read-body.js';
 import { outcome } from './support.js';
 
 const inflate = (...given: Parameters<typeof undo>): Promise<unknown> => outcome(() => undo(...given));
-const bounds = (maxBytes: number, share = byteBudget(Infinity)()) => ({ maxBytes, share });
+const bounds = (maxBytes: number, reserve = (_bytes: number): boolean => true) => ({ maxBytes, reserve });
 const text = Buffer.from('{"text":"é\u2028"}\n'.repeat(200));
 
 describe('inflate', () => {
@@ -40,7 +40,7 @@ describe('inflate', () => {
   });
 
   it('inflate rejects with 503 if all bodies together are too large', async () => {
-    expect(await inflate(gzipSync(text), 'gzip', bounds(Infinity, byteBudget(100)()))).toMatchObject({ status: 503 });
+    expect(await inflate(gzipSync(text), 'gzip', bounds(Infinity, (bytes) => bytes <= 100))).toMatchObject({ status: 503 });
   });
 
   const valid = gzipSync(text);

@@ -3,22 +3,21 @@ import { buildEvent, buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { encodeEvent, renderBatch, splitBatches } from '../src/http-emitter.js';
+import { encodeEvent, splitBatches } from '../src/http-emitter.js';
 
-const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-const linesOf = (...sizes: readonly number[]): Uint8Array[] => sizes.map((size) => new Uint8Array(size).fill(0x61));
-const shape = (lines: readonly Uint8Array[], maxEvents: number, maxBytes: number): [number, number[]][] =>
+const linesOf = (...sizes: readonly number[]): string[] => sizes.map((size) => 'a'.repeat(size));
+const shape = (lines: readonly string[], maxEvents: number, maxBytes: number): [number, number[]][] =>
   splitBatches(lines, maxEvents, maxBytes).map(({ offset, lines: own }) => [offset, own.map(({ length }) => length)]);
 
 describe('encodeEvent', () => {
   it('encodeEvent keeps the text of a WireEvent', () => {
     const wire = { ...buildWire(), json: '{"as":"received", "n": 1.0}' };
-    expect(text(encodeEvent(wire))).toBe('{"as":"received", "n": 1.0}');
+    expect(encodeEvent(wire)).toBe('{"as":"received", "n": 1.0}');
   });
 
   it('encodeEvent serialises an Event, and rejects an invalid one', () => {
     const event = buildEvent({ json: 'x', event: 'y' });
-    expect(JSON.parse(text(encodeEvent(event)))).toEqual(event);
+    expect(JSON.parse(encodeEvent(event))).toEqual(event);
     expect(() => encodeEvent(buildEvent({ id: undefined }))).toThrow(EnvelopeError);
   });
 });
@@ -52,6 +51,10 @@ describe('splitBatches', () => {
     ]);
   });
 
+  it('splitBatches counts bytes, not characters', () => {
+    expect(splitBatches(['日本', '日本'], 10, 13)).toHaveLength(2);
+  });
+
   it('splitBatches returns no batch for no Event', () => {
     expect(splitBatches([], 10, 10)).toEqual([]);
   });
@@ -67,19 +70,9 @@ describe('splitBatches', () => {
           expect(batch.offset).toBe(offset);
           offset += batch.lines.length;
           expect(batch.lines.length).toBeLessThanOrEqual(maxEvents);
-          if (batch.lines.length > 1) expect(renderBatch(batch).body.length).toBeLessThanOrEqual(maxBytes);
+          if (batch.lines.length > 1) expect(batch.lines.join('\n').length + 1).toBeLessThanOrEqual(maxBytes);
         }
       }),
     );
-  });
-});
-
-describe('renderBatch', () => {
-  it('renderBatch returns JSON for one Event, and lines for several', () => {
-    const [one, two] = [buildWire(), buildWire()];
-    const single = renderBatch({ lines: [encodeEvent(one)], offset: 0 });
-    expect([single.contentType, text(single.body)]).toEqual(['application/json', one.json]);
-    const batch = renderBatch({ lines: [encodeEvent(one), encodeEvent(two)], offset: 0 });
-    expect([batch.contentType, text(batch.body)]).toEqual(['application/x-ndjson', `${one.json}\n${two.json}\n`]);
   });
 });

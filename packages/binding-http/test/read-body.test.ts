@@ -16,7 +16,7 @@ const readStream = (...given: Parameters<typeof body.readStream>): Promise<unkno
 const text = Buffer.from('{"a":"zwölf 漢字 👍 \u2028"}\n');
 
 function bounds(overrides: Partial<body.BodyBounds> = {}): body.BodyBounds {
-  return { maxBytes: Infinity, timeoutMs: Infinity, share: byteBudget(Infinity)(), ...overrides };
+  return { maxBytes: Infinity, timeoutMs: Infinity, reserve: (_bytes: number): boolean => true, ...overrides };
 }
 
 /** The part of a Node request that the reader uses. */
@@ -81,7 +81,7 @@ describe('readIncoming', () => {
 
   it('readIncoming rejects with 503 if all bodies together are too large', async () => {
     const source = incoming();
-    const body = readIncoming(source, bounds({ share: byteBudget(text.length - 1)() }));
+    const body = readIncoming(source, bounds({ reserve: (bytes) => bytes <= text.length - 1 }));
     source.write(text);
     expect(await body).toMatchObject({ status: 503, error: 'overloaded' });
   });
@@ -137,7 +137,7 @@ describe('readStream', () => {
     expect(await readStream(long.stream, bounds({ maxBytes: text.length - 1 }))).toMatchObject({ status: 413 });
     expect(long.cancelled()).toBe(true);
     const full = web([text], 'hang');
-    expect(await readStream(full.stream, bounds({ share: byteBudget(1)() }))).toMatchObject({ status: 503 });
+    expect(await readStream(full.stream, bounds({ reserve: (bytes) => bytes <= 1 }))).toMatchObject({ status: 503 });
     expect(full.cancelled()).toBe(true);
   });
 

@@ -45,6 +45,12 @@ const HEAD: Readonly<Record<string, string>> = {
   'X-Content-Type-Options': 'nosniff',
 };
 
+const PREFLIGHT = {
+  'Access-Control-Allow-Methods': 'GET',
+  'Access-Control-Allow-Headers': 'Accept, Authorization, Last-Event-ID',
+  'Access-Control-Max-Age': '600',
+};
+
 /**
  * Creates the route `GET /stream` (AEP-0003 §3.3): one subscription per request, with live Events and replays as SSE.
  *
@@ -77,7 +83,7 @@ function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Re
   const origin = options.access.crossOrigin(info);
   // Error responses need these headers, too. Otherwise the page could not read the status.
   if (origin !== undefined) Object.assign(cors, { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' });
-  if (origin !== undefined && method === 'OPTIONS') return preflight(c, cors);
+  if (origin !== undefined && method === 'OPTIONS') return c.body(null, 204, { ...cors, ...PREFLIGHT });
   // Hono calls the handler of GET for HEAD. A stream without a body would never end.
   if (method !== 'GET') throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
   if (url.includes('?') && url.length - url.indexOf('?') - 1 > options.maxQueryChars) {
@@ -126,15 +132,6 @@ function reject(c: Context, thrown: unknown, options: SseBindingOptions, cors: R
     ...(status === 503 ? { 'Retry-After': '1' } : {}),
     ...cors,
     ...headers,
-  });
-}
-
-function preflight(c: Context, cors: Readonly<Record<string, string>>): Response {
-  return c.body(null, 204, {
-    ...cors,
-    'Access-Control-Allow-Methods': 'GET',
-    'Access-Control-Allow-Headers': 'Accept, Authorization, Last-Event-ID',
-    'Access-Control-Max-Age': '600',
   });
 }
 

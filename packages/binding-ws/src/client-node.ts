@@ -5,9 +5,9 @@ import { SocketClient } from './socket-client.js';
 
 // The Node version of client.ts, which contains the types of both.
 export { CLOSE_CODES } from './frame.js';
-export { SOCKET_CLIENT_ERROR_CODES, SocketClientError } from './errors.js';
+export { SocketClientError } from './errors.js';
 
 /** Node version of `connectSocket`. */
 export function connectSocket(options: SocketClientOptions): SocketClient {
-  return new SocketClient(resolveClientOptions(options, { webSocket: WebSocket, tokenIn: 'header' }));
+  return new SocketClient(resolveClientOptions({ ...options, webSocket: options.webSocket ?? WebSocket, tokenIn: options.tokenIn ?? 'header' }));
 }

@@ -92,15 +92,10 @@ export interface SocketClientOptions extends MemoryOptions, ReconnectOptions, Pa
 /** Validated {@link SocketClientOptions} with defaults. `url` contains the token if `tokenIn` is `query`, so never show it. */
 export type SocketClientSettings = SocketClientOptions & typeof LIMITS & Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'webSocket'>>;
 
-/** Differences between Node and browsers. */
-interface SocketPlatform {
-  readonly webSocket: WebSocketConstructor | undefined;
-  readonly tokenIn: 'header' | 'query';
-}
-
-/** Adds defaults. Throws `RangeError` or `TypeError` for invalid options. */
-export function resolveClientOptions(options: SocketClientOptions, platform: SocketPlatform): SocketClientSettings {
-  const { token, identity, tokenIn = platform.tokenIn, webSocket = platform.webSocket, versions = SUPPORTED_VERSIONS } = options;
+/** Adds the defaults for browsers. Throws `RangeError` or `TypeError` for invalid options. */
+export function resolveClientOptions(options: SocketClientOptions): SocketClientSettings {
+  const platform = globalThis as { readonly WebSocket?: unknown };
+  const { token, identity, tokenIn = 'query', webSocket = platform.WebSocket as WebSocketConstructor | undefined, versions = SUPPORTED_VERSIONS } = options;
   const role = options.role ?? (identity?.agent === undefined ? 'consumer' : 'both');
   const limits = resolveLimits(options, LIMITS);
   const authorization = bearer(token);

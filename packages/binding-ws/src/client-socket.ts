@@ -1,4 +1,4 @@
-import { after, systemTimers } from '@aepkit/envelope/internal';
+import { systemTimers, within } from '@aepkit/envelope/internal';
 
 /** Information about the end of a socket. */
 export interface SocketEnd {
@@ -49,20 +49,12 @@ export interface WebSocketSettings {
 export type WebSocketConstructor = new (url: string, protocols: string[], settings: WebSocketSettings) => WebSocketLike;
 
 /** Closes a socket and ignores its further events. Destroys it after `CLOSE_TIMEOUT_MS`. Resolves when it is closed. */
-export function closeSocket(socket: WebSocketLike, code: number): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<undefined>();
-  const cancel = after(systemTimers, CLOSE_TIMEOUT_MS, () => {
-    socket.terminate?.();
-    resolve(undefined);
-  });
+export async function closeSocket(socket: WebSocketLike, code: number): Promise<void> {
+  const closed = new Promise((resolve) => (socket.onclose = () => resolve(true)));
   socket.onopen = null;
   socket.onmessage = null;
   // Keep an error handler, because `ws` throws errors without one.
   socket.onerror = () => undefined;
-  socket.onclose = () => {
-    cancel();
-    resolve(undefined);
-  };
   // A paused socket does not notice its end.
   socket.resume?.();
   try {
@@ -71,7 +63,7 @@ export function closeSocket(socket: WebSocketLike, code: number): Promise<void> 
     // Browsers only allow 1000 and application codes here.
     socket.close();
   }
-  return promise;
+  if (!(await within(systemTimers, CLOSE_TIMEOUT_MS, closed))) socket.terminate?.();
 }
 
 /** Time for closing a connection, in milliseconds. */

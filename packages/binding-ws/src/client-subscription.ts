@@ -7,7 +7,7 @@ import type { ClosedReason, SocketClientSettings } from './client-options.js';
 import { SocketClientError, type SocketClientErrorCode } from './errors.js';
 import { encodeFrame, type Frame } from './frame.js';
 
-/** The client of a {@link ClientSubscription}. */
+/** The client of a {@link SocketSubscription}. */
 interface SubscriptionClient {
   readonly settings: SocketClientSettings;
   readonly counts: SubscriptionStats;
@@ -75,11 +75,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
 
   protected fit(positions: readonly Position[]): number {
     let length = 0;
-    for (const [index, { session }] of positions.entries()) {
-      length += session.length + 64;
-      if (index >= MAX_POSITIONS || length > MAX_POSITIONS_LENGTH) return index;
-    }
-    return positions.length;
+    return positions.slice(0, MAX_POSITIONS).filter(({ session }) => (length += session.length + 64) <= MAX_POSITIONS_LENGTH).length;
   }
 
   protected createError(code: SocketClientErrorCode, message: string, cause?: unknown): Error {

@@ -1,6 +1,6 @@
 export { CLOSE_CODES } from './frame.js';
 export { connectSocket } from './socket-client.js';
-export { SOCKET_CLIENT_ERROR_CODES, SocketClientError } from './errors.js';
+export { SocketClientError } from './errors.js';
 
 export type { ClosedReason, CommandDelivery, EndpointHello, SocketClientOptions, SocketItem, SocketStatus } from './client-options.js';
 export type { CloseCode, ErrorFrame, HelloFrame, Identity, Role } from './frame.js';

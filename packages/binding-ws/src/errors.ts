@@ -11,10 +11,7 @@
  * - `already-running`: the subscription is already being read.
  * - `store-failed`: a position store could not be read or written. See `cause`.
  */
-export type SocketClientErrorCode = (typeof SOCKET_CLIENT_ERROR_CODES)[number];
-
-/** All error codes of the client. */
-export const SOCKET_CLIENT_ERROR_CODES = ['closed', 'refused', 'disconnected', 'queue-full', 'too-large', 'not-offered', 'timeout', 'already-running', 'store-failed'] as const;
+export type SocketClientErrorCode = 'closed' | 'refused' | 'disconnected' | 'queue-full' | 'too-large' | 'not-offered' | 'timeout' | 'already-running' | 'store-failed';
 
 /** Optional properties of a {@link SocketClientError}. */
 export type SocketClientErrorInfo = Partial<Pick<SocketClientError, 'reason' | 'index' | 'cause'>>;

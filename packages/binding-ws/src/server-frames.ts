@@ -1,6 +1,6 @@
 import { SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
 import { utf8Length } from '@aepkit/envelope/internal';
-import { type CloseReason, type DeliveredPosition, HubError, type HubErrorCode, type Refused, type RosterEntry } from '@aepkit/hub';
+import { type CloseReason, type DeliveredPosition, HubError, type Refused, type RosterEntry } from '@aepkit/hub';
 
 import type { InvalidMessageCode } from './decode-message.js';
 import { CLOSE_CODES, type CloseCode, encodeFrame, exactJson } from './frame.js';
@@ -97,24 +97,14 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
  */
 export type WsErrorCode = InvalidMessageCode | Refused['code'] | 'hello-required' | 'binary-unsupported' | 'too-many-faults' | 'unavailable';
 
-const CODES: Readonly<Record<HubErrorCode, WsErrorCode | undefined>> = {
-  'invalid-filter': 'invalid-filter',
-  'limit-exceeded': 'limit-exceeded',
-  unauthorized: 'unauthorized',
-  'invalid-event': 'invalid-event',
-  // Rejected without an answer of `Commands`, so there is no specific code.
-  'command-refused': 'unauthorized',
-  // Only certain codes may answer a subscribe (AEP-0003 §6.5). The connection ends soon anyway.
-  closing: 'limit-exceeded',
-  unavailable: undefined,
-  overloaded: undefined,
-};
-
 /** Returns `code` and `detail` of the `error` frame for an error of the hub. Throws the error again if the peer did not cause it. */
 export function errorFrameOf(thrown: unknown): { readonly code: WsErrorCode; readonly detail: string } {
   if (!(thrown instanceof HubError)) throw thrown;
-  const { refusal, detail } = thrown;
-  const code = refusal?.code ?? CODES[thrown.code];
-  if (code === undefined) throw thrown;
-  return { code, detail: refusal?.detail ?? detail };
+  const { refusal, code, detail } = thrown;
+  if (refusal !== undefined) return { code: refusal.code, detail: refusal.detail ?? detail };
+  if (code === 'unavailable' || code === 'overloaded') throw thrown;
+  // Only certain codes may answer a subscribe (AEP-0003 §6.5). The connection ends soon anyway.
+  if (code === 'closing') return { code: 'limit-exceeded', detail };
+  // A command that is rejected without an answer of `Commands` has no specific code.
+  return { code: code === 'command-refused' ? 'unauthorized' : code, detail };
 }

@@ -5,7 +5,6 @@ import type { Refused, SubscribeOptions, SubscriptionStats } from '@aepkit/resum
 
 import { ClientConnection, refusedItem } from './client-connection.js';
 import { type EndpointHello, resolveClientOptions, type SocketClientOptions, type SocketClientSettings, type SocketStatus } from './client-options.js';
-import type { WebSocketConstructor } from './client-socket.js';
 import { SocketSubscription } from './client-subscription.js';
 import { SocketClientError } from './errors.js';
 import { CLOSE_CODES, type Frame } from './frame.js';
@@ -202,6 +201,5 @@ function rejectionError({ code, detail }: Refused, subject: string): SocketClien
  * }
  */
 export function connectSocket(options: SocketClientOptions): SocketClient {
-  const { WebSocket: webSocket } = globalThis as { readonly WebSocket?: unknown };
-  return new SocketClient(resolveClientOptions(options, { webSocket: webSocket as WebSocketConstructor | undefined, tokenIn: 'query' }));
+  return new SocketClient(resolveClientOptions(options));
 }

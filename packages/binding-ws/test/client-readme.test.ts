@@ -4,7 +4,6 @@ import { buildWire, launchNode, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { connectSocket } from '../src/client-node.js';
-import { SOCKET_CLIENT_ERROR_CODES } from '../src/client.js';
 import { follow } from './example-client.js';
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
@@ -30,7 +29,7 @@ describe('client part of the README', () => {
   });
 
   it('README names every error code, option and default of the client', () => {
-    for (const code of SOCKET_CLIENT_ERROR_CODES) expect(readme).toContain(`\`${code}\``);
+    for (const [, code] of read('../src/errors.ts').matchAll(/[=|] '([a-z-]+)'/g)) expect(readme).toContain(`\`${code}\``);
     const source = read('../src/client-options.ts');
     const numbers = readme.replaceAll(/(\d+) MiB/g, (_, count: string) => String(Number(count) * 1024 * 1024));
     const options = [...source.matchAll(/^ {2}(\w+): ([\d_]+),$/gm)];

@@ -93,17 +93,12 @@ interface SessionFilter {
  * @example
  * sessionFilter({ filter: { type: 'run.*' }, sessions: ['a'] }) // { filter: '{"type":"run.*","session":["a"]}', sessions: Set { 'a' } }
  */
-export function sessionFilter(options: { readonly filter?: JsonObject | string | undefined; readonly sessions?: readonly string[] | undefined }): SessionFilter {
-  const filter = withSessions(options);
-  return { filter: typeof filter === 'object' ? JSON.stringify(filter) : filter, sessions: namedSessions(filter) };
-}
-
-function withSessions({ filter, sessions }: Parameters<typeof sessionFilter>[0]): JsonObject | string | undefined {
-  if (sessions === undefined) return filter;
+export function sessionFilter({ filter, sessions }: { readonly filter?: JsonObject | string | undefined; readonly sessions?: readonly string[] | undefined }): SessionFilter {
+  if (sessions === undefined) return { filter: typeof filter === 'object' ? JSON.stringify(filter) : filter, sessions: namedSessions(filter) };
   if (sessions.length === 0) throw new RangeError('sessions must contain at least one session');
   if (typeof filter === 'string') throw new TypeError('sessions cannot be combined with a filter that is a string');
   if (filter !== undefined && Object.hasOwn(filter, 'session')) throw new TypeError('set either sessions or a session in filter, not both');
-  return { ...filter, session: [...sessions] };
+  return sessionFilter({ filter: { ...filter, session: [...sessions] } });
 }
 
 function namedSessions(filter: JsonObject | string | undefined): ReadonlySet<string> | undefined {
