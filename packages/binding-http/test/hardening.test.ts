@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib';
 
+import { systemTimers } from '@aepkit/envelope/internal';
 import { buildWire, rawClient, type RawClient, turn } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
@@ -140,13 +141,14 @@ describe('a body in pieces', () => {
 
   it('the server answers 408 and closes the connection if a body takes too long', async () => {
     const clock = fakeClock();
+    using timers = vi.spyOn(systemTimers, 'setTimeout');
     await using at = await endpoint({ binding: { bodyTimeoutMs: 1_000 } });
     const client = await rawClient(at.port);
     client.write(head(at.port, { 'content-length': 1_000 }) + '{');
-    await until(() => clock.pending() > 0);
+    await until(() => timers.mock.calls.some(([, ms]) => ms === 1_000));
     await clock.advance(1_000);
     await client.until(/408[^]*connection: close[^]*"error":"timeout"[^]*\}/i);
-    await until(() => clock.pending() > 0);
+    await until(() => timers.mock.lastCall?.[1] === 3_000);
     await clock.advance(3_000);
     await client.closed();
     await stillServes(at);
@@ -186,11 +188,12 @@ describe('a body that is too large', () => {
 
   it('the server closes the connection if a rejected body never ends', async () => {
     const clock = fakeClock();
+    using timers = vi.spyOn(systemTimers, 'setTimeout');
     await using at = await endpoint({ binding: { maxEventBytes: 10 } });
     const client = await rawClient(at.port);
     client.write(head(at.port, { 'content-length': 1_000 }));
     await client.until(/413[^]*\}/);
-    await until(() => clock.pending() > 0);
+    await until(() => timers.mock.lastCall?.[1] === 3_000);
     await clock.advance(2_999);
     expect(client.socket.readableEnded).toBe(false);
     await clock.advance(1);

@@ -1,12 +1,10 @@
-import { vi } from 'vitest';
-import { fakeClock, type FakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { PassThrough } from 'node:stream';
 import type { IncomingMessage } from 'node:http';
 
-import {  turn } from '@aepkit/testkit';
+import { turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { byteBudget } from '../src/read-body.js';
 import * as body from '../src/read-body.js';
 import { outcome } from './support.js';
 

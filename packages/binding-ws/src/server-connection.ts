@@ -5,7 +5,7 @@ import type { Connection, DeliveredPosition, PeerConnection, Sink } from '@aepki
 
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { decodeMessage, type InvalidMessage } from './decode-message.js';
-import { CLOSE_CODES, type CloseCode, encodeFrame, type Frame, type HelloFrame, type SubscribeFrame } from './frame.js';
+import { CLOSE_CODES, type CloseCode, encodeFrame, type ErrorFrame, type Frame, type HelloFrame, type SubscribeFrame } from './frame.js';
 import { InboundQueue, type Read } from './inbound-queue.js';
 import { Liveness } from './liveness.js';
 import { closingText, END_CODES, type EndReason, errorFrameOf, rosterText, selectVersion, textFrame, wsEncoder, type WsErrorCode } from './server-frames.js';
@@ -31,6 +31,7 @@ interface ServerConnectionInit {
  * handshake has started and further messages are ignored. In `over`, the socket is closed.
  */
 export class ServerConnection implements WireEvents {
+  readonly id: string;
   readonly #wire: Wire;
   readonly #options: ResolvedBindingOptions;
   readonly #init: ServerConnectionInit;
@@ -45,7 +46,8 @@ export class ServerConnection implements WireEvents {
   readonly #drained = new Wakeup();
 
   constructor(init: ServerConnectionInit) {
-    const { wire, options } = init;
+    const { id, wire, options } = init;
+    this.id = id;
     this.#init = init;
     this.#wire = wire;
     this.#options = options;
@@ -168,20 +170,20 @@ export class ServerConnection implements WireEvents {
     const { maxInvalidMessages } = this.#options;
     if (code === 'invalid-message') this.#invalidMessages += 1;
     if (this.#invalidMessages > maxInvalidMessages) this.#endWithError('too-many-faults', `there were more than ${maxInvalidMessages} unreadable messages`);
-    else this.#send(defined({ type: 'error', code, detail, id, cause }));
+    else this.#sendError(defined({ code, detail, id, cause }));
   }
 
   /** Ignores frames for clients, and answers to pings. */
   #handleFrame(frame: Frame): void {
     try {
-      if (frame.type === 'hello') this.#send({ type: 'error', code: 'invalid-request', detail: 'a connection can have only one hello' });
+      if (frame.type === 'hello') this.#sendError({ code: 'invalid-request', detail: 'a connection can have only one hello' });
       else if (frame.type === 'subscribe') this.#subscribe(frame);
       else if (frame.type === 'unsubscribe') this.#unsubscribe(frame.id);
       else if (frame.type === 'roster') this.#sendRoster(frame.id);
       // The peer should now start the close handshake. Do not wait longer than that.
       else if (frame.type === 'closing') this.#destroyLater();
     } catch (error) {
-      this.#send({ type: 'error', ...errorFrameOf(error), ...('id' in frame && { id: frame.id }) });
+      this.#sendError({ ...errorFrameOf(error), ...('id' in frame && { id: frame.id }) });
     }
   }
 
@@ -202,7 +204,7 @@ export class ServerConnection implements WireEvents {
     const entries = hub.info().capabilities.roster && this.#connection?.roster();
     if (entries === undefined) return;
     const text = rosterText(id, entries, maxRosterBytes);
-    if (text === undefined) this.#send({ type: 'error', code: 'limit-exceeded', id, detail: `the roster is larger than ${maxRosterBytes} bytes` });
+    if (text === undefined) this.#sendError({ code: 'limit-exceeded', id, detail: `the roster is larger than ${maxRosterBytes} bytes` });
     else this.#wire.write(textFrame(text));
   }
 
@@ -224,6 +226,10 @@ export class ServerConnection implements WireEvents {
     if (this.#state === 'open') this.#wire.write(textFrame(encodeFrame(frame)));
   }
 
+  #sendError(error: Omit<ErrorFrame, 'type' | 'code'> & { readonly code: WsErrorCode }): void {
+    this.#send({ type: 'error', ...error });
+  }
+
   /** Rejects the opening with a single `error` frame (AEP-0003 §3.5, §4). */
   #rejectOpening(code: WsErrorCode, detail: string): void {
     const versions = code === 'version-unsupported' ? { versions: this.#options.hub.info().versions } : {};
@@ -232,12 +238,12 @@ export class ServerConnection implements WireEvents {
   }
 
   #fail(reason: 'unavailable' | 'internal-error', error: unknown): void {
-    if (reason === 'internal-error') ignoreErrors(() => this.#options.onIncident?.({ connection: this.#init.id, error }));
+    if (reason === 'internal-error') ignoreErrors(() => this.#options.onIncident?.({ connection: this.id, error }));
     this.end(reason);
   }
 
   #endWithError(code: EndReason & WsErrorCode, detail: string): void {
-    this.#send({ type: 'error', code, detail });
+    this.#sendError({ code, detail });
     this.end(code);
   }
 

@@ -101,7 +101,7 @@ export type WsErrorCode = InvalidMessageCode | Refused['code'] | 'hello-required
 export function errorFrameOf(thrown: unknown): { readonly code: WsErrorCode; readonly detail: string } {
   if (!(thrown instanceof HubError)) throw thrown;
   const { refusal, code, detail } = thrown;
-  if (refusal !== undefined) return { code: refusal.code, detail: refusal.detail ?? detail };
+  if (refusal !== undefined) return { code: refusal.code, detail: refusal.detail };
   if (code === 'unavailable' || code === 'overloaded') throw thrown;
   // Only certain codes may answer a subscribe (AEP-0003 §6.5). The connection ends soon anyway.
   if (code === 'closing') return { code: 'limit-exceeded', detail };

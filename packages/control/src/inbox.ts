@@ -1,5 +1,5 @@
 import { type AepEvent, type Capture, captureRank, dedupeKey, isCommand, type WireEvent } from '@aepkit/envelope';
-import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers, type Timers } from '@aepkit/envelope/internal';
+import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/envelope/internal';
 
 import { DEFAULT_ACK_WINDOW_MS, isAck, type RejectReason } from './acks.js';
 import { checkCommand } from './command.js';
@@ -92,8 +92,6 @@ export interface InboxOptions {
   readonly redact?: (text: string) => string;
   /** Called for each incident. Must not throw. */
   readonly onIncident?: (incident: InboxIncident) => void;
-  /** Default: the timers of the platform. */
-  readonly timers?: Timers;
 }
 
 /** A decision of the target or of the inbox itself. */
@@ -234,7 +232,7 @@ export class Inbox {
       cancelTimeout();
       if (this.#pending.delete(cancelTimeout) && !this.#closed) this.#settle(key, command, found);
     };
-    const cancelTimeout = after(this.#options.timers ?? systemTimers, Math.floor(this.control.ack_window_ms * 0.8), () => finish(BUSY));
+    const cancelTimeout = after(systemTimers, Math.floor(this.control.ack_window_ms * 0.8), () => finish(BUSY));
     this.#pending.add(cancelTimeout);
     decision.then(finish, () => finish(BUSY));
     return 'pending';

@@ -1,9 +1,10 @@
-import { buildEvent, buildWire, manualClock } from '@aepkit/testkit';
+import { buildEvent, buildWire } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { MAX_COMMANDS } from '../src/acks.js';
-import { MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../src/router.js';
 import { checkAnswer, createCorrelation, createInbox, createRouter, createSender } from '../src/index.js';
+import { MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../src/router.js';
 import { commandOf, CORE, peer, requestOf } from './support.js';
 
 const desk = () => peer({ role: 'consumer' });
@@ -34,7 +35,7 @@ describe('hostile names', () => {
   });
 
   it('router distinguishes source and id, wherever one ends', () => {
-    const clock = manualClock();
+    fakeClock();
     let decided = 0;
     const inbox = createInbox({
       accepts: CORE,
@@ -42,7 +43,6 @@ describe('hostile names', () => {
       decide: () => (decided++, { type: 'accepted' }),
       createAck: () => buildWire({ type: 'control.accepted', data: undefined }),
       emit: () => undefined,
-      timers: clock,
     });
     for (const [source, id] of [['aep:ab', 'c'], ['aep:a', 'bc'], ['aep:a', '6:aep:abc'], ['aep:', 'abc']]) inbox.receive(commandOf({ source, id }));
     expect(decided).toBe(4);

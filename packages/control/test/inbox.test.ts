@@ -1,6 +1,7 @@
 import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
-import { buildWire, manualClock, turn } from '@aepkit/testkit';
+import { buildWire, turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
@@ -10,13 +11,12 @@ import { commandOf, CORE } from './support.js';
 
 /** A target that owns the session `s1`, numbers its Events and remembers what it has sent. */
 function testTarget(options: Partial<InboxOptions> = {}) {
-  const clock = manualClock(0);
+  const clock = fakeClock();
   const sent: WireEvent[] = [];
   const incidents: InboxIncident[] = [];
   const asked: AepEvent[] = [];
   const executed: string[] = [];
   let seq = 0;
-  vi.spyOn(performance, 'now').mockImplementation(clock.now);
   const createAck = (draft: AckDraft | Record<string, unknown>): WireEvent =>
     wireEvent({ aep: '0.1', id: `t-${String(seq)}`, time: new Date(clock.now()).toISOString(), source: 'aep://test/agent/a1/session/s1', agent: 'a1', seq: seq++, ...draft } as AepEvent);
   const inbox = createInbox({
@@ -29,7 +29,6 @@ function testTarget(options: Partial<InboxOptions> = {}) {
     createAck,
     emit: (ack) => void sent.push(ack),
     onIncident: (incident) => incidents.push(incident),
-    timers: clock,
     ...options,
   });
   return { inbox, clock, sent, incidents, asked, executed, createAck };

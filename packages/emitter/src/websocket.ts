@@ -10,7 +10,7 @@ import type { Transport } from './transport.js';
 const FIXED = { role: 'emitter', retryRefused: true, maxQueuedBytes: Infinity } as const;
 
 /** Options of the client that the transport sets itself, or that are not about sending. */
-type Reserved = keyof typeof FIXED | 'identity' | 'capabilities' | 'onCommand' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
+type Reserved = 'role' | 'retryRefused' | 'maxQueuedBytes' | 'identity' | 'capabilities' | 'onCommand' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
 
 /** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
 export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Reserved> {
@@ -88,7 +88,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
 
 function transportError(error: SocketClientError, lastStatus: SocketStatus | undefined): TransportError {
   const { code, reason, index, message } = error;
-  // Without a reason, the client itself has rejected the Event, and has sent nothing of the batch.
+  // Without a reason, the client itself has rejected the Event, and has not sent the batch.
   const accepted = reason === undefined ? 0 : (index ?? 0);
   // A token can get the missing scope later. All other errors with an index concern that Event.
   if (index !== undefined && reason !== 'unauthorized') return new TransportError(message, { retryable: false, accepted, index, code, cause: error });
