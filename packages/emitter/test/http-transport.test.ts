@@ -15,7 +15,7 @@ async function against(script: (phases: readonly unknown[], call: number) => Ans
     url: 'http://127.0.0.1:1/events',
     token: 'secret-token-of-some-length',
     fetch: async (_url, init) => {
-      const body = new TextDecoder().decode(init.body as Uint8Array);
+      const body = init.body as string;
       const phases = body.trim().split('\n').map((line) => parseEvent(line).event.data?.phase);
       requests.push({ phases, headers: new Headers(init.headers), body });
       const answer = script(phases, requests.length);
