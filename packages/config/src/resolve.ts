@@ -77,7 +77,8 @@ function parseFile({ text, name }: NonNullable<Sources['file']>): Readonly<Recor
     return parse(text);
   } catch (error) {
     if (!(error instanceof TomlError)) throw error;
-    throw new ConfigError('invalid-file', '', 'file', `${name}:${error.line}:${error.column} is not TOML: ${error.message.split('\n', 1)[0] ?? ''}`);
+    const advice = 'Correct or remove that line. Write each setting once, with quotes around text: host = "127.0.0.1"';
+    throw new ConfigError('invalid-file', '', 'file', `${name}:${error.line}:${error.column} is not TOML: ${error.message.split('\n', 1)[0] ?? ''}. ${advice}`);
   }
 }
 

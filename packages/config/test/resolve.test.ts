@@ -125,7 +125,7 @@ it('a secret is rejected as a flag', () => {
   expect(rejection({ flags: { token: 'abc' } }).code).toBe('unknown-key');
 });
 
-it('a file that is not TOML is rejected with its name, line and column', () => {
+it('a file that is not TOML is rejected with its name, line, column and a remedy', () => {
   const error = rejection(file('port = 1\nhost = = 2'));
-  expect([error.code, error.message]).toEqual(['invalid-file', expect.stringMatching(/^aep\.toml:2:\d+ /)]);
+  expect([error.code, error.message]).toEqual(['invalid-file', expect.stringMatching(/^aep\.toml:2:\d+ .* Correct or remove that line/)]);
 });
