@@ -1,3 +1,4 @@
+// Finds the endpoint of a command, which is a collector or a relay, and explains why it cannot be reached.
 import type { HttpEmitError } from '@aepkit/binding-http/client';
 import { ownerTokenFile } from '@aepkit/collector/data-folder';
 import { collectorSettings, type CollectorValues, configPath, loadSettings } from '@aepkit/config';
@@ -8,7 +9,7 @@ import { errorCode, readPrivateFile } from '@aepkit/spool/files';
 import { isLoopback } from '@aepkit/spool/place';
 
 import { CliError, EXIT } from './command.js';
-import { say } from './terminal.js';
+import { sayOnce } from './terminal.js';
 
 /** Sources of the settings of this user's collector, if it starts without flags. */
 export const USER_SOURCES = { env: process.env, userConfig: settingsFile() };
@@ -55,7 +56,7 @@ export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<E
   const endpoint = endpointOf(url);
   const { protocol, hostname } = new URL(endpoint.url);
   // Not an error: the network may be private, as between containers.
-  if (protocol === 'http:' && !isLoopback(hostname) && (tokenFile ?? endpoint.token) !== undefined) say(`aep: warning: the token is sent to ${hostname} without encryption. Use https`);
+  if (protocol === 'http:' && !isLoopback(hostname) && (tokenFile ?? endpoint.token) !== undefined) sayOnce(`aep: warning: the token is sent to ${hostname} without encryption. Use https`);
   if (tokenFile !== undefined) return { url: endpoint.url, token: await readToken(tokenFile) };
   // Unless an address is named, it is the collector that runs, also if a flag gave it another port.
   const isNamed = url !== undefined || Boolean(process.env.AEP_URL) || Boolean(process.env.AEP_PORT);

@@ -2,18 +2,14 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { resolve, sep } from 'node:path';
 
-import type { SessionOverview } from '@aepkit/activity';
 import { historyFile } from '@aepkit/collector/data-folder';
+import type { Session, SessionList, UplinkState } from '@aepkit/console/schemas';
+import { own } from '@aepkit/envelope/internal';
 
 import { CliError, EXIT } from './command.js';
 import { type EndpointFlags, findEndpoint, usersCollector } from './endpoint.js';
 import { fetchJson, NotReachedError, type Query, responseError, withQuery } from './request.js';
 import { say } from './terminal.js';
-
-/** A session of the collector. */
-export interface Session extends SessionOverview {
-  readonly key: number;
-}
 
 /** Maximum number of rows that one request returns. */
 export const MAX_PAGE = 500;
@@ -48,8 +44,8 @@ export class HistoryClient {
     const found: Session[] = [];
     let before: string | undefined;
     do {
-      const page = await this.get<{ now: number; sessions?: Session[]; next?: string }>('sessions', { ...query, before, limit: Math.min(MAX_PAGE, limit - found.length) });
-      if (!Array.isArray(page.sessions)) throw new CliError('the program at this address is not a collector. Check --url');
+      const page = await this.get<SessionList>('sessions', { ...query, before, limit: Math.min(MAX_PAGE, limit - found.length) });
+      if (!Array.isArray(own(page, 'sessions'))) throw new CliError('the program at this address is not a collector. Check --url');
       found.push(...page.sessions);
       before = page.next;
       this.now = page.now;
@@ -68,6 +64,11 @@ export class HistoryClient {
   async wholeId(id: string): Promise<string> {
     const found = id.length < MIN_PREFIX_LENGTH ? [] : await this.sessions({ id }).catch(() => []);
     return meantBy(id, found)[0]?.session ?? id;
+  }
+
+  /** Returns the state of the uplink. Null if there is none, or if no collector answers. */
+  uplink(query?: { readonly check: 'now' }): Promise<UplinkState | null> {
+    return this.get<{ uplink: UplinkState | null }>('uplink', query).then(({ uplink }) => uplink, () => null);
   }
 
   /** The key of the owner is read each time, since a restart of the collector changes it. */

@@ -1,3 +1,4 @@
+// The HTTP client of `aep hook`. Other commands use `request.ts`.
 import { connect, isIP, type Socket } from 'node:net';
 
 import { hookProof, isSameProof, PROOF_HEADER } from '@aepkit/collector/hook-proof';

@@ -1,3 +1,4 @@
+// The slow part of `aep hook`, loaded only if needed. A record is a hook call that was reduced to its capture level.
 import { loadAgent } from '@aepkit/agents';
 import { captureOptions } from '@aepkit/collector/capture-options';
 import { AdapterError, type AdapterOptions, type Decision, type HookAdapter, type HookRecord, isExpendable } from '@aepkit/emitter/hooks';

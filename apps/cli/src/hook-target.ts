@@ -1,3 +1,4 @@
+// Decides where `aep hook` sends a call: to the socket of your collector, to a URL, or into a spool.
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { mkdir, open, rename, rm, stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { homedir } from 'node:os';
@@ -59,13 +60,6 @@ async function isFirst(mark: string): Promise<boolean> {
 
 /** Returns whether a program listens on a socket. */
 export function accepts(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(path, () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.on('error', () => {
-      resolve(false);
-    });
-  });
+  const socket = connect(path);
+  return once(socket, 'connect').then(() => true, () => false).finally(() => socket.destroy());
 }

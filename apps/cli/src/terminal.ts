@@ -1,6 +1,9 @@
 import { once } from 'node:events';
-import { createRequire } from 'node:module';
 import { styleText } from 'node:util';
+
+import { BoundedMap } from '@aepkit/envelope/internal';
+
+import { load } from './package-files.js';
 
 /** Writes lines to standard output. If the reader is slow, it waits, or rejects when the signal aborts. */
 export async function print(lines: string | readonly string[], signal?: AbortSignal): Promise<void> {
@@ -27,6 +30,16 @@ export function say(text: string): void {
   process.stderr.write(`${escapeText(text)}\n`);
 }
 
+/** Maximum number of remembered messages. Beyond it, one can appear twice. */
+const MAX_REPORTED = 1000;
+const reported = new BoundedMap<true>(MAX_REPORTED);
+
+/** Like {@link say}, but only the first time for each key. */
+export function sayOnce(text: string, key = text): void {
+  if (!reported.has(key)) say(text);
+  reported.set(key, true);
+}
+
 let progress = '';
 
 /** Shows the progress of a command in one line, in a terminal only. An empty text removes the line, and so does {@link say}. */
@@ -48,13 +61,11 @@ export function escapeText(text: string): string {
   });
 }
 
-const require = createRequire(import.meta.url);
-
 /** Returns the number of columns that a string takes in a terminal. */
 export function stringWidth(text: string): number {
   if (/^[ -~…]*$/.test(text)) return text.length;
   // Loading the library takes longer than starting Node, and most commands do not need it.
-  return (require('string-width') as { default: (text: string) => number }).default(text);
+  return (load('string-width') as { default: (text: string) => number }).default(text);
 }
 
 /** Cuts a string to a number of columns, never inside a character. A cut string ends with an ellipsis. */
@@ -87,7 +98,6 @@ export function exactJson(value: object): string {
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? rawJSON(member.toString()) : member));
 }
-
 
 /** Returns text of people and agents for a cell of a table: on one line, and escaped. */
 export function oneLine(text: string): string {

@@ -1,17 +1,17 @@
 import { activityOf, overviewOf } from '@aepkit/activity';
+import type { Session } from '@aepkit/console/schemas';
 import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 
 import { sessionLines } from '../src/commands/sessions.js';
-import type { Session } from '../src/history.js';
 import { clip, column } from '../src/terminal.js';
 
 const NOW = Date.UTC(2026, 0, 1, 12);
 
 function session(name: string): Session {
   const event = buildEvent({ type: 'run.started', data: { prompt: 'Add a test' }, capture: 'redacted', time: new Date(NOW - 5000).toISOString() });
-  return { ...overviewOf(activityOf(event.source, event.session ?? '', [event]), NOW), key: 1, name };
+  return { ...overviewOf(activityOf(event.source, event.session ?? '', [event]), NOW), key: 1, pinned: false, seenAt: 0, name };
 }
 
 it('keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', () => {

@@ -1,15 +1,16 @@
+import type { UsageReport } from '@aepkit/console/schemas';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 
-import { type Usage, usageLines } from '../src/commands/usage.js';
+import { usageLines } from '../src/commands/usage.js';
 import { aepIn, lines, startCollector } from './support.js';
 
-const sums = { inputTokens: 5_700_000, outputTokens: 10_000, cacheReadTokens: 5_300_000, turns: 12, turnsWithoutTokens: 0, calls: 1410, cost: { usd: 8.1, estimatedUsd: 8.1, unpricedTokens: 0 } };
+const sums = { inputTokens: 5_700_000, outputTokens: 10_000, cacheReadTokens: 5_300_000, cacheWriteTokens: 0, turns: 12, turnsWithoutTokens: 0, calls: 1410, cost: { usd: 8.1, estimatedUsd: 8.1, unpricedTokens: 0 } };
 
 it('usage keeps columns in line for Chinese names, emoji and combining accents', () => {
   const folders = ['~/shop', '代码审查', 'レビュー担当のとても長い名前のフォルダーです', 'cafe\u0301 👩‍👩‍👧', '\u001b[2J', null];
-  const usage: Usage = { by: 'folder', zone: 'UTC', total: sums, groups: folders.length, rows: folders.map((key) => ({ ...sums, key })) };
+  const usage: UsageReport = { since: 0, until: 1, by: 'folder', zone: 'UTC', total: sums, groups: folders.length, rows: folders.map((key) => ({ ...sums, key, models: [] })) };
   const table = usageLines(usage).slice(1, folders.length + 2);
   expect(new Set(table.map((line) => stringWidth(line.slice(0, line.indexOf('5.71M')))))).toHaveProperty('size', 1);
   expect(table[0]).toMatch(/^~\/shop +5\.71M +93 % +12 +1,410 +\$8\.10$/);

@@ -14,7 +14,7 @@ import { args, median, openBench, size } from '../../../bench/lib/bench.mjs';
 import { findChromium } from '../../../packaging/dist/chromium.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
-import { pageAddress } from '../dist/page-address.js';
+import { pageAddress } from '../dist/console.js';
 
 const { row, say, done } = openBench('page');
 const LONG = size(100_000, 200);

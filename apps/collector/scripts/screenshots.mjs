@@ -11,7 +11,7 @@ import { chromium } from 'playwright-core';
 import { findChromium } from '../../../packaging/dist/chromium.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
-import { pageAddress } from '../dist/page-address.js';
+import { pageAddress } from '../dist/console.js';
 import { events, withoutText } from './sample-work.mjs';
 
 /** Names of the pictures in docs/images. */

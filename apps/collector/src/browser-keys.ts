@@ -1,6 +1,8 @@
 import { createPublicKey, verify } from 'node:crypto';
 
+import { EndpointError } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
+import { ignoreErrors, serial } from '@aepkit/envelope/internal';
 import { errorCode, readPrivateFile, replaceFile } from '@aepkit/spool/files';
 
 import { Secrets } from './secrets.js';
@@ -51,7 +53,7 @@ export class BrowserKeys {
   readonly #codes = new Secrets<BrowserKey['token']>(MAX_CODES, CODE_MS);
   readonly #nonces = new Secrets<true>(MAX_NONCES, NONCE_MS);
   readonly #tokens = new Secrets<BrowserKey['id']>(MAX_TOKENS, Infinity);
-  #saving: Promise<void> = Promise.resolve();
+  readonly #inOrder = serial();
 
   private constructor(file: string, keys: readonly BrowserKey[]) {
     this.#file = file;
@@ -64,7 +66,9 @@ export class BrowserKeys {
       if (errorCode(error) === 'ENOENT') return '[]';
       throw error;
     });
-    return new BrowserKeys(file, JSON.parse(text) as BrowserKey[]);
+    const keys = ignoreErrors((): unknown => JSON.parse(text));
+    if (Array.isArray(keys)) return new BrowserKeys(file, keys as BrowserKey[]);
+    throw new EndpointError('data-unusable', `${file} is damaged. Delete it, and let your browsers in again with: aep console`);
   }
 
   /** Returns all keys, the oldest first. */
@@ -131,9 +135,7 @@ export class BrowserKeys {
 
   /** One write after the other, so that the last one has the latest keys. */
   #save(): Promise<void> {
-    const saved = this.#saving.then(() => replaceFile(this.#file, `${JSON.stringify(this.list())}\n`));
-    this.#saving = saved.catch(() => undefined);
-    return saved;
+    return this.#inOrder(() => replaceFile(this.#file, `${JSON.stringify(this.list())}\n`));
   }
 }
 
@@ -142,9 +144,5 @@ function readPublicKey(publicKey: string): ReturnType<typeof createPublicKey> {
 }
 
 function isPublicKey(text: string): boolean {
-  try {
-    return readPublicKey(text).asymmetricKeyDetails?.namedCurve === 'prime256v1';
-  } catch {
-    return false;
-  }
+  return ignoreErrors(() => readPublicKey(text).asymmetricKeyDetails?.namedCurve) === 'prime256v1';
 }

@@ -1,28 +1,28 @@
-import { resolve } from 'node:path';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 
-import { nodePath, writeHookFolder } from '@aepkit/agents/hooks';
-import { collectorSettings, type CollectorValues, configPath, loadSettings, resolveSettings, type SettingSources } from '@aepkit/config';
-import { type Endpoint, EndpointError, type EndpointLog, runEndpoint, SILENT_LOG, startEndpoint } from '@aepkit/endpoint';
+import { HookError, nodePath, writeHookFolder } from '@aepkit/agents/hooks';
+import { collectorSettings, type CollectorValues, ConfigError, configPath, loadSettings, resolveSettings, type SettingSources } from '@aepkit/config';
+import { type Endpoint, EndpointError, type EndpointLog, RouteError, runEndpoint, SILENT_LOG, startEndpoint } from '@aepkit/endpoint';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { createId } from '@aepkit/envelope';
 import { type History, HistoryError, openHistory } from '@aepkit/history';
 import { makeFolder, readPrivateFile } from '@aepkit/spool/files';
 
 import { agentsRoute } from './api/agents-route.js';
 import { createApi } from './api/api.js';
+import { retention } from './api/deletion-routes.js';
 import { keyRoutes } from './api/key-routes.js';
 import { historyRoutes } from './api/routes.js';
-import { retention } from './retention.js';
 import { setupRoutes } from './api/setup-routes.js';
 import { BrowserKeys } from './browser-keys.js';
-import { consolePage } from './console.js';
+import { consolePage, pageAddress } from './console.js';
 import { browserKeyFile, historyFile, ownerTokenFile, tokenFile } from './data-folder.js';
-import { endpointId } from './endpoint-id.js';
-import { hookFolders } from './hooks/socket.js';
 import { loadHooks } from './hooks.js';
+import { hookFolders } from './hooks/socket.js';
 import { importRoutes } from './import-routes.js';
 import { createLiveSettings, LIVE_KEYS } from './live-settings.js';
 import { notifications } from './notify/routes.js';
-import { pageAddress } from './page-address.js';
 import { readError } from './read-error.js';
 import { findCollector, stopCollector } from './running-collector.js';
 import { storedPositions } from './stored-positions.js';
@@ -74,11 +74,12 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
     log,
     ownerTokenFile: ownerTokenFile(data),
     tokenFile: tokenFile(data),
-    readError,
+    // Only routes of the owner change settings and hooks, so their errors may name files.
+    readError: (error) => (error instanceof HookError || error instanceof ConfigError ? new RouteError(409, error.code, error.message) : readError(error)),
     open: async () => {
       const { id, history, keys } = await openData(data, values, log);
       // One process has to number all hook calls of a session, so collectors that share a database take none.
-      const local = values.store === undefined ? [setupRoutes({ settings, hookCommand: program?.hookCommand }), hooks(history)] : [agentsRoute()];
+      const local = values.store === undefined ? [setupRoutes(settings, program?.hookCommand), hooks(history)] : [agentsRoute()];
       if (history.backup !== undefined) log.info({ copy: history.backup }, 'the history was upgraded; delete this copy of the old one when you no longer need it');
       return {
         id,
@@ -173,4 +174,18 @@ async function openDatabase(url: string, values: CollectorValues, log: EndpointL
   } catch (error) {
     throw new EndpointError('data-unusable', `cannot use the database: ${(error as Error).message}. Check store and store-password-file`, { cause: error });
   }
+}
+
+/** Returns the id of the endpoint with this data folder. It is created once and stored, so that other endpoints recognise it. */
+async function endpointId(folder: string): Promise<string> {
+  const file = join(folder, 'endpoint-id');
+  try {
+    const text = (await readFile(file, 'utf8')).trim();
+    if (/^[0-9A-HJKMNP-TV-Z]{26}$/.test(text)) return text;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+  }
+  const id = createId();
+  await writeFile(file, `${id}\n`, { mode: 0o600 });
+  return id;
 }

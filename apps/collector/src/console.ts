@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { consoleFolder } from '@aepkit/console';
 import { type Plugin, RouteError } from '@aepkit/endpoint';
-import { localUrl } from '@aepkit/endpoint/owner-token';
+import { localUrl, type OwnerToken } from '@aepkit/endpoint/owner-token';
 import type { Context } from 'hono';
 import { getMimeType } from 'hono/utils/mime';
 
@@ -65,4 +65,14 @@ async function file(c: Context, name: string): Promise<Response> {
   const etag = `"${hash('sha256', bytes, 'base64url')}"`;
   const headers = { ...HEADERS, 'content-type': type, etag, ...(encoding === undefined ? {} : { 'content-encoding': encoding }) };
   return c.req.header('if-none-match') === etag ? new Response(null, { status: 304, headers }) : new Response(bytes, { headers });
+}
+
+const TIMEOUT_MS = 5000;
+
+/** Returns the address of the page, with a code that gives one browser a key. Rejects if the collector does not answer. */
+export async function pageAddress({ url, token }: Pick<OwnerToken, 'url' | 'token'>): Promise<string> {
+  const response = await fetch(new URL('/api/keys/codes', url), { method: 'POST', headers: { authorization: `Bearer ${token}` }, redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) });
+  const { path } = (await response.json()) as { readonly path?: unknown };
+  if (typeof path !== 'string') throw new Error(`the collector answered ${response.status}`);
+  return new URL(path, url).href;
 }

@@ -1,3 +1,4 @@
+// Connects the parts in `hooks/` and `transcripts/`. To follow one hook call, start in `hooks/route.ts`.
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
@@ -82,7 +83,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       transcriptRoutes(imports, settings)(endpoint);
       const approvals = createApprovals({ hub, hookIngest, times, instance: id, log });
       const largeCalls = new LargeCalls();
-      const keys = createHookKeys({ tokens: () => endpoint.access.tokenHashes(), publicUrls: values['public-url'] });
+      const keys = createHookKeys(() => endpoint.access.tokenHashes(), values['public-url']);
 
       route('/hooks/:agent', ['GET'], 'open', (c) => {
         const proof = keys.answer(c.req.header(PROOF_HEADER) ?? '', c.req.header('host') ?? '');

@@ -1,7 +1,9 @@
+// Imports Events, from `aep import FILE` and from uplinks. For the past sessions of agents, see `api/transcript-routes.ts`.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import type { Principal } from '@aepkit/access';
 import { httpBinding } from '@aepkit/binding-http/server';
+import { number, object } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import { isCommand } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -9,7 +11,6 @@ import { type Hub, HubError } from '@aepkit/hub';
 
 import type { ApiPlugin } from './api/api.js';
 import { inPath, text } from './api/parameters.js';
-import { number, object } from './api/schema.js';
 
 /** Request header of an uplink: the id of its collector, the offset in its log before these Events, and the one after them. */
 export const UPLINK_HEADER = 'aep-uplink';

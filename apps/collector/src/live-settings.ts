@@ -2,8 +2,10 @@ import { unwatchFile, watchFile } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 
 import { readSettings, replaceSettings } from '@aepkit/agents/hooks';
-import { changeSettings, collectorSettings, type CollectorValues, type ConfigOrigin, configPath, loadSettings, type SettingChanges, type SettingSources } from '@aepkit/config';
+import { changeSettings, collectorSettings, type CollectorValues, configPath, loadSettings, type SettingChanges, type SettingSources } from '@aepkit/config';
+import type { Chosen } from '@aepkit/console/schemas';
 import { type EndpointLog, type Lifecycle, RouteError } from '@aepkit/endpoint';
+import { serial } from '@aepkit/envelope/internal';
 
 import { CAPTURE_KEYS } from './hooks/settings.js';
 import { checkNotifySettings, NOTIFY_KEYS } from './notify/settings.js';
@@ -17,12 +19,6 @@ export const LIVE_KEYS: readonly (keyof CollectorValues)[] = [...CAPTURE_KEYS, .
 /** Settings that set-up asks for. */
 export const CHOICES = ['capture', 'autostart'] as const;
 
-/** A setting that set-up asks for. `default` as origin says that nobody has chosen yet. */
-export interface Choice {
-  readonly value: unknown;
-  readonly origin: ConfigOrigin;
-}
-
 /** The settings of a collector. Some of them can change while it runs: by set-up, or because the settings file was edited. */
 export interface LiveSettings extends Lifecycle {
   /** Returns the settings in force. */
@@ -32,7 +28,7 @@ export interface LiveSettings extends Lifecycle {
   /** Reads the settings file now, and applies it. Rejects with ConfigError. */
   reload(): Promise<void>;
   /** Returns the settings that set-up asks for. */
-  choices(): Readonly<Record<(typeof CHOICES)[number], Choice>>;
+  choices(): Chosen;
   /** Writes settings into the file and applies them. Throws RouteError `setting-fixed` if a flag or a variable beats the file. */
   choose(changes: SettingChanges): Promise<void>;
 }
@@ -43,10 +39,10 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
   const file = sources && configPath(sources);
   const listeners: ((values: CollectorValues) => void | Promise<void>)[] = [];
   let current = values;
-  let last = Promise.resolve();
+  const inOrder = serial();
 
-  const reload = (): Promise<void> => {
-    const next = last.then(async () => {
+  const reload = (): Promise<void> =>
+    inOrder(async () => {
       if (sources === undefined) return;
       const read = loadSettings(collectorSettings, sources).values;
       const changed = { ...current, ...Object.fromEntries(LIVE_KEYS.map((key) => [key, read[key]])) };
@@ -55,9 +51,6 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
       for (const apply of listeners) await apply(changed);
       current = changed;
     });
-    last = next.catch(() => undefined);
-    return next;
-  };
   const onFile = (): void => {
     reload().catch((error: unknown) => {
       log.warn({ err: error }, 'the settings file was changed, but is not valid: the old settings stay in force');
@@ -70,7 +63,7 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
     reload,
     choices() {
       const origins = sources && loadSettings(collectorSettings, sources).origins;
-      const choice = (key: (typeof CHOICES)[number]): Choice => ({ value: current[key], origin: origins?.[key] ?? 'flag' });
+      const choice = <Key extends keyof Chosen>(key: Key) => ({ value: current[key], origin: origins?.[key] ?? ('flag' as const) });
       return { capture: choice('capture'), autostart: choice('autostart') };
     },
     async choose(changes) {

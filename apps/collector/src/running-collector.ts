@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -5,7 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { hookFolder } from '@aepkit/config/folders';
 import { type OwnerToken, readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { bearer } from '@aepkit/envelope/internal';
+import { bearer, ignoreErrors, ownString, responseObject } from '@aepkit/envelope/internal';
+import { errorCode } from '@aepkit/spool/files';
 
 import { ownerTokenFile } from './data-folder.js';
 
@@ -66,11 +68,7 @@ export async function stopCollector(data: string): Promise<boolean> {
 
 /** Returns whether the process exists. */
 function signal(pid: number, name: 'SIGTERM' | 0): boolean {
-  try {
-    return process.kill(pid, name);
-  } catch {
-    return false;
-  }
+  return ignoreErrors(() => process.kill(pid, name)) ?? false;
 }
 
 async function until(isDone: () => boolean | Promise<boolean>): Promise<boolean> {
@@ -88,15 +86,9 @@ function changedAt(file: string): Promise<number> {
 
 /** Collectors on Windows and of early versions have no socket. */
 function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
-  return new Promise((resolve) => {
-    const socket = connect(path, () => {
-      socket.destroy();
-      resolve('open');
-    });
-    socket.on('error', ({ code }: NodeJS.ErrnoException) => {
-      resolve(code === 'ECONNREFUSED' ? 'abandoned' : 'missing');
-    });
-  });
+  const socket = connect(path);
+  const stateAfter = (error: unknown) => (errorCode(error) === 'ECONNREFUSED' ? 'abandoned' : 'missing');
+  return once(socket, 'connect').then(() => 'open' as const, stateAfter).finally(() => socket.destroy());
 }
 
 /** Each start creates a new token, so only the collector that wrote it accepts it. */
@@ -111,11 +103,6 @@ function get(url: URL, headers: Record<string, string> = {}): Promise<Response> 
 }
 
 async function versionOf(url: string): Promise<string | undefined> {
-  try {
-    const response = await get(new URL('/healthz', url));
-    const { version } = (await response.json()) as { readonly version?: unknown };
-    return typeof version === 'string' ? version : undefined;
-  } catch {
-    return undefined;
-  }
+  const health = await get(new URL('/healthz', url)).then((response) => responseObject(response)).catch(() => undefined);
+  return ownString(health, 'version');
 }

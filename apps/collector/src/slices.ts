@@ -7,6 +7,7 @@ const SLICE_MS = 2;
 export class Slices {
   #start = performance.now();
 
+  /** Pauses if the work has used up its time. Call it before each small step. */
   async next(): Promise<void> {
     if (performance.now() - this.#start < SLICE_MS) return;
     await setImmediate();

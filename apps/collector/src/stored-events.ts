@@ -1,3 +1,4 @@
+// Works on a data folder without a collector, for commands such as `aep status`, `aep export` and `aep backup`.
 import { existsSync, rmSync } from 'node:fs';
 
 import type { Principal } from '@aepkit/access';
@@ -7,7 +8,7 @@ import { Hono } from 'hono';
 
 import { routeAdder } from './api/api.js';
 import { afterCatchingUp } from './api/caught-up.js';
-import { findRoute } from './api/find-route.js';
+import { findRoutes } from './api/find-routes.js';
 import { seenRoute } from './api/marks-routes.js';
 import { sessionRoutes } from './api/session-routes.js';
 import { trendRoutes } from './api/trend-routes.js';
@@ -46,7 +47,7 @@ export async function askData(folder: string, path: string): Promise<Response> {
   const history = openData(folder);
   const app = new Hono().onError((error, c) => errorResponse(c, error, readError));
   const api = routeAdder((pattern, _methods, _scope, handle) => app.get(pattern, (c) => handle(c, OWNER)));
-  for (const add of [sessionRoutes, findRoute, trendRoutes, seenRoute]) add(afterCatchingUp(api, history, CATCH_UP_MS), history);
+  for (const add of [sessionRoutes, findRoutes, trendRoutes, seenRoute]) add(afterCatchingUp(api, history, CATCH_UP_MS), history);
   try {
     return await app.request(path);
   } finally {

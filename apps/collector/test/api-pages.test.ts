@@ -3,8 +3,8 @@ import type { SessionSummary } from '@aepkit/history';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
+import { sessionsWith } from '../src/api/find-routes.js';
 import { sessionCursor } from '../src/api/parameters.js';
-import { sessionsWith } from '../src/api/session-search.js';
 import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 

@@ -1,12 +1,12 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
+import { pageAddress } from '../src/console.js';
 import { browserKeyFile, ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';
-import { pageAddress } from '../src/page-address.js';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' };
 const base64 = (bytes: ArrayBuffer): string => Buffer.from(bytes).toString('base64');
@@ -121,4 +121,10 @@ it('a phone that the owner lets in can read, but is not the owner, even if a pro
   const { token } = (await phone.signIn(url, { origin })).body;
   expect([(await call(url, 'GET', 'sessions', { token })).status, (await call(url, 'GET', 'keys', { token })).status]).toEqual([200, 403]);
   await collector.close();
+});
+
+it('a collector with a damaged file of keys names it and says what to do', async () => {
+  await using folder = await tempDir();
+  await writeFile(browserKeyFile(folder.path), '[{', { mode: 0o600 });
+  await expect(startCollector({ port: 0, data: folder.path })).rejects.toThrow('browser-keys.json is damaged. Delete it');
 });

@@ -1,11 +1,11 @@
 import { DatabaseSync } from 'node:sqlite';
 
+import { string } from '@aepkit/console/schemas';
 import { HistoryError, type HistoryReader } from '@aepkit/history';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { afterCatchingUp } from '../src/api/caught-up.js';
-import { string } from '../src/api/schema.js';
 import { historyFile } from '../src/data-folder.js';
 import { startCollector } from '../src/index.js';
 import { askData } from '../src/stored-events.js';

@@ -13,7 +13,7 @@ const [nonce, host, secret] = ['01K00000000000000000000001', 'events.example:81'
 const mine = hookProof({ secret, host, nonce });
 
 describe('a collector', () => {
-  const keys = createHookKeys({ tokens: () => ['another-token-0123', secret], publicUrls: ['http://events.example:81'] });
+  const keys = createHookKeys(() => ['another-token-0123', secret], ['http://events.example:81']);
 
   it('proves that it knows a token to a hook command that knows it', () => {
     expect(keys.answer(mine.ask, host)).toBe(mine.answer);
@@ -36,7 +36,7 @@ describe('a collector', () => {
     await using dir = await tempDir();
     vi.stubEnv('XDG_DATA_HOME', dir.path).stubEnv('HOME', dir.path);
     try {
-      const own = createHookKeys({ tokens: () => [], publicUrls: [] });
+      const own = createHookKeys(() => [], []);
       await own.write('http://0.0.0.0:8787');
       const file = hookKeyFile(new URL('http://localhost:8787'));
       const { token = '', url } = (await readOwnerToken(file)) ?? {};

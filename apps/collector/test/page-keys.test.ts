@@ -4,9 +4,9 @@ import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
+import { pageAddress } from '../src/console.js';
 import { ownerTokenFile } from '../src/data-folder.js';
 import { startCollector } from '../src/index.js';
-import { pageAddress } from '../src/page-address.js';
 import { chromiumPath, launchBrowser } from './page-support.js';
 import { ndjson, post } from './support.js';
 

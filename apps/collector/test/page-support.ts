@@ -7,9 +7,9 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 import { vi } from 'vitest';
 
 import { findChromium } from '../../../packaging/src/chromium.js';
+import { pageAddress } from '../src/console.js';
 import { ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';
-import { pageAddress } from '../src/page-address.js';
 import { ndjson, post } from './support.js';
 
 export const chromiumPath: string | undefined = findChromium();

@@ -7,6 +7,7 @@ import { transcript } from '@aepkit/adapter-claude-code/transcript';
 import { adapter as codex } from '@aepkit/adapter-codex';
 import { adapter as gemini } from '@aepkit/adapter-gemini-cli';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
+import type { ImportProgress } from '@aepkit/console/schemas';
 import type { TranscriptStep } from '@aepkit/emitter/hooks';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
@@ -16,8 +17,8 @@ import { tempDir } from '@aepkit/testkit';
 import { afterEach, expect, it, vi } from 'vitest';
 
 import { createHookIngest } from '../src/hooks/ingest.js';
+import { createImports, type Imports } from '../src/transcripts/import-job.js';
 import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-tokens.js';
-import { createImports, type ImportProgress, type Imports } from '../src/transcripts/import-job.js';
 
 const RECORDED = recordingsOf(adapter.agent);
 const SESSION = 'a0000000-0000-4000-8000-00000000000a';

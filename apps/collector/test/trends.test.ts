@@ -114,7 +114,7 @@ it('shows folders and prompts only to readers with a key', async () => {
   }
 });
 
-it.each(['usage?by=x', 'usage?by=toString', 'usage?zone=Mars/Base', 'waits?since=5&until=5', 'usage?since=0', 'tools?limit=0', 'tools?until=9999999999999999'])('%s is rejected', async (path) => {
+it.each(['usage?by=x', 'usage?by=toString', 'usage?zone=Mars/Base', 'waits?since=5&until=5', 'usage?since=0', 'tools?limit=0', 'waits?since=8639999999999999&until=8640000000000000', 'tools?until=9999999999999999'])('%s is rejected', async (path) => {
   expect(await get(path)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
 });
 
@@ -129,4 +129,12 @@ it('knows days that begin at one o’clock, are repeated in part, or do not exis
   expect(days('Pacific/Apia', '2011-12-29T10:00:00Z', 2)).toEqual(['2011-12-29 24', '2011-12-31 24']);
   expect(new Calendar('Europe/Berlin').startOfDay(MONDAY + HOUR, 1)).toBe(SUNDAY);
   expect(new Calendar('Europe/Berlin').startOfDay(MONDAY - 1)).toBe(SUNDAY);
+});
+
+it('the waits since a person looked count a question only until it expires', async () => {
+  const start = Date.now() - HOUR;
+  await fetch(`${collector.url}/api/seen`, { method: 'PUT', body: JSON.stringify({ at: start }), headers: { authorization: `Bearer ${token}` } });
+  const question = { kind: 'permission', expires_at: new Date(start + 61_000).toISOString() };
+  await post(collector.url, ndjson(session('killed', 'codex', start, [['attention.requested', 'r9', question]])));
+  expect((await get('seen')).body).toMatchObject({ waitedMs: 60_000 });
 });

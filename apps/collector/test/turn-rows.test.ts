@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 
 import { axisOf } from '../src/api/overview.js';
-import { type CallOutline, linkRepeated } from '../src/api/turn-outline.js';
-import { countRows, rowsOf } from '../src/api/turn-rows.js';
+import { type CallOutline, countRows, linkRepeated, rowsOf } from '../src/api/turn-rows.js';
 
 const MINUTE = 60_000;
 
@@ -42,4 +41,9 @@ it('axisOf gives little room to pauses and to waiting', () => {
   expect(firstEnd![1]).toBeGreaterThan(0.4);
   expect(secondStart![1] - firstEnd![1]).toBeLessThan(0.1);
   expect(end![1] - secondEnd![1]).toBeLessThan(0.1);
+});
+
+it('the axis has room for more waits than a function can have arguments', () => {
+  const waits = Array.from({ length: 150_000 }, (_, index) => [2 * index + 1, 2 * index + 2] as const);
+  expect(axisOf([[0, 400_000]], waits).at(-1)).toEqual([400_000, 1]);
 });

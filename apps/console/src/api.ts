@@ -1,18 +1,11 @@
-import type { Request, SessionOverview, Turn } from '@aepkit/activity';
+import type { Request } from '@aepkit/activity';
 
 import { accessToken, forgetToken } from './browser-key.js';
 import { sentence } from './format.js';
+import type { SessionList } from './schemas/index.js';
 
 export { hasKey } from './browser-key.js';
-
-/** A session of the collector. `key` names it in addresses. */
-export interface Session extends SessionOverview {
-  readonly key: number;
-  /** Stays on top of the list. */
-  readonly pinned?: boolean;
-  /** Up to this time, a person has seen what it did. */
-  readonly seenAt?: number;
-}
+export type { Session, SessionDetails } from './schemas/index.js';
 
 /** A question of an agent, with the session that asks. */
 export interface Question extends Request {
@@ -27,24 +20,9 @@ export interface Question extends Request {
 export type Payload = Readonly<Record<string, unknown>>;
 
 /** A list of sessions, or an update of it. */
-export interface Sessions {
-  /** Time of the collector. */
-  readonly now: number;
-  /** Number of the latest change. */
-  readonly revision: number;
+export interface Sessions extends SessionList {
   /** Keys of sessions that were deleted, in an update. */
   readonly deleted?: readonly number[];
-  readonly sessions: readonly Session[];
-  /** Where older sessions continue, in a list. */
-  readonly next?: string;
-}
-
-/** One session with its turns. */
-export interface SessionDetails {
-  readonly now: number;
-  readonly session: Session;
-  /** Latest first. */
-  readonly turns: readonly Turn[];
 }
 
 /** An error response of the collector. */

@@ -2,6 +2,7 @@ import { computed, signal } from '@preact/signals';
 
 import { ApiError, get, hasKey, type Question, type Session, type Sessions } from './api.js';
 import { visible } from './format.js';
+import type { KnownAgent } from './schemas/index.js';
 import { settings } from './settings.js';
 import { changes } from './stream.js';
 
@@ -12,15 +13,6 @@ export interface Connection {
   readonly since: number;
   /** When the page tries again, by the clock of this machine. */
   readonly retryAt?: number;
-}
-
-interface KnownAgent {
-  readonly agent: string;
-  readonly title: string;
-  /** Sentences that say what aepkit cannot see of it. */
-  readonly limits: readonly string[];
-  /** Its permission prompts can be answered here only if its hooks were installed with `--hold`. */
-  readonly needsHold: boolean;
 }
 
 /** Sessions by key. */
@@ -51,7 +43,7 @@ export const needsKey = computed(() => listError.value?.status === 401);
 export const isOutdated = signal(false);
 
 /** Sessions, pinned ones first, then the one that began last: a change of state never moves them. */
-export const ordered = computed(() => [...sessions.value.values()].sort((a, b) => Number(b.pinned === true) - Number(a.pinned === true) || b.startedAt - a.startedAt || b.key - a.key));
+export const ordered = computed(() => [...sessions.value.values()].sort((a, b) => Number(b.pinned) - Number(a.pinned) || b.startedAt - a.startedAt || b.key - a.key));
 
 /** Returns the name of an agent for people. */
 export function agentName(agent: string): string {

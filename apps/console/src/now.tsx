@@ -79,7 +79,7 @@ function Axis(): VNode {
 }
 
 function isRecent({ state, lastAt, pinned }: Session): boolean {
-  return pinned === true || state === 'asks-you' || state === 'working' || (state !== 'ended' && now.value - lastAt < RECENT_MS);
+  return pinned || state === 'asks-you' || state === 'working' || (state !== 'ended' && now.value - lastAt < RECENT_MS);
 }
 
 function Earlier({ sessions }: { readonly sessions: readonly Session[] }): VNode {

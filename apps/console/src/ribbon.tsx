@@ -4,16 +4,11 @@ import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
-import { bars, block, type Bucket, clamp, crosses, STEP } from './drawing.js';
+import { bars, block, clamp, crosses, STEP } from './drawing.js';
 import { now, sessions } from './live.js';
 import { useLoad } from './load.js';
+import type { Hour } from './schemas/index.js';
 import { seen } from './since.js';
-
-/** Calls per minute of the last hour, by session. */
-interface Hour {
-  readonly from: number;
-  readonly minutes: Readonly<Record<string, readonly Bucket[]>>;
-}
 
 const hour = signal<Hour>({ from: Date.now(), minutes: {} });
 const MINUTE_MS = 60_000;

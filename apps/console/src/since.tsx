@@ -7,13 +7,7 @@ import { hasKey, send } from './api.js';
 import { time } from './format.js';
 import { changed, now } from './live.js';
 import { useAction, useLoad } from './load.js';
-
-interface Seen {
-  readonly seenAt: number;
-  readonly finished: number;
-  readonly failed: number;
-  readonly waitedMs: number;
-}
+import type { Seen } from './schemas/index.js';
 
 const RELOAD_MS = 5000;
 

@@ -15,7 +15,7 @@ const MINUTE_MS = 60_000;
 
 /** One session in the list: state, name, what it does, and the last hour. Each field always has the same place. */
 export function Strip({ session }: { readonly session: Session }): VNode {
-  const { key, state, since, name, agent, turn, pinned, seenAt = 0 } = session;
+  const { key, state, since, name, agent, turn, pinned, seenAt } = session;
   const isSilent = state === 'working' && now.value - session.lastAt > SILENT_MS;
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);
   return (
@@ -26,7 +26,7 @@ export function Strip({ session }: { readonly session: Session }): VNode {
           <small class="wide">{isSilent ? `no sign ${formatDuration(Math.floor((now.value - session.lastAt) / MINUTE_MS) * MINUTE_MS)}` : formatDuration(now.value - since)}</small>
         </div>
         <div class="name">
-          <h3 class="line">{pinned === true && <Icon shape="pin" label="Pinned" />}<span class="cut">{visible(name)}</span></h3>
+          <h3 class="line">{pinned && <Icon shape="pin" label="Pinned" />}<span class="cut">{visible(name)}</span></h3>
           <small class="cut">{agentName(agent)}</small>
         </div>
         <div class="work">

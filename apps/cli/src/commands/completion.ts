@@ -1,8 +1,8 @@
 import { STATE_NAMES } from '@aepkit/activity';
+import type { SessionList } from '@aepkit/console/schemas';
 import { Argument, Command, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
 
 import { findEndpoint } from '../endpoint.js';
-import type { Session } from '../history.js';
 import { fetchJson } from '../request.js';
 import { escapeText, print } from '../terminal.js';
 import { helpWords } from './help.js';
@@ -103,6 +103,6 @@ function commandsOf({ commands }: CommandUnknownOpts): readonly Suggestion[] {
 
 async function sessions(url: string | undefined): Promise<readonly Suggestion[]> {
   const endpoint = await findEndpoint({ url });
-  const page = await fetchJson<{ readonly sessions: readonly Session[] }>(endpoint, 'api/sessions?limit=100', { timeoutMs: TIMEOUT_MS });
+  const page = await fetchJson<SessionList>(endpoint, 'api/sessions?limit=100', { timeoutMs: TIMEOUT_MS });
   return page.sessions.filter(({ session }) => !session.startsWith('-')).map(({ session, name, agent, state }) => [session, `${name}, ${agent}, ${STATE_NAMES[state]}`]);
 }

@@ -1,10 +1,11 @@
 import { formatCount } from '@aepkit/activity';
+import type { Session } from '@aepkit/console/schemas';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf } from '../command.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { pastTime, URL_FLAG } from '../flags.js';
-import { folderNames, HistoryClient, type Session } from '../history.js';
+import { folderNames, HistoryClient } from '../history.js';
 import { confirm } from '../prompts.js';
 import { fetchJson } from '../request.js';
 import { print, say } from '../terminal.js';

@@ -10,7 +10,7 @@ import { Argument, Command } from '@commander-js/extra-typings';
 import { CliError, EXIT, withExitCode } from '../command.js';
 import { endpointOf, usersCollector } from '../endpoint.js';
 import { positive } from '../flags.js';
-import { HOOK_PROGRAM } from '../hook-program.js';
+import { HOOK_PROGRAM } from '../package-files.js';
 import { accepts, collectorLog } from '../start-collector.js';
 import { escapeText, paint, print, say } from '../terminal.js';
 

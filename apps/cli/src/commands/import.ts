@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
-import type { FoundTranscripts, ImportProgress } from '@aepkit/collector';
+import type { ImportProgress, Transcripts } from '@aepkit/console/schemas';
 import type { FetchLike } from '@aepkit/envelope/internal';
 import { Command, Option } from '@commander-js/extra-typings';
 
@@ -144,12 +144,6 @@ function blamesOne({ code, reason }: HttpEmitError): boolean {
   return code === 'invalid-event' || code === 'too-large' || (code === 'forbidden' && reason === 'command-refused');
 }
 
-/** The answer of `GET /api/transcripts`. */
-export interface Found {
-  readonly agents: readonly FoundTranscripts[];
-  readonly capture: keyof typeof STORED;
-}
-
 const POLL_MS = 100;
 
 /** Content that an import stores, by the setting `capture`. */
@@ -166,7 +160,7 @@ export async function importPast({ url, since, dryRun, json, ...options }: Parti
   const endpoint = await findEndpoint({ url });
   const from = options.from === 'all' ? undefined : options.from;
   const project = options.project === undefined ? undefined : resolve(options.project);
-  const found = await fetchJson<Found>(endpoint, withQuery('api/transcripts', { from, since, project }), { missing: 'cannot import past sessions' });
+  const found = await fetchJson<Transcripts>(endpoint, withQuery('api/transcripts', { from, since, project }), { missing: 'cannot import past sessions' });
   if (!Array.isArray(found.agents)) throw new CliError(`${endpoint.url} is not a collector. Check --url`);
   if (dryRun === true && json === true) await print(JSON.stringify(found));
   else foundLines(found).forEach(say);
@@ -186,7 +180,7 @@ export async function importPast({ url, since, dryRun, json, ...options }: Parti
   return progress.state === 'stopped' ? EXIT.interrupted : EXIT.ok;
 }
 
-function foundLines({ agents, capture }: Found): string[] {
+function foundLines({ agents, capture }: Transcripts): string[] {
   const lines = agents.flatMap(({ agent, files, bytes, since, newFiles, recentFiles }) => {
     if (files === 0 || since === null) return [];
     const done = recentFiles > 0 ? 'no changes' : 'all imported';

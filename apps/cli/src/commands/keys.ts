@@ -1,3 +1,4 @@
+import type { Browsers } from '@aepkit/console/schemas';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from '../command.js';
@@ -25,17 +26,11 @@ keysCommand
   .addHelpText('after', '\nExample: aep keys remove --all')
   .action(removeKeys);
 
-interface BrowserKey {
-  readonly id: string;
-  readonly name: string;
-  readonly usedAt: number;
-}
-
 /** Lists the browsers that can read text and answer agents. */
 async function listKeys({ json, ...flags }: EndpointFlags & { readonly json?: boolean }): Promise<void> {
   const keys = await loadKeys(flags);
   if (keys.length === 0 && json !== true) say('no browser has a key. To let one in, open the address from: aep console');
-  for (const key of keys) await print(json === true ? JSON.stringify(key) : `${key.id}  ${column(escapeText(key.name), 20)}  last used ${new Date(key.usedAt).toLocaleString('sv-SE')}`);
+  for (const key of keys) await print(json === true ? JSON.stringify(key) : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${new Date(key.usedAt).toLocaleString('sv-SE')}`);
 }
 
 /** Removes the named keys, or all. */
@@ -48,7 +43,7 @@ async function removeKeys(ids: readonly string[], { all, ...flags }: EndpointFla
   }
 }
 
-async function loadKeys(flags: EndpointFlags): Promise<readonly BrowserKey[]> {
-  const { keys } = await fetchJson<{ readonly keys: readonly BrowserKey[] }>(await findEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' });
+async function loadKeys(flags: EndpointFlags): Promise<Browsers['keys']> {
+  const { keys } = await fetchJson<Browsers>(await findEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' });
   return keys;
 }

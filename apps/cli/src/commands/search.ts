@@ -1,9 +1,9 @@
-import type { Call, TextPlace, Turn } from '@aepkit/activity';
+import type { Hit, Hits, Session } from '@aepkit/console/schemas';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 import type { FlagsOf } from '../command.js';
 import { filterCommand, filterOf, positive, SINCE_FLAG, UNTIL_FLAG } from '../flags.js';
-import { HistoryClient, type Session, storedFolder } from '../history.js';
+import { HistoryClient, storedFolder } from '../history.js';
 import { clip, column, escapeText, paint, print, say, shortId } from '../terminal.js';
 
 /** `aep search`. */
@@ -22,23 +22,6 @@ export const searchCommand = filterCommand('search')
 searchCommand.action(search);
 
 type SearchOptions = FlagsOf<typeof searchCommand>;
-
-/** An Event that was found. */
-interface Hit {
-  readonly time: number;
-  readonly session?: number;
-  readonly turn?: Turn;
-  readonly call?: Call;
-  readonly place: TextPlace;
-  readonly text: string;
-  readonly matches: readonly (readonly [start: number, end: number])[];
-}
-
-interface Page {
-  readonly hits: readonly Hit[];
-  readonly sessions: readonly Session[];
-  readonly next?: number;
-}
 
 const MAX_PAGE = 200;
 const OUTCOMES = ['running', 'completed', 'failed', 'denied', 'working', 'finished', 'cancelled', 'unfinished'];
@@ -62,7 +45,7 @@ async function search(words: readonly string[], options: SearchOptions): Promise
   let left = options.limit;
   let before: number | undefined;
   do {
-    const { hits, sessions, next } = await history.get<Page>('find', { ...query, tool, outcome, place, since, until, before, limit: Math.min(MAX_PAGE, left) });
+    const { hits, sessions, next } = await history.get<Hits>('find', { ...query, tool, outcome, place, since, until, before, limit: Math.min(MAX_PAGE, left) });
     for (const hit of hits) {
       const session = sessions.find(({ key }) => key === hit.session);
       await print(options.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session));
@@ -82,14 +65,14 @@ async function adviceOf(history: HistoryClient): Promise<string> {
 }
 
 /** Returns a result as a line: time, session, place, and the text around the words. */
-function hitLine({ time, call, place, text, matches }: Hit, session: Session | undefined): string {
+function hitLine({ time, call, place, text = '', matches = [] }: Hit, session: Session | undefined): string {
   let end = 0;
   const parts = matches.map(([start, next]) => {
     const part = `${escapeText(text.slice(end, start))}${paint.bold(escapeText(text.slice(start, next)))}`;
     end = next;
     return part;
   });
-  const where = call === undefined ? place : `${call.tool} ${place}`;
+  const where = [call?.tool, place].filter(Boolean).join(' ');
   const cells = [new Date(time).toLocaleString('sv-SE'), column(escapeText(session?.name ?? ''), 18), paint.dim(column(shortId(session?.session ?? ''), 13)), clip(escapeText(where), 24)];
   return `${cells.join('  ')}: ${parts.join('')}${escapeText(text.slice(end))}`;
 }

@@ -5,7 +5,7 @@ import { Command, Option } from '@commander-js/extra-typings';
 
 import { usersCollector } from '../endpoint.js';
 import { DATA_FLAG } from '../flags.js';
-import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
+import { HOOK_PROGRAM, MAIN_PROGRAM } from '../package-files.js';
 import { upgradeService } from '../service/service.js';
 import { say } from '../terminal.js';
 

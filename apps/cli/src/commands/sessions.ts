@@ -1,12 +1,12 @@
 import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
-import type { UplinkState } from '@aepkit/collector';
+import type { Seen, Session } from '@aepkit/console/schemas';
 import { delay, systemTimers } from '@aepkit/envelope/internal';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, type FlagsOf, interruptSignal } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
 import { positive, URL_FLAG } from '../flags.js';
-import { HistoryClient, MAX_PAGE, NO_COLLECTOR, type Session, storedFolder } from '../history.js';
+import { HistoryClient, MAX_PAGE, NO_COLLECTOR, storedFolder } from '../history.js';
 import { request } from '../request.js';
 import { clip, column, exactJson, oneLine, paint, print, say, shortId, stringWidth } from '../terminal.js';
 
@@ -33,13 +33,6 @@ export const sessionsCommand = new Command('sessions')
     if (found.length === 0 && flags.json !== true) say('found no sessions. To add past ones, run: aep import --from all');
     await print(flags.json === true ? found.map(exactJson) : sessionLines(found, history.now));
   });
-
-/** The answer of `GET /api/seen`. */
-interface Seen {
-  readonly seenAt: number;
-  readonly finished: number;
-  readonly failed: number;
-}
 
 const REFRESH_MS = 2000;
 /** Time for which `status` shows finished sessions. */
@@ -99,7 +92,7 @@ function statusLines(current: readonly Session[], now: number, { seenAt, finishe
 }
 
 async function uplinkLines(history: HistoryClient): Promise<string[]> {
-  const { uplink } = await history.get<{ uplink: UplinkState | null }>('uplink').catch(() => ({ uplink: null }));
+  const uplink = await history.uplink();
   if (uplink === null) return [];
   const { url, capture, waiting, error } = uplink;
   const state = waiting === 0 ? 'all sent' : `${formatCount(waiting, 'Event')} to send`;

@@ -2,19 +2,20 @@ import { AGENTS } from '@aepkit/agents';
 import { hookStatus, installHooks } from '@aepkit/agents/hooks';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { collectorSettings, loadSettings } from '@aepkit/config';
+import type { Transcripts } from '@aepkit/console/schemas';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError } from '../command.js';
 import { findEndpoint, SETTINGS_FILE, USER_SOURCES } from '../endpoint.js';
 import { pastTime } from '../flags.js';
-import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
+import { HOOK_PROGRAM, MAIN_PROGRAM } from '../package-files.js';
 import { choose } from '../prompts.js';
 import { fetchJson } from '../request.js';
 import { collectorLog, launchCollector } from '../start-collector.js';
 import { escapeText, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
 import { paintedDiff } from './hooks.js';
-import { type Found, importPast } from './import.js';
+import { importPast } from './import.js';
 
 /** `aep setup`. */
 export const setupCommand = new Command('setup')
@@ -75,7 +76,7 @@ async function offerHooks(agent: string, question: string, data: string): Promis
 }
 
 async function offerImport(): Promise<void> {
-  const { agents } = await fetchJson<Found>(await findEndpoint({}), 'api/transcripts');
+  const { agents } = await fetchJson<Transcripts>(await findEndpoint({}), 'api/transcripts');
   if (agents.every(({ newFiles }) => newFiles === 0)) return;
   const period = await choose('Which past sessions should aepkit bring in?', { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' }, '1');
   if (period !== '3') await importPast(period === '1' ? { since: pastTime('30d') } : {});

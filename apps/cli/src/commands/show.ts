@@ -1,4 +1,5 @@
 import { type Call, formatCount, formatDuration, type Turn } from '@aepkit/activity';
+import type { UsageReport } from '@aepkit/console/schemas';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf } from '../command.js';
@@ -6,7 +7,7 @@ import { positive, URL_FLAG } from '../flags.js';
 import { HistoryClient, MAX_PAGE } from '../history.js';
 import { clip, column, oneLine, paint, print } from '../terminal.js';
 import { sessionLines } from './sessions.js';
-import { formatCost, type Usage } from './usage.js';
+import { formatCost } from './usage.js';
 
 /** `aep show`. */
 export const showCommand = new Command('show')
@@ -29,7 +30,7 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   if (latest === undefined && flags.turn !== undefined) throw new CliError(`the session has ${formatCount(all.length, 'turn')}. Leave out --turn to list them`, EXIT.usage);
   const calls = await allRows<Call>(history, `${route}/calls`, { turn: latest?.number });
   const failures = await allRows<Call>(history, `${route}/calls`, { turn: flags.turn, outcome: 'failed' });
-  const { rows: usage } = await history.get<Usage>('usage', { by: 'turn', session: session.key, limit: 1000 });
+  const { rows: usage } = await history.get<UsageReport>('usage', { by: 'turn', session: session.key, limit: 1000 });
   if (flags.json === true) {
     await print(JSON.stringify({ session, turns, calls, failures, usage }));
     return;

@@ -12,7 +12,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
 import { usersCollector } from '../endpoint.js';
-import { MAIN_PROGRAM } from '../hook-program.js';
+import { MAIN_PROGRAM } from '../package-files.js';
 import { confirm } from '../prompts.js';
 import { serviceStatus, uninstallService } from '../service/service.js';
 import { say } from '../terminal.js';

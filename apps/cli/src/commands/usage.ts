@@ -1,4 +1,5 @@
 import { formatCount } from '@aepkit/activity';
+import type { UsageReport, UsageRow, UsageSums } from '@aepkit/console/schemas';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import type { FlagsOf } from '../command.js';
@@ -23,42 +24,12 @@ usageCommand.action(usage);
 
 type UsageOptions = FlagsOf<typeof usageCommand>;
 
-/** Tokens and cost of some turns. */
-interface Sums {
-  readonly inputTokens: number;
-  readonly outputTokens: number;
-  readonly cacheReadTokens: number;
-  readonly turns: number;
-  readonly turnsWithoutTokens: number;
-  readonly calls: number;
-  readonly cost: { readonly usd: number | null; readonly estimatedUsd: number; readonly unpricedTokens: number };
-}
-
-/** A row of the answer of `GET /api/usage`. */
-interface Row extends Sums {
-  readonly key: string | number | null;
-  readonly since?: number;
-  readonly session?: string;
-  readonly name?: string;
-  readonly turn?: number;
-  readonly prompt?: string | null;
-}
-
-/** The answer of `GET /api/usage`. */
-export interface Usage {
-  readonly by: UsageOptions['by'];
-  readonly zone: string;
-  readonly total: Sums;
-  readonly groups: number;
-  readonly rows: readonly Row[];
-}
-
 const MAX_NAME_COLUMNS = 40;
 
 /** Prints tokens and cost of a period. */
 async function usage(options: UsageOptions): Promise<void> {
   const history = new HistoryClient(options);
-  const answer = await history.get<Usage>('usage', {
+  const answer = await history.get<UsageReport>('usage', {
     by: options.by === 'project' ? 'folder' : options.by,
     limit: options.limit,
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
@@ -81,7 +52,7 @@ function firstDay(text: string): number {
 }
 
 /** Returns a table with a line per row, the total, and what the numbers mean. */
-export function usageLines(usage: Usage, explain = false): string[] {
+export function usageLines(usage: UsageReport, explain = false): string[] {
   const { by, total, groups } = usage;
   if (isEmpty(total)) return ['No turns in this period.'];
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;
@@ -100,18 +71,18 @@ export function usageLines(usage: Usage, explain = false): string[] {
   ];
 }
 
-function isEmpty({ turns, inputTokens }: Sums): boolean {
+function isEmpty({ turns, inputTokens }: UsageSums): boolean {
   return turns === 0 && inputTokens === 0;
 }
 
-function nameOf({ key, since, name, session, turn, prompt }: Row, { by, zone }: Usage): string {
+function nameOf({ key, since, name, session, turn, prompt }: UsageRow, { by, zone }: UsageReport): string {
   if (by === 'day' && since !== undefined) return new Date(since).toLocaleDateString('en-GB', { timeZone: zone, weekday: 'short', day: 'numeric', month: 'short' });
   if (by === 'turn') return prompt ?? `${name ?? ''}, turn ${turn ?? ''}`;
   if (by === 'session') return `${shortId(session ?? '')} ${name ?? ''}`;
   return String(key ?? 'unknown');
 }
 
-function cellsOf({ inputTokens, outputTokens, cacheReadTokens, turns, calls, cost }: Sums): string[] {
+function cellsOf({ inputTokens, outputTokens, cacheReadTokens, turns, calls, cost }: UsageSums): string[] {
   const tokens = inputTokens + outputTokens;
   const cached = inputTokens === 0 ? '–' : `${Math.round((100 * cacheReadTokens) / inputTokens)} %`;
   return [tokens === 0 ? '–' : formatTokens(tokens), cached, turns.toLocaleString('en'), calls.toLocaleString('en'), `${formatCost(cost.usd)}${cost.usd !== null && cost.unpricedTokens > 0 ? '+' : ' '}`];
@@ -128,7 +99,7 @@ export function formatCost(usd: number | null): string {
   return usd > 0 && usd < 0.01 ? '<$0.01' : usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
 }
 
-function summary({ turnsWithoutTokens, cost }: Sums): string[] {
+function summary({ turnsWithoutTokens, cost }: UsageSums): string[] {
   const lines: string[] = [];
   if (cost.estimatedUsd > 0) lines.push('Cost is an estimate at list prices. Subscriptions with a flat rate are not billed like this.');
   if (cost.unpricedTokens > 0) lines.push(`The price of ${formatTokens(cost.unpricedTokens)} tokens is unknown.`);
@@ -136,7 +107,7 @@ function summary({ turnsWithoutTokens, cost }: Sums): string[] {
   return lines;
 }
 
-function explanation(total: Sums): string[] {
+function explanation(total: UsageSums): string[] {
   const { inputTokens, outputTokens, cacheReadTokens, cost, turnsWithoutTokens } = total;
   const usd = cost.usd ?? 0;
   return [

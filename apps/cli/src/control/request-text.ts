@@ -2,7 +2,7 @@ import { formatDuration } from '@aepkit/activity';
 import { type AepEvent, captureOf, type JsonValue } from '@aepkit/envelope';
 import { elementsOf, own, ownString, timeMs } from '@aepkit/envelope/internal';
 
-import { clip, escapeText, paint } from '../terminal.js';
+import { clip, escapeText, paint, stringWidth } from '../terminal.js';
 
 /** Maximum number of lines of a prompt. */
 const MAX_PROMPT_LINES = 40;
@@ -26,6 +26,8 @@ export function requestLines(event: AepEvent, now: number): string[] {
   const prompt = (ownString(data, 'prompt') ?? '').split(/\r\n|\n|\r/);
   // Each line starts with a bar, so that a prompt cannot imitate our own lines, such as the options.
   lines.push(...prompt.slice(0, MAX_PROMPT_LINES).map((line) => `  | ${clip(escapeText(line), MAX_LINE)}`));
+  // The beginning of a command can look harmless, and spaces can push the ellipsis out of sight.
+  if (prompt.some((line) => stringWidth(escapeText(line)) > MAX_LINE)) lines.push(paint.red('  long lines are cut. Before you answer, read them with: aep inbox --json'));
   if (prompt.length > MAX_PROMPT_LINES) lines.push(paint.dim(`  … ${prompt.length - MAX_PROMPT_LINES} more lines; --json shows all of it`));
   if (data.context !== undefined) lines.push(paint.dim(`  ${clip(escapeText(JSON.stringify(data.context)), MAX_CONTEXT)}`));
   const options = choicesOf(data.options);

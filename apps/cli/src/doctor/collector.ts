@@ -4,7 +4,6 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 
 import { formatCount, formatDuration } from '@aepkit/activity';
-import type { UplinkState } from '@aepkit/collector';
 import { readCommandSettings } from '@aepkit/collector/command-settings';
 import { findCollector } from '@aepkit/collector/running';
 import type { CollectorValues } from '@aepkit/config';
@@ -12,7 +11,7 @@ import { hookFolder } from '@aepkit/config/folders';
 
 import { findEndpoint, SETTINGS_FILE } from '../endpoint.js';
 import { HistoryClient } from '../history.js';
-import { HOOK_PROGRAM } from '../hook-program.js';
+import { HOOK_PROGRAM } from '../package-files.js';
 import { fetchJson } from '../request.js';
 import { serviceStatus } from '../service/service.js';
 import { accepts } from '../start-collector.js';
@@ -76,7 +75,7 @@ export async function* checkUplink({ data }: CollectorValues): AsyncGenerator<Fi
   const own = await findCollector(data);
   if (isElsewhere() || own?.version === undefined) return;
   const history = new HistoryClient({ url: own.url });
-  const { uplink } = await history.get<{ uplink: UplinkState | null }>('uplink', { check: 'now' }).catch(() => ({ uplink: null }));
+  const uplink = await history.uplink({ check: 'now' });
   if (uplink === null) return;
   const { url, waiting, error } = uplink;
   const left = `${formatCount(waiting, 'Event')} to send`;

@@ -4,11 +4,11 @@ import { relative } from 'node:path';
 import { formatCount } from '@aepkit/activity';
 import { type FollowItem, followJsonl, JsonlFollowError } from '@aepkit/binding-jsonl/follow';
 import type { WireEvent } from '@aepkit/envelope';
-import { BoundedMap, delay, systemTimers } from '@aepkit/envelope/internal';
+import { delay, systemTimers } from '@aepkit/envelope/internal';
 
 import { CliError, EXIT } from '../command.js';
 import { issueText } from '../event-issues.js';
-import { say } from '../terminal.js';
+import { say, sayOnce } from '../terminal.js';
 import { localFilter } from './export-source.js';
 import { logsBelow } from './find-logs.js';
 import { logPositions, type PositionFile } from './positions.js';
@@ -18,8 +18,6 @@ import { type Line, MAX_LINE_BYTES, readLines } from './read-lines.js';
 const MIN_INTERVAL_MS = 500;
 /** The next check waits this many times as long as the last one took. */
 const REST_FACTOR = 10;
-/** Maximum number of remembered messages. Beyond it, one can appear twice. */
-const MAX_REPORTED = 1000;
 
 /** Selects the Events of `aep tail`. */
 export interface TailOptions {
@@ -133,11 +131,4 @@ function report(log: string, item: FollowItem | Line): void {
   if (item.type === 'lost' && item.offset > 0) say(`${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing`);
   if (item.type === 'lost' && item.offset === 0) say(`a rotated file of ${log} was removed before it was read. Its Events are missing`);
   if (item.type === 'polling') sayOnce(`the system does not report changes in ${item.directory}. Checking it every second`);
-}
-
-const reported = new BoundedMap<true>(MAX_REPORTED);
-
-function sayOnce(text: string, key = text): void {
-  if (!reported.has(key)) say(text);
-  reported.set(key, true);
 }

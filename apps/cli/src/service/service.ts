@@ -12,7 +12,7 @@ import { hookFolder } from '@aepkit/config/folders';
 import { makeFolder, replaceFile } from '@aepkit/spool/files';
 
 import { CliError } from '../command.js';
-import { HOOK_PROGRAM, MAIN_PROGRAM } from '../hook-program.js';
+import { HOOK_PROGRAM, MAIN_PROGRAM } from '../package-files.js';
 import { type CommandLine, serviceManager } from './managers.js';
 
 /** State of the service that runs the collector at login. */

@@ -14,9 +14,9 @@ function find(flags: EndpointFlags, env: Readonly<Record<string, string>>) {
 }
 
 describe('findEndpoint', () => {
-  it('findEndpoint warns if a token would cross the network without TLS', async () => {
+  it('findEndpoint warns once if a token would cross the network without TLS', async () => {
     using write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    for (const url of ['http://plain.example', 'https://safe.example', 'http://[::1]:1']) await find({ url }, { AEP_TOKEN: 'secret' });
+    for (const url of ['http://plain.example', 'http://plain.example', 'https://safe.example', 'http://[::1]:1']) await find({ url }, { AEP_TOKEN: 'secret' });
     expect(write.mock.calls).toEqual([[expect.stringContaining('plain.example without encryption')]]);
   });
 

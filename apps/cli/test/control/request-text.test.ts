@@ -32,6 +32,11 @@ describe('requestLines', () => {
     expect(shown).toContain('more lines');
   });
 
+  it('a question warns if the end of a command is not shown', () => {
+    expect(text(ask({ prompt: `ls${' '.repeat(400)}; rm -r ~` }))).toContain('long lines are cut');
+    expect(text(ask({ prompt: 'ls' }))).not.toContain('long lines are cut');
+  });
+
   it('accept a payload with wrong types', () => {
     for (const data of [{ options: 1 }, { options: [null, 'x', {}] }, { fields: [null, { id: 1 }] }, { prompt: 7 }, { context: null }, { expires_at: 'soon' }] as never[]) {
       const event = ask({});

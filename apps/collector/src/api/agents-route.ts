@@ -1,27 +1,24 @@
 import { AGENTS, limitsOf } from '@aepkit/agents';
+import { KNOWN_AGENT, type KnownAgent, list, object } from '@aepkit/console/schemas';
 
 import type { ApiPlugin } from './api.js';
-import { boolean, list, number, numberOrNull, object, optional, string } from './schema.js';
-
-const HOOKS = { lastCallAt: numberOrNull, refused: number, waiting: optional(number), holdMs: number, capture: string, categories: list(string) };
-const AGENT = object({ agent: string, title: string, limits: list(string), needsHold: boolean, hooks: optional(object(HOOKS)) });
 
 /** State of the hook calls of a collector. `docs/api.md` explains the members. */
 export interface HookState {
-  of(agent: string): { lastCallAt: number | null; refused: number; holdMs: number; capture: string; categories: readonly string[] };
+  of(agent: string): NonNullable<KnownAgent['hooks']>;
   /** Returns how many calls of each agent wait on disk. Rejects if a spool is unreadable. */
   waiting(): Promise<ReadonlyMap<string, number>>;
 }
 
 /**
- * Adds `GET /api/agents`. With `needsHold`, aepkit can answer permission prompts only if the hooks were installed with `--hold`.
+ * Adds `GET /api/agents`.
  *
  * @param state undefined if the collector accepts no hook calls
  */
 export function agentsRoute(state?: HookState): ApiPlugin {
   return ({ api }) => {
     const summary = 'the agents that aepkit knows: their names for people, what aepkit cannot see of them, and the state of their hook calls';
-    api('GET /api/agents', { summary, scope: 'observe', answer: object({ agents: list(AGENT) }) }, async () => {
+    api('GET /api/agents', { summary, scope: 'observe', answer: object({ agents: list(KNOWN_AGENT) }) }, async () => {
       const waiting = await state?.waiting().catch(() => undefined);
       const agents = await Promise.all([...AGENTS].map(async ([agent, load]) => {
         const { hookSettings, adapter, coverage } = await load();
@@ -30,6 +27,5 @@ export function agentsRoute(state?: HookState): ApiPlugin {
       }));
       return { agents };
     });
-    return undefined;
   };
 }

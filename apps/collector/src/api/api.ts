@@ -1,10 +1,9 @@
 import type { Principal, Scope } from '@aepkit/access';
+import { anyObject, CALL, object, type ObjectOf, optional, REQUEST, type Schema, SESSION, string, TURN, USAGE } from '@aepkit/console/schemas';
 import { type EndpointContext, json, type Lifecycle, type Plugin, type Route, VERSION } from '@aepkit/endpoint';
 import type { Context } from 'hono';
 
-import { CALL, REQUEST, SESSION, TURN, USAGE } from './answers.js';
 import { type Parameters, readParameters } from './parameters.js';
-import { anyObject, object, type ObjectOf, optional, type Schema, string } from './schema.js';
 
 /** Method and path, such as `GET /api/sessions/{key}`. */
 export type RouteName = `${'GET' | 'POST' | 'PUT' | 'DELETE'} /api/${string}`;

@@ -1,13 +1,11 @@
+import { anything, CALL, list, number, object, oneOf, optional, orNull, string } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
 
-import { CALL } from './answers.js';
 import type { AddRoute } from './api.js';
-import { eventFor, visibleTo } from './content.js';
 import { inPath, sessionKey, whole, withDefault } from './parameters.js';
-import { anything, list, number, object, oneOf, optional, orNull, string } from './schema.js';
-import { eventOfSession } from './sessions.js';
+import { eventFor, eventOfSession, visibleTo } from './views.js';
 
 const DETAILS = {
   summary: 'one call with its whole input and error, and a page of its output. While there is an `output.next`, continue with it as `from`',

@@ -1,4 +1,5 @@
 import type { Principal } from '@aepkit/access';
+import { string } from '@aepkit/console/schemas';
 import { type Lifecycle, RouteError } from '@aepkit/endpoint';
 import { delay, systemTimers, within } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
@@ -6,8 +7,7 @@ import { stream } from 'hono/streaming';
 
 import type { AddRoute } from './api.js';
 import { whole } from './parameters.js';
-import { string } from './schema.js';
-import { viewSession } from './sessions.js';
+import { viewSession } from './views.js';
 
 /** Shortest time between two updates of one client, in milliseconds. */
 const UPDATE_MS = 250;

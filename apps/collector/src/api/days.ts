@@ -11,6 +11,8 @@ export interface Day {
 
 /** Days are longer or shorter than 24 hours when clocks change. None is this long. */
 const LONGEST_DAY_S = 49 * 3600;
+const MAX_DAYS = 400;
+const DAY_MS = 86_400_000;
 
 /** Days of a time zone. */
 export class Calendar {
@@ -28,6 +30,7 @@ export class Calendar {
     this.zone = this.#format.resolvedOptions().timeZone;
   }
 
+  /** Returns the date of a time, such as `2026-01-31`. */
   dateOf(time: number): string {
     return this.#format.format(time);
   }
@@ -47,7 +50,6 @@ export class Calendar {
 
   /** Returns the begin of the day that is a number of days before the day of a time. */
   startOfDay(time: number, daysBefore = 0): number {
-    // Noon is within the same day, whatever the clocks do.
     const [year = 0, month = 1, day = 1] = this.dateOf(time).split('-').map(Number);
     const wanted = new Date(Date.UTC(year, month - 1, day - daysBefore)).toISOString().slice(0, 10);
     let start = Date.parse(`${wanted}T00:00:00Z`) - LONGEST_DAY_S * 1000;
@@ -55,8 +57,9 @@ export class Calendar {
     return start;
   }
 
-  /** Returns the days of a period. The first and the last one can be parts of a day. */
+  /** Returns the days of a period. The first and the last one can be parts of a day. Throws RouteError if there are too many. */
   daysOf(since: number, until: number): Day[] {
+    if (until - since > MAX_DAYS * DAY_MS) throw new RouteError(400, 'invalid-parameter', `since and until are at most ${MAX_DAYS} days apart`);
     const days: Day[] = [];
     for (let start = since; start < until; ) {
       const end = Math.min(until, this.nextDay(start));

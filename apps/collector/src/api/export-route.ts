@@ -1,10 +1,10 @@
+import { string } from '@aepkit/console/schemas';
 import { defined } from '@aepkit/envelope/internal';
 import type { History, StoredEvent } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';
-import { eventFor } from './content.js';
 import { filter, whole, withDefault } from './parameters.js';
-import { string } from './schema.js';
+import { eventFor } from './views.js';
 
 /** Maximum size of a page in characters. Its last Event can exceed it. */
 export const EXPORT_PAGE_CHARS = 1_048_576;

@@ -1,19 +1,17 @@
 import { type Access, isLoopbackHost, type Principal, type Scope, SCOPES } from '@aepkit/access';
+import { anyObject, BROWSERS, number, object, string, stringOrNull } from '@aepkit/console/schemas';
 import { json, RouteError } from '@aepkit/endpoint';
 import { localUrl } from '@aepkit/endpoint/owner-token';
 import type { Context } from 'hono';
 
 import type { BrowserKey, BrowserKeys } from '../browser-keys.js';
 import type { ApiPlugin } from './api.js';
-import { jsonBody } from './body.js';
-import { inPath, text } from './parameters.js';
-import { anyObject, list, number, object, string, stringOrNull } from './schema.js';
+import { inPath, jsonBody, text } from './parameters.js';
 
 /** Begins the names of callers that signed in with the key of a browser. No configured token can have such a name. */
 const BROWSER = 'browser:';
 const MAX_NAME_CHARS = 100;
 const ID = inPath(text('`id` of the key of a browser'));
-const KEYS = object({ keys: list(object({ id: string, name: string, origin: string, token: stringOrNull, createdAt: number, usedAt: number })) });
 
 /**
  * Adds the routes under `/api/keys`: a page trades the code in its address for a key of its browser, and signs in with it. The owner lists and
@@ -37,7 +35,7 @@ export function keyRoutes(keys: BrowserKeys, publicUrls: readonly string[]): Api
       return key && callerOf(key, access);
     });
 
-    api('GET /api/keys', { summary: 'browsers that were let in', scope: 'owner', answer: KEYS }, () => ({ keys: keys.list().map(({ id, name, origin, token, createdAt, usedAt }) => ({ id, name, origin, token, createdAt, usedAt })) }));
+    api('GET /api/keys', { summary: 'browsers that were let in', scope: 'owner', answer: BROWSERS }, () => ({ keys: keys.list().map(({ id, name, origin, token, createdAt, usedAt }) => ({ id, name, origin, token, createdAt, usedAt })) }));
 
     const coding = '`path` of the page with a code that lets one browser in. Needs the key of the owner, or a token';
     api('POST /api/keys/codes', { summary: coding, scope: 'observe', answer: object({ path: string, expiresAt: number, publicUrl: stringOrNull }) }, (_parameters, caller) => {

@@ -1,11 +1,12 @@
+// Marks are what people add to the history: names of sessions, pins, and the time of their last look.
+import { boolean, number, object, optional, SEEN, stringOrNull } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import { defined } from '@aepkit/envelope/internal';
 import type { History, HistoryReader } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';
-import { jsonBody } from './body.js';
-import { sessionKey } from './parameters.js';
-import { boolean, number, object, optional, stringOrNull } from './schema.js';
+import { jsonBody, sessionKey } from './parameters.js';
+import { lengthOfWait } from './trend-routes.js';
 
 const MAX_NAME_CHARS = 100;
 const MAX_ROWS = 5000;
@@ -14,14 +15,13 @@ const LONGEST_TURN_MS = 86_400_000;
 
 /** Adds `GET /api/seen`. */
 export function seenRoute(api: AddRoute, history: HistoryReader): void {
-  const seen = object({ seenAt: number, finished: number, failed: number, waitedMs: number });
-  api('GET /api/seen', { summary: 'turns and waits since a person looked', scope: 'observe', answer: seen }, async () => {
+  api('GET /api/seen', { summary: 'turns and waits since a person looked', scope: 'observe', answer: SEEN }, async () => {
     const seenAt = (await history.note('seenAt')) ?? 0;
     const turns = await history.rows('turns', { since: seenAt - LONGEST_TURN_MS, order: 'descending', limit: MAX_ROWS, columns: ['endedAt', 'outcome'] });
     const ended = turns.filter(({ endedAt }) => endedAt !== null && endedAt > seenAt);
-    const requests = await history.rows('requests', { since: seenAt, order: 'descending', limit: MAX_ROWS, columns: ['askedAt', 'settledAt'] });
+    const requests = await history.rows('requests', { since: seenAt, order: 'descending', limit: MAX_ROWS, columns: ['askedAt', 'settledAt', 'expiresAt'] });
     const now = Date.now();
-    const waitedMs = requests.reduce((sum, { askedAt, settledAt }) => sum + (settledAt ?? now) - askedAt, 0);
+    const waitedMs = requests.reduce((sum, request) => sum + lengthOfWait(request, now), 0);
     return { seenAt, finished: ended.length, failed: ended.filter(({ outcome }) => outcome === 'failed').length, waitedMs };
   });
 }

@@ -1,3 +1,5 @@
+// The bar at the top of a session in the page: its calls and waits on one axis.
+import type { Timeline } from '@aepkit/console/schemas';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 
 import { Slices } from '../slices.js';
@@ -8,18 +10,8 @@ const BARS = 345;
 const GAP_PART = 0.08;
 const PAGE_ROWS = 1000;
 
-/** The whole session on one axis, from 0 to 1. Times are in milliseconds since 1970. */
-export interface Overview {
-  /** Points of the axis, in order. Between two of them, time runs evenly. */
-  readonly axis: readonly (readonly [time: number, x: number])[];
-  readonly bars: number;
-  readonly calls: readonly (readonly [bar: number, calls: number, failed: number])[];
-  /** Times in which the agent waited for a person. `until` is null while it waits. */
-  readonly waits: readonly (readonly [from: number, until: number | null])[];
-}
-
 /** Returns the overview of a session. */
-export async function overviewOfSession(history: HistoryReader, session: number, now: number): Promise<Overview> {
+export async function overviewOfSession(history: HistoryReader, session: number, now: number): Promise<Timeline> {
   const turns = await readAll(history, 'turns', session, ['number', 'startedAt', 'endedAt', 'outcome']);
   const calls = await readAll(history, 'calls', session, ['number', 'startedAt', 'outcome']);
   const requests = await readAll(history, 'requests', session, ['number', 'askedAt', 'settledAt', 'outcome']);
@@ -45,7 +37,8 @@ type Span = readonly [from: number, to: number];
 /** Returns the points of an axis on which times between turns, and those of waiting for a person, are short. */
 export function axisOf(turns: readonly Span[], waits: readonly Span[]): readonly (readonly [time: number, x: number])[] {
   const spans: [number, number][] = [];
-  const working = turns.flatMap((turn) => waits.reduce((parts, wait) => parts.flatMap((part) => without(part, wait)), [turn]));
+  const byStart = waits.toSorted(([a], [b]) => a - b);
+  const working = turns.flatMap((turn) => withoutWaits(turn, byStart));
   for (const [from, to] of working.sort(([a], [b]) => a - b)) {
     const last = spans.at(-1);
     if (last !== undefined && from <= last[1]) last[1] = Math.max(last[1], to);
@@ -59,22 +52,29 @@ export function axisOf(turns: readonly Span[], waits: readonly Span[]): readonly
     if (before !== undefined) x += Math.min(from - before[0], work * GAP_PART);
     points.push([from, x], [to, (x += to - from)]);
   }
-  const end = Math.max(...[...turns, ...waits].map(([, to]) => to));
+  const end = [...turns, ...waits].reduce((latest, [, to]) => Math.max(latest, to), 0);
   const last = points.at(-1);
   if (last !== undefined && end > last[0]) points.push([end, (x += Math.min(end - last[0], work * GAP_PART))]);
   return points.map(([time, at]) => [time, at / x]);
 }
 
-function without([from, to]: Span, [start, end]: Span): Span[] {
-  if (end <= from || start >= to) return [[from, to]];
-  return [...(start > from ? [[from, start] as const] : []), ...(end < to ? [[end, to] as const] : [])];
+/** Returns the parts of a turn in which the agent did not wait. The waits are sorted by their start. */
+function withoutWaits([begin, to]: Span, waits: readonly Span[]): Span[] {
+  const parts: Span[] = [];
+  let from = begin;
+  for (const [start, end] of waits.filter((wait) => wait[0] < to && wait[1] > begin)) {
+    if (start > from) parts.push([from, start]);
+    if (end >= to) return parts;
+    from = Math.max(from, end);
+  }
+  return [...parts, [from, to]];
 }
 
-function startOf(axis: Overview['axis'], segment: number): number {
+function startOf(axis: Timeline['axis'], segment: number): number {
   return axis[segment]?.[0] ?? Infinity;
 }
 
-function placeIn(axis: Overview['axis'], segment: number, time: number): number {
+function placeIn(axis: Timeline['axis'], segment: number, time: number): number {
   const [[from, start] = [0, 0], [to, end] = [0, 1]] = axis.slice(segment, segment + 2);
   return start + Math.min(1, Math.max(0, (time - from) / Math.max(1, to - from))) * (end - start);
 }

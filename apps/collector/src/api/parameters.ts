@@ -1,8 +1,9 @@
+// Declares and checks the input of routes: parameters in path and query, and the body.
 import { type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
+import type { ObjectOf, Optional, Schema } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
+import { ignoreErrors, isObject } from '@aepkit/envelope/internal';
 import type { Context } from 'hono';
-
-import type { ObjectOf, Optional, Schema } from './schema.js';
 
 /** A parameter in a path or a query. */
 export interface Parameter<T> extends Schema<T> {
@@ -13,6 +14,7 @@ export interface Parameter<T> extends Schema<T> {
   readonly read: (texts: readonly string[], name: string) => T;
 }
 
+/** Parameters of a route, by name. */
 export type Parameters = Readonly<Record<string, Parameter<unknown>>>;
 
 /** A whole number. */
@@ -25,6 +27,7 @@ export function whole(description: string, min = 0, max: number = Number.MAX_SAF
   return { description, json: { type: 'integer', minimum: min, maximum: max }, isOptional: true, read };
 }
 
+/** Any string. */
 export function text(description: string): Parameter<string> & Optional {
   return { description, json: { type: 'string' }, isOptional: true, read: ([text = '']) => text };
 }
@@ -115,4 +118,14 @@ export function readParameters<P extends Parameters>(c: Context, parameters: P):
 
 function invalid(detail: string): RouteError {
   return new RouteError(400, 'invalid-parameter', detail);
+}
+
+const MAX_BODY_BYTES = 65_536;
+
+/** Returns the body of a request, which must be a JSON object. Throws RouteError `invalid-body`. */
+export async function jsonBody(c: Context, maxBytes: number = MAX_BODY_BYTES): Promise<Readonly<Record<string, unknown>>> {
+  const text = Number(c.req.header('content-length') ?? Infinity) > maxBytes ? '' : await c.req.text();
+  const value = ignoreErrors((): unknown => JSON.parse(text));
+  if (isObject(value)) return value;
+  throw new RouteError(400, 'invalid-body', `the body must be a JSON object, with a content-length of at most ${maxBytes}`);
 }

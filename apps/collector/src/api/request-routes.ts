@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 
 import type { Principal } from '@aepkit/access';
+import { anyObject, list, number, object, optional, QUESTION, type TypeOf } from '@aepkit/console/schemas';
 import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/control';
 import { RouteError } from '@aepkit/endpoint';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
@@ -9,13 +10,9 @@ import type { History, StoredRow } from '@aepkit/history';
 import { type Hub, HubError, type PeerConnection, type Sink } from '@aepkit/hub';
 import type { Context } from 'hono';
 
-import { QUESTION, type Question } from './answers.js';
 import type { AddRoute } from './api.js';
-import { jsonBody } from './body.js';
-import { eventFor, visibleTo } from './content.js';
-import { choice, inPath, limit, sessionKey, text, whole, withDefault } from './parameters.js';
-import { anyObject, list, number, object, optional } from './schema.js';
-import { viewSessions } from './sessions.js';
+import { choice, inPath, jsonBody, limit, sessionKey, text, whole, withDefault } from './parameters.js';
+import { eventFor, SETTLED, viewSessions, visibleTo } from './views.js';
 
 /** A real session has one source, or a few. With more, an attacker could hide the real one. */
 const MAX_SOURCES = 20;
@@ -34,7 +31,7 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
   } as const;
   api('GET /api/requests', questions, async ({ state, before, limit }, reader) => {
     const settled = state === 'settled';
-    const outcomes = settled ? ['answered', 'dismissed', 'auto', 'expired'] : ['open'];
+    const outcomes = settled ? SETTLED : ['open'];
     const rest = before === undefined ? {} : settled ? { until: before } : { since: before + 1 };
     const page = await history.rows('requests', { outcomes, ...rest, order: settled ? 'descending' : 'ascending', limit });
     const next = page[limit - 1]?.askedAt;
@@ -115,7 +112,7 @@ async function hasLookalike(history: History, { id, source, session = '' }: AepE
 }
 
 /** A request with the whole question, and the session that asks. */
-async function withQuestion(history: History, row: StoredRow<'requests'>, reader: Principal): Promise<Question> {
+async function withQuestion(history: History, row: StoredRow<'requests'>, reader: Principal): Promise<TypeOf<typeof QUESTION>> {
   const [session] = await viewSessions(history, [row.session], reader);
   const event = session && (await history.event(session.source, row.event));
   const question = event && eventFor(reader, event).event.data;

@@ -1,17 +1,14 @@
+import { anyObject, CALL, list, object, REQUEST, SESSION_DETAILS, SESSION_LIST, TIMELINE, TURN, TURN_ROWS, USAGE } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import { BoundedMap } from '@aepkit/envelope/internal';
 import type { HistoryReader, SearchQuery } from '@aepkit/history';
 
-import { CALL, REQUEST, SESSION, SESSIONS, TURN, USAGE } from './answers.js';
 import type { AddRoute } from './api.js';
-import { checkKey, eventFor, visibleTo } from './content.js';
+import { sessionsWith } from './find-routes.js';
 import { overviewOfSession } from './overview.js';
 import { choices, filter, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
-import { anyObject, either, list, number, numberOrNull, object, oneOf, optional, string, tuple } from './schema.js';
-import { sessionsWith } from './session-search.js';
-import { eventOfSession, viewSession, viewSessions } from './sessions.js';
-import { readOutline, type TurnOutline } from './turn-outline.js';
-import { countRows, indexOfRow, othersOf, ROW_FILTERS, rowsOf, targetOf, withCalls } from './turn-rows.js';
+import { countRows, indexOfRow, othersOf, readOutline, ROW_FILTERS, rowsOf, targetOf, type TurnOutline, withCalls } from './turn-rows.js';
+import { checkKey, eventFor, eventOfSession, viewSession, viewSessions, visibleTo } from './views.js';
 
 const MAX_ROWS = 500;
 /** Turns whose calls stay in memory. */
@@ -26,14 +23,6 @@ const TABLES = {
   usages: { summary: 'tokens that a session used', row: USAGE, conditions: {} },
 };
 
-const TURN_ROW = either(
-  object({ kind: oneOf('call'), at: number, number, call: optional(CALL), sameAs: optional(number) }),
-  object({ kind: oneOf('fold'), at: number, number, count: number, different: number, ms: number, until: number, calls: list(CALL) }),
-  object({ kind: oneOf('pause'), at: number, ms: number }),
-  object({ kind: oneOf('gap'), at: number, until: number, events: number }),
-  object({ kind: oneOf('request'), at: number, until: number, request: REQUEST }),
-);
-
 /** Adds the routes under `/api/sessions`: what agents did, and what they do now. */
 export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
   const outlines = new BoundedMap<TurnOutline>(MAX_OUTLINES);
@@ -45,7 +34,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
       text: text('words in an Event of the session; needs a key'), filter,
       state: texts('states, such as `asks-you`. A page can then have fewer sessions than `limit`'), before: sessionCursor, limit: limit(500, 100),
     },
-    answer: object({ now: number, revision: number, sessions: SESSIONS, next: optional(string) }),
+    answer: SESSION_LIST,
   } as const;
   api('GET /api/sessions', sessions, async ({ id, state, text, filter, ...query }, reader) => {
     const now = Date.now();
@@ -61,8 +50,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     return { now, revision, sessions: shown.filter((session) => state?.includes(session.state) !== false), next };
   });
 
-  const session = object({ now: number, session: SESSION, turns: list(TURN) });
-  api('GET /api/sessions/{key}', { summary: 'one session with its latest turns', scope: 'observe', parameters: { key: sessionKey }, answer: session }, async ({ key }, reader) => {
+  api('GET /api/sessions/{key}', { summary: 'one session with its latest turns', scope: 'observe', parameters: { key: sessionKey }, answer: SESSION_DETAILS }, async ({ key }, reader) => {
     const [session] = await viewSessions(history, [key], reader);
     if (session === undefined) throw new RouteError(404, 'unknown-session', 'there is no such session');
     const turns = await history.rows('turns', { session: key, order: 'descending', limit: MAX_ROWS });
@@ -92,7 +80,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
       open: withDefault(text('`number` of each `fold` whose calls have own rows, with commas between them'), ''), call: whole('`number` of a call'), time: whole('a time'),
       at: text('`id` of an Event'), from: withDefault(whole('place of the first row'), 0), count: withDefault(whole('most rows in the answer', 1, MAX_ROWS), 200),
     },
-    answer: object({ total: number, from: number, rows: list(TURN_ROW), counts: object({ failed: number, repeated: number, slow: number }) }),
+    answer: TURN_ROWS,
   } as const;
   api('GET /api/sessions/{key}/turns/{turn}/rows', turnRows, async ({ key: session, turn, only, open, call, time, at, from: first, count }, reader) => {
     const [summary] = await history.sessions({ key: session });
@@ -107,7 +95,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
 
   const overview = {
     summary: 'calls, failures and times of waiting over the whole session', scope: 'observe', parameters: { key: sessionKey },
-    answer: object({ axis: list(tuple(number, number)), bars: number, calls: list(tuple(number, number, number)), waits: list(tuple(number, numberOrNull)) }),
+    answer: TIMELINE,
   } as const;
   api('GET /api/sessions/{key}/overview', overview, ({ key }) => overviewOfSession(history, key, Date.now()));
 

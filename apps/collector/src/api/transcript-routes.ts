@@ -1,18 +1,10 @@
+import { IMPORT_PROGRESS, list, number, object, oneOf, optional, orNull, string, TRANSCRIPTS } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 
 import type { LiveSettings } from '../live-settings.js';
-import { type FoundTranscripts, IMPORTABLE, type ImportProgress, type ImportQuery, type Imports } from '../transcripts/import-job.js';
+import { IMPORTABLE, type ImportQuery, type Imports } from '../transcripts/import-job.js';
 import type { ApiPlugin } from './api.js';
-import { jsonBody } from './body.js';
-import { choices, text, whole } from './parameters.js';
-import { list, number, numberOrNull, object, oneOf, optional, orNull, type Schema, string, stringOrNull } from './schema.js';
-
-const FOUND: Schema<FoundTranscripts> = object({ agent: string, files: number, bytes: number, since: numberOrNull, newFiles: number, newBytes: number, recentFiles: number });
-const PROGRESS: Schema<ImportProgress> = object({
-  state: oneOf('running', 'done', 'stopped', 'failed'), startedAt: number, endedAt: numberOrNull, files: number, filesDone: number, bytes: number, bytesDone: number,
-  unreadable: number, error: stringOrNull, sessions: number, turns: number, calls: number, answers: number, inputTokens: number, outputTokens: number, events: number,
-  unknownLines: number, unknownVersions: list(string),
-});
+import { choices, jsonBody, text, whole } from './parameters.js';
 
 /** Adds `GET /api/transcripts`, and `/api/import` to start, watch and stop an import. */
 export function transcriptRoutes(imports: Imports, settings: Pick<LiveSettings, 'current'>): ApiPlugin {
@@ -20,11 +12,11 @@ export function transcriptRoutes(imports: Imports, settings: Pick<LiveSettings, 
     const past = {
       summary: 'past sessions that can be imported, by agent: number, size and age of their files, and how many are new. `capture` says what an import stores', scope: 'owner',
       parameters: { from: choices('names of agents', IMPORTABLE), since: whole('files that were written since then'), project: text('folder of the sessions, or one above it') },
-      answer: object({ agents: list(FOUND), capture: string }),
+      answer: TRANSCRIPTS,
     } as const;
     api('GET /api/transcripts', past, async (query) => ({ agents: await imports.find(checkQuery(query)), capture: settings.current().capture }));
 
-    const answer = object({ import: orNull(PROGRESS) });
+    const answer = object({ import: orNull(IMPORT_PROGRESS) });
     api('GET /api/import', { summary: 'progress of the latest import', scope: 'owner', answer }, () => ({ import: imports.progress() ?? null }));
 
     const body = object({ from: optional(list(oneOf(...IMPORTABLE))), since: optional(number), project: optional(string) });

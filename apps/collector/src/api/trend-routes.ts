@@ -1,24 +1,20 @@
 import type { Principal } from '@aepkit/access';
+import { type ObjectOf, TOOLS, USAGE_GROUPS, USAGE_REPORT, type UsageSums, WAITS, type Waits } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/history';
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
-import { TOKENS } from './answers.js';
 import type { AddRoute } from './api.js';
-import { checkKey, visibleTo } from './content.js';
-import { Calendar, type Day } from './days.js';
+import { Calendar } from './days.js';
 import { choice, limit, text, whole, withDefault } from './parameters.js';
-import { list, number, numberOrNull, object, type ObjectOf, oneOf, optional, string, stringOrNull } from './schema.js';
-import { viewSessions } from './sessions.js';
-import { byCost, noUsage, type UsageRow, type UsageSums, usageTable } from './usage-table.js';
+import { byCost, noUsage, type UsageGroup, usageTable } from './usage-table.js';
+import { checkKey, viewSessions, visibleTo } from './views.js';
 
 const MAX_ROWS = 1000;
-const MAX_DAYS = 400;
-const DAY_MS = 86_400_000;
 /** Today and the days before it, if the request names no period. */
 const DEFAULT_DAYS = 7;
-/** The latest time that a `Date` can have. */
-const MAX_TIME = 8.64e15;
+/** Later dates do not sort as strings. */
+const MAX_TIME = Date.UTC(9999, 0);
 
 /** Groups of usage. Without a key, a reader cannot see folders. */
 const KEYS = {
@@ -29,7 +25,6 @@ const KEYS = {
   session: ({ session }: TurnUsage) => session,
   turn: ({ session, turn }: TurnUsage) => `${session} ${turn}`,
 } as const;
-const GROUPS = Object.keys(KEYS) as readonly (keyof typeof KEYS)[];
 
 /** Parameters that choose a period and its sessions. */
 export const PERIOD: Record<'since' | 'until' | 'session', ReturnType<typeof whole>> & Record<'zone' | 'agent' | 'folder', ReturnType<typeof text>> = {
@@ -40,28 +35,19 @@ export const PERIOD: Record<'since' | 'until' | 'session', ReturnType<typeof who
   folder: text('folder of the sessions; needs a key'),
   session: whole('`key` of a session, by default with all its time'),
 };
-const DAY = { since: number, until: number };
-
-const SUMS = { ...TOKENS, turns: number, turnsWithoutTokens: number, calls: number, cost: object({ usd: numberOrNull, estimatedUsd: number, unpricedTokens: number }) };
-const USAGE_ROW = object({
-  ...SUMS, key: { json: { type: ['string', 'number', 'null'] } }, models: list(object({ ...SUMS, key: stringOrNull })), since: optional(number), until: optional(number),
-  session: optional(string), name: optional(string), agent: optional(string), folder: optional(stringOrNull), turn: optional(number), startedAt: optional(number), prompt: optional(stringOrNull),
-});
-const WAITS = { requests: number, waitedMs: number, answered: number, medianMs: numberOrNull };
-const TOOL = { calls: number, failed: number, toolMs: number };
 
 /** Adds the routes of the trends: what agents cost, how long they waited for people, and the time and failures of their tools. */
 export function trendRoutes(api: AddRoute, history: HistoryReader): void {
   let prices: Promise<EstimateCost> | undefined;
   const usage = {
     summary: 'tokens, turns, calls and cost of a period, the dearest first', scope: 'observe',
-    parameters: { by: withDefault(choice('group that has a row', GROUPS), 'day'), ...PERIOD, limit: limit(MAX_ROWS, 100) },
-    answer: object({ ...DAY, zone: string, by: oneOf(...GROUPS), total: object(SUMS), groups: number, rows: list(USAGE_ROW) }),
+    parameters: { by: withDefault(choice('group that has a row', USAGE_GROUPS), 'day'), ...PERIOD, limit: limit(MAX_ROWS, 100) },
+    answer: USAGE_REPORT,
   } as const;
   api('GET /api/usage', usage, async ({ by, limit, ...query }, reader) => {
     if (by === 'folder') checkKey(reader);
     const { period, calendar } = periodOf(query, reader);
-    const days = by === 'day' ? daysOf(calendar, period) : [];
+    const days = by === 'day' ? calendar.daysOf(period.since, period.until) : [];
     const keyOf = KEYS[by] ?? (({ time }) => days.find(({ until }) => time < until)?.key ?? null);
     // The list of prices is large. Most collectors run for hours before a client asks for costs.
     const table = await usageTable(history.usage(period), keyOf, await (prices ??= loadPrices()), by !== 'turn');
@@ -76,18 +62,16 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
     return { ...answer, rows: shown };
   });
 
-  const waits = object({ ...DAY, zone: string, total: object(WAITS), rows: list(object({ ...DAY, ...WAITS, key: string })) });
-  api('GET /api/waits', { summary: 'how long agents waited for people, by day', scope: 'observe', parameters: PERIOD, answer: waits }, async (query, reader) => {
+  api('GET /api/waits', { summary: 'how long agents waited for people, by day', scope: 'observe', parameters: PERIOD, answer: WAITS }, async (query, reader) => {
     const { period, calendar } = periodOf(query, reader);
-    const days = daysOf(calendar, period).map((day) => ({ day, waits: [] as Wait[] }));
+    const days = calendar.daysOf(period.since, period.until).map((day) => ({ day, waits: [] as Wait[] }));
     const now = Date.now();
     for await (const wait of history.waits(period)) days.find(({ day }) => wait.askedAt < day.until)?.waits.push(wait);
     const rows = days.map(({ day, waits }) => ({ ...day, ...sumWaits(waits, now) }));
     return { since: period.since, until: period.until, zone: calendar.zone, total: sumWaits(days.flatMap(({ waits }) => waits), now), rows };
   });
 
-  const tools = object({ ...DAY, total: object(TOOL), groups: number, rows: list(object({ ...TOOL, key: string, medianMs: numberOrNull })) });
-  api('GET /api/tools', { summary: 'calls, failures and time by tool', scope: 'observe', parameters: { ...PERIOD, limit: limit(MAX_ROWS, 100) }, answer: tools }, async ({ limit, ...query }, reader) => {
+  api('GET /api/tools', { summary: 'calls, failures and time by tool', scope: 'observe', parameters: { ...PERIOD, limit: limit(MAX_ROWS, 100) }, answer: TOOLS }, async ({ limit, ...query }, reader) => {
     const { period } = periodOf(query, reader);
     const tools = (await history.tools(period)).map(({ tool, calls, failed, ms, medianMs }) => ({ key: tool, calls, failed, toolMs: ms, medianMs }));
     const sum = (name: 'calls' | 'failed' | 'toolMs'): number => tools.reduce((total, tool) => total + tool[name], 0);
@@ -105,19 +89,13 @@ export function periodOf({ zone, until = Date.now(), since: given, ...query }: O
   return { period: { ...query, since, until }, calendar };
 }
 
-/** Returns the days of a period. Throws RouteError if there are too many. */
-export function daysOf(calendar: Calendar, { since, until }: PeriodQuery): Day[] {
-  if (until - since > MAX_DAYS * DAY_MS) throw new RouteError(400, 'invalid-parameter', `since and until are at most ${MAX_DAYS} days apart`);
-  return calendar.daysOf(since, until);
-}
-
-function viewRow(row: UsageRow | undefined): UsageSums & { readonly models: readonly (UsageSums & { readonly key: string | null })[] } {
+function viewRow(row: UsageGroup | undefined): UsageSums & { readonly models: readonly (UsageSums & { readonly key: string | null })[] } {
   const models = Array.from(row?.models ?? [], ([key, { sums }]) => ({ key, ...sums }));
   return { ...(row?.all.sums ?? noUsage()), models: models.sort(byCost) };
 }
 
 /** Returns what tells a session or a turn from others. */
-async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { example: { session: key, turn: number } }: UsageRow, reader: Principal): Promise<object> {
+async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { example: { session: key, turn: number } }: UsageGroup, reader: Principal): Promise<object> {
   if (by !== 'session' && by !== 'turn') return {};
   const [session] = await viewSessions(history, [key], reader);
   const details = { key, session: session?.session, name: session?.name, agent: session?.agent, folder: session?.folder };
@@ -127,12 +105,12 @@ async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { exampl
 }
 
 /** Returns the length of a wait. An agent that no longer waits for an answer may have been unable to say so. */
-export function waitedMs({ askedAt, settledAt, expiresAt }: Pick<Wait, 'askedAt' | 'settledAt' | 'expiresAt'>, now: number): number {
+export function lengthOfWait({ askedAt, settledAt, expiresAt }: Pick<Wait, 'askedAt' | 'settledAt' | 'expiresAt'>, now: number): number {
   return Math.max(0, (settledAt ?? Math.min(now, expiresAt ?? now)) - askedAt);
 }
 
-function sumWaits(waits: readonly Wait[], now: number): { requests: number; waitedMs: number; answered: number; medianMs: number | null } {
-  const lengthOf = (wait: Wait): number => waitedMs(wait, now);
+function sumWaits(waits: readonly Wait[], now: number): Waits['total'] {
+  const lengthOf = (wait: Wait): number => lengthOfWait(wait, now);
   const answers = waits.filter(({ outcome }) => outcome === 'answered').map(lengthOf).sort((a, b) => a - b);
   return {
     requests: waits.length,

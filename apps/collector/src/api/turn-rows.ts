@@ -1,22 +1,71 @@
+// The rows of a turn in the page. An outline of all its calls decides which rows there are. Only the rows in sight get their whole calls.
+import type { TurnRow } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader, SessionSummary, StoredRow } from '@aepkit/history';
 
-import { eventOfSession } from './sessions.js';
-import { type CallOutline, inputOf, type TurnOutline } from './turn-outline.js';
+import { eventOfSession, SETTLED } from './views.js';
+
+const COLUMNS = ['number', 'tool', 'helper', 'outcome', 'startedAt', 'endedAt', 'ms', 'inputDigest'] as const;
+const PAGE_CALLS = 5000;
+
+/** A call, as far as it decides which rows a turn has. */
+export interface CallOutline extends Pick<StoredRow<'calls'>, (typeof COLUMNS)[number]> {
+  /** The first call of the turn with this tool and input, if there are several. It may be this one. */
+  firstSame?: CallOutline;
+}
+
+/** All calls of a turn. A long turn has tens of thousands, and the page asks for one window of them after the other. */
+export interface TurnOutline {
+  readonly calls: readonly CallOutline[];
+  /** The first call for each {@link inputOf}. */
+  readonly firsts: Map<string, CallOutline>;
+  /** Number of the first call that a later Event can still change. */
+  readonly firstOpen: number;
+}
+
+/** Returns a key for tool and input. */
+function inputOf({ tool, inputDigest }: Pick<CallOutline, 'tool' | 'inputDigest'>): string {
+  return `${tool} ${inputDigest}`;
+}
+
+/** Returns the outline of a turn. Calls of an earlier outline that cannot have changed are not read again. */
+export async function readOutline(history: HistoryReader, summary: SessionSummary | undefined, turn: number, earlier?: TurnOutline): Promise<TurnOutline> {
+  if (summary?.activity === undefined) return { calls: [], firsts: new Map(), firstOpen: 0 };
+  const read = (after: number, limit: number) => history.rows('calls', { session: summary.key, turn, after, limit, columns: COLUMNS });
+  const calls = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
+  const last = calls.at(-1);
+  // Events that arrive late change what came before. The last known call then looks different.
+  const [again] = last === undefined ? [] : await read(last.number - 1, 1);
+  if (COLUMNS.some((name) => again?.[name] !== last?.[name])) return await readOutline(history, summary, turn);
+  const firsts = (last && earlier?.firsts) ?? new Map<string, CallOutline>();
+  for (let isFull = true; isFull; ) {
+    const page = await read(calls.at(-1)?.number ?? 0, PAGE_CALLS);
+    linkRepeated(page, firsts);
+    calls.push(...page);
+    isFull = page.length === PAGE_CALLS;
+  }
+  const { openCalls, unclearCalls, calls: count } = summary.activity;
+  const open = [...openCalls, ...unclearCalls.map(([, number, inTurn]) => ({ number, turn: inTurn }))].filter((call) => call.turn === turn);
+  return { calls, firsts, firstOpen: Math.min(count + 1, ...open.map(({ number }) => number)) };
+}
+
+/** Sets `firstSame` of the next calls of a turn. A call that was read again replaces its earlier copy. */
+export function linkRepeated(calls: readonly CallOutline[], firsts: Map<string, CallOutline>): void {
+  for (const call of calls) {
+    if (call.inputDigest === null) continue;
+    const input = inputOf(call);
+    const first = firsts.get(input);
+    if (first === undefined || first.number >= call.number) firsts.set(input, call);
+    else call.firstSame = first.firstSame = first;
+  }
+}
 
 /** Filters of the rows of a turn. */
 export const ROW_FILTERS = ['failed', 'repeated', 'slow'] as const;
+/** One of {@link ROW_FILTERS}. */
 export type RowFilter = (typeof ROW_FILTERS)[number];
 
-/** A row of a turn. `fold` is for several calls of one tool, `pause` for a time without any, `gap` for Events that are missing. */
-export type Row =
-  | { readonly kind: 'call'; readonly at: number; readonly number: number }
-  | { readonly kind: 'fold'; readonly at: number; readonly number: number; readonly count: number; readonly different: number; readonly ms: number; readonly until: number }
-  | { readonly kind: 'pause'; readonly at: number; readonly ms: number }
-  | { readonly kind: 'gap'; readonly at: number; readonly until: number; readonly events: number }
-  | { readonly kind: 'request'; readonly at: number; readonly until: number; readonly request: StoredRow<'requests'> };
-
-type Other = Extract<Row, { readonly kind: 'gap' | 'request' }>;
+type Other = Extract<TurnRow, { readonly kind: 'gap' | 'request' }>;
 
 /** Returns the questions of a turn that were settled, and the gaps in its Events, by time. */
 export async function othersOf(history: HistoryReader, { key, count, activity }: SessionSummary, turn: number): Promise<readonly Other[]> {
@@ -33,7 +82,6 @@ export async function othersOf(history: HistoryReader, { key, count, activity }:
 /** A call is slow from this length on, in milliseconds. */
 const SLOW_MS = 10_000;
 const PAUSE_MS = 300_000;
-const SETTLED = ['answered', 'dismissed', 'auto', 'expired'];
 const MIN_FOLD = 3;
 /** Commands differ too much to share one row. */
 const COMMANDS = /bash|shell|exec|command|terminal/i;
@@ -58,12 +106,12 @@ export function countRows(calls: readonly CallOutline[]): Readonly<Record<RowFil
  * @param others questions and gaps, by time
  * @param open numbers of the first calls of folds whose calls have rows
  */
-export function rowsOf(calls: readonly CallOutline[], others: readonly Other[], only: readonly (RowFilter | 'asks')[] | undefined, open: ReadonlySet<number>): readonly Row[] {
+export function rowsOf(calls: readonly CallOutline[], others: readonly Other[], only: readonly (RowFilter | 'asks')[] | undefined, open: ReadonlySet<number>): readonly TurnRow[] {
   if (only !== undefined) {
     const passed = calls.filter((call) => only.some((filter) => filter !== 'asks' && PASSES[filter](call))).map(rowOf);
     return only.includes('asks') ? [...others.filter(({ kind }) => kind === 'request'), ...passed].sort((a, b) => a.at - b.at) : passed;
   }
-  const rows: Row[] = [];
+  const rows: TurnRow[] = [];
   const left = [...others];
   let lastAt: number | undefined;
   let run: CallOutline[] = [];
@@ -90,12 +138,14 @@ export function rowsOf(calls: readonly CallOutline[], others: readonly Other[], 
   return [...rows, ...left];
 }
 
-function foldOf({ number, startedAt }: CallOutline, run: readonly CallOutline[]): Row {
+function foldOf({ number, startedAt }: CallOutline, run: readonly CallOutline[]): TurnRow {
   const ms = run.reduce((sum, each) => sum + (each.ms ?? 0), 0);
-  return { kind: 'fold', at: startedAt, number, count: run.length, different: new Set(run.map((call) => (call.firstSame ?? call).number)).size, ms, until: run.at(-1)?.endedAt ?? startedAt };
+  const different = new Set(run.map((call) => (call.firstSame ?? call).number)).size;
+  // `withCalls` adds the calls, for the rows in sight only.
+  return { kind: 'fold', at: startedAt, number, count: run.length, different, ms, until: run.at(-1)?.endedAt ?? startedAt, calls: [] };
 }
 
-function rowOf({ number, startedAt }: CallOutline): Row {
+function rowOf({ number, startedAt }: CallOutline): TurnRow {
   return { kind: 'call', at: startedAt, number };
 }
 
@@ -126,7 +176,7 @@ export async function targetOf(history: HistoryReader, session: number, turn: nu
 }
 
 /** Returns the index of the row of a target, or of the last row before it. Undefined if the target names nothing. */
-export function indexOfRow(rows: readonly Row[], { event, call, time }: RowTarget): number | undefined {
+export function indexOfRow(rows: readonly TurnRow[], { event, call, time }: RowTarget): number | undefined {
   if (call !== undefined) return Math.max(0, rows.findLastIndex((row) => 'number' in row && row.number <= call));
   if (time === undefined) return undefined;
   const question = rows.findIndex((row) => row.kind === 'request' && row.request.event === event);
@@ -134,8 +184,8 @@ export function indexOfRow(rows: readonly Row[], { event, call, time }: RowTarge
 }
 
 /** Returns rows with their calls: one, or the first ones of a fold. `sameAs` is the time of the first call of the turn with the same input. */
-export async function withCalls(history: HistoryReader, session: number, rows: readonly Row[], { firsts }: TurnOutline): Promise<object[]> {
-  const numbersOf = (row: Row): number[] => ('number' in row ? Array.from({ length: row.kind === 'fold' ? MIN_FOLD : 1 }, (_, index) => row.number + index) : []);
+export async function withCalls(history: HistoryReader, session: number, rows: readonly TurnRow[], { firsts }: TurnOutline): Promise<TurnRow[]> {
+  const numbersOf = (row: TurnRow): number[] => ('number' in row ? Array.from({ length: row.kind === 'fold' ? MIN_FOLD : 1 }, (_, index) => row.number + index) : []);
   // Numbers that follow each other need one query.
   const stretches = Map.groupBy(new Set(rows.flatMap(numbersOf).sort((a, b) => a - b)), (number, index) => number - index);
   const found = await Promise.all([...stretches.values()].map((numbers) => history.rows('calls', { session, after: Math.min(...numbers) - 1, limit: numbers.length })));

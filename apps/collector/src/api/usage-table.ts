@@ -1,25 +1,10 @@
 import type { Tokens } from '@aepkit/activity';
+import type { UsageSums } from '@aepkit/console/schemas';
 import type { TurnUsage } from '@aepkit/history';
 import type { EstimateCost } from '@aepkit/prices';
 
-/** Tokens of several turns, and their cost. */
-export interface UsageSums extends Tokens {
-  turns: number;
-  /** Turns whose tokens nobody reported. */
-  turnsWithoutTokens: number;
-  calls: number;
-  readonly cost: {
-    /** US dollars. Null if no price is known. */
-    usd: number | null;
-    /** Part of `usd` that is an estimate at list prices. Agents stated the rest. */
-    estimatedUsd: number;
-    /** Tokens that are not in `usd`, because the price of their model is unknown. */
-    unpricedTokens: number;
-  };
-}
-
 /** A row of a table of usage. */
-export interface UsageRow {
+export interface UsageGroup {
   readonly key: string | number | null;
   readonly all: Adder;
   /** The same by model, for usage with tokens. */
@@ -37,14 +22,14 @@ interface Cost {
  * Adds up usage by a key. The dearest row comes first.
  *
  * @param usages by session and turn, as from `History.usage`
- * @param hasModels whether rows have {@link UsageRow.models}. This is slow for tens of thousands of rows
+ * @param hasModels whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows
  */
-export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageRow['key'], prices: EstimateCost, hasModels: boolean): Promise<{ total: UsageSums; rows: UsageRow[] }> {
+export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageGroup['key'], prices: EstimateCost, hasModels: boolean): Promise<{ total: UsageSums; rows: UsageGroup[] }> {
   const total = new Adder();
-  const rows = new Map<UsageRow['key'], UsageRow>();
+  const rows = new Map<UsageGroup['key'], UsageGroup>();
   for await (const usage of usages) {
     const key = keyOf(usage);
-    const row: UsageRow = rows.get(key) ?? { key, all: new Adder(), models: new Map(), example: usage };
+    const row: UsageGroup = rows.get(key) ?? { key, all: new Adder(), models: new Map(), example: usage };
     rows.set(key, row);
     const cost = costOf(usage, prices);
     total.add(usage, cost);
@@ -72,8 +57,8 @@ export function byCost(a: UsageSums, b: UsageSums): number {
 /** Returns the sums of no usage. */
 export function noUsage(): UsageSums {
   return {
-    ...{ inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0 },
-    ...{ turns: 0, turnsWithoutTokens: 0, calls: 0 },
+    inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0,
+    turns: 0, turnsWithoutTokens: 0, calls: 0,
     cost: { usd: null, estimatedUsd: 0, unpricedTokens: 0 },
   };
 }

@@ -15,15 +15,12 @@ export interface HookKeys {
   remove(): Promise<void>;
 }
 
-/** Secrets and addresses of a collector. */
-export interface HookKeysOptions {
-  /** Returns the hashes of the access tokens, for hook commands that cannot read the key. */
-  readonly tokens: () => readonly string[];
-  readonly publicUrls: readonly string[];
-}
-
-/** Creates the key of this run. */
-export function createHookKeys({ tokens, publicUrls }: HookKeysOptions): HookKeys {
+/**
+ * Creates the key of this run.
+ *
+ * @param tokens returns the hashes of the access tokens, for hook commands that cannot read the key
+ */
+export function createHookKeys(tokens: () => readonly string[], publicUrls: readonly string[]): HookKeys {
   const key = createOwnerToken();
   const ports = new Set(publicUrls.map((url) => new URL(url).port));
   let file: string | undefined;

@@ -55,7 +55,7 @@ export class Notifier {
       this.#pending += 1;
       void this.#notify(occasion).catch(onError).finally(() => (this.#pending -= 1));
     };
-    if (this.#channels.length > 0) watchOccasions(parts.history, { signal, onOccasion, onError });
+    if (this.#channels.length > 0) watchOccasions(parts.history, signal, onOccasion, onError);
   }
 
   /** Sends a message on each channel now, also in quiet hours. Returns why a channel failed, or null. */

@@ -38,15 +38,8 @@ export function occasionsOf({ key, activity, marks: { name, seenAt } }: SessionS
   return turn.outcome === 'finished' && state === 'your-turn' ? [{ ...end, reason: 'your-turn' }] : [];
 }
 
-/** Options of {@link watchOccasions}. */
-export interface WatchOptions {
-  readonly signal: AbortSignal;
-  readonly onOccasion: (occasion: Occasion) => void;
-  readonly onError: (error: unknown) => void;
-}
-
 /** Reports each new occasion once, until the signal is aborted. */
-export function watchOccasions(history: Pick<History, 'revision' | 'changes' | 'onChange'>, { signal, onOccasion, onError }: WatchOptions): void {
+export function watchOccasions(history: History, signal: AbortSignal, onOccasion: (occasion: Occasion) => void, onError: (error: unknown) => void): void {
   const known = new BoundedMap<true>(MAX_KNOWN);
   const startedAt = Date.now();
   let revision = history.revision();

@@ -1,12 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { ConfigError } from '@aepkit/config';
+import { anyObject, list, object, string, stringOrNull } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import type { History } from '@aepkit/history';
 
 import type { ApiPlugin } from '../api/api.js';
-import { jsonBody } from '../api/body.js';
-import { anyObject, list, object, string, stringOrNull } from '../api/schema.js';
+import { jsonBody } from '../api/parameters.js';
 import type { LiveSettings } from '../live-settings.js';
 import { Notifier } from './notifier.js';
 import { NOTIFY_KEYS } from './settings.js';
@@ -25,9 +24,7 @@ export function notifications(history: History, settings: LiveSettings): ApiPlug
     const results = object({ results: list(object({ channel: string, error: stringOrNull })) });
     api('POST /api/notifications/test', { summary: 'sends a notification in each way that the settings turn on', scope: 'owner', answer: results }, async () => {
       // A person who has just edited the file wants to test that.
-      await settings.reload().catch((error: unknown) => {
-        throw error instanceof ConfigError ? new RouteError(409, error.code, error.message) : error;
-      });
+      await settings.reload();
       return { results: await notifier.test() };
     });
 

@@ -1,12 +1,13 @@
 import { type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@aepkit/agents/transcripts';
+import type { ImportProgress } from '@aepkit/console/schemas';
 import { AdapterError, callKey, type HookAdapter, type TranscriptStep } from '@aepkit/emitter/hooks';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { elementsOf, own } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';
 
 import type { HookIngest } from '../hooks/ingest.js';
 import { Slices } from '../slices.js';
-import { countEvent, countUnknown, type ImportTotals } from './import-count.js';
 import { StoredSession } from './stored-session.js';
 
 /** Events of one commit, and their characters. Hook calls wait for it. */
@@ -33,7 +34,7 @@ export interface TranscriptParts {
 /** Options of {@link importFile}. */
 export interface FileOptions {
   /** Numbers to which the file adds its own. */
-  readonly totals: ImportTotals;
+  readonly totals: ImportProgress;
   readonly signal: AbortSignal;
   /** Called with the number of bytes that were read so far. */
   readonly onRead: (bytes: number) => void;
@@ -104,7 +105,7 @@ export async function startOf(file: Transcript): Promise<number> {
 }
 
 /** Creates a writer that stores those Events of a transcript that the history does not have, a few at a time. */
-function createWriter(agent: string, { history, hookIngest }: TranscriptParts, totals: ImportTotals) {
+function createWriter(agent: string, { history, hookIngest }: TranscriptParts, totals: ImportProgress) {
   const sessions = new Map<string, StoredSession>();
   const batch: AepEvent[] = [];
   let chars = 0;
@@ -135,4 +136,25 @@ function createWriter(agent: string, { history, hookIngest }: TranscriptParts, t
   }
 
   return { add, flush };
+}
+
+const MAX_VERSIONS = 20;
+
+/** Counts an Event that the import has stored. */
+function countEvent(totals: ImportProgress, { event: { type, data } }: WireEvent): void {
+  totals.events += 1;
+  if (type === 'session.started') totals.sessions += 1;
+  if (type === 'run.started') totals.turns += 1;
+  if (type === 'tool.requested') totals.calls += 1;
+  for (const usage of type.endsWith('.run.usage') ? elementsOf(data?.models) : []) {
+    totals.answers += 1;
+    totals.inputTokens += Number(own(usage, 'input') ?? 0);
+    totals.outputTokens += Number(own(usage, 'output') ?? 0);
+  }
+}
+
+/** Counts a line that aepkit does not understand. */
+function countUnknown(totals: ImportProgress, agent: string, version = '(unknown version)'): void {
+  totals.unknownLines += 1;
+  totals.unknownVersions = [...new Set(totals.unknownVersions).add(`${agent} ${version}`)].slice(0, MAX_VERSIONS).sort();
 }

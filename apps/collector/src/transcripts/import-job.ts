@@ -1,13 +1,16 @@
+import { hash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve, sep } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 
 import { findTranscripts, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
+import type { FoundTranscripts, ImportProgress } from '@aepkit/console/schemas';
 import type { EndpointLog } from '@aepkit/endpoint';
+import { replaceFile } from '@aepkit/spool/files';
 
-import { type ImportTotals, noTotals } from './import-count.js';
+import { importedFile } from '../data-folder.js';
 import { importFile, isQuiet, startOf, type TranscriptParts } from './import-file.js';
-import { loadReadFiles, type ReadFiles } from './read-files.js';
 
 /** Sessions that an import covers. */
 export interface ImportQuery {
@@ -17,36 +20,6 @@ export interface ImportQuery {
   readonly since?: number | undefined;
   /** Sessions in this folder and those below. Default: all. */
   readonly project?: string | undefined;
-}
-
-/** State of an import, for the page and the `aep` command. */
-export interface ImportProgress extends ImportTotals {
-  /** `failed`: an error ended it; see `error`. The Events until then are stored. */
-  state: 'running' | 'done' | 'stopped' | 'failed';
-  startedAt: number;
-  endedAt: number | null;
-  /** Transcripts, and how many were read or skipped. */
-  files: number;
-  filesDone: number;
-  bytes: number;
-  bytesDone: number;
-  /** Transcripts that could not be read. */
-  unreadable: number;
-  error: string | null;
-}
-
-/** Transcripts of one agent. */
-export interface FoundTranscripts {
-  readonly agent: string;
-  readonly files: number;
-  readonly bytes: number;
-  /** Start of the oldest session in them, in milliseconds since 1970. Null if there are none. */
-  readonly since: number | null;
-  /** Files, and their bytes, that were not read yet or have changed since. */
-  readonly newFiles: number;
-  readonly newBytes: number;
-  /** Files that the agent may still write. The end of their last turn needs a later import. */
-  readonly recentFiles: number;
 }
 
 /** Imports the past of agents. One import runs at a time. */
@@ -66,6 +39,8 @@ export const IMPORTABLE: readonly string[] = [...TRANSCRIPT_FORMATS.keys()];
 
 /** Number of files, the oldest first, that are opened to find the oldest session. A copy of a file has lost its date. */
 const DATED_FILES = 200;
+
+const NOTHING_YET = { sessions: 0, turns: 0, calls: 0, answers: 0, inputTokens: 0, outputTokens: 0, events: 0, unknownLines: 0, unknownVersions: [] };
 
 /** Creates {@link Imports} for the data folder of a collector. */
 export function createImports(folder: string, parts: TranscriptParts, log: EndpointLog): Imports {
@@ -126,7 +101,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
     },
     start(query) {
       if (latest?.state === 'running') return undefined;
-      latest = { state: 'running', startedAt: Date.now(), endedAt: null, files: 0, filesDone: 0, bytes: 0, bytesDone: 0, unreadable: 0, error: null, ...noTotals() };
+      latest = { state: 'running', startedAt: Date.now(), endedAt: null, files: 0, filesDone: 0, bytes: 0, bytesDone: 0, unreadable: 0, error: null, ...NOTHING_YET };
       stopping = new AbortController();
       done = run(query, latest);
       return latest;
@@ -169,4 +144,23 @@ function isInside(project: string | undefined): (folder: string) => boolean {
   if (project === undefined) return () => true;
   const root = resolve(project.startsWith('~') ? join(homedir(), project.slice(1)) : project);
   return (folder) => folder === root || folder.startsWith(root.endsWith(sep) ? root : root + sep);
+}
+
+/** Transcripts that were imported as they are now, so that the next import skips them. It is harmless to lose this list. */
+type ReadFiles = Awaited<ReturnType<typeof loadReadFiles>>;
+
+/** Reads that list in a data folder, for an import that may be limited to a project. */
+async function loadReadFiles(folder: string, project: string | undefined) {
+  const path = importedFile(folder);
+  const digests = await readFile(path, 'utf8').then((text) => new Set(JSON.parse(text) as string[])).catch(() => new Set<string>());
+  return {
+    has: (file: Transcript) => digests.has(digestOf(file, undefined)) || digests.has(digestOf(file, project)),
+    add: (file: Transcript) => void digests.add(digestOf(file, project)),
+    save: () => replaceFile(path, JSON.stringify([...digests])),
+  };
+}
+
+/** The path names a project and a session, and must not outlast their deletion. */
+function digestOf({ path, bytes, modifiedAt }: Transcript, project: string | undefined): string {
+  return hash('sha256', JSON.stringify([path, bytes, modifiedAt, project]), 'base64url');
 }

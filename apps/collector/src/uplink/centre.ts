@@ -1,3 +1,4 @@
+// The centre is the collector of a team. An uplink sends the history of this collector there.
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import type { UplinkState } from '@aepkit/console/schemas';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { backoffMs, delay, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
@@ -19,16 +20,6 @@ const CHECK_MS = 5000;
 const BACKOFF = { minMs: 500, maxMs: 60_000 };
 /** Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that the centre still has everything. */
 const MAX_WAIT_MS = 3_600_000;
-
-/** State of an uplink, for people. */
-export interface UplinkState {
-  readonly url: string;
-  readonly capture: string;
-  /** Events that are not sent yet. */
-  readonly waiting: number;
-  /** Why the last attempt failed. Null if it did not. */
-  readonly error: string | null;
-}
 
 /** Parts of an {@link UplinkSender}. */
 export interface SenderParts {

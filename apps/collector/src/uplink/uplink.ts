@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { object, orNull, UPLINK_STATE } from '@aepkit/console/schemas';
 import type { History } from '@aepkit/history';
 
 import type { ApiPlugin } from '../api/api.js';
 import { choice } from '../api/parameters.js';
-import { number, object, orNull, string, stringOrNull } from '../api/schema.js';
 import type { UplinkSettings } from './centre.js';
 import type { RemoteAnswers } from './remote-answers.js';
 import { UplinkSender } from './sender.js';
@@ -21,7 +21,7 @@ export function uplink(history: History, settings: UplinkSettings | undefined, f
     const { api, id, log } = endpoint;
     let sender: UplinkSender | undefined;
     let answers: RemoteAnswers | undefined;
-    const answer = object({ uplink: orNull(object({ url: string, capture: string, waiting: number, error: stringOrNull })) });
+    const answer = object({ uplink: orNull(UPLINK_STATE) });
     const parameters = { check: choice('asks the centre first, instead of reporting the last attempt', ['now']) };
     api('GET /api/uplink', { summary: 'where this collector sends its history, how many Events wait, and why', scope: 'observe', parameters, answer }, async ({ check }) => {
       return { uplink: (check === undefined ? sender?.state : await sender?.check()) ?? null };

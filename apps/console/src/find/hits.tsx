@@ -6,8 +6,8 @@ import type { Session } from '../api.js';
 import { callLength, time, timeWithSeconds, visible, withQuery } from '../format.js';
 import { Icon } from '../icons.js';
 import { now, questions } from '../live.js';
+import type { Hit } from '../schemas/index.js';
 import { ENDS, PLACES } from './conditions.js';
-import type { Hit } from './search.js';
 
 /** Rows of one turn that show before a click. */
 const FIRST_HITS = 4;

@@ -1,40 +1,17 @@
-import { type Call, formatCount, type TextPlace, type Turn } from '@aepkit/activity';
+import { formatCount } from '@aepkit/activity';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { ApiError, get, type Session } from '../api.js';
 import { withQuery } from '../format.js';
 import { changed, now } from '../live.js';
+import type { Hit, HitCounts, Hits } from '../schemas/index.js';
 import { apiQuery } from './conditions.js';
-
-/** A place where something was found. */
-export interface Hit {
-  readonly time: number;
-  readonly type: string;
-  readonly event: string;
-  readonly session?: number;
-  readonly turn?: Turn;
-  readonly call?: Call;
-  readonly place?: TextPlace;
-  readonly text?: string;
-  readonly matches?: readonly (readonly [start: number, end: number])[];
-}
-
-interface Page {
-  readonly hits: readonly Hit[];
-  readonly sessions: readonly Session[];
-  readonly next?: number;
-}
 
 /** Counts of hits by value. */
 export type Tally = Readonly<Record<string, number>>;
 
 /** How many hits there are, from now back to `from`. */
-export interface Counts {
-  readonly hits: number;
-  /** Start of the time that was counted. Undefined: all of it. */
-  readonly from?: number;
-  readonly next?: number;
-  readonly sessions: Readonly<Record<string, { readonly name: string; readonly startedAt: number }>>;
+export interface Counts extends HitCounts {
   readonly by: Readonly<Record<'session' | 'agent' | 'tool' | 'outcome' | 'place' | 'turn' | 'time', Tally>>;
 }
 
@@ -63,7 +40,7 @@ export function useSearch(search: string, follow: boolean): { readonly found: Fo
   const current = useRef('');
 
   const load = async (before?: number): Promise<void> => {
-    const page = await ask<Page>('find', search, { limit: PAGE_HITS, before });
+    const page = await ask<Hits>('find', search, { limit: PAGE_HITS, before });
     if (current.current !== search) return;
     setFound((known = NOTHING) => {
       const sessions = new Map([...known.sessions, ...page.sessions.map((session) => [session.key, session] as const)]);
@@ -131,7 +108,7 @@ export async function saveHits(search: string): Promise<void> {
   const lines: string[] = [];
   let before: number | undefined;
   do {
-    const { hits, next }: Page = await ask<Page>('find', search, { limit: PAGE_HITS, before });
+    const { hits, next }: Hits = await ask<Hits>('find', search, { limit: PAGE_HITS, before });
     lines.push(...hits.map((hit) => `${JSON.stringify(hit)}\n`));
     before = next;
   } while (before !== undefined && lines.length < MAX_SAVED);

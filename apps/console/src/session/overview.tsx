@@ -2,19 +2,12 @@ import { formatDuration, type Turn } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
 import type { Session } from '../api.js';
-import { bars, block, type Bucket, clamp, crosses, pointerPlace, STEP } from '../drawing.js';
+import { bars, block, clamp, crosses, pointerPlace, STEP } from '../drawing.js';
 import { time } from '../format.js';
 import { minute } from '../live.js';
 import { useLoad } from '../load.js';
+import type { Timeline } from '../schemas/index.js';
 import { windowSize } from './virtual-list.js';
-
-interface Data {
-  /** Places of times, from 0 to 1. Long pauses are shortened. */
-  readonly axis: readonly (readonly [time: number, x: number])[];
-  readonly bars: number;
-  readonly calls: readonly Bucket[];
-  readonly waits: readonly (readonly [from: number, until: number | null])[];
-}
 
 interface OverviewProps {
   readonly session: Session;
@@ -32,13 +25,13 @@ const LABEL_PX = 76;
 
 /** The whole session: calls as bars, failures below the line, waiting as blocks. The window shows which rows are in sight; drag it to move. */
 export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps): VNode {
-  const { data } = useLoad<Data>(`sessions/${session.key}/overview`, `${session.lastAt} ${session.state}`, RELOAD_MS);
+  const { data } = useLoad<Timeline>(`sessions/${session.key}/overview`, `${session.lastAt} ${session.state}`, RELOAD_MS);
   if (data === undefined || data.axis.length < 2) return <div class="overview sheet" />;
   const { axis, calls, waits } = data;
   const width = data.bars * STEP;
   const at = (moment: number): number => interpolate(axis, moment) * width;
   const scale = HEIGHT / Math.max(4, ...calls.map(([, count]) => count));
-  const waitPath = ([from, until]: Data['waits'][number]): string => block(Math.min(at(from), width - 6), Math.max(at(from) + 6, at(until ?? Infinity)), 9);
+  const waitPath = ([from, until]: Timeline['waits'][number]): string => block(Math.min(at(from), width - 6), Math.max(at(from) + 6, at(until ?? Infinity)), 9);
   const labels: { readonly x: number; readonly turn: Turn }[] = [];
   for (const turn of [...turns].reverse()) {
     const x = interpolate(axis, turn.startedAt);

@@ -1,29 +1,21 @@
-import type { Call, Request } from '@aepkit/activity';
+import type { Call } from '@aepkit/activity';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
 import { get } from '../api.js';
 import { withQuery } from '../format.js';
+import type { TurnRow, TurnRows } from '../schemas/index.js';
 
 /** Filters of the rows of a turn. */
 export type Filter = 'failed' | 'repeated' | 'slow';
 
-/** A row of a turn. Times are in milliseconds since 1970. */
-export type Row = { readonly at: number } & (
-  | { readonly kind: 'call'; readonly call: Call; readonly sameAs?: number }
-  | { readonly kind: 'fold'; readonly number: number; readonly count: number; readonly different: number; readonly ms: number; readonly until: number; readonly calls: readonly Call[] }
-  | { readonly kind: 'pause'; readonly ms: number }
-  | { readonly kind: 'gap'; readonly until: number; readonly events: number }
-  | { readonly kind: 'request'; readonly request: Request }
-);
+/** A row of a turn. The page relies on a row of the kind `call` to have its call. */
+export type Row = Exclude<TurnRow, { kind: 'call' }> | (TurnRow & { kind: 'call'; call: Call });
 
 /** Returns the address of a turn, or of one of its calls. */
 export type HrefOf = (place: { readonly turn: number | null; readonly number?: number }) => string;
 
-interface Page {
-  readonly total: number;
-  readonly from: number;
+interface Page extends TurnRows {
   readonly rows: readonly Row[];
-  readonly counts: Readonly<Record<Filter, number>>;
 }
 
 /** Rows of a turn, loaded where they are in sight. */

@@ -14,7 +14,7 @@ import { go } from '../route.js';
 export function Title({ session, cost, onChange }: { readonly session: Session; readonly cost: number | undefined; readonly onChange: () => Promise<void> }): VNode {
   const [isEditing, setEditing] = useState(false);
   const { run, alert } = useAction();
-  const { key, name, agent, startedAt, model, branch, turns, calls, failedCalls, inputTokens, outputTokens, pinned = false } = session;
+  const { key, name, agent, startedAt, model, branch, turns, calls, failedCalls, inputTokens, outputTokens, pinned } = session;
   const waitedMs = session.waitedMs + (session.state === 'asks-you' ? now.value - session.since : 0);
   const limits = agents.value.get(agent)?.limits ?? [];
   const mark = (marks: { readonly name: string | null } | { readonly pinned: boolean }): void => {

@@ -7,23 +7,11 @@ import { sentence, visible } from '../format.js';
 import { Icon } from '../icons.js';
 import { agents } from '../live.js';
 import { useAction, useLoad } from '../load.js';
+import type { AgentSetup } from '../schemas/index.js';
 import { Step } from './parts.js';
 
-/** An agent, and whether it is connected. */
-export interface Agent {
-  readonly agent: string;
-  readonly title: string;
-  readonly file: string;
-  readonly found: boolean;
-  readonly connected: boolean;
-  /** Whether connecting it again would change its hooks, for example after an upgrade. */
-  readonly outdated: boolean;
-  readonly problems: readonly string[];
-  readonly notes: readonly string[];
-}
-
 /** Connects agents. The change to their settings is shown first. */
-export function Agents({ all, onChange }: { readonly all: readonly Agent[]; readonly onChange: () => Promise<void> }): VNode {
+export function Agents({ all, onChange }: { readonly all: readonly AgentSetup[]; readonly onChange: () => Promise<void> }): VNode {
   const found = all.filter((agent) => agent.found || agent.connected);
   const { data } = useLoad<{ agents: { agent: string; title: string; hooks?: { waiting?: number } }[] }>('agents', all);
   const others = all.filter((agent) => !found.includes(agent));
@@ -49,7 +37,7 @@ const WORDS = {
   disconnect: { lines: 'These lines are removed from', button: 'Remove them' },
 } as const;
 
-function AgentRow({ agent: { agent, title, file, connected, outdated, problems, notes }, onChange }: { readonly agent: Agent; readonly onChange: () => Promise<void> }): VNode {
+function AgentRow({ agent: { agent, title, file, connected, outdated, problems, notes }, onChange }: { readonly agent: AgentSetup; readonly onChange: () => Promise<void> }): VNode {
   const [preview, setPreview] = useState<Preview>();
   const { run, isBusy, alert } = useAction();
   const words = WORDS[connected && preview?.change === 'connect' ? 'renew' : (preview?.change ?? 'connect')];

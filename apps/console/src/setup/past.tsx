@@ -5,20 +5,8 @@ import { useEffect, useState } from 'preact/hooks';
 import { send } from '../api.js';
 import { Icon } from '../icons.js';
 import { LoadError, useAction, useLoad } from '../load.js';
+import type { ImportProgress, Transcripts } from '../schemas/index.js';
 import { Option, Step } from './parts.js';
-
-interface Transcripts {
-  readonly agents: readonly { readonly files: number; readonly since: number | null; readonly newFiles: number }[];
-}
-
-interface Import {
-  readonly state: 'running' | 'done' | 'stopped' | 'failed';
-  readonly files: number;
-  readonly filesDone: number;
-  readonly sessions: number;
-  readonly turns: number;
-  readonly error: string | null;
-}
 
 const MONTH_MS = 30 * 86_400_000;
 const REFRESH_MS = 500;
@@ -28,7 +16,7 @@ export function Past({ mayStart }: { readonly mayStart: boolean }): VNode {
   const [monthAgo] = useState(Date.now() - MONTH_MS);
   const [wantsAll, setWantsAll] = useState(false);
   const { run, alert } = useAction();
-  const progress = useLoad<{ import: Import | null }>('import', undefined, REFRESH_MS);
+  const progress = useLoad<{ import: ImportProgress | null }>('import', undefined, REFRESH_MS);
   const job = progress.data?.import ?? undefined;
   const isRunning = job?.state === 'running';
   useEffect(() => {
@@ -80,7 +68,7 @@ function summaryOf(found: Transcripts | undefined): string {
   return `${formatCount(countNew(found), 'transcript')} found, the oldest from ${oldest.toLocaleDateString('en', { month: 'long', year: 'numeric' })}.`;
 }
 
-function Result({ of: { state, sessions, turns, error } }: { readonly of: Import }): VNode {
+function Result({ of: { state, sessions, turns, error } }: { readonly of: ImportProgress }): VNode {
   if (state === 'failed') return <p class="note fail" role="alert">The import failed: {error}</p>;
   return <p class="line"><Icon shape="your-turn" />{formatCount(sessions, 'session')} with {formatCount(turns, 'turn')} came in{state === 'stopped' && ' before you stopped'}</p>;
 }

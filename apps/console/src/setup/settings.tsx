@@ -3,22 +3,11 @@ import { useState } from 'preact/hooks';
 
 import { visible } from '../format.js';
 import { useAction } from '../load.js';
+import type { Chosen } from '../schemas/index.js';
 import { Option, Step } from './parts.js';
 
-/** A setting, and where its value comes from. `default`: nobody has chosen yet. */
-export interface Choice<T> {
-  readonly value: T;
-  readonly origin: 'flag' | 'environment' | 'file' | 'default';
-}
-
-/** The settings that set-up asks for. */
-export interface Settings {
-  readonly capture: Choice<string>;
-  readonly autostart: Choice<boolean>;
-}
-
-interface SettingProps<T> {
-  readonly choice: Choice<T>;
+interface SettingProps<Key extends keyof Chosen> {
+  readonly choice: Chosen[Key];
   /** Saves settings, and loads them again. */
   readonly save: (changes: object) => Promise<void>;
 }
@@ -29,7 +18,7 @@ const LEVELS = [
 ] as const;
 
 /** Asks what to keep. Nothing readable is stored before a click. */
-export function Keep({ choice, save }: SettingProps<string>): VNode {
+export function Keep({ choice, save }: SettingProps<'capture'>): VNode {
   const isChosen = choice.origin !== 'default';
   const [picked, setPicked] = useState<string>();
   const { run, isBusy, alert } = useAction();
@@ -58,7 +47,7 @@ export function Keep({ choice, save }: SettingProps<string>): VNode {
 }
 
 /** Asks whether hooks start the collector. */
-export function Running({ choice: { value }, save }: SettingProps<boolean>): VNode {
+export function Running({ choice: { value }, save }: SettingProps<'autostart'>): VNode {
   const { run, alert } = useAction();
   return (
     <Step title="Keep it running" text="If aepkit does not run, what your agents do waits on disk.">

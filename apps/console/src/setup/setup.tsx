@@ -7,20 +7,16 @@ import { useListener } from '../keys.js';
 import { agentName, now, ordered } from '../live.js';
 import { useLoad } from '../load.js';
 import { useHour } from '../ribbon.js';
+import type { SetupState } from '../schemas/index.js';
 import { Strip } from '../strip.js';
-import { type Agent, Agents } from './agents.js';
+import { Agents } from './agents.js';
 import { Command, Step } from './parts.js';
 import { Past } from './past.js';
-import { Keep, Running, type Settings } from './settings.js';
-
-interface State {
-  readonly agents: readonly Agent[];
-  readonly settings: Settings;
-}
+import { Keep, Running } from './settings.js';
 
 /** Connects agents, and asks what to keep. The page opens here until the first session is there. */
 export function Setup(): VNode {
-  const { data: state, error, reload } = useLoad<State>('setup');
+  const { data: state, error, reload } = useLoad<SetupState>('setup');
   // People change things in a terminal meanwhile.
   useListener('focus', ({ target }) => target === window && void reload());
   const save = (changes: object): Promise<void> => send('PUT', 'setup/settings', changes).then(reload);

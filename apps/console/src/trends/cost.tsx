@@ -3,43 +3,14 @@ import type { VNode } from 'preact';
 import type { Tone } from '../drawing.js';
 import { money, percent, visible } from '../format.js';
 import { type Loaded, useLoad } from '../load.js';
+import type { UsageReport, UsageRow, UsageSums } from '../schemas/index.js';
 import { Columns, Legend } from './charts.js';
 import { tokens } from './numbers.js';
 import { Panel, Table } from './panel.js';
 
-interface Price {
-  /** Null if no price is known. */
-  readonly usd: number | null;
-  readonly estimatedUsd: number | null;
-  readonly unpricedTokens: number;
-}
-
-interface Amount {
-  /** All input, with what came from the cache. */
-  readonly inputTokens: number;
-  readonly outputTokens: number;
-  readonly cacheReadTokens: number;
-  readonly turns: number;
-  readonly cost: Price;
-}
-
-interface Group extends Amount {
-  readonly key: string | null;
-}
-
 /** Tokens and costs of a period, by day or model. */
-export interface Usage {
-  readonly total: Amount;
-  readonly rows: readonly (Group & { readonly since: number; readonly models?: readonly Group[] })[];
-}
-
-interface DearTurn {
-  /** Key of the session. */
-  readonly key: number;
-  readonly turn: number;
-  readonly name: string;
-  readonly prompt: string | null;
-  readonly cost: Price;
+export interface Usage extends UsageReport {
+  readonly rows: readonly (UsageRow & { readonly key: string | null; readonly since: number })[];
 }
 
 interface CostProps {
@@ -56,10 +27,10 @@ const MODELS = 5;
 /** Costs by day and model, and the most expensive turns. */
 export function Cost({ usage, query, revision, days }: CostProps): VNode {
   const byModel = useLoad<Usage>(`usage?by=model&${query}`, revision);
-  const models = byModel.data?.rows.filter((row) => row.models?.length !== 0) ?? [];
-  const turns = useLoad<{ rows: DearTurn[] }>(`usage?by=turn&limit=3&${query}`, revision).data?.rows.filter(({ cost }) => cost.usd !== null) ?? [];
-  const toneOf = ({ key }: Group): Tone => TONES[models.findIndex((model) => model.key === key)] ?? 'pale';
-  const partsOf = (day: Usage['rows'][number]): (readonly [Tone, number])[] => {
+  const models = byModel.data?.rows.filter((row) => row.models.length !== 0) ?? [];
+  const turns = useLoad<UsageReport>(`usage?by=turn&limit=3&${query}`, revision).data?.rows.filter(({ cost }) => cost.usd !== null) ?? [];
+  const toneOf = ({ key }: UsageRow): Tone => TONES[models.findIndex((model) => model.key === key)] ?? 'pale';
+  const partsOf = (day: UsageRow): (readonly [Tone, number])[] => {
     const parts = models.map((model) => [toneOf(model), costOf(day, model)] as const);
     // An agent can state a cost without a model.
     const rest = (day.cost.usd ?? 0) - parts.reduce((sum, [, usd]) => sum + usd, 0);
@@ -91,16 +62,16 @@ export function Cost({ usage, query, revision, days }: CostProps): VNode {
   );
 }
 
-function costOf({ models = [] }: Usage['rows'][number], model: Group): number {
+function costOf({ models }: UsageRow, model: UsageRow): number {
   return models.find(({ key }) => key === model.key)?.cost.usd ?? 0;
 }
 
-function summaryOf({ cost, inputTokens }: Amount, days: number): { readonly answer: string; readonly note?: string } {
+function summaryOf({ cost, inputTokens }: UsageSums, days: number): { readonly answer: string; readonly note?: string } {
   if (cost.usd === null && inputTokens > 0) return { answer: 'No known prices' };
   if (cost.usd === null) return { answer: 'No tokens were reported', note: 'Agents write them into their transcripts. Bring these in on the page for set-up.' };
   return {
     answer: `${cost.unpricedTokens > 0 ? 'At least ' : ''}${money(cost.usd)} ${days === 1 ? 'today' : `in ${days} days`}`,
-    note: (cost.estimatedUsd ?? 0) > 0 ? 'An estimate at list prices. With a flat-rate plan, you do not pay this.' : 'As the agents reported it.',
+    note: cost.estimatedUsd > 0 ? 'An estimate at list prices. With a flat-rate plan, you do not pay this.' : 'As the agents reported it.',
   };
 }
 

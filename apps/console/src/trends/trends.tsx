@@ -6,6 +6,7 @@ import { percent, visible } from '../format.js';
 import { agentName, agents, minute, now } from '../live.js';
 import { useLoad } from '../load.js';
 import { address, setQuery } from '../route.js';
+import type { Tools, Waits } from '../schemas/index.js';
 import { Columns, Lines } from './charts.js';
 import { Cost, Tokens, type Usage } from './cost.js';
 import { shortDuration } from './numbers.js';
@@ -16,16 +17,6 @@ const RELOAD_MS = 300_000;
 const LINES = 6;
 /** A tool with fewer calls says little about how often it fails. */
 const MIN_CALLS = 5;
-
-interface Waits {
-  readonly total: { readonly waitedMs: number; readonly requests: number; readonly medianMs: number | null };
-  readonly rows: readonly { readonly key: string; readonly since: number; readonly requests: number; readonly waitedMs: number; readonly medianMs: number | null }[];
-}
-
-interface Tools {
-  readonly total: { readonly calls: number; readonly failed: number; readonly toolMs: number };
-  readonly rows: readonly { readonly key: string; readonly calls: number; readonly failed: number; readonly toolMs: number; readonly medianMs: number | null }[];
-}
 
 /** Costs, waits and times of agents over days. */
 export function Trends(): VNode {

@@ -1,12 +1,12 @@
+import { HOUR, list, number, numberOrNull, object, stringOrNull } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
-import type { HistoryReader, PeriodQuery, SessionSummary } from '@aepkit/history';
+import type { History, HistoryReader, PeriodQuery, SessionSummary } from '@aepkit/history';
 import { loadPrices } from '@aepkit/prices';
 
 import { Slices } from '../slices.js';
 import type { AddRoute } from './api.js';
 import { choice, limit, whole, withDefault } from './parameters.js';
-import { list, number, numberOrNull, object, stringOrNull } from './schema.js';
-import { daysOf, PERIOD, periodOf, waitedMs } from './trend-routes.js';
+import { lengthOfWait, PERIOD, periodOf } from './trend-routes.js';
 import { costOf } from './usage-table.js';
 
 const MEASURES = ['calls', 'failed', 'toolMs', 'waitedMs', 'inputTokens', 'outputTokens', 'cost'] as const;
@@ -42,7 +42,7 @@ const SERIES = {
 export function seriesRoute(api: AddRoute, history: HistoryReader): void {
   api('GET /api/series', SERIES, async ({ measure, percentile, by, step, limit, ...query }, reader) => {
     const { period, calendar } = periodOf(query, reader);
-    const times = step === undefined ? daysOf(calendar, period).map(({ since }) => since) : stepsOf(period, step);
+    const times = step === undefined ? calendar.daysOf(period.since, period.until).map(({ since }) => since) : stepsOf(period, step);
     const sessions = new Map<number, SessionSummary | undefined>();
     const groups = new Map<string | null, { total: number; readonly steps: number[][] }>();
     const slices = new Slices();
@@ -84,7 +84,7 @@ async function* samplesOf(history: HistoryReader, measure: (typeof MEASURES)[num
   const query = { ...period, limit: MAX_SAMPLES + 1 };
   if (measure === 'waitedMs') {
     const waits = await history.rows('requests', { ...query, columns: ['session', 'tool', 'askedAt', 'settledAt', 'expiresAt'] });
-    for (const wait of waits) yield { ...wait, time: wait.askedAt, value: waitedMs(wait, Date.now()) };
+    for (const wait of waits) yield { ...wait, time: wait.askedAt, value: lengthOfWait(wait, Date.now()) };
   } else if (measure === 'calls' || measure === 'failed' || measure === 'toolMs') {
     const calls = await history.rows('calls', { ...query, columns: ['session', 'tool', 'startedAt', 'ms', 'outcome'] });
     for (const call of calls) yield { ...call, time: call.startedAt, value: { calls: 1, failed: Number(call.outcome === 'failed'), toolMs: call.ms }[measure] };
@@ -92,4 +92,26 @@ async function* samplesOf(history: HistoryReader, measure: (typeof MEASURES)[num
     const prices = await loadPrices();
     for await (const usage of history.usage(period)) yield { ...usage, value: measure === 'cost' ? (costOf(usage, prices)?.usd ?? null) : usage[measure] };
   }
+}
+
+const HOUR_MS = 3_600_000;
+const MINUTE_MS = 60_000;
+const MAX_CALLS = 20_000;
+
+/** Adds `GET /api/hour`. */
+export function hourRoute(api: AddRoute, history: History): void {
+  api('GET /api/hour', { summary: 'calls per minute of the last hour, by session: minute, calls, failures', scope: 'observe', answer: HOUR }, async () => {
+    const from = Date.now() - HOUR_MS;
+    const minutes: Record<number, [minute: number, calls: number, failed: number][]> = {};
+    for (const { session, startedAt, outcome } of await history.rows('calls', { since: from, order: 'descending', limit: MAX_CALLS, columns: ['session', 'startedAt', 'outcome'] })) {
+      const minute = Math.min(59, Math.floor((startedAt - from) / MINUTE_MS));
+      const list = (minutes[session] ??= []);
+      let bucket = list[0];
+      // The latest call comes first, so that the limit drops the oldest ones.
+      if (bucket?.[0] !== minute) list.unshift((bucket = [minute, 0, 0]));
+      bucket[1] += 1;
+      if (outcome === 'failed') bucket[2] += 1;
+    }
+    return { from, minutes };
+  });
 }

@@ -1,0 +1,47 @@
+// Answers that add up a period.
+import { list, map, number, numberOrNull, object, oneOf, optional, type Schema, string, stringOrNull, tuple, type TypeOf } from './builders.js';
+import { TOKENS } from './sessions.js';
+
+const PERIOD = { since: number, until: number };
+
+/** `usd` is null if no price is known. `estimatedUsd` is its part at list prices. `unpricedTokens` have an unknown price, and are not in it. */
+const COST = object({ usd: numberOrNull, estimatedUsd: number, unpricedTokens: number });
+const SUMS = { ...TOKENS, turns: number, turnsWithoutTokens: number, calls: number, cost: COST };
+const GROUP_KEY: Schema<string | number | null> = { json: { type: ['string', 'number', 'null'] } };
+const USAGE_ROW = object({
+  ...SUMS, key: GROUP_KEY, models: list(object({ ...SUMS, key: stringOrNull })), since: optional(number), until: optional(number),
+  session: optional(string), name: optional(string), agent: optional(string), folder: optional(stringOrNull), turn: optional(number), startedAt: optional(number), prompt: optional(stringOrNull),
+});
+/** Usage of one group. A day has `since` and `until`. The `key` of a session, and of its turns, is the key of the session. */
+export type UsageRow = TypeOf<typeof USAGE_ROW>;
+
+/** Groups by which usage can be added up. */
+export const USAGE_GROUPS = ['day', 'model', 'agent', 'folder', 'session', 'turn'] as const;
+/** Answer of `GET /api/usage`. `groups` is the number of rows without a limit. */
+export const USAGE_REPORT = object({ ...PERIOD, zone: string, by: oneOf(...USAGE_GROUPS), total: object(SUMS), groups: number, rows: list(USAGE_ROW) });
+/** Value of {@link USAGE_REPORT}. */
+export type UsageReport = TypeOf<typeof USAGE_REPORT>;
+/** Tokens of several turns, and their cost. */
+export type UsageSums = UsageReport['total'];
+
+const WAIT_SUMS = { requests: number, waitedMs: number, answered: number, medianMs: numberOrNull };
+/** How long agents waited for people, with a row for each day. */
+export const WAITS = object({ ...PERIOD, zone: string, total: object(WAIT_SUMS), rows: list(object({ ...PERIOD, ...WAIT_SUMS, key: string })) });
+/** Value of {@link WAITS}. */
+export type Waits = TypeOf<typeof WAITS>;
+
+const TOOL_SUMS = { calls: number, failed: number, toolMs: number };
+/** Calls, failures and time, with a row for each tool. */
+export const TOOLS = object({ ...PERIOD, total: object(TOOL_SUMS), groups: number, rows: list(object({ ...TOOL_SUMS, key: string, medianMs: numberOrNull })) });
+/** Value of {@link TOOLS}. */
+export type Tools = TypeOf<typeof TOOLS>;
+
+/** Calls of the last hour, by the key of their session: minute, calls, failures. */
+export const HOUR = object({ from: number, minutes: map(list(tuple(number, number, number))) });
+/** Value of {@link HOUR}. */
+export type Hour = TypeOf<typeof HOUR>;
+
+/** Turns that ended, and waits that began, since a person looked. */
+export const SEEN = object({ seenAt: number, finished: number, failed: number, waitedMs: number });
+/** Value of {@link SEEN}. */
+export type Seen = TypeOf<typeof SEEN>;
