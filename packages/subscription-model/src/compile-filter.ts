@@ -16,11 +16,8 @@ export interface FilterLimits {
   readonly maxSegments?: number;
 }
 
-/** {@link FilterLimits} with defaults. */
-type FilterBounds = Required<FilterLimits>;
-
 /** Adds defaults. Throws RangeError. */
-export function filterBounds(limits: FilterLimits): FilterBounds {
+export function filterBounds(limits: FilterLimits): Required<FilterLimits> {
   return resolveLimits(limits, { maxFilterBytes: 65_536, maxValues: 1_000, maxSegments: 32 });
 }
 
@@ -123,10 +120,10 @@ function optionOf(source: Readonly<Record<string, JsonValue>>, name: string): st
   return value;
 }
 
-function isPlainObject(value: unknown): value is object {
-  if (typeof value !== 'object' || value === null) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
+
+/** JSON text omits inherited fields, so a filter that has some would match more than its author wants. */
+function isPlainObject(value: unknown): boolean {
+  return isObject(value) && [Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null);
 }
 
 /** Recursion is safe, because the depth was checked before. */

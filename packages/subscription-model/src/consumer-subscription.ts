@@ -35,8 +35,10 @@ export class TrackedSubscription implements ConsumerSubscription {
   established = false;
   /** Whether it was requested again without a cursor, so events may be missing. */
   gap = false;
+  /** Events after `cursor` by their ids, oldest first. */
   readonly #tracked = new Map<string, { readonly cursor: string; done: boolean }>();
   cursor: string | undefined;
+  /** Highest `delivery.sequence` so far. */
   #sequence = -1;
   readonly #maxTracked: number;
   /** Whether events arrived that could not be tracked. The cursor then stays before the first of them until the subscription is requested again. */
@@ -59,11 +61,8 @@ export class TrackedSubscription implements ConsumerSubscription {
   }
 
   /** Records a delivered event. Events older than the newest one belong to the replay of another subscription. */
-  track({ id, delivery }: Message, done: boolean): void {
-    if (this.#tracked.has(id)) {
-      if (done) this.settled(id);
-      return;
-    }
+  track({ id, delivery }: Message): void {
+    if (this.#tracked.has(id)) return;
     const { sequence, cursor } = delivery ?? {};
     // An event without a cursor cannot be requested again, and may have arrived before one that can.
     if (cursor === undefined) return;
@@ -71,20 +70,13 @@ export class TrackedSubscription implements ConsumerSubscription {
     if (this.#hasOverflowed) return;
     if (sequence !== undefined && sequence < this.#sequence) return;
     this.#sequence = sequence ?? this.#sequence;
-    this.#tracked.set(id, { cursor, done });
-    this.#shift();
+    this.#tracked.set(id, { cursor, done: false });
   }
 
-  /** Records that an event was processed, or never will be. */
-  settled(id: string): void {
-    const tracked = this.#tracked.get(id);
-    if (tracked === undefined) return;
-    tracked.done = true;
-    this.#shift();
-  }
-
-  /** Moves the cursor past all processed events before the oldest open one. */
-  #shift(): void {
+  /** Records that an event was processed, or never will be. Moves the cursor past all such events before the oldest open one. */
+  settled(eventId: string): void {
+    const tracked = this.#tracked.get(eventId);
+    if (tracked !== undefined) tracked.done = true;
     for (const [id, { cursor, done }] of this.#tracked) {
       if (!done) return;
       this.#tracked.delete(id);

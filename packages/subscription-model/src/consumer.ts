@@ -1,4 +1,4 @@
-import { decodeUtf8, type JsonValue } from '@aepkit/envelope';
+import { createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/envelope/internal';
 
 import { compileFilter } from './compile-filter.js';
@@ -7,18 +7,8 @@ import { type ConsumerSubscription, type ConsumerSubscriptionState, TrackedSubsc
 import { ConsumerError, MessageError, readWireError, wireError, type WireError } from './errors.js';
 import type { FilterSource } from './filter.js';
 import { isControlType, isDeliveryMode, type Message, MESSAGE_VERSION } from './message.js';
-import {
-  agreedHeartbeat,
-  createMessage,
-  type Heartbeat,
-  type Incoming,
-  isFinal,
-  type Outgoing,
-  parseIncoming,
-  rejectionMessage,
-  type SessionState,
-  startHeartbeat,
-} from './peer.js';
+import { createMessage, type Incoming, isFinal, type Outgoing, parseIncoming, rejectionMessage, type SessionState } from './peer.js';
+import { agreedHeartbeat, type Heartbeat, startHeartbeat } from './timers.js';
 
 /** Result of a control message: an item to report, `handled` if none is left to report, or `undefined` if it is not valid here and now. */
 type Outcome = ConsumerItem | 'handled' | undefined;
@@ -75,7 +65,7 @@ export class SubscriptionConsumer {
    */
   open(): void {
     if (!isFinal(this.#state)) throw new ConsumerError('already-open', 'the session is still open. Call close() first');
-    const { createId, heartbeatIntervalMs } = this.#settings;
+    const { heartbeatIntervalMs } = this.#settings;
     this.#sessionId = `sess_${createId()}`;
     this.#state = 'opened';
     const capabilities = heartbeatIntervalMs > 0 ? { capabilities: { heartbeat_interval_ms: heartbeatIntervalMs } } : {};
@@ -138,14 +128,14 @@ export class SubscriptionConsumer {
 
   /** Call this if the transport has closed. The next `open` resumes the subscriptions. */
   disconnected(): void {
-    this.#endSession('closed', undefined, undefined);
+    this.#endSession('closed');
   }
 
   /** Closes the session (C2) and all its subscriptions (§6). */
   close(reason = 'done'): void {
     if (isFinal(this.#state)) return;
     this.#send({ type: 'session.closed', payload: { session_id: this.#sessionId ?? '', reason } });
-    this.#endSession('closed', reason, undefined);
+    this.#endSession('closed', { reason });
   }
 
   /** Handles received data. Returns the item that is still to be reported, if there is one. */
@@ -173,7 +163,10 @@ export class SubscriptionConsumer {
     const isPending = this.#pending.has(message.id);
     const subscriptions = [...this.#subscriptions].filter(({ state, filter }) => state === 'active' && filter.matches(message));
     // A duplicate may be new for one of these subscriptions, so its cursor must move past it too.
-    for (const subscription of subscriptions) subscription.track(message, isDuplicate ? !isPending : !needsAck);
+    for (const subscription of subscriptions) {
+      subscription.track(message);
+      if (isDuplicate ? !isPending : !needsAck) subscription.settled(message.id);
+    }
     if (isDuplicate || subscriptions.length === 0) {
       if (needsAck && !isPending) this.#acknowledge(message);
       return { type: isDuplicate ? 'duplicate' : 'late', message };
@@ -195,9 +188,9 @@ export class SubscriptionConsumer {
       case 'session.heartbeat':
         return 'handled';
       case 'session.closed':
-        return this.#endSession('closed', ownString(payload, 'reason'), undefined);
+        return this.#endSession('closed', { reason: ownString(payload, 'reason') });
       case 'session.error':
-        return this.#endSession('error', undefined, error);
+        return this.#endSession('error', { error });
       case 'subscription.created':
         return this.#created(message);
       case 'subscription.rejected':
@@ -226,11 +219,11 @@ export class SubscriptionConsumer {
   #ready(payload: Message['payload']): Outcome {
     if (ownString(payload, 'session_id') !== this.#sessionId || this.#state !== 'opened') return undefined;
     this.#state = 'ready';
-    const { timers, heartbeatIntervalMs, onItem } = this.#settings;
+    const { heartbeatIntervalMs, onItem } = this.#settings;
     const sessionId = this.#sessionId ?? '';
     const intervalMs = agreedHeartbeat(heartbeatIntervalMs, payload);
     const beat = (): void => this.#send({ type: 'session.heartbeat', payload: { session_id: sessionId } });
-    if (intervalMs > 0) this.#heartbeat = startHeartbeat(timers, intervalMs, beat, (error) => this.#endSession('error', undefined, error));
+    if (intervalMs > 0) this.#heartbeat = startHeartbeat(intervalMs, beat, (error) => this.#endSession('error', { error }));
     onItem({ type: 'ready', sessionId, capabilities: own(payload, 'capabilities') ?? null });
     for (const subscription of this.#subscriptions) {
       if (subscription.state === 'waiting' || subscription.state === 'ended') this.#request(subscription);
@@ -269,6 +262,7 @@ export class SubscriptionConsumer {
     return subscription && this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
   }
 
+  /** Gives a subscription the final state that its item names. One that we have cancelled stays cancelled. */
   #finish(item: ConsumerItem & { readonly type: ConsumerSubscriptionState; readonly subscription: TrackedSubscription }): Outcome {
     const subscription: TrackedSubscription = item.subscription;
     if (!subscription.isFinal) subscription.state = item.type;
@@ -285,7 +279,7 @@ export class SubscriptionConsumer {
     return [...this.#subscriptions].find(test);
   }
 
-  #endSession(state: 'closed' | 'error', reason: string | undefined, error: WireError | undefined): Outcome {
+  #endSession(state: 'closed' | 'error', { reason, error }: { reason?: string | undefined; error?: WireError } = {}): Outcome {
     if (isFinal(this.#state)) return 'handled';
     this.#state = state;
     this.#heartbeat?.stop();

@@ -1,9 +1,9 @@
 import { wireError, type WireError } from './errors.js';
 import type { StreamEntry } from './event-stream.js';
 import { type DeliveryMode, strongestMode } from './message.js';
-import { schedule } from './peer.js';
 import { retryDelayMs } from './producer-options.js';
 import type { ActiveSubscription, Session } from './producer-state.js';
+import { schedule } from './timers.js';
 
 /** An event that was not acknowledged yet. */
 interface Pending {
@@ -83,7 +83,7 @@ export class DeliveryWindow {
       if (!pending.subscriptions.delete(subscription) || pending.state !== 'waiting') continue;
       // The next delivery uses the mode of the remaining subscriptions (§4).
       if (pending.subscriptions.size > 0) pending.mode = strongestMode([...pending.subscriptions]);
-      else this.#leave(pending, 'given-up');
+      else this.#stopRetrying(pending, 'given-up');
     }
     this.#shift();
   }
@@ -93,14 +93,15 @@ export class DeliveryWindow {
     for (const pending of this.#overdue) this.#redeliver(pending);
   }
 
+  /** Plans the next delivery after `waitMs` and the backoff. After the last attempt, it gives up after `waitMs`. */
   #retryAfter(pending: Pending, waitMs: number): void {
-    const { retry, timers } = this.#session.core.settings;
+    const { retry } = this.#session.core.settings;
     this.#overdue.delete(pending);
     pending.cancelTimer?.();
     pending.cancelTimer =
       pending.attempts < retry.maxAttempts
-        ? schedule(timers, waitMs + retryDelayMs(retry, pending.attempts), () => this.#redeliver(pending))
-        : schedule(timers, waitMs, () => this.#giveUp(pending, wireError('internal_error', 'not acknowledged in time')));
+        ? schedule(waitMs + retryDelayMs(retry, pending.attempts), () => this.#redeliver(pending))
+        : schedule(waitMs, () => this.#giveUp(pending, wireError('internal_error', 'not acknowledged in time')));
   }
 
   #redeliver(pending: Pending): void {
@@ -130,12 +131,12 @@ export class DeliveryWindow {
   }
 
   #settle(pending: Pending, state: 'acknowledged' | 'given-up'): void {
-    this.#leave(pending, state);
+    this.#stopRetrying(pending, state);
     this.#shift();
     this.#onSettled();
   }
 
-  #leave(pending: Pending, state: 'acknowledged' | 'given-up'): void {
+  #stopRetrying(pending: Pending, state: 'acknowledged' | 'given-up'): void {
     pending.state = state;
     pending.cancelTimer?.();
     this.#overdue.delete(pending);

@@ -65,14 +65,7 @@ export class FilterError extends CodedError<FilterErrorCode> {
  * - `invalid-field`: the value of a field is not allowed.
  * - `invalid-type`: `type` does not consist of at least two lower-case segments with dots between them.
  */
-export type MessageErrorCode =
-  | 'too-large'
-  | 'invalid-json'
-  | 'not-an-object'
-  | 'unsupported-version'
-  | 'missing-field'
-  | 'invalid-field'
-  | 'invalid-type';
+export type MessageErrorCode = keyof typeof MESSAGE_WIRE_CODES;
 
 /** The readable parts of an invalid message, to answer it. */
 export type MessageParts = Readonly<Partial<Record<'id' | 'type' | 'session_id' | 'correlation_id', string>>>;
@@ -95,7 +88,7 @@ export class MessageError extends CodedError<MessageErrorCode> {
   }
 }
 
-const MESSAGE_WIRE_CODES: Readonly<Record<MessageErrorCode, WireErrorCode>> = {
+const MESSAGE_WIRE_CODES = {
   'too-large': 'protocol_error',
   'invalid-json': 'protocol_error',
   'not-an-object': 'invalid_envelope',
@@ -103,7 +96,7 @@ const MESSAGE_WIRE_CODES: Readonly<Record<MessageErrorCode, WireErrorCode>> = {
   'missing-field': 'invalid_envelope',
   'invalid-field': 'invalid_envelope',
   'invalid-type': 'invalid_event_type',
-};
+} as const;
 
 /**
  * Why a stream cannot return or accept events.
@@ -132,6 +125,7 @@ export class ConsumerError extends CodedError<ConsumerErrorCode> {
   override readonly name = 'ConsumerError';
 }
 
+/** For each code on the wire: whether a later attempt may succeed (C3). */
 const RETRYABLE = {
   protocol_error: false,
   invalid_envelope: false,

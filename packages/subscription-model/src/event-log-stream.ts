@@ -69,8 +69,11 @@ class LogStream implements EventStream {
   readonly #log: EventLogLike;
   readonly #options: EventLogStreamOptions;
   readonly #listeners = new Set<(entries: readonly StreamEntry[]) => void>();
+  /** Offsets between recent commits, ascending. */
   readonly #offsets: number[] = [];
+  /** Offset after the last commit that the listeners know. */
   #offset: number;
+  /** Number of admitted Events that this process has seen. */
   #order = 0;
   #unlisten: (() => void) | undefined;
 
@@ -99,6 +102,7 @@ class LogStream implements EventStream {
   async open(cursor: string): Promise<StreamReader | undefined> {
     const position = positionIn(cursor, this.#options.id);
     if (position === undefined || position.offset > this.#offset || (position.offset === this.#offset && position.count > 0)) return undefined;
+    // The cursor may be from an earlier process, so its order is unknown: NaN. A replay does not use it.
     try {
       // Check that the log still contains the position and the next Event.
       for await (const entries of this.#entries(position, NaN, this.#offset)) if (entries.length > 0) break;

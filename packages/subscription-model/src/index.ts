@@ -1,3 +1,4 @@
+// In this package, marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 export { compileFilter, matches, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';
@@ -26,4 +27,3 @@ export type { SubscriptionInfo } from './producer-state.js';
 export type { ProducerStats, Publication } from './producer.js';
 export type { IndexEntry } from './subscription-index.js';
 export type { PatternOptions, TypePattern } from './type-pattern.js';
-export type { Timers } from '@aepkit/envelope/internal';

@@ -1,3 +1,4 @@
+// Edits messages as JSON text, because parsing and writing them again would round numbers above 2^53.
 import { JsonEditor } from '@aepkit/envelope/internal';
 
 import type { StreamEntry } from './event-stream.js';

@@ -62,8 +62,7 @@ export interface Message {
 }
 
 /** The message fields that filters use (§2). */
-export type Routable = Readonly<Pick<Message, 'type' | 'source'>> &
-  Readonly<Pick<Message, 'target' | 'topic' | 'session_id' | 'conversation_id' | 'task_id'>>;
+export type Routable = Pick<Message, 'type' | 'source' | 'target' | 'topic' | 'session_id' | 'conversation_id' | 'task_id'>;
 
 /** Default for the maximum size of a message in bytes. */
 export const DEFAULT_MAX_MESSAGE_BYTES = 1_048_576;
@@ -122,6 +121,9 @@ export function checkMessage(value: unknown): Message {
     if (typeof text !== 'string' || text === '') reject('invalid-field', name, `${name} must be a string that is not empty`);
     return text as string;
   };
+  const checkOptional = (name: string, field: unknown, isValid: (field: unknown) => boolean, expected: string): void => {
+    if (field !== undefined && !isValid(field)) reject('invalid-field', name, `${name} must be ${expected}`);
+  };
 
   // Check the version first, because another one can have other fields.
   if (requireString('aep_version') !== MESSAGE_VERSION) reject('unsupported-version', 'aep_version', 'another version of the draft');
@@ -130,27 +132,19 @@ export function checkMessage(value: unknown): Message {
   requireString('source');
   if (!isRfc3339(requireString('created_at'))) reject('invalid-field', 'created_at', 'created_at must be a date and time in RFC 3339 format');
   if (own(value, 'payload') === undefined) reject('missing-field', 'payload', 'payload is missing');
-  for (const name of OPTIONAL_STRINGS) {
-    const text = own(value, name);
-    if (text !== undefined && typeof text !== 'string') reject('invalid-field', name, `${name} must be a string`);
-  }
-  const expires = own(value, 'expires_at');
-  if (expires !== undefined && expires !== null && !(typeof expires === 'string' && isRfc3339(expires))) {
-    reject('invalid-field', 'expires_at', 'expires_at must be null or a date and time in RFC 3339 format');
-  }
-  const issue = invalidDeliveryField(own(value, 'delivery'));
-  if (issue !== undefined) reject('invalid-field', issue, `${issue} has an invalid value`);
+  const delivery = own(value, 'delivery');
+  for (const name of OPTIONAL_STRINGS) checkOptional(name, own(value, name), isString, 'a string');
+  checkOptional('expires_at', own(value, 'expires_at'), isExpiry, 'null or a date and time in RFC 3339 format');
+  checkOptional('delivery', delivery, isObject, 'an object');
+  checkOptional('delivery.mode', own(delivery, 'mode'), isDeliveryMode, 'best_effort, at_least_once or replayable');
+  checkOptional('delivery.sequence', own(delivery, 'sequence'), isCount, 'a whole number, 0 or more');
+  checkOptional('delivery.cursor', own(delivery, 'cursor'), isString, 'a string');
   return value as Message;
 }
 
-function invalidDeliveryField(delivery: unknown): string | undefined {
-  if (delivery === undefined) return undefined;
-  if (!isObject(delivery)) return 'delivery';
-  const { mode, sequence, cursor } = delivery;
-  if (mode !== undefined && !isDeliveryMode(mode)) return 'delivery.mode';
-  if (sequence !== undefined && !(typeof sequence === 'number' && Number.isInteger(sequence) && sequence >= 0)) return 'delivery.sequence';
-  return cursor === undefined || typeof cursor === 'string' ? undefined : 'delivery.cursor';
-}
+const isString = (value: unknown): value is string => typeof value === 'string';
+const isExpiry = (value: unknown): boolean => value === null || (isString(value) && isRfc3339(value));
+const isCount = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
 /** Returns the parts of a message that an answer needs. The message may be invalid. */
 function readableParts(value: JsonObject): MessageParts {

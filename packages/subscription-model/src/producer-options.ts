@@ -41,6 +41,7 @@ export interface ProducerOptions<I = unknown> extends PeerOptions, FilterLimits,
   readonly modes?: readonly DeliveryMode[];
   /** Lifetime of a subscription in milliseconds. Default: `Infinity`. */
   readonly lifetimeMs?: number;
+  /** When to deliver an event again. Default: three deliveries, each with 30 seconds for its acknowledgement. */
   readonly retry?: RetryPolicy;
   /**
    * Decides whether a subscriber may use a filter (C7). Return `false` or a reason to reject it as `unauthorized`. Default: all filters are
@@ -51,7 +52,7 @@ export interface ProducerOptions<I = unknown> extends PeerOptions, FilterLimits,
   readonly visible?: (message: Message, subscriber: Subscriber<I>) => boolean;
   /** Receives messages of a peer that do not concern subscriptions, with their original text. You can pass it to `publish`. */
   readonly onMessage?: (message: Message, sender: { readonly identity: I | undefined; readonly text: string }) => void;
-  /** Receives losses and errors. */
+  /** Receives losses and errors. Must not throw. */
   readonly onIncident?: (incident: ProducerIncident) => void;
 }
 

@@ -6,9 +6,10 @@ import { FilterError, readWireError, wireError, type WireError } from './errors.
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
 import type { Filter } from './filter.js';
 import { type DeliveryMode, effectiveMode, type Message, MESSAGE_VERSION } from './message.js';
-import { agreedHeartbeat, type Heartbeat, type Outgoing, schedule, startHeartbeat, timeOf } from './peer.js';
+import type { Outgoing } from './peer.js';
 import type { ActiveSubscription, Link, ProducerCore, Session, SubscriptionInfo } from './producer-state.js';
 import { SessionDelivery } from './session-delivery.js';
+import { agreedHeartbeat, type Heartbeat, schedule, startHeartbeat } from './timers.js';
 
 /** The latest time that a Date can have. */
 const LATEST_MS = 8.64e15;
@@ -61,7 +62,7 @@ export class ProducerSession implements Session {
   offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void {
     try {
       this.#expireDue();
-      const live = subscriptions.filter((subscription) => subscription.live);
+      const live = subscriptions.filter(({ id }) => this.subscriptions.has(id));
       if (live.length > 0 && this.isVisible(entry.message) && !this.ended) this.delivery.offer(entry, before, live);
     } catch (error) {
       // The other connections still get the event.
@@ -71,11 +72,11 @@ export class ProducerSession implements Session {
 
   /** Handles `session.opened` (C2). */
   open(request: Message): void {
-    const { heartbeatIntervalMs, timers } = this.core.settings;
+    const { heartbeatIntervalMs } = this.core.settings;
     const intervalMs = agreedHeartbeat(heartbeatIntervalMs, request.payload);
     const payload = { session_id: this.id };
     const onSilence = (error: WireError): boolean => this.end({ type: 'session.error', payload: { ...payload, error: { ...error } } });
-    if (intervalMs > 0) this.#heartbeat = startHeartbeat(timers, intervalMs, () => this.send({ type: 'session.heartbeat', payload }), onSilence);
+    if (intervalMs > 0) this.#heartbeat = startHeartbeat(intervalMs, () => this.send({ type: 'session.heartbeat', payload }), onSilence);
     this.#answer(request, 'session.ready', { ...payload, capabilities: this.#capabilities(intervalMs) });
   }
 
@@ -107,7 +108,6 @@ export class ProducerSession implements Session {
     if (this.ended) return false;
     this.ended = true;
     this.#heartbeat?.stop();
-    this.delivery.close();
     for (const subscription of this.subscriptions.values()) this.#end(subscription);
     if (last !== undefined) this.send(last);
     return true;
@@ -196,10 +196,11 @@ export class ProducerSession implements Session {
     this.#answer(request, 'subscription.rejected', { ...(withFilter && { filter: request.payload }), error: { ...error } });
   }
 
-  #create(request: Request, filter: Filter, readers: readonly StreamReader[]): void {
+  /** Creates a subscription. `readers` return the events of its replay, if it has one. */
+  #create(request: Request, filter: Filter, readers: StreamReader[]): void {
     const { settings, index } = this.core;
     this.#issued += 1;
-    const now = settings.now();
+    const now = Date.now();
     const expiresAt = now + settings.lifetimeMs > LATEST_MS ? Infinity : now + settings.lifetimeMs;
     const subscription: ActiveSubscription = {
       id: subscriptionId(this.#issued),
@@ -209,30 +210,23 @@ export class ProducerSession implements Session {
       expiresAt,
       from: settings.stream.head().order,
       catchingUp: readers.length > 0,
-      live: true,
-      cancelExpiry: schedule(settings.timers, expiresAt - now, () => this.expire(subscription)),
+      cancelExpiry: schedule(expiresAt - now, () => this.expire(subscription)),
     };
     this.subscriptions.set(subscription.id, subscription);
     this.link.filterBytes += filter.bytes;
-    const { id, mode } = subscription;
+    // Start before the answer: a consumer in the same process can publish or cancel as soon as it has the answer.
+    subscription.indexed = index.add(filter, subscription);
+    if (readers.length > 0) this.delivery.addReplay(subscription, readers);
     this.#answer(request, 'subscription.created', {
-      subscription_id: id,
+      subscription_id: subscription.id,
       filter: request.payload,
-      created_at: timeOf(now),
-      expires_at: expiresAt === Infinity ? null : timeOf(expiresAt),
-      delivery_mode: mode,
+      created_at: new Date(now).toISOString(),
+      expires_at: expiresAt === Infinity ? null : new Date(expiresAt).toISOString(),
+      delivery_mode: subscription.mode,
       // The position at which live delivery starts, so that a consumer can resume there before it has received any event.
       ...(this.link.replay && readers.length === 0 ? { cursor: settings.stream.head().cursor } : {}),
     });
-    // A transport in the same process may already have cancelled it.
-    if (!subscription.live) {
-      readers.forEach((reader) => reader.close());
-      return;
-    }
-    // Start after the answer, because the consumer does not know the subscription before (§3).
-    subscription.from = Math.max(subscription.from, readers.at(-1)?.upTo.order ?? 0);
-    subscription.indexed = index.add(filter, subscription);
-    if (readers.length > 0) this.delivery.replay(subscription, readers);
+    this.delivery.pump();
   }
 
   #answer(request: Request, type: string, payload: JsonObject): void {
@@ -240,17 +234,13 @@ export class ProducerSession implements Session {
   }
 
   #cancel(request: Message): void {
-    const id = ownString(request.payload, 'subscription_id');
-    const subscription = id === undefined ? undefined : this.subscriptions.get(id);
-    if (subscription !== undefined) {
-      this.#end(subscription);
-      this.#answer(request, 'subscription.cancelled', { subscription_id: subscription.id });
-      return;
-    }
-    // A cancellation can cross with the end of the subscription. That is harmless. All other ids were never issued in this session (S-O22).
-    if (id === undefined || !wasIssued(id, this.#issued)) {
-      this.link.reject(request, wireError('subscription_error', 'no such subscription in this session'));
-    }
+    const id = ownString(request.payload, 'subscription_id') ?? '';
+    const subscription = this.subscriptions.get(id);
+    // A cancellation can cross with the end of the subscription. That is harmless, so only ids that never existed are rejected (S-O22).
+    if (!wasIssued(id, this.#issued)) this.link.reject(request, wireError('subscription_error', 'no such subscription in this session'));
+    if (subscription === undefined) return;
+    this.#end(subscription);
+    this.#answer(request, 'subscription.cancelled', { subscription_id: id });
   }
 
   expire(subscription: ActiveSubscription, reason?: string): void {
@@ -261,13 +251,12 @@ export class ProducerSession implements Session {
   /** Timers can be late, but an expired subscription must not receive another event (S-O24). The oldest one expires first. */
   #expireDue(): void {
     for (const subscription of this.subscriptions.values()) {
-      if (subscription.expiresAt === Infinity || subscription.expiresAt > this.core.settings.now()) return;
+      if (subscription.expiresAt === Infinity || subscription.expiresAt > Date.now()) return;
       this.expire(subscription);
     }
   }
 
   #end(subscription: ActiveSubscription): void {
-    subscription.live = false;
     this.subscriptions.delete(subscription.id);
     this.link.filterBytes -= subscription.filter.bytes;
     subscription.cancelExpiry();
@@ -283,6 +272,6 @@ function subscriptionId(number: number): string {
 
 /** Returns whether an id was issued. The number is enough for that, so ended subscriptions need no memory. */
 function wasIssued(id: string, issued: number): boolean {
-  const number = Number(id.slice(id.indexOf('_') + 1));
+  const number = Number.parseInt(id.slice('sub_'.length), 10);
   return number >= 1 && number <= issued && subscriptionId(number) === id;
 }

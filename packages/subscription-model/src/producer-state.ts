@@ -1,3 +1,4 @@
+// A producer has connections, a connection has sessions, and a session has subscriptions. Each sees its owner through a type of this file.
 import type { MessageParts, WireError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import type { Filter } from './filter.js';
@@ -39,6 +40,7 @@ export interface Session {
   readonly id: string;
   readonly core: ProducerCore;
   readonly link: Link;
+  readonly ended: boolean;
   readonly subscriptions: ReadonlyMap<string, ActiveSubscription>;
   /** Handles a new event that matches these subscriptions. `before` is the position before it. */
   offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void;
@@ -60,7 +62,7 @@ export interface ActiveSubscription {
   from: number;
   /** Whether the subscription has not reached the end of the stream yet. Until then, `best_effort` events wait instead of being dropped. */
   catchingUp: boolean;
-  live: boolean;
+  /** Its entry in the index of the producer. */
   indexed?: IndexEntry<ActiveSubscription>;
   readonly cancelExpiry: () => void;
   lastSequence?: number;

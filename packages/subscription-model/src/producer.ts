@@ -1,8 +1,8 @@
 import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import { DeliveryEncoder, onOneLine } from './message-text.js';
-import { isControlType, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
-import { timeOf } from './peer.js';
+import { isControlType, type Message, parseMessage } from './message.js';
+import { createMessage } from './peer.js';
 import { ConnectionCore, type ConnectOptions, type ProducerConnection } from './producer-connection.js';
 import { type ProducerOptions, resolveProducerOptions } from './producer-options.js';
 import type { ProducerCore, SubscriptionInfo } from './producer-state.js';
@@ -42,8 +42,8 @@ export class SubscriptionProducer<I = unknown> {
   readonly #connections = new Set<ConnectionCore>();
   readonly #unlisten: () => void;
   readonly #arriving: StreamEntry[] = [];
+  /** Position after the last event that was offered to the sessions. */
   #position: StreamPosition;
-  #fanningOut = false;
   #closed = false;
 
   constructor(options: ProducerOptions<I>) {
@@ -72,9 +72,7 @@ export class SubscriptionProducer<I = unknown> {
    */
   publish(event: Publication | string): StreamPosition {
     const { settings } = this.#core;
-    const filledIn = (fields: Publication): string =>
-      JSON.stringify({ aep_version: MESSAGE_VERSION, id: settings.createId(), source: settings.source, created_at: timeOf(settings.now()), ...fields });
-    const text = typeof event === 'string' ? event : filledIn(event);
+    const text = typeof event === 'string' ? event : JSON.stringify(createMessage(settings, event));
     // Parse the text, so that a published event is checked like a received one and later changes have no effect.
     const message = parseMessage(text, settings);
     if (isControlType(message.type)) throw new StreamError('reserved-type', `${message.type} is a control event and cannot be published`);
@@ -87,12 +85,13 @@ export class SubscriptionProducer<I = unknown> {
     return [...this.#connections].flatMap((connection) => [...connection.sessions.values()].flatMap((session) => session.info()));
   }
 
+  /** Returns the current numbers of connections, sessions and subscriptions, and the losses so far. */
   stats(): ProducerStats {
     const sessions = [...this.#connections].flatMap((connection) => [...connection.sessions.values()]);
     return {
       connections: this.#connections.size,
       sessions: sessions.filter(({ ended }) => !ended).length,
-      subscriptions: sessions.reduce((sum, session) => sum + session.subscriptions.size, 0),
+      subscriptions: this.#core.index.size,
       ...this.#core.counts,
     };
   }
@@ -109,21 +108,21 @@ export class SubscriptionProducer<I = unknown> {
 
   /** Handles one event at a time. If a transport in the same process publishes another event meanwhile, that one waits. */
   #arrive(entries: readonly StreamEntry[]): void {
+    const isBusy = this.#arriving.length > 0;
     for (const entry of entries) this.#arriving.push(entry);
-    if (this.#fanningOut) return;
-    this.#fanningOut = true;
+    if (isBusy) return;
     try {
       // The array can grow during this loop.
       for (const entry of this.#arriving) this.#fanOut(entry);
     } finally {
       this.#arriving.length = 0;
-      this.#fanningOut = false;
     }
   }
 
   #fanOut(entry: StreamEntry): void {
     const before = this.#position;
     this.#position = { order: entry.order, cursor: entry.cursor };
+    // An event that is not stored has the order of the one before it.
     const matching = this.#core.index.match(entry.message).filter(({ from }) => (entry.stored ? entry.order > from : entry.order >= from));
     for (const [session, subscriptions] of Map.groupBy(matching, ({ session }) => session)) session.offer(entry, before, subscriptions);
   }

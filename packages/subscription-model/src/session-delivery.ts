@@ -4,9 +4,14 @@ import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.j
 import { strongestMode } from './message.js';
 import type { ActiveSubscription, Session } from './producer-state.js';
 
-interface Replay {
-  readonly subscription: ActiveSubscription;
+/** A part of the stream that the session must still receive. */
+interface Backlog {
+  /** The subscription whose replay this is. Missing for events that the session could not take when they were new. */
+  readonly replayOf?: ActiveSubscription;
   readonly readers: StreamReader[];
+  /** Events that were read, but not delivered yet. The next one is the last. */
+  rest: StreamEntry[];
+  /** Number of events replayed so far. */
   count: number;
 }
 
@@ -19,18 +24,13 @@ interface Replay {
 export class SessionDelivery {
   readonly #session: Session;
   readonly window: DeliveryWindow;
-  readonly #replays: Replay[] = [];
+  /** The first one is being read. */
+  readonly #backlogs = new Set<Backlog>();
   /** Position after which events must still be read. `undefined` if the session is up to date. */
   #catchUpFrom: StreamPosition | undefined;
   /** Order of the last event that was delivered or skipped for all subscriptions. */
   #done = -1;
-  #reader: StreamReader | undefined;
-  /** The replay that is being read. `undefined` while missed events are read, which a new replay does not interrupt. */
-  #reading: Replay | undefined;
-  /** Events that were read, but not delivered yet. The next one is the last. */
-  #rest: StreamEntry[] = [];
-  #busy = false;
-  #closed = false;
+  #isReading = false;
 
   constructor(session: Session) {
     this.#session = session;
@@ -46,7 +46,7 @@ export class SessionDelivery {
       return;
     }
     if (entry.order <= this.#done) return;
-    if (this.#catchUpFrom === undefined && this.#replays.length === 0 && this.#hasRoom()) {
+    if (this.#isUpToDate() && this.#hasRoom()) {
       this.#done = entry.order;
       this.#deliver(entry, following);
     } else {
@@ -54,10 +54,9 @@ export class SessionDelivery {
     }
   }
 
-  /** Replays events for a new subscription, before everything else that the session must still receive. */
-  replay(subscription: ActiveSubscription, readers: readonly StreamReader[]): void {
-    this.#replays.push({ subscription, readers: [...readers], count: 0 });
-    this.pump();
+  /** Adds the replay of a new subscription. It comes before missed events, unless those are already being read. Call `pump` to start it. */
+  addReplay(subscription: ActiveSubscription, readers: StreamReader[]): void {
+    this.#backlogs.add({ replayOf: subscription, readers, rest: [], count: 0 });
   }
 
   drained(): void {
@@ -65,111 +64,72 @@ export class SessionDelivery {
     this.pump();
   }
 
+  /** Releases the readers and timers of a subscription that has ended. */
   remove(subscription: ActiveSubscription): void {
     this.window.remove(subscription);
-    const at = this.#replays.findIndex((replay) => replay.subscription === subscription);
-    if (at === 0 && this.#reading === this.#replays[0]) this.#stopReading();
-    if (at >= 0) for (const replay of this.#replays.splice(at, 1)) for (const reader of replay.readers) reader.close();
-    if (this.#replays.length === 0 && this.#followers().length === 0) {
-      this.#stopReading();
-      this.#catchUpFrom = undefined;
-    }
+    const wasLast = this.#followers().length === 0;
+    if (wasLast) this.#catchUpFrom = undefined;
+    for (const backlog of this.#backlogs) if (wasLast || backlog.replayOf === subscription) this.#discard(backlog);
     this.pump();
   }
 
-  /** Stops delivering. Removing the subscriptions then releases their readers and timers. */
-  close(): void {
-    this.#closed = true;
+  /** Delivers replays and missed events while there is room. With a synchronous stream, that happens before it returns. */
+  pump(): void {
+    if (!this.#isReading && !this.#isUpToDate()) void this.#read();
   }
 
-  /** Delivers as much as possible. If a reader is asynchronous, it continues after the read. */
-  pump(): void {
-    if (this.#busy) return;
-    this.#busy = true;
-    try {
-      while (!this.#closed && this.#hasRoom() && this.#open()) {
-        const entry = this.#rest.pop();
+  async #read(): Promise<void> {
+    this.#isReading = true;
+    while (!this.#session.ended && this.#hasRoom() && !this.#isUpToDate()) {
+      // If no replay is left, start to read the missed events.
+      const [backlog = { readers: [], rest: [], count: 0 }] = this.#backlogs;
+      this.#backlogs.add(backlog);
+      try {
+        const entry = backlog.rest.pop();
         if (entry !== undefined) {
-          this.#take(entry);
+          this.#take(backlog, entry);
           continue;
         }
-        const reader = this.#reader;
-        const read = reader?.next();
-        if (read instanceof Promise) {
-          this.#wait(read, reader);
-          return;
-        }
-        this.#accept(read);
+        const { stream } = this.#session.core.settings;
+        const reader = (backlog.readers[0] ??= stream.read(this.#catchUpFrom ?? stream.head()));
+        const next = reader.next();
+        const entries = next instanceof Promise ? await next : next;
+        if (entries !== undefined) backlog.rest = entries.toReversed();
+        // Its subscriptions may have ended during the read.
+        else if (this.#backlogs.has(backlog)) this.#finish(backlog, reader.upTo);
+      } catch (error) {
+        if (this.#backlogs.has(backlog)) this.#fail(backlog, error);
       }
-    } catch (error) {
-      this.#fail(error);
     }
-    this.#busy = false;
-  }
-
-  #wait(read: Promise<readonly StreamEntry[] | undefined>, reader: StreamReader | undefined): void {
-    // Stay busy during the read, so that nothing is read twice.
-    const goOn = (then: () => void): void => {
-      this.#busy = false;
-      // Ignore the result if reading was stopped in the meantime.
-      if (!this.#closed && this.#reader === reader) then();
-      this.pump();
-    };
-    read.then(
-      (entries) => goOn(() => this.#accept(entries)),
-      (error: unknown) => goOn(() => this.#fail(error)),
-    );
-  }
-
-  /** Chooses the next reader if there is none. Returns false if nothing is left to read. */
-  #open(): boolean {
-    if (this.#reader !== undefined) return true;
-    const [replay] = this.#replays;
-    this.#reading = replay;
-    if (replay !== undefined) this.#reader = replay.readers[0];
-    else if (this.#catchUpFrom !== undefined) this.#reader = this.#session.core.settings.stream.read(this.#catchUpFrom);
-    return this.#reader !== undefined;
+    this.#isReading = false;
   }
 
   /** Delivers an event that was read from the stream, if a subscription needs it. */
-  #take(entry: StreamEntry): void {
-    const { message } = entry;
-    const replay = this.#reading;
-    if (replay !== undefined) {
-      if (!replay.subscription.filter.matches(message) || !this.#session.isVisible(message)) return;
-      replay.count += 1;
-      this.#deliver(entry, [replay.subscription]);
-      return;
-    }
-    if (entry.order <= this.#done) return;
-    this.#done = entry.order;
-    const following = this.#followers().filter(({ from, filter }) => entry.order > from && filter.matches(message));
-    if (following.length > 0 && this.#session.isVisible(message)) this.#deliver(entry, following);
-  }
-
-  #accept(entries: readonly StreamEntry[] | undefined): void {
-    this.#rest = entries?.toReversed() ?? [];
-    if (entries === undefined && this.#reader !== undefined) this.#finish(this.#reader);
+  #take(backlog: Backlog, entry: StreamEntry): void {
+    const { replayOf } = backlog;
+    const candidates = replayOf === undefined ? this.#followers().filter(({ from }) => entry.order > Math.max(from, this.#done)) : [replayOf];
+    const matching = candidates.filter(({ filter }) => filter.matches(entry.message));
+    if (replayOf === undefined) this.#done = Math.max(this.#done, entry.order);
+    if (matching.length === 0 || !this.#session.isVisible(entry.message)) return;
+    backlog.count += 1;
+    this.#deliver(entry, matching);
   }
 
   /** Called at the end of a reader. */
-  #finish({ upTo }: StreamReader): void {
-    this.#reader = undefined;
-    const replay = this.#reading;
-    if (replay !== undefined) {
-      replay.readers.shift();
-      if (replay.readers.length > 0) return;
-      this.#replays.shift();
-      const { id, filter } = replay.subscription;
-      const payload = { subscription_id: id, from_cursor: filter.fromCursor ?? '', to_cursor: upTo.cursor, events_replayed: replay.count };
+  #finish(backlog: Backlog, upTo: StreamPosition): void {
+    const { replayOf, readers, count } = backlog;
+    readers.shift();
+    if (readers.length > 0) return;
+    this.#backlogs.delete(backlog);
+    if (replayOf !== undefined) {
+      const payload = { subscription_id: replayOf.id, from_cursor: replayOf.filter.fromCursor ?? '', to_cursor: upTo.cursor, events_replayed: count };
       this.#session.send({ type: 'event.replayed', payload });
     } else {
       this.#done = Math.max(this.#done, upTo.order);
       this.#catchUpFrom = this.#session.core.settings.stream.head().order > upTo.order ? upTo : undefined;
     }
-    if (this.#replays.length > 0 || this.#catchUpFrom !== undefined) return;
-    for (const subscription of this.#session.subscriptions.values()) {
-      if (!subscription.catchingUp) continue;
+    if (!this.#isUpToDate()) return;
+    for (const subscription of this.#followers().filter(({ catchingUp }) => catchingUp)) {
       subscription.catchingUp = false;
       // New events up to here may still arrive through `offer`.
       subscription.from = Math.max(subscription.from, this.#done);
@@ -177,25 +137,26 @@ export class SessionDelivery {
   }
 
   /** Ends the subscriptions whose events cannot be read, so that the consumer knows about the gap and can subscribe again (S-O18). */
-  #fail(error: unknown): void {
-    const { core, id: sessionId } = this.#session;
-    const replay = this.#reading;
-    this.#stopReading();
-    if (replay === undefined) this.#catchUpFrom = undefined;
+  #fail(backlog: Backlog, error: unknown): void {
+    const { core, id: sessionId, subscriptions } = this.#session;
+    this.#discard(backlog);
+    if (backlog.replayOf === undefined) this.#catchUpFrom = undefined;
     if (!isEvicted(error)) core.settings.onIncident({ type: 'stream-failed', sessionId, error });
-    for (const subscription of replay === undefined ? this.#followers() : [replay.subscription]) {
+    for (const subscription of backlog.replayOf === undefined ? this.#followers() : [backlog.replayOf]) {
       // A transport in the same process may have ended it after the previous message.
-      if (!subscription.live) continue;
+      if (!subscriptions.has(subscription.id)) continue;
       if (isEvicted(error)) core.settings.onIncident({ type: 'events-lost', sessionId, subscriptionId: subscription.id });
       this.#session.expire(subscription, isEvicted(error) ? 'events_lost' : 'stream_failed');
     }
   }
 
-  #stopReading(): void {
-    this.#reader?.close();
-    this.#reader = undefined;
-    this.#reading = undefined;
-    this.#rest = [];
+  #discard(backlog: Backlog): void {
+    this.#backlogs.delete(backlog);
+    for (const reader of backlog.readers) reader.close();
+  }
+
+  #isUpToDate(): boolean {
+    return this.#backlogs.size === 0 && this.#catchUpFrom === undefined;
   }
 
   #deliver(entry: StreamEntry, subscriptions: readonly ActiveSubscription[], mode = strongestMode(subscriptions)): void {
@@ -215,6 +176,7 @@ export class SessionDelivery {
     return this.#session.link.canSend && this.window.hasRoom;
   }
 
+  /** Returns the subscriptions that get missed events later. */
   #followers(): ActiveSubscription[] {
     return [...this.#session.subscriptions.values()].filter(readsInOrder);
   }

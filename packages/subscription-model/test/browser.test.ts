@@ -11,14 +11,12 @@ describe('the root entry', () => {
           import { SubscriptionConsumer, SubscriptionProducer } from '@aepkit/subscription-model';
           const seen = [];
           let connection;
-          const timers = { setTimeout: () => 0, clearTimeout: () => undefined };
-          const createId = () => 'id' + Math.random();
           const consumer = new SubscriptionConsumer({
-            source: 'agent:a', timers, createId,
+            source: 'agent:a',
             send: (text) => connection.receive(text),
             onItem: (item) => { if (item.type === 'event') { seen.push(item.message.payload); consumer.processed(item); } },
           });
-          const producer = new SubscriptionProducer({ source: 'memory:main', timers, createId });
+          const producer = new SubscriptionProducer({ source: 'memory:main' });
           connection = producer.connect({ transport: 'page', send: (text) => { consumer.receive(text); return true; } });
           consumer.open();
           consumer.subscribe({ types: 'memory.*', delivery_mode: 'at_least_once' });
@@ -39,7 +37,7 @@ describe('the root entry', () => {
     expect(imports.filter((found) => found.external)).toEqual([]);
     const page: { found?: unknown } = {};
     // This context has only the language and the globals passed in.
-    runInNewContext(result.outputFiles[0]!.text, Object.assign(page, { TextEncoder, TextDecoder, crypto: globalThis.crypto }));
+    runInNewContext(result.outputFiles[0]!.text, Object.assign(page, { TextEncoder, TextDecoder, crypto: globalThis.crypto, setTimeout: () => 0, clearTimeout: () => undefined }));
     expect([...(page.found as Iterable<unknown>)]).toEqual(['it']);
   });
 });

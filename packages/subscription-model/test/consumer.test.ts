@@ -1,12 +1,11 @@
-import { manualClock, type ManualClock } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { SubscriptionConsumer, wireError, type ConsumerItem, type ConsumerOptions, type EventItem, type Message } from '../src/index.js';
-import { errorOf, ids, message } from './support.js';
+import { type ConsumerItem, type ConsumerOptions, type EventItem, type Message, SubscriptionConsumer, wireError } from '../src/index.js';
+import { errorOf, fakeClock, type FakeClock, ids, message } from './support.js';
 
 interface Bench {
   readonly consumer: SubscriptionConsumer;
-  readonly clock: ManualClock;
+  readonly clock: FakeClock;
   readonly items: ConsumerItem[];
   /** Messages that the consumer sent since the last call. */
   sent(): Message[];
@@ -21,7 +20,7 @@ interface Bench {
 }
 
 function bench(options: Partial<ConsumerOptions> = {}): Bench {
-  const clock = manualClock(Date.UTC(2026, 6, 9, 10));
+  const clock = fakeClock();
   const texts: string[] = [];
   const items: ConsumerItem[] = [];
   let read = 0;
@@ -31,9 +30,6 @@ function bench(options: Partial<ConsumerOptions> = {}): Bench {
     target: 'memory:main',
     send: (text) => texts.push(text),
     onItem: (item) => items.push(item),
-    createId: ids('c'),
-    now: () => clock.now(),
-    timers: clock,
     ...options,
   });
   const producerId = ids('p');
@@ -79,11 +75,11 @@ describe('a consumer', () => {
     one.consumer.subscribe({ types: 'a.b' });
     one.consumer.open();
     one.consumer.subscribe({ types: 'c.d' });
-    expect(one.sent()).toMatchObject([{ type: 'session.opened', session_id: 'sess_c1', target: 'memory:main', payload: { session_id: 'sess_c1', version: '0.1' } }]);
+    expect(one.sent()).toMatchObject([{ type: 'session.opened', session_id: one.consumer.sessionId, target: 'memory:main', payload: { session_id: one.consumer.sessionId, version: '0.1' } }]);
     expect(one.consumer.state).toBe('opened');
     one.ready();
     expect(one.sent().map(({ payload }) => payload)).toEqual([{ types: 'a.b' }, { types: 'c.d' }]);
-    expect(one.items).toMatchObject([{ type: 'ready', sessionId: 'sess_c1', capabilities: { protocol: 'aep' } }]);
+    expect(one.items).toMatchObject([{ type: 'ready', sessionId: one.consumer.sessionId, capabilities: { protocol: 'aep' } }]);
     expect(() => one.consumer.open()).toThrow(expect.objectContaining({ name: 'ConsumerError', code: 'already-open' }));
   });
 
@@ -94,7 +90,7 @@ describe('a consumer', () => {
     one.sent();
     const filter = { types: ['memory.*'], target: 'agent:researcher', delivery_mode: 'replayable', from_cursor: ' opaque 7', color: 'red' } as const;
     one.consumer.subscribe(filter);
-    expect(one.sent()).toMatchObject([{ type: 'subscription.requested', source: 'agent:researcher', session_id: 'sess_c1', payload: filter }]);
+    expect(one.sent()).toMatchObject([{ type: 'subscription.requested', source: 'agent:researcher', session_id: one.consumer.sessionId, payload: filter }]);
     expect(() => one.consumer.subscribe({ session_id: 's' })).toThrow(expect.objectContaining({ code: 'no-criterion' }));
     expect(one.sent()).toEqual([]);
   });

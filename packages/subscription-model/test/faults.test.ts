@@ -1,5 +1,5 @@
-import { manualClock, turn } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { turn } from '@aepkit/testkit';
+import { describe, expect, it, vi } from 'vitest';
 
 import { runConsumer, runProducer, SubscriptionConsumer, SubscriptionProducer, type EventStream, type StreamEntry, type TextDuplex } from '../src/index.js';
 import { errorOf, events, message, Peer, rig } from './support.js';
@@ -134,16 +134,14 @@ describe('a transport that closes while it takes a message', () => {
 
 describe('a clock that is set back', () => {
   it('setting the clock back delays heartbeats, repetitions and expiry by at most one timer [S-074, S-127, S-138]', async () => {
-    const clock = manualClock(Date.UTC(2026, 6, 9, 10));
-    let back = 0;
-    const { producer, publish } = rig({ now: () => clock.now() - back, timers: clock, heartbeatIntervalMs: 10_000, retry: { maxAttempts: Infinity }, lifetimeMs: 120_000 });
+    const { producer, publish, clock } = rig({ heartbeatIntervalMs: 10_000, retry: { maxAttempts: Infinity }, lifetimeMs: 120_000 });
     const peer = new Peer(producer);
     peer.say('session.opened', { session_id: 'sess_1', version: '0.1', capabilities: { heartbeat_interval_ms: 10_000 } });
     peer.subscribe(DURABLE);
     publish('e1');
     peer.take();
     await clock.advance(5_000);
-    back = 3_600_000;
+    vi.setSystemTime(Date.now() - 3_600_000);
     const types = new Set<string>();
     for (let at = 0; at < 30; at += 1) {
       await clock.advance(5_000);

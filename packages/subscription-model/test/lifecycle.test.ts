@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { compilePattern } from '../src/index.js';
 import { errorOf, events, part, rig } from './support.js';
@@ -85,7 +85,7 @@ describe('subscription.requested', () => {
   });
 
   it('subscription receives no event before its answer, even if the transport answers immediately [S-052]', () => {
-    const { producer } = rig();
+    const { producer, publish } = rig({ authorize: (): boolean => (publish('too early'), true) });
     const seen: string[] = [];
     const connection = producer.connect({
       transport: 'test',
@@ -101,7 +101,7 @@ describe('subscription.requested', () => {
     say('session.opened', { session_id: 's', version: '0.1' });
     say('subscription.requested', { types: '*' });
     producer.publish({ type: 'memory.updated', payload: 2 });
-    expect(seen).toEqual(['session.ready', 'subscription.created', 'memory.updated']);
+    expect(seen).toEqual(['session.ready', 'subscription.created', 'memory.updated', 'memory.updated']);
   });
 
   it('producer limits subscriptions per session, per connection and in total [S-062]', () => {
@@ -230,11 +230,10 @@ describe('subscription.expired', () => {
   });
 
   it('subscription expires before an event of the same moment, even if the timer is late [S-074, S-075]', () => {
-    let now = Date.UTC(2026, 0, 1);
-    const { peer, publish } = rig({ lifetimeMs: 1_000, now: () => now });
+    const { peer, publish } = rig({ lifetimeMs: 1_000 });
     const one = peer().open();
     one.subscribe({ types: '*' });
-    now += 1_000;
+    vi.setSystemTime(Date.now() + 1_000);
     publish('e1');
     expect(one.take().map(({ type }) => type)).toEqual(['subscription.expired']);
   });

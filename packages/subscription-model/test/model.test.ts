@@ -1,19 +1,8 @@
-import { manualClock } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import {
-  memoryStream,
-  SubscriptionConsumer,
-  SubscriptionProducer,
-  type ConsumerItem,
-  type ConsumerSubscription,
-  type DeliveryMode,
-  type EventItem,
-  type Message,
-  type ProducerConnection,
-} from '../src/index.js';
-import { ids } from './support.js';
+import { type ConsumerItem, type ConsumerSubscription, type DeliveryMode, type EventItem, memoryStream, type Message, type ProducerConnection, SubscriptionConsumer, SubscriptionProducer } from '../src/index.js';
+import { fakeClock } from './support.js';
 
 /**
  * The model: the published events in order, and the events that each subscription has processed. It knows nothing about windows or
@@ -69,15 +58,12 @@ interface Watched {
 }
 
 async function play(steps: readonly Step[], window: number): Promise<void> {
-  const clock = manualClock(Date.UTC(2026, 0, 1));
-  const shared = { now: () => clock.now(), timers: clock };
+  const clock = fakeClock();
   const producer = new SubscriptionProducer({
-    ...shared,
     source: 'memory:main',
     stream: memoryStream({ id: 's' }),
     maxUnacknowledged: window,
     retry: { maxAttempts: Infinity },
-    createId: ids('p'),
   });
   const published: Message[] = [];
   const watched: Watched[] = [];
@@ -107,8 +93,7 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
       expect(['rejected', 'expired', 'refused', 'dead-letter', 'bad', 'postponed', 'ignored']).not.toContain(item.type);
     }
   };
-  const createId = ids('c');
-  const begin = (): SubscriptionConsumer => new SubscriptionConsumer({ ...shared, source: 'agent:a', send: (text) => up.push(text), onItem, createId });
+  const begin = (): SubscriptionConsumer => new SubscriptionConsumer({ source: 'agent:a', send: (text) => up.push(text), onItem });
   let consumer = begin();
   const connect = (): void => {
     up = [];

@@ -1,8 +1,9 @@
-import { manualClock } from '@aepkit/testkit';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { SubscriptionConsumer } from '../src/index.js';
-import { createMessage, resolvePeerOptions, schedule } from '../src/peer.js';
+import { createMessage, resolvePeerOptions } from '../src/peer.js';
+import { schedule } from '../src/timers.js';
+import { fakeClock } from './support.js';
 
 it.each([
   ['ready', 'ready'],
@@ -26,20 +27,21 @@ it.each([
 
 describe('timers', () => {
   it('schedule waits longer than one timer can count, and can be cancelled on the way', async () => {
-    const clock = manualClock(0);
-    const setTimeout = vi.spyOn(clock, 'setTimeout');
+    const clock = fakeClock();
+    // Like the real ones, fake timers run immediately if their delay is too long.
+    const start = Date.now();
     const ran: number[] = [];
-    const [, cancel] = [5e9, 5e9, Infinity].map((ms) => schedule(clock, ms, () => ran.push(clock.now())));
+    const [, cancel] = [5e9, 5e9, Infinity].map((ms) => schedule(ms, () => ran.push(Date.now() - start)));
     await clock.advance(4.9e9);
     cancel!();
     await clock.advance(1e9);
     expect([ran, clock.pending()]).toEqual([[5e9], 0]);
-    // The runtime would run a longer timer immediately.
-    expect(Math.max(...setTimeout.mock.calls.map(([, ms]) => ms))).toBe(2_147_483_647);
   });
 
-  it('the default timers do not keep the process alive', () => {
-    const timer = resolvePeerOptions({ source: 'a' }).timers.setTimeout(() => undefined, 1) as NodeJS.Timeout;
-    expect(timer.hasRef()).toBe(false);
+  it('timers do not keep the process alive', () => {
+    const before = process.getActiveResourcesInfo();
+    const cancel = schedule(1_000, () => undefined);
+    expect(process.getActiveResourcesInfo()).toEqual(before);
+    cancel();
   });
 });

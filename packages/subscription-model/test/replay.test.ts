@@ -293,3 +293,34 @@ describe('a stream that takes its time', () => {
     expect(events(one.take())).toEqual(['t1']);
   });
 });
+
+it('replay starts when the replay before it has lost its events', () => {
+  const { peer, publish } = rig({ stream: memoryStream({ id: 's', maxEvents: 2 }) });
+  const one = peer().open();
+  publish('e1');
+  publish('e2');
+  one.free = false;
+  one.subscribe({ types: '*', from_cursor: 's:0' });
+  one.subscribe({ types: '*', from_cursor: 's:1' });
+  publish('e3');
+  one.free = true;
+  one.connection.drained();
+  expect(events(one.take())).toEqual(['e2', 'e3']);
+});
+
+it.each([
+  [{}, ['new']],
+  [{ from_cursor: 'stream_01:0' }, ['old', 'new']],
+])('subscription with %j gets an event that is published while its consumer handles subscription.created', (options, expected) => {
+  const { peer, publish } = rig();
+  const one = peer({
+    send(text) {
+      one.texts.push(text);
+      if (text.includes('subscription.created')) publish('new');
+      return true;
+    },
+  });
+  publish('old');
+  one.open().subscribe({ types: '*', delivery_mode: 'replayable', ...options });
+  expect(events(one.all)).toEqual(expected);
+});

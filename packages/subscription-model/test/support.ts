@@ -1,4 +1,4 @@
-import { manualClock, type ManualClock } from '@aepkit/testkit';
+import { onTestFinished, vi } from 'vitest';
 
 import {
   memoryStream,
@@ -11,6 +11,19 @@ import {
   type ProducerOptions,
   type Publication,
 } from '../src/index.js';
+
+export interface FakeClock {
+  advance(ms: number): Promise<unknown>;
+  /** Returns the number of timers that wait. */
+  pending(): number;
+}
+
+/** Stops the date and the timers until the end of the test. */
+export function fakeClock(): FakeClock {
+  vi.useFakeTimers({ now: Date.UTC(2026, 6, 9, 10), toFake: ['Date', 'setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  return { advance: (ms) => vi.advanceTimersByTimeAsync(ms), pending: () => vi.getTimerCount() };
+}
 
 /** Creates ids `x1`, `x2` and so on. */
 export function ids(prefix: string): () => string {
@@ -105,7 +118,7 @@ export class Peer {
 }
 
 export interface Rig {
-  readonly clock: ManualClock;
+  readonly clock: FakeClock;
   readonly producer: SubscriptionProducer;
   readonly stream: EventStream;
   readonly incidents: ProducerIncident[];
@@ -116,14 +129,11 @@ export interface Rig {
 
 /** A producer with a manual clock, and consumers for it. */
 export function rig(options: Partial<ProducerOptions> = {}): Rig {
-  const clock = manualClock(Date.UTC(2026, 6, 9, 10));
+  const clock = fakeClock();
   const stream = options.stream ?? memoryStream({ id: 'stream_01' });
   const incidents: ProducerIncident[] = [];
   const producer = new SubscriptionProducer({
     source: 'memory:main',
-    now: () => clock.now(),
-    timers: clock,
-    createId: ids('p'),
     onIncident: (incident) => incidents.push(incident),
     ...options,
     stream,
