@@ -9,7 +9,7 @@ import { type Call, NO_TOKENS, type Request, type Tokens, type Turn, type Usage 
 export interface SessionActivity extends Tokens {
   readonly source: string;
   readonly session: string;
-  /** Empty before the first Event. */
+  /** Such as `claude-code`. Empty before the first Event. */
   agent: string;
   /** Place of the last Event in the order of the session. */
   last: readonly [epoch: number, seq: number, id: string] | null;
@@ -29,6 +29,7 @@ export interface SessionActivity extends Tokens {
   calls: number;
   failedCalls: number;
   requests: number;
+  /** Number of `Usage` rows. */
   usages: number;
   /** Time in tools. Calls that run at the same time count separately. */
   toolMs: number;
@@ -77,7 +78,8 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     calls: 0,
     failedCalls: 0,
     requests: 0,
-    usages: 0,
+    /** Number of `Usage` rows. */
+  usages: 0,
     toolMs: 0,
     waitedMs: 0,
     ...NO_TOKENS,

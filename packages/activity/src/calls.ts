@@ -1,3 +1,4 @@
+// Keeps track of the uses of tools. Most functions handle the types of Event that their comment names.
 import type { JsonValue } from '@aepkit/envelope';
 
 import { changedLines, exitCodeOf } from './call-results.js';
@@ -9,7 +10,7 @@ const MAX_OPEN_CALLS = 100;
 const MAX_UNCLEAR_CALLS = 100;
 const MAX_RECENT_INPUTS = 40;
 /** Members of an input that tell people what a call does, the best first. */
-const TELLING = ['command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url', 'prompt', 'task', 'question', 'questions', 'message', 'description', 'input'];
+const DESCRIPTIVE_MEMBERS = ['command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url', 'prompt', 'task', 'question', 'questions', 'message', 'description', 'input'];
 
 /** `tool.requested` */
 export function startCall(step: Step): void {
@@ -137,7 +138,7 @@ function noteInput(inputs: Input[], digest: string, call: number): Input {
 /** Returns the member of an input that says most: a command, a file, a query. */
 function describeInput(input: JsonValue | undefined): string | null {
   if (typeof input === 'string') return textOf(input);
-  for (const name of TELLING) {
+  for (const name of DESCRIPTIVE_MEMBERS) {
     const value = memberOf(input, name);
     // A list has the words of one command, or several commands, files or questions.
     const parts = Array.isArray(value) ? (value as readonly JsonValue[]).flatMap((part) => textOf(part) ?? textOf(part, 'path') ?? textOf(part, 'question') ?? []) : undefined;

@@ -1,3 +1,4 @@
+// Keeps track of the questions of an agent to a person. Most functions handle the types of Event that their comment names.
 import { timeMs } from '@aepkit/envelope/internal';
 
 import { memberOf, type Step, textOf } from './payload.js';

@@ -1,3 +1,4 @@
+// The rows that a session produces, one kind per table of a history. Times are in milliseconds since 1970.
 /** Numbers of tokens. */
 export interface Tokens {
   /** All input, including what came from and went to the cache. */

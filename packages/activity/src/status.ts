@@ -1,4 +1,5 @@
 import type { SessionActivity } from './activity.js';
+import type { Request } from './rows.js';
 
 /** State of a session, for the person who runs the agent. */
 export interface SessionStatus {
@@ -27,10 +28,9 @@ export const QUIET_AFTER_MS = 1_800_000;
  * @param seenAt when a person last looked at the session, in milliseconds since 1970
  */
 export function statusOf(activity: SessionActivity, now: number, seenAt = 0): SessionStatus {
-  const { endedAt, lastAt, openRequests, recentTurns, openCalls } = activity;
+  const { endedAt, lastAt, recentTurns, openCalls } = activity;
   if (endedAt !== null) return { state: 'ended', since: endedAt, inferred: false };
-  // An agent that no longer waits for an answer may have been unable to say so.
-  const open = openRequests.find(({ expiresAt }) => expiresAt === null || expiresAt > now);
+  const open = waitingRequest(activity, now);
   if (open !== undefined) return { state: 'asks-you', since: open.askedAt, inferred: false };
   const isSilent = now - lastAt >= QUIET_AFTER_MS;
   const work = recentTurns.findLast(({ outcome }) => outcome === 'working') ?? openCalls.findLast((call) => call.turn === null && call.outcome === 'running');
@@ -40,4 +40,9 @@ export function statusOf(activity: SessionActivity, now: number, seenAt = 0): Se
   if (turn?.outcome === 'failed') return { state: 'failed', since, inferred: false };
   if (isSilent && seenAt >= since) return { state: 'quiet', since: lastAt, inferred: false };
   return { state: 'your-turn', since, inferred: turn?.outcome === 'unfinished' };
+}
+
+/** Returns the oldest request that has not expired. An agent that no longer waits for an answer may have been unable to say so. */
+export function waitingRequest({ openRequests }: SessionActivity, now: number): Request | undefined {
+  return openRequests.find(({ expiresAt }) => expiresAt === null || expiresAt > now);
 }

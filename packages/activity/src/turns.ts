@@ -1,3 +1,4 @@
+// Keeps track of turns. Most functions handle the types of Event that their comment names.
 import { numberOf, type Step, textOf } from './payload.js';
 import { NO_TOKENS, type Turn } from './rows.js';
 

@@ -1,6 +1,6 @@
 import type { AepEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
-import { activityOf, statusOf } from '../src/index.js';
+import { activityOf, overviewOf, statusOf } from '../src/index.js';
 import { SOURCE, START, writer } from './events.js';
 
 const HOUR = 3600;
@@ -66,4 +66,11 @@ describe('a session', () => {
     events.push(event('x.claude-code.session.ended', { data: { reason: 'normal' } }));
     expect(state(events, 10)).toBe('ended');
   });
+});
+
+it('overview shows the request that waits, not an older one that has expired', () => {
+  const event = writer();
+  const events = [event('attention.requested', { data: { prompt: 'ls', expires_at: '2026-01-01T00:10:00Z' } }), event('attention.requested', { data: { prompt: 'rm x' } })];
+  const asked = (seconds: number) => overviewOf(activityOf(SOURCE, 's', events), START + seconds * 1000).asks?.text;
+  expect([asked(10), asked(601)]).toEqual(['ls', 'rm x']);
 });
