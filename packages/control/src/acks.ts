@@ -1,3 +1,4 @@
+// An ack is the answer of an agent to a command. This file has its time limit, its results, and the way from later Events back to the command.
 import { type AepEvent, dedupeKey, isCommand } from '@aepkit/envelope';
 import { BoundedMap, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
 
@@ -72,32 +73,30 @@ export interface Correlation {
  * for await (const event of stream) if (correlation.push(event)?.role === 'outcome') show(event);
  */
 export function createCorrelation(): Correlation {
-  const commands = new BoundedMap<string>(MAX_COMMANDS, { maxSize: MAX_LENGTH });
-  const hops = new BoundedMap<{ readonly command: string; readonly via: 'ack' | 'answered' }>(MAX_COMMANDS, { maxSize: MAX_LENGTH });
+  const commands = new BoundedMap<Cause>(MAX_COMMANDS, { maxSize: MAX_LENGTH });
+  // Acks and answers have their own limit, so that they do not evict commands.
+  const steps = new BoundedMap<Cause>(MAX_COMMANDS, { maxSize: MAX_LENGTH });
 
   return {
-    push(event) {
-      const { type, session, id, cause } = event;
+    push({ type, session, id, cause }) {
       if (session === undefined) return undefined;
-      if (isCommand(type)) commands.set(keyOf(session, id), id, session.length + 2 * id.length);
-      if (cause === undefined) return undefined;
+      const remember = (causes: BoundedMap<Cause>, command: string, via: Link['via']): boolean =>
+        causes.set(keyOf(session, id), { command, via }, session.length + id.length + command.length);
+      if (isCommand(type)) remember(commands, id, 'command');
+      if (isCommand(type) || cause === undefined) return undefined;
       const key = keyOf(session, cause);
-      const command = commands.get(key);
-      if (isAck(type)) {
-        if (command === undefined) return undefined;
-        hops.set(keyOf(session, id), { command, via: 'ack' }, session.length + id.length + command.length);
-        return { command, role: 'ack', via: 'command' };
-      }
-      if (isCommand(type)) return undefined;
-      const hop = hops.get(key);
-      const found = command === undefined ? hop : { command, via: 'command' as const };
+      const found = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
       // An answer leads only to the end of its request.
       if (found === undefined || (found.via === 'answered' && type !== 'attention.resolved')) return undefined;
-      if (type === 'attention.answered') hops.set(keyOf(session, id), { command: found.command, via: 'answered' }, session.length + id.length + found.command.length);
-      return { command: found.command, role: 'outcome', via: found.via };
+      if (isAck(type)) remember(steps, found.command, 'ack');
+      if (type === 'attention.answered') remember(steps, found.command, 'answered');
+      return { ...found, role: isAck(type) ? 'ack' : 'outcome' };
     },
   };
 }
+
+/** An Event that later ones can name as their cause. */
+type Cause = Omit<Link, 'role'>;
 
 /** Whether Events of this type are acks (AEP-0004 §3). */
 export function isAck(type: string): boolean {

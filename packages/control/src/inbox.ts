@@ -1,3 +1,4 @@
+// The target is the agent that receives a command. It answers with an ack: `control.accepted`, or `control.rejected`, which is called a nack.
 import { type AepEvent, type Capture, captureRank, dedupeKey, isCommand, type WireEvent } from '@aepkit/envelope';
 import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/envelope/internal';
 

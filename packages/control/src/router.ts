@@ -81,12 +81,14 @@ export class Router implements Commands {
   readonly #peers = new Map<string, Peer>();
   /** Connections by the session that they claim. The counterpart of `Peer.claims`. */
   readonly #claimants = new Map<string, Set<Peer>>();
+  /** Number of commands sent so far. It gives `Peer.handed` its order. */
   #handOvers = 0;
 
   constructor(options: RouterOptions) {
     this.#options = options;
   }
 
+  /** Adds a connection. It claims no session yet. */
   hello(connection: PeerConnection): void {
     this.#add(connection);
   }
@@ -118,6 +120,7 @@ export class Router implements Commands {
     return peer;
   }
 
+  /** Starts or ends a claim after a connection has sent an Event. */
   seen(connection: PeerConnection, { event }: WireEvent): void {
     const peer = this.#peers.get(connection.id);
     const { session, type } = event;
@@ -156,6 +159,7 @@ export class Router implements Commands {
     return result;
   }
 
+  /** Returns each claimed session, with the capabilities of its agent. */
   roster(): readonly RosterEntry[] {
     return [...this.#peers.values()].flatMap(({ connection, claims }) => {
       const { agent, instance, capabilities } = connection;

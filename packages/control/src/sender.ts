@@ -101,7 +101,7 @@ export class Sender {
       result: Promise.withResolvers(),
       cancelTimeout: () => undefined,
     };
-    if (!this.#commands.set(wire.event.id, command)) throw new ControlError('too-many-commands', `${String(MAX_COMMANDS)} commands wait for their answer`);
+    if (!this.#commands.set(wire.event.id, command)) throw new ControlError('too-many-commands', `${String(MAX_COMMANDS)} commands wait for their answer. Await some before you send more`);
     this.#correlation.push(wire.event);
     return this.#begin(command);
   }
@@ -125,7 +125,7 @@ export class Sender {
   retry(id: string): SentCommand {
     this.#checkOpen();
     const command = this.#commands.get(id);
-    if (command === undefined) throw new ControlError('unknown-command', 'there is no command with this id');
+    if (command === undefined) throw new ControlError('unknown-command', 'there is no command with this id. Create a new command');
     // An answered command stays answered. Its copy only makes the target send the ack again.
     if (ackOf(command.state) !== undefined) return { id, wire: command.wire, outcome: command.result.promise };
     return this.#begin(command);
@@ -167,7 +167,7 @@ export class Sender {
   }
 
   #checkOpen(): void {
-    if (this.#closed) throw new ControlError('closed', 'the sender is closed');
+    if (this.#closed) throw new ControlError('closed', 'the sender is closed. Create a new one');
   }
 
   /** Starts an ack window, with a new promise if the previous one is settled. */

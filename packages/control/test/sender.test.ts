@@ -1,8 +1,8 @@
 import { type AepEvent, parseEvent } from '@aepkit/envelope';
-import { systemTimers } from '@aepkit/envelope/internal';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
-import { buildEvent, manualClock, turn } from '@aepkit/testkit';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { buildEvent, turn } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { describe, expect, it } from 'vitest';
 
 import { MAX_COMMANDS } from '../src/acks.js';
 import { type CommandOutcome, ControlError, createSender, REJECT_REASONS, type Sender, type SenderOptions, type SendRequest } from '../src/index.js';
@@ -12,10 +12,7 @@ const SOURCE = 'aep://desk/agent/desk';
 const TARGET = 'aep://test/agent/a1/session/s1';
 
 function testSender(options: Partial<SenderOptions> = {}) {
-  const clock = manualClock();
-  vi.spyOn(systemTimers, 'setTimeout').mockImplementation(clock.setTimeout);
-  vi.spyOn(systemTimers, 'clearTimeout').mockImplementation((timer) => clock.clearTimeout(timer as number));
-  onTestFinished(() => void vi.restoreAllMocks());
+  const clock = fakeClock();
   let count = 0;
   const sender = createSender({ source: SOURCE, agent: 'desk', createId: () => `c-${String(++count)}`, ...options });
   return { clock, sender };

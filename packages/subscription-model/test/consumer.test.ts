@@ -1,11 +1,12 @@
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { type ConsumerItem, type ConsumerOptions, type EventItem, type Message, SubscriptionConsumer, wireError } from '../src/index.js';
-import { errorOf, fakeClock, type FakeClock, ids, message } from './support.js';
+import { errorOf, ids, message } from './support.js';
 
 interface Bench {
   readonly consumer: SubscriptionConsumer;
-  readonly clock: FakeClock;
+  readonly clock: ReturnType<typeof fakeClock>;
   readonly items: ConsumerItem[];
   /** Messages that the consumer sent since the last call. */
   sent(): Message[];

@@ -1,8 +1,8 @@
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { type ConsumerItem, type ConsumerSubscription, type DeliveryMode, type EventItem, memoryStream, type Message, type ProducerConnection, SubscriptionConsumer, SubscriptionProducer } from '../src/index.js';
-import { fakeClock } from './support.js';
 
 /**
  * The model: the published events in order, and the events that each subscription has processed. It knows nothing about windows or

@@ -1,9 +1,9 @@
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { SubscriptionConsumer } from '../src/index.js';
 import { createMessage, resolvePeerOptions } from '../src/peer.js';
 import { schedule } from '../src/timers.js';
-import { fakeClock } from './support.js';
 
 it.each([
   ['ready', 'ready'],

@@ -1,4 +1,4 @@
-import { onTestFinished, vi } from 'vitest';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 
 import {
   memoryStream,
@@ -11,19 +11,6 @@ import {
   type ProducerOptions,
   type Publication,
 } from '../src/index.js';
-
-export interface FakeClock {
-  advance(ms: number): Promise<unknown>;
-  /** Returns the number of timers that wait. */
-  pending(): number;
-}
-
-/** Stops the date and the timers until the end of the test. */
-export function fakeClock(): FakeClock {
-  vi.useFakeTimers({ now: Date.UTC(2026, 6, 9, 10), toFake: ['Date', 'setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
-  return { advance: (ms) => vi.advanceTimersByTimeAsync(ms), pending: () => vi.getTimerCount() };
-}
 
 /** Creates ids `x1`, `x2` and so on. */
 export function ids(prefix: string): () => string {
@@ -118,7 +105,7 @@ export class Peer {
 }
 
 export interface Rig {
-  readonly clock: FakeClock;
+  readonly clock: ReturnType<typeof fakeClock>;
   readonly producer: SubscriptionProducer;
   readonly stream: EventStream;
   readonly incidents: ProducerIncident[];
@@ -129,7 +116,7 @@ export interface Rig {
 
 /** A producer with a manual clock, and consumers for it. */
 export function rig(options: Partial<ProducerOptions> = {}): Rig {
-  const clock = fakeClock();
+  const clock = fakeClock(Date.UTC(2026, 6, 9, 10));
   const stream = options.stream ?? memoryStream({ id: 'stream_01' });
   const incidents: ProducerIncident[] = [];
   const producer = new SubscriptionProducer({

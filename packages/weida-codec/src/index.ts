@@ -1,3 +1,4 @@
+// In this package, "weida §3" and OPEN-1 refer to spec/weida-wire-v0.md, and W-121 to a rule in spec/clauses/weida.tsv.
 export { APPLICATION_CODE, APPLICATION_LEVEL_FLOOR, ERROR_CODE, LEVEL } from './codes.js';
 export { decodeHeader } from './decode-header.js';
 export { dispatch, NO_REPLY } from './dispatch.js';

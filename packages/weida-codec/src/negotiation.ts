@@ -43,11 +43,7 @@ export function hello(options: HelloOptions = {}): HelloFrame {
 
 /** Returns the minimum that a peer with this offer must require. An empty set would require core levels, which it does not offer (OPEN-11). */
 function leastRequired({ acknowledgement, backpressure, producerNaming }: GuaranteeSet): GuaranteeSet {
-  return {
-    ...(acknowledgement === 0 && { acknowledgement }),
-    ...((backpressure ?? 0) !== 0 && { backpressure }),
-    ...((producerNaming ?? 0) !== 0 && { producerNaming }),
-  };
+  return beyondCore({ acknowledgement: acknowledgement === 0 ? 0 : undefined, backpressure, producerNaming });
 }
 
 /** The negotiated properties of a connection. */

@@ -130,15 +130,12 @@ export interface DedupWindowOptions {
   readonly windowMs: number;
   /** Maximum number of identities. The oldest is dropped first. `Infinity` turns the limit off. Default: 4096. */
   readonly maxEntries?: number | undefined;
-  /** Monotonic clock in milliseconds. Default: `performance.now`. */
-  readonly now?: (() => number) | undefined;
 }
 
 /** Remembers the identities of recent messages, for `deduplication` 1 (weida §10). */
 export class DedupWindow {
   readonly #windowMs: number;
   readonly #maxEntries: number;
-  readonly #now: () => number;
   /** Time at which each identity was first seen, oldest first. */
   readonly #seen = new Map<string, number>();
 
@@ -146,7 +143,6 @@ export class DedupWindow {
     if (!(options.windowMs >= 0)) throw new RangeError('windowMs must not be negative');
     this.#windowMs = options.windowMs;
     this.#maxEntries = resolveLimit('maxEntries', options.maxEntries, DEFAULT_CONNECTION_LIMITS.maxDedupEntries);
-    this.#now = options.now ?? (() => performance.now());
   }
 
   /** Number of remembered identities. */
@@ -156,15 +152,13 @@ export class DedupWindow {
 
   /** Returns whether the identity is new, and remembers it. */
   admit(identity: string): boolean {
-    const now = this.#now();
+    const now = performance.now();
     for (const [old, since] of this.#seen) {
       if (now - since < this.#windowMs) break;
       this.#seen.delete(old);
     }
     if (this.#seen.has(identity)) return false;
-    this.#seen.set(identity, now);
-    const [oldest] = this.#seen.keys();
-    if (this.#seen.size > this.#maxEntries && oldest !== undefined) this.#seen.delete(oldest);
+    remember(this.#seen, this.#maxEntries, identity, now);
     return true;
   }
 }

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { type Agreed, DedupWindow, encodeFrame, type GuaranteeSet, hello, mayBeDuplicate, negotiate, ReorderBuffer, SequenceCounter, sequenceScope, traceContext, type Uint, type WeidaEncodeError } from '../src/index.js';
 import { header } from './support.js';
@@ -108,7 +108,7 @@ describe('reassembly', () => {
 
 describe('deduplication', () => {
   it('deduplication remembers 4096 identities and forgets the oldest [W-409]', () => {
-    const window = new DedupWindow({ windowMs: 1000, now: () => 0 });
+    const window = new DedupWindow({ windowMs: Infinity });
     for (let i = 0; i < 4096; i++) expect(window.admit(`${i}`)).toBe(true);
     expect([window.admit('0'), window.size]).toEqual([false, 4096]);
     expect(window.admit('new')).toBe(true);
@@ -116,12 +116,13 @@ describe('deduplication', () => {
   });
 
   it('deduplication remembers identities for the negotiated window', () => {
-    let now = 0;
-    const window = new DedupWindow({ windowMs: 100, now: () => now });
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const window = new DedupWindow({ windowMs: 100 });
     window.admit('a');
-    now = 99;
+    vi.advanceTimersByTime(99);
     expect(window.admit('a')).toBe(false);
-    now = 100;
+    vi.advanceTimersByTime(1);
     expect(window.admit('a')).toBe(true);
     expect(() => new DedupWindow({ windowMs: -1 })).toThrow(RangeError);
     expect(new DedupWindow({ windowMs: 0 }).admit('a')).toBe(true);

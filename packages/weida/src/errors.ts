@@ -1,46 +1,28 @@
 import { APPLICATION_CODE, ERROR_CODE, type Uint, WeidaDecodeError, WeidaEncodeError } from '@aepkit/weida-codec';
 
 /** Why an operation failed. The README explains each code. The first eleven are codes of the protocol (weida §6.3, §7). */
-export type WeidaErrorCode =
-  | 'internal'
-  | 'protocol-violation'
-  | 'canceled'
-  | 'negotiation-failed'
-  | 'limit-exceeded'
-  | 'shutdown'
-  | 'rejected'
-  | 'unknown-endpoint'
-  | 'unsupported'
-  | 'restarting'
-  | 'no-reply'
-  | 'connection-lost'
-  | 'unreachable'
-  | 'unavailable'
-  | 'timeout'
-  | 'too-large'
-  | 'invalid-payload'
-  | 'invalid-argument';
+export type WeidaErrorCode = keyof typeof MESSAGES;
 
-/** The default message of each code, its number in a close, reset or stop, and its number in an ERROR frame. */
-const CODES: Readonly<Record<WeidaErrorCode, { readonly message: string; readonly application?: number; readonly frame?: number }>> = {
-  internal: { message: 'the other side failed. Look at its log', application: APPLICATION_CODE.internal, frame: ERROR_CODE.internal },
-  'protocol-violation': { message: 'one side broke the protocol. Check that both speak weida 0', application: APPLICATION_CODE.protocolViolation },
-  canceled: { message: 'the transfer was canceled', application: APPLICATION_CODE.canceled },
-  'negotiation-failed': { message: 'the two sides did not agree. Check that both speak weida 0', application: APPLICATION_CODE.negotiationFailed },
-  'limit-exceeded': { message: 'a limit was exceeded. Send less at a time', application: APPLICATION_CODE.limitExceeded },
-  shutdown: { message: 'the connection was closed. Connect again', application: APPLICATION_CODE.shutdown },
-  rejected: { message: 'the other side rejected the message. Check your permission, or try later', application: APPLICATION_CODE.rejected, frame: ERROR_CODE.rejected },
-  'unknown-endpoint': { message: 'the server has nothing at this path. Check the path', application: APPLICATION_CODE.unknownEndpoint, frame: ERROR_CODE.unknownEndpoint },
-  unsupported: { message: 'this path serves another pattern. Check whether it takes requests, pushes or subscribers', application: APPLICATION_CODE.unsupported, frame: ERROR_CODE.unsupported },
-  restarting: { message: 'the server restarts. Try again', application: APPLICATION_CODE.restarting },
-  'no-reply': { message: 'the server took the request but sent no reply. Check its handler', frame: ERROR_CODE.noReply },
-  'connection-lost': { message: 'the connection ended early. Check that the other side still runs' },
-  unreachable: { message: 'no server listens at this address. Start it, or check the address' },
-  unavailable: { message: 'this address cannot be used here. Choose another one' },
-  timeout: { message: 'the transfer made no progress. Check the other side, or raise idleTimeoutMs' },
-  'too-large': { message: 'the payload is too large. Send less, or raise the limit' },
-  'invalid-payload': { message: 'the payload must be JSON' },
-  'invalid-argument': { message: 'an argument is invalid' },
+/** The default message of each code. */
+const MESSAGES = {
+  internal: 'the other side failed. Look at its log',
+  'protocol-violation': 'one side broke the protocol. Check that both speak weida 0',
+  canceled: 'the transfer was canceled',
+  'negotiation-failed': 'the two sides did not agree. Check that both speak weida 0',
+  'limit-exceeded': 'a limit was exceeded. Send less at a time',
+  shutdown: 'the connection was closed. Connect again',
+  rejected: 'the other side rejected the message. Check your permission, or try later',
+  'unknown-endpoint': 'the server has nothing at this path. Check the path',
+  unsupported: 'this path serves another pattern. Check whether it takes requests, pushes or subscribers',
+  restarting: 'the server restarts. Try again',
+  'no-reply': 'the server took the request but sent no reply. Check its handler',
+  'connection-lost': 'the connection ended early. Check that the other side still runs',
+  unreachable: 'no server listens at this address. Start it, or check the address',
+  unavailable: 'this address cannot be used here. Choose another one',
+  timeout: 'the transfer made no progress. Check the other side, or raise idleTimeoutMs',
+  'too-large': 'the payload is too large. Send less, or raise the limit',
+  'invalid-payload': 'the payload must be JSON',
+  'invalid-argument': 'an argument is invalid',
 };
 
 /** The error of this package. A handler can throw `new WeidaError('rejected', reason)` to reject a request. */
@@ -53,7 +35,7 @@ export class WeidaError extends Error {
   readonly indeterminate: boolean;
 
   constructor(code: WeidaErrorCode, message?: string, options: { cause?: unknown; wireCode?: Uint | undefined; indeterminate?: boolean } = {}) {
-    super(message ?? CODES[code].message, options);
+    super(message ?? MESSAGES[code], options);
     this.code = code;
     this.wireCode = options.wireCode;
     this.indeterminate = options.indeterminate ?? false;
@@ -66,12 +48,18 @@ export type Failure = WeidaError | WeidaErrorCode;
 /** Returns the error of a failure. */
 export const errorOf = (failure: Failure): WeidaError => (typeof failure === 'string' ? new WeidaError(failure) : failure);
 
+/** Numbers in a close, reset or stop, and numbers in an ERROR frame. */
+const WIRE_CODES: Readonly<Record<'application' | 'frame', Readonly<Record<string, number>>>> = { application: APPLICATION_CODE, frame: ERROR_CODE };
+
+/** Returns the name that the codec has for a code: `noReply` for `no-reply`. */
+const codecName = (code: WeidaErrorCode): string => code.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+
 /** Returns the number that stands for an error in a close, reset or stop. */
-export const applicationCodeOf = (error: WeidaError): number => CODES[error.code].application ?? APPLICATION_CODE.canceled;
+export const applicationCodeOf = (error: WeidaError): number => WIRE_CODES.application[codecName(error.code)] ?? APPLICATION_CODE.canceled;
 
 /** Creates the error for a number from the other side. An unknown number is a general failure (weida §6.3). */
 export function fromWire(space: 'application' | 'frame', wireCode: Uint, message?: string): WeidaError {
-  const code = (Object.keys(CODES) as WeidaErrorCode[]).find((each) => CODES[each][space] === wireCode);
+  const code = (Object.keys(MESSAGES) as WeidaErrorCode[]).find((each) => WIRE_CODES[space][codecName(each)] === wireCode);
   return new WeidaError(code ?? 'internal', message, { wireCode });
 }
 

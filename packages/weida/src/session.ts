@@ -237,6 +237,7 @@ export class Session {
     }
   }
 
+  /** Passes a transfer on, in the order of its sequence number if that was negotiated. */
   #order(transfer: Transfer): void {
     const { header } = transfer;
     if (header.sequence === undefined || !this.isNumbered) this.#handler.onTransfer(transfer);

@@ -15,7 +15,9 @@ it('README lists exactly the MUST clauses without a test', () => {
 });
 
 it('README explains every error code and states the right limits', () => {
-  for (const [, code] of read('../src/errors.ts').matchAll(/^ {2}\| '(.+)'/gm)) expect(readme).toContain(`\`${code!}\``);
+  const codes = [...read('../src/errors.ts').matchAll(/^ {2}'?([a-z-]+)'?: '/gm)];
+  expect(codes).toHaveLength(18);
+  for (const [, code] of codes) expect(readme).toContain(`\`${code!}\``);
   const rows = [...readme.matchAll(/^\| `(\w+)` \| ([\d,]+) \|/gm)];
   expect(rows).toHaveLength(12);
   for (const [, name, value] of rows) expect(limitsOf({})[name as keyof Limits].toLocaleString('en')).toBe(value);

@@ -62,6 +62,7 @@ export function consume(peer: Peer, path: string, options: ConsumeOptions = {}):
   // Credit is a total that starts again with each connection.
   const totals = new WeakMap<Session, { limit: number; sent: number }>();
 
+  /** Raises the credit. Only one frame is in flight, and the next one includes all grants since. */
   async function grant(session: Session, more: number): Promise<void> {
     const total = totals.get(session) ?? { limit: 0, sent: 0 };
     const isSending = total.sent < total.limit;
