@@ -111,7 +111,7 @@ for (const count of [FEW, MANY]) {
 
 /** Measures the whole path of an event through a producer: publish, match, encode and send. */
 function producerOf(count) {
-  const producer = new SubscriptionProducer({ source: 'agent:p', stream: memoryStream({ maxEvents: 1_000 }), retry: { ackTimeoutMs: Infinity } });
+  const producer = new SubscriptionProducer({ source: 'agent:p', stream: memoryStream({ maxEvents: 1_000 }) });
   let sent = 0;
   for (let i = 0; i < count; i += 1) {
     const connection = producer.connect({ transport: 'bench', send: () => ((sent += 1), true) });

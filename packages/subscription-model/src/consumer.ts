@@ -262,7 +262,7 @@ export class SubscriptionConsumer {
     return subscription && this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
   }
 
-  /** Gives a subscription the final state that its item names. One that we have cancelled stays cancelled. */
+  /** Ends a subscription in the state that its item names. A cancelled subscription stays cancelled. */
   #finish(item: ConsumerItem & { readonly type: ConsumerSubscriptionState; readonly subscription: TrackedSubscription }): Outcome {
     const subscription: TrackedSubscription = item.subscription;
     if (!subscription.isFinal) subscription.state = item.type;
