@@ -1,4 +1,4 @@
-import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { fakeClock, type FakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { type ConsumerItem, type ConsumerOptions, type EventItem, type Message, SubscriptionConsumer, wireError } from '../src/index.js';
@@ -6,7 +6,7 @@ import { errorOf, ids, message } from './support.js';
 
 interface Bench {
   readonly consumer: SubscriptionConsumer;
-  readonly clock: ReturnType<typeof fakeClock>;
+  readonly clock: FakeClock;
   readonly items: ConsumerItem[];
   /** Messages that the consumer sent since the last call. */
   sent(): Message[];

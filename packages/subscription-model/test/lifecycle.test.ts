@@ -25,9 +25,9 @@ describe('subscription.requested', () => {
 
   it('answer states when the subscription was created and when it expires [S-059, S-060]', () => {
     const forever = rig().peer().open().request({ types: '*' });
-    expect(forever.payload).toMatchObject({ created_at: '2026-07-09T10:00:00.000Z', expires_at: null });
+    expect(forever.payload).toMatchObject({ created_at: '2026-01-01T00:00:00.000Z', expires_at: null });
     const limited = rig({ lifetimeMs: 60_000 }).peer().open().request({ types: '*' });
-    expect(part(limited, 'expires_at')).toBe('2026-07-09T10:01:00.000Z');
+    expect(part(limited, 'expires_at')).toBe('2026-01-01T00:01:00.000Z');
     // A lifetime beyond the last possible date means that it never expires.
     expect(part(rig({ lifetimeMs: 8.64e15 }).peer().open().request({ types: '*' }), 'expires_at')).toBeNull();
   });

@@ -1,4 +1,4 @@
-import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { fakeClock, type FakeClock } from '@aepkit/testkit/fake-clock';
 
 import {
   memoryStream,
@@ -105,7 +105,7 @@ export class Peer {
 }
 
 export interface Rig {
-  readonly clock: ReturnType<typeof fakeClock>;
+  readonly clock: FakeClock;
   readonly producer: SubscriptionProducer;
   readonly stream: EventStream;
   readonly incidents: ProducerIncident[];
@@ -116,7 +116,7 @@ export interface Rig {
 
 /** A producer with a manual clock, and consumers for it. */
 export function rig(options: Partial<ProducerOptions> = {}): Rig {
-  const clock = fakeClock(Date.UTC(2026, 6, 9, 10));
+  const clock = fakeClock();
   const stream = options.stream ?? memoryStream({ id: 'stream_01' });
   const incidents: ProducerIncident[] = [];
   const producer = new SubscriptionProducer({
