@@ -7,7 +7,8 @@ import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import { type EventLog, Hub, HubError, type PeerConnection, type Sink } from '@aepkit/hub';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
-import { buildWire, type ManualClock, manualClock, tempDir, turn } from '@aepkit/testkit';
+import { buildWire, tempDir, turn } from '@aepkit/testkit';
+import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { type Approvals, type ApprovalsParts, createApprovals, type PendingApproval } from '../src/hooks/approvals.js';
@@ -22,7 +23,7 @@ let calls = 0;
 const callKey = (): string => `01K0000000000000000${String(++calls).padStart(7, '0')}`;
 
 interface Bench {
-  readonly clock: ManualClock;
+  readonly clock: FakeClock;
   readonly hub: Hub;
   readonly approvals: Approvals;
   readonly sender: Sender;
@@ -48,7 +49,7 @@ async function bench(use: (fixture: Bench) => Promise<void>, parts: Partial<Appr
   await using dir = await tempDir();
   const history = await openHistory({ path: dir.file('history.sqlite'), buffer: 1_000 });
   const { ceiling, ...more } = parts;
-  const clock = manualClock();
+  const clock = fakeClock();
   const log: EventLog = {
     append: async (batch) => {
       await fixture.gate;
@@ -62,7 +63,7 @@ async function bench(use: (fixture: Bench) => Promise<void>, parts: Partial<Appr
   };
   const hub = new Hub({ log, id: 'c', commands: createRouter() });
   const definitions = [claudeCode, codex];
-  const adapters = new Map(definitions.map((definition) => [definition.agent, definition.create({ host: 'box', now: clock.now, ...(ceiling === undefined ? {} : { ceiling }) })]));
+  const adapters = new Map(definitions.map((definition) => [definition.agent, definition.create({ host: 'box', ...(ceiling === undefined ? {} : { ceiling }) })]));
   const hookIngest = createHookIngest({ adapters, history, hub });
   const approvals = createApprovals({
     hub,
@@ -70,8 +71,6 @@ async function bench(use: (fixture: Bench) => Promise<void>, parts: Partial<Appr
     times: new Map([['claude-code', 60_000], ['codex', 60_000]]),
     instance: 'c1',
     log: SILENT_LOG,
-    now: clock.now,
-    timers: { setTimeout: (run, ms) => clock.setTimeout(run, ms), clearTimeout: (id) => { clock.clearTimeout(id as number | undefined); } },
     ...more,
   });
   const events: AepEvent[] = [];
@@ -120,7 +119,7 @@ async function bench(use: (fixture: Bench) => Promise<void>, parts: Partial<Appr
         },
       };
     },
-    take: (payload) => hookIngest.take(claudeCode.create({ host: 'box', now: clock.now }).read(payload, { key: callKey() }), { principal: ANYBODY, via: 'adapter' }),
+    take: (payload) => hookIngest.take(claudeCode.create({ host: 'box' }).read(payload, { key: callKey() }), { principal: ANYBODY, via: 'adapter' }),
     async send(wire) {
       try {
         await hub.ingest([wire], { principal: OWNER, via: 'connection', connection: desk });
@@ -320,7 +319,7 @@ describe('the wait of a permission prompt', () => {
   ])('is the shorter one of both sides: the request times out after %i ms', async (ms, waitMs) => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold(asks({ turn_id: 'x' }), { agent: 'codex', waitMs });
-      expect(Date.parse(request?.data?.expires_at as string) - fixture.clock.now()).toBe(ms);
+      expect(Date.parse(request?.data?.expires_at as string) - Date.now()).toBe(ms);
       await fixture.clock.advance(ms - 1);
       expect(await answer()).toBeUndefined();
       await fixture.clock.advance(1);

@@ -1,9 +1,16 @@
 import { onTestFinished, vi } from 'vitest';
 
-import { type ManualClock, turn } from './waiting.js';
+import { turn } from './waiting.js';
 
-/** Moves and counts the fake timers of vitest. `now` is `performance.now`. */
-export type FakeClock = Pick<ManualClock, 'now' | 'advance' | 'pending'>;
+/** Moves and counts the fake timers of vitest. */
+export interface FakeClock {
+  /** Returns `performance.now()`. */
+  now(): number;
+  /** Moves the time, and runs the timers that are due. */
+  advance(ms: number): Promise<void>;
+  /** Returns the number of timers that wait. */
+  pending(): number;
+}
 
 /** Replaces `setTimeout`, `Date` and `performance` until the end of the test. The date is 2026-01-01. All calls in one test share the clock. */
 export function fakeClock(): FakeClock {

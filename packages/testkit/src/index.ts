@@ -5,7 +5,7 @@ export { clientFrame, ENDPOINT_REQUESTS, ENDPOINT_VARYING, httpRequest, recordAn
 export { copyTranscripts, readRecording, testHost } from './recordings.js';
 export { selfSigned } from './self-signed.js';
 export { cuttingProxy, rawClient } from './sockets.js';
-export { manualClock, turn, watchLog } from './waiting.js';
+export { turn, watchLog } from './waiting.js';
 
 export type { EventOverrides } from './events.js';
 export type { RecordedCall, TestedAdapter } from './hook-events.js';
@@ -13,4 +13,4 @@ export type { Exit, Launched, LaunchOptions, TempDir } from './process.js';
 export type { Step, Varying } from './record-answers.js';
 export type { RecordedLine, TestHost } from './recordings.js';
 export type { CuttingProxy, RawClient } from './sockets.js';
-export type { ManualClock, WatchedLog } from './waiting.js';
+export type { WatchedLog } from './waiting.js';

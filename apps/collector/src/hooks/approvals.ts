@@ -3,7 +3,7 @@ import { checkAnswer, DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
 import type { Decision, EventDraft, HookAdapter, HookRecord } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, BoundedMap, type Timers } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, BoundedMap } from '@aepkit/envelope/internal';
 import type { Connection, Hub, PeerConnection, Sink } from '@aepkit/hub';
 
 import type { HookIngest } from './ingest.js';
@@ -26,10 +26,6 @@ export interface ApprovalsParts {
   /** Identity of this collector, for the roster. */
   readonly instance: string;
   readonly log: EndpointLog;
-  /** Returns milliseconds since 1970. Default `Date.now`. */
-  readonly now?: () => number;
-  /** Default: timers that do not keep the process running. */
-  readonly timers?: Timers;
 }
 
 /** Result of a question that waited. With anything but `answered` the agent asks in its own terminal. */
@@ -63,14 +59,14 @@ interface Pending {
   readonly agent: string;
   readonly request: AepEvent;
   readonly deadline: number;
-  readonly timer: unknown;
+  readonly cancelTimer: () => void;
   readonly settle: (result: ApprovalResult) => void;
   /** Whether there is an answer, which is not stored yet. */
   isAnswered: boolean;
 }
 
 /** Creates {@link Approvals}. */
-export function createApprovals({ hub, hookIngest, times, instance, log, now = Date.now, timers = backgroundTimers }: ApprovalsParts): Approvals {
+export function createApprovals({ hub, hookIngest, times, instance, log }: ApprovalsParts): Approvals {
   /** By id of the request. */
   const open = new Map<string, Pending>();
   const acks = new BoundedMap<WireEvent>(MAX_ANSWERED_COMMANDS);
@@ -79,7 +75,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log, now = D
   let closed = false;
 
   const end = (pending: Pending, result: ApprovalResult): void => {
-    timers.clearTimeout(pending.timer);
+    pending.cancelTimer();
     open.delete(pending.request.id);
     pending.settle(result);
   };
@@ -133,7 +129,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log, now = D
           made.answer = verdict;
           verdict.pending.isAnswered = true;
           const { request } = verdict.pending;
-          const latency_ms = Math.max(0, Math.round(now() - Date.parse(request.time)));
+          const latency_ms = Math.max(0, Math.round(Date.now() - Date.parse(request.time)));
           const answer = { cause: command.id, data: { answer: verdict.answer, by: command.agent, via: 'control' } };
           return [ack, ...answered(adapter, request, answer, { latency_ms })];
         },
@@ -147,7 +143,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log, now = D
       if (made.answer === undefined) return;
       const { pending } = made.answer;
       pending.isAnswered = false;
-      if (now() >= pending.deadline) giveUp(pending, 'expired', askInTerminal);
+      if (Date.now() >= pending.deadline) giveUp(pending, 'expired', askInTerminal);
     }
   };
 
@@ -190,7 +186,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log, now = D
   return {
     deadline(agent, waitMs) {
       const limit = times.get(agent);
-      return closed || limit === undefined || !(waitMs >= 1) || open.size + taking >= MAX_PENDING_APPROVALS ? undefined : now() + Math.min(limit, waitMs);
+      return closed || limit === undefined || !(waitMs >= 1) || open.size + taking >= MAX_PENDING_APPROVALS ? undefined : Date.now() + Math.min(limit, waitMs);
     },
 
     async take(record, deadline, principal) {
@@ -202,10 +198,8 @@ export function createApprovals({ hub, hookIngest, times, instance, log, now = D
         const request = events.find((wire) => isAnswerable(wire))?.event;
         if (request === undefined || connection === undefined || closed) return { events };
         const { promise: result, resolve: settle } = Promise.withResolvers<ApprovalResult>();
-        const timer = timers.setTimeout(() => {
-          giveUp(pending, 'expired', askInTerminal);
-        }, Math.max(0, deadline - now()));
-        const pending: Pending = { agent, request, deadline, timer, settle, isAnswered: false };
+        const cancelTimer = after(backgroundTimers, Math.max(0, deadline - Date.now()), () => giveUp(pending, 'expired', askInTerminal));
+        const pending: Pending = { agent, request, deadline, cancelTimer, settle, isAnswered: false };
         open.set(request.id, pending);
         // Without a deadline the terminal asks as well, and the agent ends the hook when the person answers there.
         const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
