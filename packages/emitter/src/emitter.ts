@@ -65,7 +65,11 @@ export class Emitter implements AsyncDisposable {
     });
     const inbox = commandInbox(settings, this.#sender, (name) => this.#find(name));
     this.#inbox = inbox;
-    settings.transport.attach?.({ agent: settings.agent, ...(inbox && { control: inbox.control, onCommand: (command) => void inbox.receive(command) }) });
+    settings.transport.attach?.({
+      agent: settings.agent,
+      openSessions: this.#open,
+      ...(inbox && { control: inbox.control, onCommand: (command) => void inbox.receive(command) }),
+    });
   }
 
   /**

@@ -13,6 +13,8 @@ export interface TransportOptions {
 export interface TransportPeer {
   /** `agent` of the Events. */
   readonly agent: string;
+  /** Names of the sessions that are open at any moment: neither ended nor released. */
+  readonly openSessions: Pick<ReadonlySet<string>, 'has' | 'size'>;
   /** Accepted commands. Missing if there are none. */
   readonly control?: { readonly accepts: readonly string[]; readonly ack_window_ms: number };
   /** Receives a command for this emitter. */

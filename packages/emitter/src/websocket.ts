@@ -4,7 +4,7 @@ import { backgroundTimers, defined, withDeadline, within } from '@aepkit/envelop
 
 import { TransportError } from './errors.js';
 import { resolveTimes } from './options.js';
-import type { Transport } from './transport.js';
+import type { Transport, TransportPeer } from './transport.js';
 
 /** If the endpoint rejects the connection, Events wait until the configuration is corrected. The emitter limits the queue. */
 const FIXED = { role: 'emitter', retryRefused: true, maxQueuedBytes: Infinity } as const;
@@ -44,20 +44,26 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   const attached = Promise.withResolvers<SocketClient>();
   let client: SocketClient | undefined;
   let lastStatus: SocketStatus | undefined;
-  /** Last Event of each open session, if the emitter accepts commands. */
-  let claims: Map<string, WireEvent> | undefined;
+  /** Sessions that can get commands, and the last Event of each. */
+  let targets: TransportPeer['openSessions'] = new Set();
+  const claims = new Map<string, WireEvent>();
+
+  function dropClosedClaims(): void {
+    for (const session of claims.keys()) if (!targets.has(session)) claims.delete(session);
+  }
 
   function handleStatus(status: SocketStatus): void {
     lastStatus = status;
+    dropClosedClaims();
     // A receiver ignores a second copy by its id.
-    if (status.type === 'open' && claims !== undefined) client?.send([...claims.values()], { resend: false }).catch(() => undefined);
+    if (status.type === 'open' && claims.size > 0) client?.send([...claims.values()], { resend: false }).catch(() => undefined);
     onStatus?.(status);
   }
 
   return {
-    attach({ agent, control, onCommand }) {
+    attach({ agent, openSessions, control, onCommand }) {
       if (client !== undefined) throw new TypeError('this transport is in use. Create one for each emitter');
-      if (onCommand !== undefined) claims = new Map();
+      if (onCommand !== undefined) targets = openSessions;
       const identity = defined({ agent, instance, card });
       const capabilities = (emits ?? control) && defined({ emits, control });
       client = connectSocket({ ...socket, ...defined({ identity, capabilities, onCommand }), ...FIXED, onStatus: handleStatus });
@@ -75,11 +81,13 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
         });
       });
       for (const wire of batch) {
-        const { session, seq, type } = wire.event;
+        const { session, seq } = wire.event;
         if (session === undefined || seq === undefined) continue;
-        claims?.delete(session);
-        if (type !== 'session.ended') claims?.set(session, wire);
+        claims.delete(session);
+        if (targets.has(session)) claims.set(session, wire);
       }
+      // No Event says that a session was released. Looking after each batch would be slow with many sessions.
+      if (claims.size > 2 * targets.size) dropClosedClaims();
     },
 
     close: async () => client?.close(),

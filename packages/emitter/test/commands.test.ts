@@ -17,7 +17,7 @@ describe('emitter', () => {
   it('emitter declares no commands if it accepts none', () => {
     const attach = vi.fn();
     createEmitter({ agent: 'a', transport: { ...memoryTransport(), attach } });
-    expect(attach.mock.calls).toEqual([[{ agent: 'a' }]]);
+    expect(attach.mock.calls).toEqual([[{ agent: 'a', openSessions: new Map() }]]);
   });
 
   it.each([

@@ -251,6 +251,20 @@ describe('commands over WebSocket', () => {
     await expect.poll(() => decided).toEqual(['c1']);
   });
 
+  it('a released session is not claimed again after a reconnect', async () => {
+    const first = await start();
+    const { emitter, session: released } = await controlled(first.url);
+    const kept = await emitter.session();
+    kept.emit('progress.status');
+    await emitter.flush();
+    released.release();
+    await first.stop();
+    await start(first.port);
+    const { client, until } = following(first.url);
+    await until((all) => all.some(({ session }) => session === kept.name));
+    expect(await client.roster()).toMatchObject([{ session: kept.name }]);
+  });
+
   it('commands reach an emitter that has a spool', async () => {
     await using folder = await tempDir();
     const { url } = await start();
