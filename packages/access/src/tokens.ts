@@ -59,7 +59,6 @@ const HASHED = /^sha256:([0-9a-f]{64})$/;
 /** Name of a caller without a token. */
 export const ANONYMOUS = 'anonymous';
 
-
 /** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
 export function hashToken(token: string, place: string, line?: number): string {
   if (HASHED.test(token)) return token;

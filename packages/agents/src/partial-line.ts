@@ -13,6 +13,7 @@ const ESCAPE_BYTES = 5;
 
 /** Collects a line of JSON that spans chunks. All lines use the same memory: otherwise a large file leaves garbage faster than it is freed. */
 export class PartialLine {
+  /** Size of the line so far, without what was cut. */
   bytes = 0;
   #buffer: Buffer | undefined;
   /** Place in the JSON of a long line. `limit` is the size of the line at which the open string is cut. Outside of strings it is infinite. */

@@ -16,7 +16,7 @@ const ALL_PAGES = 2_000_000_000;
  *
  * @example
  * await backupHistory('data/history.db', 'backup.db');
- * await restoreHistory('data/history.db', 'backup.db');
+ * restoreHistory('data/history.db', 'backup.db');
  */
 export async function backupHistory(path: string, copy: string): Promise<void> {
   const draft = `${copy}.new`;

@@ -59,6 +59,7 @@ class Step {
     this.#state = stateOf(db);
   }
 
+  /** Adds new Events to their activities, in the order of arrival. */
   readLog(upTo: number): boolean {
     if (this.#state.activities >= upTo) return false;
     const end = Math.min(upTo, this.#state.activities + PAGE_EVENTS);
@@ -76,6 +77,7 @@ class Step {
     return true;
   }
 
+  /** Reads a session again that had a late Event, in the order of its positions. */
   readAgain(): boolean {
     this.save();
     const session = this.#db.value(NEXT_BEHIND) ?? 0;
@@ -98,6 +100,7 @@ class Step {
     return true;
   }
 
+  /** Adds new Events to the index of words. */
   indexTexts(upTo: number): boolean {
     if (this.#state.texts >= upTo) return false;
     let end = Math.min(upTo, this.#state.texts + PAGE_EVENTS);

@@ -1,4 +1,6 @@
-import { closeSync, existsSync, fsyncSync, openSync, readdirSync, readSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
+// Creates, locks, checks and upgrades the file of a history. Only SQLite may open a file that could be in use: if a process closes any descriptor of a
+// file, POSIX releases all its locks on that file. Another program could then delete the write-ahead log, and later commits would be lost.
+import { accessSync, closeSync, constants, existsSync, fsyncSync, openSync, readdirSync, readSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { makeFolder } from '@aepkit/spool/files';
@@ -13,9 +15,15 @@ const MAGIC = 'SQLite format 3\0';
 export function locateFile(path: string): string {
   return withFileErrors(path, () => {
     makeFolder(dirname(resolve(path)));
-    closeSync(openSync(path, 'a', 0o600));
+    ensureWritable(path);
     return realpathSync(path);
   });
+}
+
+/** Creates a file if there is none. It does not open an existing one. */
+function ensureWritable(path: string): void {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) accessSync(path, constants.W_OK);
+  else closeSync(openSync(path, 'a', 0o600));
 }
 
 /**
@@ -26,7 +34,7 @@ export function lockFile(path: string): () => void {
   const file = `${path}.lock`;
   let db: Database | undefined;
   try {
-    closeSync(openSync(file, 'a', 0o600));
+    ensureWritable(file);
     db = new Database(file);
     // Nothing is written to it, so it needs no journal beside it.
     db.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
@@ -61,7 +69,7 @@ export function prepareFile(path: string, migrations: readonly Migration[] = MIG
   return backup;
 }
 
-/** Returns whether a file has content. Throws `not-a-history` if it is not a database, and `corrupt` if its beginning was erased. */
+/** Opens a file, and returns whether it has content. Throws `not-a-history` if it is not a database, and `corrupt` if its beginning was erased. */
 export function hasContent(path: string): boolean {
   const head = readHead(path);
   if (head === '\0'.repeat(MAGIC.length)) throw new HistoryError('corrupt', `${path}: ${DAMAGED}`);

@@ -1,10 +1,11 @@
+import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
 import { rows } from './activity-queries.js';
 import { type Database, openReader, openWriter } from './database.js';
 import { type Derived, deriveSome, isDerived } from './derive.js';
-import { HistoryError, isUnopenable, withFileErrors } from './errors.js';
+import { HistoryError, isBusy, isUnopenable, withFileErrors } from './errors.js';
 import { event, events, gaps } from './event-queries.js';
 import type { HistoryReader } from './history.js';
 import { deletedPosition } from './positions.js';
@@ -83,7 +84,7 @@ export function queriesOf(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
 
 /** Opens a history for reading, whether or not it is in use. Throws HistoryError. */
 export function openStored(path: string): Database {
-  if (!hasContent(path)) throw new HistoryError('not-a-history', `${path} is empty`);
+  if (statSync(path).size === 0) throw new HistoryError('not-a-history', `${path} is empty. Check its path`);
   const db = openReadable(path);
   try {
     if (schemaVersionOf(db, path) < SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by an older version. Start a collector on it once to upgrade it`);
@@ -99,6 +100,8 @@ function openReadable(path: string): Database {
   try {
     return openReader(path);
   } catch (error) {
+    // It throws a better error than SQLite. But it releases the locks of this process, so it must not come first.
+    if (!isBusy(error)) hasContent(path);
     if (!isUnopenable(error) || sizeOf(`${path}-wal`) > 0) throw error;
     return openReader(new URL('?immutable=1', pathToFileURL(path)));
   }

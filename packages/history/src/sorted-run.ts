@@ -1,3 +1,4 @@
+// A run is a list of Events that one index returns in order. A session has several, one for each source and kind, and reading it merges them.
 import { compareRows, type RowPosition, START } from './positions.js';
 import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 

@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 import { lockFile } from '../src/prepare-file.js';
-import { openHistory } from '../src/index.js';
-import { testStore } from './support.js';
+import { backupHistory, openHistory, readHistory } from '../src/index.js';
+import { at, testStore } from './support.js';
 
 it('locks a file once, and again when the lock was given back', async () => {
   await using folder = await tempDir();
@@ -28,10 +28,26 @@ it('lock works even if a file is opened by another name', async () => {
   await store.reopen();
 });
 
-it('keeps other processes out, and lets them in when it is closed', async () => {
+it('a history keeps other processes out until it is closed, also after its own process has tried to open it again', async () => {
   await using store = await testStore();
   const program = fileURLToPath(new URL('./programs/read-everything.mjs', import.meta.url));
+  await expect(openHistory({ path: store.path })).rejects.toMatchObject({ code: 'locked' });
   expect(await launchNode(program, { args: [store.path] }).exit).toMatchObject({ code: 0, stdout: 'locked\n' });
   await store.history.close();
   expect(await launchNode(program, { args: [store.path] }).exit).toMatchObject({ code: 0, stdout: 'ok\n' });
+});
+
+// The SQLite of Node 22.16 needs this. That of Node 24.21 survives a lost lock.
+it('commits reach the file after the writing process has read, copied and opened it again, and another program has closed it', async () => {
+  await using store = await testStore();
+  const program = fileURLToPath(new URL('./programs/count-events.mjs', import.meta.url));
+  const count = async (): Promise<number> => Number((await launchNode(program, { args: [store.path] }).exit).stdout);
+  await store.history.append([at(0)]);
+  await store.history.caughtUp();
+  readHistory(store.path).close();
+  await backupHistory(store.path, `${store.path}-copy`);
+  await expect(openHistory({ path: store.path })).rejects.toMatchObject({ code: 'locked' });
+  expect(await count()).toBe(1);
+  await store.history.append([at(1)]);
+  expect(await count()).toBe(2);
 });
