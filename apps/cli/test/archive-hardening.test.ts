@@ -196,7 +196,7 @@ describe('an incomplete import', () => {
 const TOTAL = Number(process.env.AEPKIT_EVENTS ?? 3000);
 
 describe(`${TOTAL.toLocaleString('en')} Events`, () => {
-  it('are imported and exported with less memory than their size, over many files', { timeout: 600_000 }, async () => {
+  it('many Events are imported and exported with less memory than their size, over many files', { timeout: 600_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const total = TOTAL;

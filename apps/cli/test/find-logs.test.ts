@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { findLogs } from '../src/logs/find-logs.js';
 
 describe('findLogs', () => {
-  it('groups logs by name, sorts rotated files by age, and skips other files', async () => {
+  it('findLogs groups logs by name, sorts rotated files by age, and skips other files', async () => {
     await using dir = await tempDir();
     const put = (...parts: string[]): string => {
       mkdirSync(dir.file(...parts.slice(0, -1)), { recursive: true });
@@ -29,7 +29,7 @@ describe('findLogs', () => {
     await expect(findLogs([dir.file('none')], () => undefined)).rejects.toMatchObject({ exitCode: 2 });
   });
 
-  it('skips links to pipes and devices, which never end', async () => {
+  it('findLogs skips links to pipes and devices, which never end', async () => {
     await using dir = await tempDir();
     writeFileSync(dir.file('real.jsonl'), '');
     for (const [name, to] of [['zero', '/dev/zero'], ['folder', '.'], ['nowhere', 'none'], ['self', 'self.jsonl']] as const) symlinkSync(to, dir.file(`${name}.jsonl`));
@@ -40,7 +40,7 @@ describe('findLogs', () => {
     expect(left.sort()).toEqual(['folder', 'nowhere', 'self', 'zero'].map((name) => dir.file(`${name}.jsonl`)));
   });
 
-  it('limits the number of logs that are merged', async () => {
+  it('findLogs limits the number of logs that are merged', async () => {
     await using dir = await tempDir();
     for (let n = 0; n < 130; n += 1) {
       mkdirSync(dir.file(String(n)));

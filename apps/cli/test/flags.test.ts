@@ -4,11 +4,11 @@ import { CliError } from '../src/command.js';
 import { filterOf, pastTime } from '../src/flags.js';
 
 describe('filterOf', () => {
-  it('returns no filter without flags', () => {
+  it('filterOf returns no filter without flags', () => {
     expect(filterOf({})).toBeUndefined();
   });
 
-  it('combines flags with AND', () => {
+  it('filterOf combines flags with AND', () => {
     expect(JSON.parse(filterOf({ type: ['tool.*', 'run.failed'], session: ['s1'], severity: 'warning' }) ?? '')).toEqual({
       type: ['tool.*', 'run.failed'],
       session: 's1',
@@ -16,12 +16,12 @@ describe('filterOf', () => {
     });
   });
 
-  it('returns --filter unchanged, with all digits', () => {
+  it('filterOf returns --filter unchanged, with all digits', () => {
     const text = '{"acmeorder": 9007199254740993}';
     expect(filterOf({ filter: text })).toBe(text);
   });
 
-  it('adds flags to --filter, and rejects two conditions for one attribute', () => {
+  it('filterOf adds flags to --filter, and rejects two conditions for one attribute', () => {
     expect(JSON.parse(filterOf({ filter: '{"agent":"a"}', type: ['run.*'] }) ?? '')).toEqual({ agent: 'a', type: 'run.*' });
     expect(() => filterOf({ filter: '{"type":"a"}', type: ['run.*'] })).toThrow(CliError);
     expect(() => filterOf({ filter: '[]', type: ['run.*'] })).toThrow(CliError);
@@ -30,7 +30,7 @@ describe('filterOf', () => {
 });
 
 describe('pastTime', () => {
-  it('parses times, dates and durations before now', () => {
+  it('pastTime parses times, dates and durations before now', () => {
     const now = 1e12;
     using _clock = vi.spyOn(Date, 'now').mockReturnValue(now);
     expect(pastTime('2026-01-31T08:00:00+01:00')).toBe(Date.UTC(2026, 0, 31, 7));
@@ -39,7 +39,7 @@ describe('pastTime', () => {
     expect(pastTime('1960-01-01T00:00:00Z')).toBe(0);
   });
 
-  it.each(['', 'yesterday', '5', '5x', '2026-13-01', '2026-02-31', '2026-1-1', '2026-01-31T08:00:00', '-5m'])('rejects %j', (text) => {
+  it.each(['', 'yesterday', '5', '5x', '2026-13-01', '2026-02-31', '2026-1-1', '2026-01-31T08:00:00', '-5m'])('pastTime rejects %j', (text) => {
     expect(() => pastTime(text)).toThrow('Use a time such as');
   });
 });

@@ -12,7 +12,7 @@ import { aepIn, bin, cleanEnv, lines, startCollector } from './support.js';
 const FULL = '/dev/full';
 
 describe('aep validate', () => {
-  it('reports a byte-order mark in the middle of a file as an error', async () => {
+  it('validate reports a byte-order mark in the middle of a file as an error', async () => {
     await using home = await tempDir();
     const [first, second] = buildSession(2, { session: 's' });
     const file = home.file('glued.jsonl');
@@ -30,7 +30,7 @@ describe('aep validate', () => {
 });
 
 describe('aep emit', () => {
-  it('counts the accepted Events of a batch that was sent in two halves', async () => {
+  it('emit counts the accepted Events of a batch that was sent in two halves', async () => {
     const answers = [413, 202, 400];
     const server = createServer((request, response) => {
       request.resume().on('end', () => {
@@ -46,7 +46,7 @@ describe('aep emit', () => {
     server.close();
   });
 
-  it('reports how many Events before an invalid line were accepted, and which lines were not sent', async () => {
+  it('emit reports how many Events before an invalid line were accepted, and which lines were not sent', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const { url, process } = await startCollector(aep);
@@ -64,7 +64,7 @@ describe('aep emit', () => {
 });
 
 describe.runIf(existsSync(FULL))('standard output on a full disk', () => {
-  it('ends tail with an error, and the next run shows the missing Events', async () => {
+  it('tail ends with an error if its output is on a full disk, and the next run shows the missing Events', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const { url, process: collector } = await startCollector(aep);

@@ -6,17 +6,17 @@ import { describe, expect, it } from 'vitest';
 const dist = (path: string): string => fileURLToPath(new URL(`../dist/${path}`, import.meta.url));
 
 describe('the bundled hook command', () => {
-  it('needs only Node, and imports none of its modules at the start', async () => {
+  it('the bundled hook command needs only Node, and imports none of its modules at the start', async () => {
     const text = await readFile(dist('run-hook.js'), 'utf8');
     expect(new Set(text.match(/(?<=\brequire\(")[^":]+/g))).toEqual(new Set(['node']));
     expect(text).not.toMatch(/^import /m);
   });
 
-  it('parses the adapters only when it needs them', async () => {
+  it('the bundled hook command parses the adapters only when it needs them', async () => {
     expect(await readFile(dist('run-hook.js'), 'utf8')).not.toMatch(/^\/\/ .*(?:packages\/(?:adapter|emitter|redaction)|node_modules)/m);
   });
 
-  it('has the licences of the libraries in it', async () => {
+  it('the bundled hook command has the licences of the libraries in it', async () => {
     const licences = await readFile(dist('run-hook.licenses.txt'), 'utf8');
     for (const name of ['@noble/hashes', 'canonicalize', 'ulid']) expect(licences).toMatch(new RegExp(`^${name} \\d+\\.\\d+\\.\\d+\\n\\n`, 'm'));
     expect(licences).toContain('Permission is hereby granted');

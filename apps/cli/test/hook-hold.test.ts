@@ -149,7 +149,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect(of(desk, agent).flatMap((event) => [...validatePayload(event), ...checkEmission(event), ...validator.push(event)]).filter(({ severity }) => severity === 'error')).toEqual([]);
   });
 
-  it('also gets its answer if the environment of the agent limits the capture level', async () => {
+  it('a permission prompt also gets its answer if the environment of the agent limits the capture level', async () => {
     const { desk, hook } = shared;
     const held = hook('claude-code', asks('here'), ['--hold=60'], { AEP_CAPTURE: 'metadata' });
     const request = await requestOf(desk, 'here');
@@ -168,7 +168,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect(JSON.parse((await held.exit).stdout)).toEqual(reply('allow'));
   });
 
-  it('expires without output of the hook, so that the agent asks in its terminal', async () => {
+  it('a permission prompt expires without output of the hook, so that the agent asks in its terminal', async () => {
     const { desk, hook } = shared;
     const { code, stdout, stderr } = await hook('qwen-code', asks('late')).exit;
     expect([code, stdout, stderr]).toEqual([0, '', '']);
@@ -176,7 +176,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect(await desk.event(({ type, session }) => type === 'attention.timeout' && session === 'late')).toMatchObject({ subject: request.id, cause: request.id });
   });
 
-  it('counts as answered in the terminal when the agent ends the hook', async () => {
+  it('a permission prompt counts as answered in the terminal when the agent ends the hook', async () => {
     const { desk, hook } = shared;
     const held = hook('claude-code', asks('killed'));
     const request = await requestOf(desk, 'killed');
@@ -185,7 +185,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect(await desk.answer(request, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
   });
 
-  it('waits in a hook that the launcher has started, and ends with the shell around it', async () => {
+  it('a permission prompt waits in a hook that the launcher has started, and ends with the shell around it', async () => {
     const { desk, home } = shared;
     // The collector has written the launcher.
     const command = `sh ${home.file('data/hook/launch')} claude-code --hold 60 2>/dev/null || cat >/dev/null`;
@@ -217,7 +217,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     ['nobody sits at the terminal', 'claude-code', asks('print'), ['--hold', '60'], { CLAUDE_CODE_ENTRYPOINT: 'sdk-cli' }, ['oob']],
     ['a helper asks, and the user has not chosen that', 'claude-code', { ...asks('unchosen'), agent_id: 'a1' }, ['--hold', '3600'], {}, ['oob']],
     ['the call asks nothing', 'claude-code', requests('tool'), ['--hold', '60'], {}, undefined],
-  ])('does not wait if %s: the hook ends immediately', async (_, agent, payload, args, env: Readonly<Record<string, string>>, respondVia) => {
+  ])('a permission prompt does not wait if %s: the hook ends immediately', async (_, agent, payload, args, env: Readonly<Record<string, string>>, respondVia) => {
     const { desk, hook } = shared;
     expect(await hook(agent, payload, args, env).exit).toMatchObject({ code: 0, stdout: '', stderr: '' });
     const { session_id } = payload as { session_id: string };
@@ -254,7 +254,7 @@ describe('the answer to a waiting hook', { timeout: 60_000 }, () => {
     ['prints nothing for an answer that is too large', ' '.repeat(300_000), {}, ''],
     ['prints nothing for an answer that breaks off', said('allow'), { dropped: 1 }, ''],
     ['prints nothing if only interim answers come', '', { pieces: [interim, interim] }, ''],
-  ])('%s', async (_, text, { pieces = [interim], dropped = 0 }: { pieces?: string[]; dropped?: number }, printed) => {
+  ])('a waiting hook checks the answer: %s', async (_, text, { pieces = [interim], dropped = 0 }: { pieces?: string[]; dropped?: number }, printed) => {
     await using home = await tempDir();
     const answer = (socket: Socket): void => {
       for (const piece of pieces) socket.write(piece);

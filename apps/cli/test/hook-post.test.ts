@@ -15,7 +15,7 @@ describe('an answer', () => {
     },
   );
 
-  it('is read correctly if it is split at any byte', async () => {
+  it('an HTTP response is read correctly if it is split at any byte', async () => {
     const text = 'HTTP/1.1 102 Processing\r\n\r\nHTTP/1.1 503 Away\r\nContent-Length: 4\r\nRetry-After: 1\r\n\r\nlater';
     for (let cut = 0; cut <= text.length; cut += 1) {
       const answers = readAnswers(inPieces(text, cut));
@@ -47,7 +47,7 @@ describe('the target', () => {
     [{ AEP_SPOOL: 'off' }, { spool: undefined }],
     [{ AEP_URL: 'http://127.0.0.1.example' }, { timeoutMs: 2000 }],
     [{ AEP_TOKEN: 'a-token' }, { own: false, collector: { url: 'http://127.0.0.1:8787/', token: 'a-token' } }],
-  ])('of %j', async (env, expected) => {
+  ])('the hook command finds its collector from %j', async (env, expected) => {
     await using home = await tempDir();
     const { url, ...rest } = await hookTarget('claude-code', { XDG_STATE_HOME: home.path, ...env });
     expect({ url: url.href, ...rest }).toMatchObject(expected);

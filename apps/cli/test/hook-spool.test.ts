@@ -50,7 +50,7 @@ describe('hook calls without a collector', () => {
     await collector.stop();
   });
 
-  it('wait for a collector with another spool until aep spool flush delivers them', { timeout: 60_000 }, async () => {
+  it('hook calls wait for a collector with another spool until aep spool flush delivers them', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const port = await freePort();
@@ -89,7 +89,7 @@ describe('the hook command', () => {
     expect(await waiting(home.path)).toHaveLength(left);
   });
 
-  it('sends the key of the record', async () => {
+  it('the hook command sends the key of the record', async () => {
     await using home = await tempDir();
     await using server = await answering(home.path, 503);
     await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: server.url, AEP_HOOK_TIMEOUT_MS: '20000' } });
@@ -99,7 +99,7 @@ describe('the hook command', () => {
     expect(record).not.toContain('secret');
   });
 
-  it('reduces calls itself if the capture level of the agent is lower or unknown', async () => {
+  it('the hook command reduces calls itself if the capture level of the agent is lower or unknown', async () => {
     for (const capture of ['none', 'everything']) {
       await using home = await tempDir();
       await using server = await answering(home.path, 202);
@@ -110,7 +110,7 @@ describe('the hook command', () => {
     }
   });
 
-  it('writes nothing if the spool is off, and keeps the spool within its limit', async () => {
+  it('the hook command writes nothing if the spool is off, and keeps the spool within its limit', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const env = { AEP_URL: 'http://127.0.0.1:9', AEP_HOOK_DEBUG: '1' };
@@ -131,7 +131,7 @@ describe('the hook command', () => {
     expect([code, lines(stdout).length, stderr]).toEqual([0, 1, expect.stringContaining('.DS_Store')]);
   });
 
-  it('ends with exit code 0 if the spool is unusable', async () => {
+  it('the hook command ends with exit code 0 if the spool is unusable', async () => {
     await using home = await tempDir();
     const { code, stdout, stderr } = await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: 'http://127.0.0.1:9', AEP_SPOOL: '/dev/null', AEP_HOOK_DEBUG: '1' } });
     expect([code, stdout, stderr]).toEqual([0, '', expect.stringContaining('is not a folder')]);

@@ -29,7 +29,7 @@ describe('another user who listens on the port of an absent collector', { timeou
     ['answers garbage', (socket) => void socket.write('\0\r\n\r\n'.repeat(20_000)), {}],
     ['never answers', () => undefined, { AEP_HOOK_TIMEOUT_MS: '300' }],
     ['repeats earlier proofs', replay(), {}],
-  ])('gets no byte of a call if he %s, and the calls still wait', async (_, asked, more) => {
+  ])('an impostor on the port gets no byte of a call if it %s, and the calls still wait', async (_, asked, more) => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const stranger = await fakeCollector(home.path, accept, asked);
@@ -42,7 +42,7 @@ describe('another user who listens on the port of an absent collector', { timeou
     expect(await waitingIn(spoolFor(home.path, stranger.url))).toBe(2);
   });
 
-  it('gets no call that waits when the owner delivers them by hand', async () => {
+  it('an impostor on the port gets no waiting call when the owner flushes the spool', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     await using stranger = await fakeCollector(home.path, accept, accept);
@@ -51,7 +51,7 @@ describe('another user who listens on the port of an absent collector', { timeou
     expect(stranger.got).toEqual([expect.stringMatching(ASKED), expect.stringMatching(ASKED)]);
   });
 
-  it('is not even asked if no collector has left a key', async () => {
+  it('the hook command does not contact the port if no collector has left a key', async () => {
     await using home = await tempDir();
     await using other = await tempDir();
     await using stranger = await fakeCollector(other.path, accept);
@@ -59,7 +59,7 @@ describe('another user who listens on the port of an absent collector', { timeou
     expect(stranger.got).toEqual([]);
   });
 
-  it('gets a new nonce from each hook command that knows only a token, never the token, and no call for an earlier proof', async () => {
+  it('an impostor on the port gets a new nonce from each hook command that knows only a token, never the token, and no call for an earlier proof', async () => {
     await using home = await tempDir();
     await using other = await tempDir();
     await using stranger = await fakeCollector(other.path, accept, replay(TOKEN));
@@ -71,7 +71,7 @@ describe('another user who listens on the port of an absent collector', { timeou
 });
 
 describe('a collector with a token', { timeout: 60_000 }, () => {
-  it('recognises a hook command that cannot read its key, but not another user who passes on what it asked on another port', async () => {
+  it('a collector with a token recognises a hook command that cannot read its key, but not another user who passes on what it asked on another port', async () => {
     await using home = await tempDir();
     await using elsewhere = await tempDir();
     const collector = await startCollector(aepIn(home.path), ['--data', home.file('data')], { AEP_TOKEN: TOKEN });

@@ -18,13 +18,13 @@ describe('aep hook', () => {
     ['the token cannot be sent', { AEP_TOKEN: 'a\nb' }, payload],
     ['there is no payload', {}, ''],
     ['the payload is not JSON', {}, '\u0000\u0001'],
-  ])('ends with exit code 0 and no output if %s', async (_, env, input) => {
+  ])('the hook command ends with exit code 0 and no output if %s', async (_, env, input) => {
     await using home = await tempDir();
     const { code, stdout, stderr } = await aepIn(home.path).run(['hook', 'claude-code'], { input, env: { AEP_URL: 'http://127.0.0.1:9', ...env } });
     expect([code, stdout, stderr]).toEqual([0, '', '']);
   });
 
-  it('ends even if the disk hangs', { timeout: 60_000 }, async () => {
+  it('the hook command ends even if the disk hangs', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
     const hang = "import fs from 'node:fs'; import { syncBuiltinESMExports } from 'node:module'; fs.promises.readdir = () => new Promise(() => setInterval(() => undefined, 1000)); syncBuiltinESMExports();";
     const shorterWait = 'const real = setTimeout; globalThis.setTimeout = (run, ms) => real(run, ms > 5000 && ms < 6000 ? 500 : ms);';
@@ -37,7 +37,7 @@ describe('aep hook', () => {
     [['claude'], 'Known are claude-code, codex, gemini-cli'],
     [['claude-code', 'extra'], '--hold SECONDS'],
     [['claude-code', '--hold', '99999'], '--hold SECONDS'],
-  ])('ends without an error for unknown arguments, because an agent would treat it as an answer: %j', async (args, reason) => {
+  ])('the hook command ends without an error for unknown arguments, because an agent would treat it as an answer: %j', async (args, reason) => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const env = { AEP_URL: 'http://127.0.0.1:9' };
@@ -49,7 +49,7 @@ describe('aep hook', () => {
     expect(await waitingIn(spoolFor(home.path, env.AEP_URL))).toBe(args[0] === 'claude-code' ? 2 : 0);
   });
 
-  it('runs on Node 20, which the other commands reject', async () => {
+  it('the hook command runs on Node 20, which the other commands reject', async () => {
     await using home = await tempDir();
     const older = `
       Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.0.0' } });
@@ -62,14 +62,14 @@ describe('aep hook', () => {
     expect(await aep.run(['sessions'], { env })).toMatchObject({ code: 2, stderr: expect.stringContaining('needs Node.js 22.16') as string });
   });
 
-  it('reports with AEP_HOOK_DEBUG=1 that no collector runs', async () => {
+  it('the hook command reports with AEP_HOOK_DEBUG=1 that no collector runs', async () => {
     await using home = await tempDir();
     const { code, stdout, stderr } = await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: 'http://127.0.0.1:9', AEP_HOOK_DEBUG: '1' } });
     expect([code, stdout, stderr]).toEqual([0, '', expect.stringContaining('your collector does not run at 127.0.0.1:9')]);
     expect(stderr).toMatch(/^aep hook: the call waits in \/.*\. To see all that wait, run: aep spool$/m);
   });
 
-  it('stops waiting for a collector that never answers', async () => {
+  it('the hook command stops waiting for a collector that never answers', async () => {
     await using home = await tempDir();
     await using silent = await fakeCollector(home.path, () => undefined);
     const { code, stderr } = await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: silent.url, AEP_HOOK_DEBUG: '1', AEP_HOOK_TIMEOUT_MS: '500' } });
@@ -91,14 +91,14 @@ describe('the input of a hook command', { timeout: 60_000 }, () => {
   it.each([
     ['whole', [payload]],
     ['whole, in pieces', [payload.slice(0, 20), payload.slice(20)]],
-  ])('counts as complete when it is %s, although the agent never closes the pipe', async (_, pieces) => {
+  ])('the input of a hook command counts as complete when it is %s, although the agent never closes the pipe', async (_, pieces) => {
     await using home = await tempDir();
     const env = { AEP_URL: 'http://127.0.0.1:9' };
     expect(await runOpen(home.path, pieces, env)).toEqual([0, undefined]);
     expect(await waitingIn(spoolFor(home.path, env.AEP_URL))).toBe(1);
   });
 
-  it('may never come', async () => {
+  it('the hook command ends if its input never arrives', async () => {
     await using home = await tempDir();
     expect(await runOpen(home.path, [], {})).toEqual([0, undefined]);
   });
@@ -106,7 +106,7 @@ describe('the input of a hook command', { timeout: 60_000 }, () => {
   it.each([
     ['the address is none', 'no url', 1_048_576],
     ['there is too much of it', 'http://127.0.0.1:9', 70_000_000],
-  ])('is read to the end when %s, so that the agent does not see a broken pipe', async (_, url, size) => {
+  ])('the input of a hook command is read to the end when %s, so that the agent does not see a broken pipe', async (_, url, size) => {
     await using home = await tempDir();
     expect(await runOpen(home.path, [result('x'.repeat(size))], { AEP_URL: url })).toEqual([0, undefined]);
   });
@@ -168,7 +168,7 @@ describe('a hook command and a real collector', () => {
     expect([digests.length, digests[0] === digests[2], digests[0] === digests[1]]).toEqual([3, true, false]);
   });
 
-  it('name, ids and digest arrive of a call that is larger than the limit of the collector', async () => {
+  it('a call above the size limit of the collector arrives with its name, ids and digest', async () => {
     await hook(result('x'.repeat(17_000_000), 'toolu_1', 'large'));
     const data = { tool: { name: 'Bash', call_id: 'toolu_1' }, result_digest: expect.any(String) as string };
     expect(await storedEvents(url, 'large')).toEqual([expect.objectContaining({ type: 'tool.completed', data })]);

@@ -78,7 +78,7 @@ describe('aep hooks', () => {
     expect([await readFile(home.file('code'), 'utf8'), await readdir(home.path)]).toEqual(['0\n', ['.gemini', '.local', 'code']]);
   });
 
-  it.each([[['install', 'bogus']], [['install']], [['install', 'codex', '--all']], [['install', 'claude-code', '--hold', '0']], [['install', 'gemini-cli', '--hold', '5']], [['status', 'bogus']]])('reject %j as wrong usage', async (args) => {
+  it.each([[['install', 'bogus']], [['install']], [['install', 'codex', '--all']], [['install', 'claude-code', '--hold', '0']], [['install', 'gemini-cli', '--hold', '5']], [['status', 'bogus']]])('aep hooks rejects %j as wrong usage', async (args) => {
     await using home = await tempDir();
     expect(await aepIn(home.path).run(['hooks', ...args])).toMatchObject({ code: 2, stdout: '' });
     expect(await readdir(home.path)).toEqual([]);

@@ -6,7 +6,7 @@ import { aepIn, lines, startCollector } from './support.js';
 const parsed = (text: string): { type: string; id: string; session: string }[] => lines(text).map((line) => JSON.parse(line) as never);
 
 describe('a person with an agent', () => {
-  it('plays the demo, restarts the collector, and continues exactly where tail stopped', { timeout: 60_000 }, async () => {
+  it('a person plays the demo, restarts the collector, and continues exactly where tail stopped', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const data = ['--data', home.file('data')];
@@ -37,7 +37,7 @@ describe('a person with an agent', () => {
     await collector.process.stop();
   });
 
-  it('sees each new Event once, also after a restart of the collector', { timeout: 60_000 }, async () => {
+  it('a person sees each new Event once, also after a restart of the collector', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const data = ['--data', home.file('data')];

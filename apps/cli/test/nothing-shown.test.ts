@@ -31,7 +31,7 @@ afterEach(() => {
 });
 
 describe('tail --no-follow without Events to show', () => {
-  it('says so for a collector, but only in a terminal', async () => {
+  it('tail --no-follow says that a collector has no Events to show, but only in a terminal', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const { url, process: collector } = await startCollector(aep, ['--data', home.file('data')]);
@@ -45,7 +45,7 @@ describe('tail --no-follow without Events to show', () => {
     await collector.stop('SIGINT');
   });
 
-  it('says so for a log', async () => {
+  it('tail --no-follow says that a log has no Events to show', async () => {
     await using home = await tempDir();
     const log = home.file('s.jsonl');
     const state = home.file('state.json');

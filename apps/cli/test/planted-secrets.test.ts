@@ -86,12 +86,12 @@ async function play(capture: string): Promise<Record<'spool' | 'live' | 'databas
 }
 
 describe('a run with secrets in its prompt, its input and its output', () => {
-  it('has more than 20 secrets of different kinds in each of them', () => {
+  it('the test data has more than 20 kinds of secrets in each of prompt, input and output', () => {
     expect(new Set(PLANTED.map(({ kind }) => kind)).size).toBeGreaterThanOrEqual(20);
     for (const { secret } of PLANTED) for (const index of [1, 2, 4]) expect(isIn(CALLS[index] ?? '', secret)).toBe(true);
   });
 
-  it('stores no content at the capture level metadata [B-186, B-190]', { timeout: 120_000 }, async () => {
+  it('collector stores no content at the capture level metadata [B-186, B-190]', { timeout: 120_000 }, async () => {
     const { types, ...places } = await play('metadata');
     expect(types).toEqual(TYPES);
     for (const [place, text] of Object.entries(places)) {
@@ -100,7 +100,7 @@ describe('a run with secrets in its prompt, its input and its output', () => {
     }
   });
 
-  it('stores content without any secret at the capture level redacted [B-193, B-194, B-195, B-196, B-197, B-198, B-199, B-200, T-230]', { timeout: 120_000 }, async () => {
+  it('collector stores content without any secret at the capture level redacted [B-193, B-194, B-195, B-196, B-197, B-198, B-199, B-200, T-230]', { timeout: 120_000 }, async () => {
     const { types, ...places } = await play('redacted');
     expect(types).toEqual(TYPES);
     for (const [place, text] of Object.entries(places)) {

@@ -11,7 +11,7 @@ const foreign = { type: 'control.cancel', seq: undefined, data: undefined };
 const readLogs = (logs: readonly string[][], signal?: AbortSignal) => mergeByTime(logs.map((files) => readLines(files, 1e6, signal)));
 
 describe('readLines', () => {
-  it('merges logs by time, keeps the order within a log, and puts positioned Events first at the same time', async () => {
+  it('readLines merges logs by time, keeps the order within a log, and puts positioned Events first at the same time', async () => {
     await using dir = await tempDir();
     const [agent, operator] = [dir.file('a.jsonl'), dir.file('o.jsonl')];
     writeFileSync(agent, at('a1', '01') + at('a3', '03') + at('a2', '02') + at('a4', '60'));
@@ -21,7 +21,7 @@ describe('readLines', () => {
     expect(found).toEqual(['a1', 'o1', 'bad 2', 'a3', 'a2', 'o2', 'a4', 'o3']);
   });
 
-  it('reads the files of a log in order, counts lines of unknown versions, and reports an incomplete line', async () => {
+  it('readLines reads the files of a log in order, counts lines of unknown versions, and reports an incomplete line', async () => {
     await using dir = await tempDir();
     const files = [dir.file('s.jsonl.1'), dir.file('s.jsonl')];
     writeFileSync(files[0] ?? '', `${at('one', '01')}{"aep":"2.0"}\n{"aep":"2.0"}\n{"aep":"2.0"}\n\n{"aep":"3.0"}\n${at('two', '02').slice(0, 40)}`);

@@ -14,7 +14,7 @@ function session(name: string): Session {
   return { ...overviewOf(activityOf(event.source, event.session ?? '', [event]), NOW), key: 1, pinned: false, seenAt: 0, name };
 }
 
-it('keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', () => {
+it('the list of sessions keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', () => {
   const lines = sessionLines(['reviewer', '代码审查', 'レビュー担当の長い名前です', 'cafe\u0301 👩‍👩‍👧', 's\u001b[2J'].map(session), NOW);
   const starts = lines.map((line) => stringWidth(line.slice(0, line.indexOf('Add a test'))));
   expect(new Set(starts).size).toBe(1);
@@ -22,13 +22,13 @@ it('keeps columns in line for Chinese names, emoji and combining accents, and es
   expect(lines.join('')).not.toContain('\u001b');
 });
 
-it('does not treat localhost as another machine', () => {
+it('the list of sessions does not treat localhost as another machine', () => {
   const text = (...hosts: string[]) => sessionLines(hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })), NOW).join();
   expect(text('localhost', 'laptop')).not.toMatch(/localhost|laptop/);
   expect(text('server', 'laptop')).toMatch(/server.*laptop/);
 });
 
-it('cuts between characters', () => {
+it('long text is cut between characters', () => {
   expect(clip('代码审查', 5)).toBe('代码…');
   expect(column('ab', 4)).toBe('ab  ');
 });

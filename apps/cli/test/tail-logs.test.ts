@@ -13,7 +13,7 @@ const idsOf = (events: readonly WireEvent[]): string[] => events.map(({ event })
 const shown = (event: WireEvent | undefined): RegExp => new RegExp(`"id":"${event?.event.id ?? ''}"`);
 
 describe('aep tail FILE', () => {
-  it('follows a log that is created later, through rotation and truncation, and the next run continues after this one [B-014]', { timeout: 120_000 }, async () => {
+  it('tail follows a log that is created later, through rotation and truncation, and the next run continues after this one [B-014]', { timeout: 120_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const log = home.file('s.jsonl');
@@ -49,7 +49,7 @@ describe('aep tail FILE', () => {
     expect(ids((await aep.run(['tail', log, '--json', '--no-follow'])).stdout)).toEqual(idsOf(events.slice(9, 10)));
   });
 
-  it('reports that the log was replaced, and shows the new one', async () => {
+  it('tail reports that a log was replaced, and shows the new one', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const log = home.file('s.jsonl');
@@ -63,7 +63,7 @@ describe('aep tail FILE', () => {
     expect(lines(stderr)[1]).toBe(`${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing`);
   });
 
-  it('keeps its position when it is killed', { timeout: 60_000 }, async () => {
+  it('tail keeps its position when it is killed', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const log = home.file('s.jsonl');
@@ -81,7 +81,7 @@ describe('aep tail FILE', () => {
     expect([broken.code, broken.stderr]).toEqual([2, expect.stringContaining('has no valid positions')]);
   });
 
-  it('reports and counts invalid lines, and reports an unknown version once [B-016, B-017]', async () => {
+  it('tail reports and counts invalid lines, and reports an unknown version once [B-016, B-017]', async () => {
     await using home = await tempDir();
     const log = home.file('s.jsonl');
     const [first, second] = buildSession(2);
@@ -96,7 +96,7 @@ describe('aep tail FILE', () => {
     ]);
   });
 
-  it('filters Events, limits their content, and starts where the flags say', async () => {
+  it('tail filters Events, limits their content, and starts where the flags say', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const log = home.file('s.jsonl');
@@ -137,7 +137,7 @@ describe('aep tail FILE', () => {
     await last.stop('SIGINT');
   });
 
-  it('rejects flags that exclude each other', async () => {
+  it('tail rejects flags that exclude each other', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     for (const args of [
@@ -156,7 +156,7 @@ describe('aep tail FILE', () => {
 });
 
 describe('aep tail FOLDER', () => {
-  it('follows all logs in the folder, also new ones, and the next run continues in each', { timeout: 120_000 }, async () => {
+  it('tail follows all logs in the folder, also new ones, and the next run continues in each', { timeout: 120_000 }, async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const root = home.file('logs');
@@ -188,7 +188,7 @@ describe('aep tail FOLDER', () => {
     expect(ids((await aep.run(['tail', root, '--json', '--no-follow', '-n', '2'])).stdout)).toEqual(idsOf([...two.slice(5), ...one.slice(5)]));
   });
 
-  it('needs as many open files for many logs as for one', { timeout: 60_000 }, async () => {
+  it('tail needs as many open files for many logs as for one', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
     mkdirSync(home.file('logs', 'a'), { recursive: true });
     for (let n = 0; n < 400; n += 1) writeFileSync(home.file('logs', 'a', `${n}.jsonl`), text(buildSession(1, { session: String(n) })));

@@ -16,18 +16,18 @@ describe('escapeText', () => {
     ['what shows as nothing', 'al\u200blo\u00adw\u2060', 'al\\u200blo\\xadw\\u2060'],
     ['a text in tags', 'ok\u{e0041}', 'ok\\u{e0041}'],
     ['half a character', 'a\ud83d', 'a\\ud83d'],
-  ])('shows %s instead of obeying it', (_, hostile, shown) => {
+  ])('escapeText shows %s instead of obeying it', (_, hostile, shown) => {
     expect(escapeText(hostile)).toBe(shown);
   });
 
-  it('leaves ordinary text of any script alone', () => {
+  it('escapeText leaves ordinary text of any script alone', () => {
     const text = 'tool — Ünïcode 日本語 👩‍💻 עברית';
     expect(escapeText(text)).toBe(text);
   });
 });
 
 describe('clip', () => {
-  it('never cuts inside a character', () => {
+  it('clip never cuts inside a character', () => {
     expect(clip('ab👩cd', 5)).toBe('ab👩…');
     expect(clip('ab👩', 4)).toBe('ab👩');
     expect(clip('abc', 0)).toBe('…');

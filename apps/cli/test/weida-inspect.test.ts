@@ -13,12 +13,12 @@ async function inspect(args: readonly string[], input = ''): Promise<{ code: num
 }
 
 describe('aep weida inspect', () => {
-  it('prints frame and payload of hex digits, with their offsets', async () => {
+  it('aep weida inspect prints frame and payload of hex digits, with their offsets', async () => {
     const { code, out, stderr } = await inspect(['57 01 08 a2 00 62 2f 74 01 18 64 68 69']);
     expect([code, out, stderr]).toEqual([0, ['       0  DATA, header of 8 octets at 3: {"endpoint":"/t","contentLen":100}', '      11  payload: 2 octets'], '1 frame, 13 octets\n']);
   });
 
-  it('prints offset, rule and consequence of an error', async () => {
+  it('aep weida inspect prints offset, rule and consequence of an error', async () => {
     const { code, out } = await inspect(['57030aa200622f740163612a62']);
     expect([code, out]).toEqual([1, ['      11  error: filter-wildcard: * must be a whole segment [W-275], costs the connection']]);
     expect((await inspect(['5701'])).out).toEqual(['       2  error: truncated-preamble: the stream ends inside its preamble [OPEN-14], costs the connection']);
@@ -26,7 +26,7 @@ describe('aep weida inspect', () => {
     expect((await inspect(['570105a100622f74', '--max-header-bytes', '4'])).out[0]).toContain('header-too-long');
   });
 
-  it('reads bytes or hex digits, from a file or standard input', async () => {
+  it('aep weida inspect reads bytes or hex digits, from a file or standard input', async () => {
     await using folder = await tempDir();
     const file = join(folder.path, 'stream.bin');
     await writeFile(file, Buffer.from('570603a1000102404003800f4240', 'hex'));
@@ -37,7 +37,7 @@ describe('aep weida inspect', () => {
     expect((await inspect([file])).out).toEqual(records);
   });
 
-  it('continues after a frame that ends with its header, and counts ignored bytes', async () => {
+  it('aep weida inspect continues after a frame that ends with its header, and counts ignored bytes', async () => {
     const hello = '570010a5008100011940000219040003800480';
     const { code, out } = await inspect([`${hello}570308a200632f6d640160570203a10005ffff`]);
     expect(code).toBe(0);
@@ -46,7 +46,7 @@ describe('aep weida inspect', () => {
     expect([wrong.code, wrong.out[1]]).toEqual([1, '      29  error: wrong-type: the value must be a text string [W-125], costs the connection']);
   });
 
-  it('prints everything before an error', async () => {
+  it('aep weida inspect prints everything before an error', async () => {
     const { code, out, stderr } = await inspect(['570603a10001 024040 0700']);
     expect([code, out, stderr]).toEqual([
       1,
@@ -59,20 +59,20 @@ describe('aep weida inspect', () => {
     ]);
   });
 
-  it('prints JSON with large integers as strings and bytes as hex digits', async () => {
+  it('aep weida inspect prints JSON with large integers as strings and bytes as hex digits', async () => {
     const { out } = await inspect(['--json', `57 01 32 a3 00 62 2f 74 06 1b ff ff ff ff ff ff ff ff 07 58 20 ${'ab'.repeat(32)}`]);
     expect(out.map((line) => JSON.parse(line) as unknown)).toEqual([
       { type: 'frame', at: 0, headerAt: 3, headerLength: 50, frame: { kind: 'DATA', endpoint: '/t', sequence: '18446744073709551615', producer: 'ab'.repeat(32) } },
     ]);
   });
 
-  it('escapes control characters', async () => {
+  it('aep weida inspect escapes control characters', async () => {
     const { out } = await inspect(['570107a2006105056103']);
     expect(out.join('')).not.toMatch(/[\u0000-\u001f\u007f-\u009f]/);
     expect((await inspect(['570106a1006461c29b62'])).out.join('')).not.toMatch(/[\u0080-\u009f]/);
   });
 
-  it.each([[['nowhere.bin']], [['575']], [['']], [[]], [['5701', '--stream', 'bogus']], [['5701', '--max-header-bytes', '0']]])('ends with exit code 2 for %j', async (args) => {
+  it.each([[['nowhere.bin']], [['575']], [['']], [[]], [['5701', '--stream', 'bogus']], [['5701', '--max-header-bytes', '0']]])('aep weida inspect ends with exit code 2 for %j', async (args) => {
     const { code, out, stderr } = await inspect(args);
     expect([code, out]).toEqual([2, []]);
     expect(stderr).toMatch(/^(aep|error): /);

@@ -30,7 +30,7 @@ function checked(events: readonly AepEvent[]): readonly AepEvent[] {
 }
 
 describe('the agents', { timeout: 60_000 }, () => {
-  it('have what they did kept as valid sessions, call by call, and records of all of them by any route', async () => {
+  it('collector stores the hook calls of each agent as valid sessions, and accepts their records on any route', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
     try {
@@ -69,7 +69,7 @@ describe('the agents', { timeout: 60_000 }, () => {
     ['metadata', 'metadata'],
     ['none', 'none'],
     ['nonsense', 'none'],
-  ])('may say that less is kept of a call: %s', async (header, capture) => {
+  ])('a hook call can lower its capture level: %s', async (header, capture) => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, spool: 'off', capture: 'full', 'local-read': 'full' });
     try {
@@ -83,7 +83,7 @@ describe('the agents', { timeout: 60_000 }, () => {
     }
   });
 
-  it('have ids with 19 digits kept whole', async () => {
+  it('collector keeps all 19 digits of an id in a hook call', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, spool: 'off', capture: 'redacted', 'local-read': 'full' });
     try {
@@ -95,7 +95,7 @@ describe('the agents', { timeout: 60_000 }, () => {
     }
   });
 
-  it('do not include an unknown one, and the error says where they are listed', async () => {
+  it('collector rejects an unknown agent, and says where agents are listed', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
     try {

@@ -47,12 +47,12 @@ describe('/api/sessions', () => {
     expect((await get('sessions?state=ended')).body.sessions).toEqual([]);
   });
 
-  it('says what each session does and needs', async () => {
+  it('the API says what each session does and needs', async () => {
     const { body } = await get('sessions?limit=1');
     expect(body).toMatchObject({ sessions: [{ key: 1, name: 'shop', folder: '~/code/shop', state: 'working', turn: { prompt: 'Add a test' }, calls: 2, failedCalls: 1 }] });
   });
 
-  it('shows only names and numbers to a client without a key', async () => {
+  it('the API shows only names and numbers to a client without a key', async () => {
     for (const path of ['sessions', 'sessions/1', 'sessions/1/calls', 'sessions/1/events/shop-2', 'requests?state=settled']) {
       const { status, body } = await get(path, {});
       expect(status).toBe(200);
@@ -60,13 +60,13 @@ describe('/api/sessions', () => {
     }
   });
 
-  it('returns turns, calls and the Event of a call', async () => {
+  it('the API returns turns, calls and the Event of a call', async () => {
     expect((await get('sessions/1')).body).toMatchObject({ session: { key: 1 }, turns: [{ number: 1, outcome: 'working' }] });
     expect((await get('sessions/1/calls?turn=1&outcome=failed')).body).toMatchObject({ rows: [{ error: 'no rule' }] });
     expect((await get('sessions/1/events/shop-2')).body).toMatchObject({ data: { args_redacted: { command: 'make' } } });
   });
 
-  it('lists turns by time, also if an import has added the earlier ones last', async () => {
+  it('the API lists turns by time, also if an import has added the earlier ones last', async () => {
     const events = ['12:00', '09:00', '10:00'].map((time, seq) => buildWire({ session: 'late', seq, id: `late-${seq}`, type: 'run.started', run: `r${seq}`, data: {}, time: `2026-01-01T${time}:00Z` }));
     await post(collector.url, ndjson(events));
     await vi.waitFor(async () => {
@@ -85,13 +85,13 @@ describe('/api/sessions', () => {
     expect(await get(path)).toMatchObject({ status, body: { error } });
   });
 
-  it('is not for pages of other origins', async () => {
+  it('the API rejects pages of other origins', async () => {
     expect((await get('sessions', { origin: 'https://evil.example' })).status).toBe(403);
   });
 });
 
 describe('/api/sessions/{key}/turns/{turn}/rows', () => {
-  it('returns the rows of a turn in windows, and finds the row of a call', async () => {
+  it('the API returns the rows of a turn in windows, and finds the row of a call', async () => {
     const { body } = await get('sessions/1/turns/1/rows?from=1&count=1');
     expect(body).toMatchObject({ total: 2, from: 1, rows: [{ kind: 'call', call: { error: 'no rule' } }], counts: { failed: 1, repeated: 0, slow: 0 } });
     expect((await get('sessions/1/turns/1/rows?call=2&count=1')).body).toMatchObject({ from: 1, rows: [{ call: { number: 2 } }] });
@@ -100,13 +100,13 @@ describe('/api/sessions/{key}/turns/{turn}/rows', () => {
     expect(JSON.stringify(await get('sessions/1/turns/1/rows', {}))).not.toMatch(/make|no rule/);
   });
 
-  it('shows the whole session on one axis', async () => {
+  it('the API shows the whole session on one axis', async () => {
     expect((await get('sessions/1/overview')).body).toMatchObject({ axis: [[expect.any(Number), 0], [expect.any(Number), 1]], calls: [[expect.any(Number), 2, 1]], waits: [] });
   });
 });
 
 describe('/api/find', () => {
-  it('counts what it finds by session, tool, outcome, place and time', async () => {
+  it('/api/find counts what it finds by session, tool, outcome, place and time', async () => {
     const { body } = await get('find/counts?text=make');
     expect(body).toMatchObject({ hits: 1, sessions: { 1: { name: 'shop' } }, by: { session: { 1: 1 }, tool: { Bash: 1 }, outcome: { running: 1 }, place: { command: 1 }, turn: { '1 1': 1 } } });
     expect(body).not.toHaveProperty('next');
@@ -114,19 +114,19 @@ describe('/api/find', () => {
     expect((await get('find/counts?text=make', {})).status).toBe(403);
   });
 
-  it('finds words, and says where they are', async () => {
+  it('/api/find finds words, and says where they are', async () => {
     const { body } = await get('find?text=make&tool=Bash&filter=%7B%22type%22%3A%22tool.requested%22%7D');
     expect(body).toMatchObject({ hits: [{ event: 'shop-2', session: 1, place: 'command', text: 'make', matches: [[0, 4]], call: { outcome: 'running' } }], sessions: [{ key: 1, name: 'shop' }] });
   });
 
-  it('finds no words for a client without a key', async () => {
+  it('/api/find finds no words for a client without a key', async () => {
     expect(await get('find?text=make', {})).toMatchObject({ status: 403, body: { error: 'key-needed' } });
     const { status, body } = await get('find?outcome=failed', {});
     expect([status, body.hits]).toMatchObject([200, [{ event: 'shop-3' }]]);
     expect(JSON.stringify(body)).not.toMatch(/Add a test|make|no rule|code\/shop/);
   });
 
-  it.each(['text=', 'filter=x', 'limit=201', 'session=x'])('rejects %s', async (query) => {
+  it.each(['text=', 'filter=x', 'limit=201', 'session=x'])('/api/find rejects %s', async (query) => {
     expect((await get(`find?${query}`)).status).toBe(400);
   });
 });
@@ -145,7 +145,7 @@ describe('/api/requests', () => {
   const answer = (path: string, body: unknown, headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` }): Promise<Response> =>
     fetch(`${collector.url}/api/${path}`, { method: 'POST', body: JSON.stringify(body), headers });
 
-  it('lets the owner answer a permission prompt once, and the agent gets the answer', async () => {
+  it('/api/requests lets the owner answer a permission prompt once, and the agent gets the answer', async () => {
     const agent = hold();
     const { session, event } = await waiting();
     const path = `sessions/${session}/requests/${event}/answer`;
@@ -171,7 +171,7 @@ describe('/api/requests', () => {
 });
 
 describe('/api/changes', () => {
-  it('sends the sessions that changed after a revision, each in its latest state', async () => {
+  it('/api/changes sends the sessions that changed after a revision, each in its latest state', async () => {
     const { revision } = (await get('sessions')).body as unknown as { revision: number };
     const response = await fetch(`${collector.url}/api/changes?after=${revision}`);
     await post(collector.url, ndjson([0, 1, 2].map((seq) => buildWire({ session: 'new', seq, type: seq === 0 ? 'session.started' : 'run.started', run: `r${seq}`, time: new Date().toISOString() }))));
@@ -191,7 +191,7 @@ describe('names, pins and what was seen', () => {
     return { status: response.status, body: await response.json() };
   };
 
-  it('shows the name that a person chose for a session, until it is removed', async () => {
+  it('the API shows the name that a person chose for a session, until it is removed', async () => {
     expect(await put('sessions/1/marks', { name: ' Shop ', pinned: true })).toMatchObject({ status: 200, body: { name: 'Shop', pinned: true } });
     expect((await get('sessions/1')).body).toMatchObject({ session: { name: 'Shop', pinned: true } });
     expect(JSON.stringify(await get('sessions/1', {}))).not.toContain('Shop');
@@ -199,7 +199,7 @@ describe('names, pins and what was seen', () => {
     expect((await get('sessions/1')).body).toMatchObject({ session: { name: 'shop', pinned: false } });
   });
 
-  it('says what happened since a person looked', async () => {
+  it('the API says what happened since a person looked', async () => {
     const { seenAt } = (await get('seen')).body as unknown as { seenAt: number };
     expect(seenAt).toBeLessThan(Date.now());
     const at = Date.now() - 1000;
@@ -216,7 +216,7 @@ describe('names, pins and what was seen', () => {
     expect((await put(path, body)).status).toBe(status);
   });
 
-  it('is not for clients without a key', async () => {
+  it('a client without a key cannot use names, pins and marks of what was seen', async () => {
     expect((await put('seen', { at: 1 }, {})).status).toBe(403);
   });
 });
@@ -225,7 +225,7 @@ describe('/api/delete', () => {
   const remove = (body: unknown, headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` }): Promise<Response> =>
     fetch(`${collector.url}/api/delete`, { method: 'POST', body: JSON.stringify(body), headers });
 
-  it('lets only the owner delete a session', async () => {
+  it('/api/delete lets only the owner delete a session', async () => {
     await post(collector.url, ndjson([buildWire({ session: 'private', type: 'session.started', data: { cwd: '/home/me/private' }, capture: 'redacted', time: new Date().toISOString() })]));
     await expect.poll(async () => (await get('sessions?folder=/home/me')).body.sessions).toHaveLength(1);
     const [{ key }] = (await get('sessions?id=private')).body.sessions as unknown as [{ key: number }];

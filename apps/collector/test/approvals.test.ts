@@ -156,7 +156,7 @@ async function settle(): Promise<void> {
 const types = (events: readonly AepEvent[]): string[] => events.map(({ type }) => type);
 
 describe('a permission prompt that waits', () => {
-  it('claims its session for the target of its agent, which says what it takes; a call that does not wait claims none [C-061]', async () => {
+  it('a pending approval claims its session and announces the commands that it accepts, but other calls claim none [C-061]', async () => {
     await bench(async ({ hub, hold, take }) => {
       await take(asks({ session_id: 'u' }));
       await hold();
@@ -191,7 +191,7 @@ describe('a permission prompt that waits', () => {
     });
   });
 
-  it('can be answered as soon as a subscriber has seen its request', async () => {
+  it('a pending approval can be answered as soon as a subscriber has seen its request', async () => {
     await bench(async (fixture) => {
       fixture.onEvent = (event) => {
         if (event.type === 'attention.requested') setImmediate(() => void fixture.send(fixture.sender.respond(event, { option: 'allow' }).wire));
@@ -201,7 +201,7 @@ describe('a permission prompt that waits', () => {
     });
   });
 
-  it.each(['none', 'metadata', 'redacted', 'full'] as const)('is answered at ceiling %s, with nothing above it [C-015]', async (ceiling) => {
+  it.each(['none', 'metadata', 'redacted', 'full'] as const)('a pending approval is answered at the capture level %s, and no content above that level is stored [C-015]', async (ceiling) => {
     await bench(
       async (fixture) => {
         const { request, answer } = await fixture.hold(asks({ tool_input: { command: 'echo AKIAIOSFODNN7EXAMPLE hunter-two' } }));
@@ -222,7 +222,7 @@ describe('a permission prompt that waits', () => {
     );
   });
 
-  it('accepts choices for a list of questions', async () => {
+  it('a pending approval accepts choices for a list of questions', async () => {
     await bench(async (fixture) => {
       const question = (multiSelect: boolean) => ({ question: 'Which?', header: 'H', multiSelect, options: [{ label: 'a' }, { label: 'b' }] });
       const { request, answer } = await fixture.hold(asks({ tool_name: 'AskUserQuestion', tool_input: { questions: [question(false), question(true)] } }));
@@ -253,7 +253,7 @@ describe('a permission prompt that waits', () => {
     ['an option that was not offered', { option: 'always' }],
     ['a form', { values: {} }],
     ['nothing', { note: 'x' }],
-  ])('is not answered by %s, and waits on [C-018]', async (_, given) => {
+  ])('a pending approval stays open after an invalid answer: %s [C-018]', async (_, given) => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       expect(await fixture.answer(request!, given as never)).toMatchObject({ type: 'rejected', reason: 'invalid' });
@@ -316,7 +316,7 @@ describe('the wait of a permission prompt', () => {
   it.each([
     [60_000, 90_000],
     [5_000, 5_000],
-  ])('is the shorter one of both sides: the request times out after %i ms', async (ms, waitMs) => {
+  ])('a pending approval uses the shorter timeout of hook and collector: %i ms', async (ms, waitMs) => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold(asks({ turn_id: 'x' }), { agent: 'codex', waitMs });
       expect(Date.parse(request?.data?.expires_at as string) - Date.now()).toBe(ms);
@@ -378,7 +378,7 @@ describe('the wait of a permission prompt', () => {
     });
   });
 
-  it('ends with the session', async () => {
+  it('a pending approval ends with the session', async () => {
     await bench(async (fixture) => {
       const { answer } = await fixture.hold();
       await fixture.take({ session_id: 's', hook_event_name: 'SessionEnd' });
@@ -390,7 +390,7 @@ describe('the wait of a permission prompt', () => {
   it.each([
     ['claude-code', 'the person has answered in the terminal', ['attention.answered', 'attention.resolved']],
     ['codex', 'the terminal may ask now', ['attention.timeout', 'attention.requested']],
-  ])('ends when the hook command of %s has gone: %s', async (agent, _, ends) => {
+  ])('a pending approval ends when the hook command of %s has gone: %s', async (agent, _, ends) => {
     await bench(async (fixture) => {
       const { pending, request, answer } = await fixture.hold(asks({ turn_id: 'x' }), { agent });
       pending?.abandon();
@@ -401,7 +401,7 @@ describe('the wait of a permission prompt', () => {
     });
   });
 
-  it('ends at once with the collector, and no command is taken any more', async () => {
+  it('a pending approval ends immediately when the collector stops, and later commands are rejected', async () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       fixture.approvals.close();
@@ -432,7 +432,7 @@ describe('a log that fails', () => {
     });
   });
 
-  it('lets an agent go in time that would have been answered', async () => {
+  it('a waiting agent continues in time if the log fails', async () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       fixture.failing = true;
@@ -449,7 +449,7 @@ describe('a call does not wait', () => {
     ['there is no such agent', '__proto__', 1000],
     ['its hook command does not', 'claude-code', 0],
     ['its hook command says no time', 'claude-code', NaN],
-  ])('if %s', async (_, agent, waitMs) => {
+  ])('a hook call does not wait if %s', async (_, agent, waitMs) => {
     await bench((fixture) => {
       expect(fixture.approvals.deadline(agent, waitMs)).toBeUndefined();
       return Promise.resolve();
@@ -470,14 +470,14 @@ describe('a call does not wait', () => {
     });
   });
 
-  it('if it was stored before', async () => {
+  it('a hook call does not wait if it was stored before', async () => {
     await bench(async (fixture) => {
       const { key } = await fixture.hold();
       expect((await fixture.hold(asks(), { key })).pending).toBeUndefined();
     });
   });
 
-  it('if no agent may, and then it claims nothing', async () => {
+  it('a hook call neither waits nor claims its session if approvals are off for all agents', async () => {
     await bench(
       async (fixture) => {
         const { pending, request } = await fixture.hold();
@@ -489,7 +489,7 @@ describe('a call does not wait', () => {
   });
 });
 
-it('several permission prompts that wait at a time are answered each by its own request', async () => {
+it('each of several pending approvals gets the answer to its own request', async () => {
   await bench(async (fixture) => {
     const all = await Promise.all(['a', 'b', 'c'].map((session_id) => fixture.hold(asks({ session_id }))));
     await fixture.answer(all[2]!.request!, { option: 'allow' });

@@ -9,7 +9,7 @@ import { startCollector } from '../src/index.js';
 const PLAIN: CaptureSettings = { capture: 'default', 'capture-category': [], 'redact-env': [], 'redact-file': undefined, 'redact-prefix': [], 'redact-home': [], 'redact-pii': true };
 
 describe('settings of capture', () => {
-  it('leave the ceilings to the adapter where nothing is said [B-185]', () => {
+  it('the adapter chooses the capture levels if there are no capture settings [B-185]', () => {
     expect(captureOptions(PLAIN)).toMatchObject({ ceiling: undefined, ceilings: {} });
   });
 
@@ -27,7 +27,7 @@ describe('settings of capture', () => {
     expect(redactor?.text('the value, from the file, another one, acme_0123456789abcdef0123, plain text')).toBe('[REDACTED:secret], [REDACTED:secret], [REDACTED:secret], [REDACTED:secret], plain text');
   });
 
-  it('switch personal data and name homes [B-200, B-201, B-202]', () => {
+  it('capture settings control the redaction of personal data and home folders [B-200, B-201, B-202]', () => {
     const { redactor } = captureOptions({ ...PLAIN, 'redact-home': ['/srv/me'], 'redact-pii': false });
     expect(redactor?.text('/srv/me/x ada@example.org')).toBe('~/x ada@example.org');
     expect(captureOptions(PLAIN).redactor?.text('ada@example.org')).toBe('[REDACTED:pii]');
@@ -46,7 +46,7 @@ it('a collector with invalid capture settings does not start', async () => {
   await expect(startCollector({ port: 0, data: dir.path, 'capture-category': ['tool=all'] })).rejects.toMatchObject({ name: 'EndpointError', code: 'config-unreadable' });
 });
 
-it('says which variable with a secret is not set', async () => {
+it('capture settings report a variable with a secret that is not set', async () => {
   await using dir = await tempDir();
   const warned: object[] = [];
   const log = { info: () => undefined, debug: () => undefined, error: () => undefined, warn: (facts: object) => void warned.push(facts) };

@@ -36,7 +36,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   afterAll(() => test.close());
 
-  it('connects an agent, stores nothing readable before a person chooses that, and shows the first session automatically', async () => {
+  it('the page connects an agent, stores nothing readable before a person chooses that, and shows the first session automatically', async () => {
     const prompt = (text: string): Promise<Response> => {
       const body = JSON.stringify({ session_id: 'first', hook_event_name: 'UserPromptSubmit', prompt: text });
       return fetch(`${test.collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json' } });
@@ -76,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     });
   });
 
-  it('draws its frame before the collector answers, and keeps the header in its place', async () => {
+  it('the page draws its frame before the collector answers, and keeps the header in its place', async () => {
     const { page } = await test.open('/setup', (tab) => tab.route('**/main.mjs', (route) => route.abort(), { times: 1 }));
     const places = async (): Promise<unknown> => {
       await page.evaluate('document.fonts.ready');
@@ -91,7 +91,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await page.getByText('Your latest session').or(page.getByText('The first call is here')).waitFor();
   });
 
-  it('says why the collector cannot list sessions yet, and shows them as soon as it can', async () => {
+  it('the page says why the collector cannot list sessions yet, and shows them as soon as it can', async () => {
     const json = { error: 'catching-up', detail: 'the history is being upgraded' };
     const { page } = await test.open('/', (tab) => tab.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json })));
     await page.getByText('The history is being upgraded').waitFor();
@@ -99,7 +99,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await page.getByText('Say hello').waitFor();
   });
 
-  it('deletes a session after a question', async () => {
+  it('the page deletes a session after a confirmation', async () => {
     await test.tell('obsolete', 'run.started', { prompt: 'Forget this' });
     const { page } = await test.visit(`/s/${await test.keyOf('obsolete')}`);
     await page.getByRole('button', { name: 'Delete' }).click();
@@ -114,7 +114,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(await answer.json()).toMatchObject({ sessions: [] });
   });
 
-  it('does not count an agent that waits for a prompt as one that asks', async () => {
+  it('the page does not count an agent that waits for a prompt as one that asks', async () => {
     const { page } = await test.visit();
     const hook = (payload: object): Promise<Response> => fetch(`${test.collector.url}/hooks/claude-code`, { method: 'POST', body: JSON.stringify({ session_id: 'idle', ...payload }), headers: { 'content-type': 'application/json' } });
     await hook({ hook_event_name: 'SessionStart', source: 'startup' });
@@ -123,7 +123,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(await page.title()).toBe('aepkit');
   });
 
-  it('shows hostile text as text', async () => {
+  it('the page shows hostile text as text', async () => {
     await test.tell('hostile', 'run.started', { prompt: `<img src=x onerror=alert(1)> \u202etxt.exe \u0000 ${'x'.repeat(1_000_000)}` });
     const { page, problems } = await test.visit();
     const hostile = page.getByText('<img src=x onerror=alert(1)> \\u202etxt.exe \\u0000');
@@ -136,7 +136,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(problems).toEqual([]);
   });
 
-  it('shows a call whose payload has unexpected members, and an answer with the numbers of its list', async () => {
+  it('the page shows a call whose payload has unexpected members, and an answer with the numbers of its list', async () => {
     const tool = { name: 'constructor', call_id: 'c' };
     await test.tell('odd', 'run.started', { prompt: 'Be odd' });
     await test.tell('odd', 'tool.requested', { tool, args_redacted: { old_string: 'old', new_string: 'x'.repeat(100_000) } }, 1);
@@ -148,7 +148,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(problems).toEqual([]);
   });
 
-  it('says that an address was used before, and shows names and numbers only', async () => {
+  it('the page says that an address was used before, and shows names and numbers only', async () => {
     const page = await test.browser.newPage();
     await page.goto(`${test.collector.url}/#code=used`);
     await page.getByText('This address was used before').waitFor();
@@ -191,7 +191,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect([problems, await page.evaluate('document.getAnimations().length')]).toEqual([[], 0]);
     });
 
-    it('leads to a failure and its output by keyboard alone', async () => {
+    it('the page leads to a failure and its output by keyboard alone', async () => {
       const { page } = await openView('now');
       while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) await press(page, 'j', '[data-row]');
       await page.keyboard.press('Enter');
@@ -210,7 +210,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await press(page, 'Tab', '.card .btn.main');
     });
 
-    it('finds words, narrows by a click, and opens the session at the row', async () => {
+    it('the page finds words, narrows by a click, and opens the session at the row', async () => {
       const { page } = await test.visit('/find');
       await page.getByLabel('Words').fill('migrate');
       await page.getByRole('button', { name: /Commands/ }).click();
@@ -220,7 +220,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await page.getByText('Same input, same error, 3 times').waitFor();
     });
 
-    it('says on the page of a session what its agent cannot report, also on a phone', async () => {
+    it('the page of a session says what its agent cannot report, also on a phone', async () => {
       const { page } = await test.visit(`/s/${await test.keyOf('c3')}`);
       await page.setViewportSize({ width: 390, height: 844 });
       await page.getByRole('button', { name: 'What is missing?' }).click();
@@ -228,7 +228,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await page.setViewportSize(WIDE);
     });
 
-    it('keeps the name that a person gives to a session', async () => {
+    it('the page keeps the name that a person gives to a session', async () => {
       const { page } = await test.visit(`/s/${await test.keyOf('b2')}`);
       await page.getByRole('button', { name: 'Rename' }).click();
       await page.getByLabel('Name of the session').fill('Webhooks');
@@ -238,7 +238,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await page.getByRole('link', { name: /Webhooks/ }).waitFor();
     });
 
-    it('says what calls were, how long they took and which repeat, where only names and numbers were stored', async () => {
+    it('the page shows kind, duration and repetition of calls if only names and numbers were stored', async () => {
       await test.import((await sampleWork()).withoutText('a1'));
       const { page } = await test.visit(`/s/${await test.keyOf('bare-a1')}`);
       await page.getByRole('link', { name: /Bash.*same as.*failed.*40 s/ }).waitFor();
@@ -247,7 +247,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);
     });
 
-    it('does not move rows in sight when others arrive', async () => {
+    it('the page does not move rows in sight when others arrive', async () => {
       const send = (from: number): Promise<void> => test.import(Array.from({ length: 40 }, (_, index) => {
         const seq = from + index;
         const data = seq === 0 ? { prompt: 'Count up' } : { tool: { name: 'Bash' }, args_redacted: { command: `step ${seq}` } };
@@ -268,7 +268,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect([await place(), await page.evaluate('shift')]).toEqual([before, 0]);
     });
 
-    it('opens a fold in its place, and leaves the focus on it', async () => {
+    it('the page opens a fold in its place, and leaves the focus on it', async () => {
       const { page } = await test.visit(`/s/${key}?turn=3`);
       const fold = page.locator('li[aria-posinset="21"] > button');
       await fold.focus();
@@ -279,7 +279,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect(await fold.boundingBox()).toEqual(place);
     });
 
-    it('reaches the last of two million rows by the scrollbar', async () => {
+    it('the page reaches the last of two million rows by the scrollbar', async () => {
       const total = 2_000_000;
       const { page } = await test.open(`/s/${key}?turn=1`, (opened) => opened.route('**/rows?*', (route) => {
         const from = Number(new URL(route.request().url()).searchParams.get('from'));
@@ -291,7 +291,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect((await page.getByText(/^2,?000,?000 events missing/).boundingBox())?.y).toBeLessThan(900);
     });
 
-    it('asks for each sum of Trends once, and lets a person try a failed one again', async () => {
+    it('the page asks for each sum of Trends once, and lets a person try a failed one again', async () => {
       const asked: string[] = [];
       const { page } = await test.open('/trends', async (opened) => {
         opened.on('request', (request) => asked.push(.../api\/(?:usage\?by=\w+|tools)/.exec(request.url()) ?? []));
@@ -307,7 +307,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect(asked).toEqual([...new Set(asked)]);
     });
 
-    it('needs one stream for eight tabs', async () => {
+    it('the page needs one stream for eight tabs', async () => {
       const { page: first } = await openView('now');
       const context = first.context();
       // This change shows that the stream of the first tab is open.
@@ -329,7 +329,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
   });
 
   // A browser keeps a false clock once it has one, so these tests come last.
-  it('keeps "since you looked" up to date while an agent is busy', async () => {
+  it('the page keeps "since you looked" up to date while an agent is busy', async () => {
     const { page } = await test.open('/', (opened) => opened.clock.install());
     await page.getByText('Since you looked').waitFor();
     await test.tell('busy', 'run.started');
@@ -341,7 +341,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     }
   });
 
-  it('lets go of its stream when nobody looks, and shows the latest state afterwards', async () => {
+  it('the page closes its stream while it is hidden, and shows the latest state afterwards', async () => {
     const { page } = await test.open('/', (tab) => tab.clock.install());
     await page.evaluate(`void Object.defineProperty(document, 'hidden', { get: () => globalThis.away === true })`);
     const look = (away: boolean): Promise<unknown> => page.evaluate(`away = ${String(away)}; document.dispatchEvent(new Event('visibilitychange'))`);
@@ -362,7 +362,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await page.getByText('While you were away').waitFor();
   });
 
-  it('shows the same sessions as a fresh page after a restart of the collector, and after an hour of sleep', async () => {
+  it('the page shows the same sessions as a fresh page after a restart of the collector, and after an hour of sleep', async () => {
     const { page } = await test.open('/', (opened) => opened.clock.install());
     await page.getByText('Live', { exact: true }).waitFor();
     await page.evaluate('globalThis.isFirstLoad = true');
@@ -390,7 +390,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await expect.poll(() => rows(fresh)).toEqual(before);
   });
 
-  it('lists older sessions on request, however many there are', async () => {
+  it('the page lists older sessions on request, however many there are', async () => {
     const start = (index: number): object => ({ aep: '0.1', id: `old-${index}`, type: 'session.started', source: 'aep://laptop/old', agent: 'codex', session: `old-${index}`, seq: 0, time: new Date(1e12 + index).toISOString() });
     await test.import(Array.from({ length: 201 }, (_, index) => start(index)));
     await test.keyOf('old-200');

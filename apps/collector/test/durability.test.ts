@@ -79,7 +79,7 @@ describe('restart', () => {
     await second.process.stop();
   });
 
-  it('lets one collector only use a data folder', async () => {
+  it('only one collector can use a data folder', async () => {
     await using dir = await tempDir();
     const first = await launchCollector({ data: dir.path });
     await expect(launchCollector({ data: dir.path })).rejects.toThrow(/aepkit runs already/);

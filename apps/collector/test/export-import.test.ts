@@ -48,7 +48,7 @@ describe('export', () => {
     stored.close();
   });
 
-  it('ends a page that finds nothing, so that no request looks at everything', async () => {
+  it('export ends a page without matches, so that no request scans all Events', async () => {
     const event = buildWire();
     async function* events() {
       for (let offset = 6; ; offset += 1) yield await Promise.resolve({ ...event, offset });
@@ -57,7 +57,7 @@ describe('export', () => {
     expect(await exportPage(events(), 7, ({ offset }) => String(offset))).toEqual({ lines: ['6\n', '7\n'] });
   });
 
-  it('refuses what it does not understand', async () => {
+  it('export rejects invalid parameters', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path });
     for (const query of ['filter={"seq":1}', 'filter=x', 'after=-1', 'through=x', 'since=1.5', 'until=']) {
@@ -71,7 +71,7 @@ describe('export', () => {
 });
 
 describe('import', () => {
-  it('takes what was recorded, commands included, counts what is there already, and routes nothing', async () => {
+  it('import stores Events and commands, counts duplicates, and routes no command', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path });
     const events = [...buildSession(3, { session: 's' }), command, heartbeat];

@@ -69,14 +69,14 @@ describe('invalid HTTP', () => {
     ['length and chunks', 'POST /events HTTP/1.1\r\n{host}Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n', 400],
     ['a chunk of no size', 'POST /events HTTP/1.1\r\n{host}AEP-Version: 0.1\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n', 400],
     ['a long chunk extension', `POST /events HTTP/1.1\r\n{host}AEP-Version: 0.1\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n1;${'x'.repeat(40_000)}`, 413],
-  ])('gets an error response: %s', async (_, request, status) => {
+  ])('invalid HTTP gets an error response: %s', async (_, request, status) => {
     const { statuses, text } = await talk(request.replace('{host}', host()));
     expect(statuses).toEqual([status]);
     const body = /\{"error":"[a-z-]+","detail":".+"\}/.exec(text)?.[0];
     expect(JSON.parse(body ?? '')).toEqual({ error: expect.any(String) as string, detail: expect.any(String) as string });
   });
 
-  it('never becomes part of an answer that has begun', async () => {
+  it('an error about invalid HTTP never becomes part of a response that has started', async () => {
     const client = await rawClient(collector.port);
     client.write(`GET /stream HTTP/1.1\r\n${host()}\r\n`);
     await client.until(/: stream\n\n/);
@@ -84,7 +84,7 @@ describe('invalid HTTP', () => {
     expect((await client.closed()).match(/HTTP\/1\.1/g)).toHaveLength(1);
   });
 
-  it('answers pipelined requests in their order, one of them refused', async () => {
+  it('collector answers pipelined requests in order, even if it rejects one', async () => {
     const line = `${buildWire({ session: 'pipelined' }).json}\n`;
     const emit = `POST /events HTTP/1.1\r\n${host()}AEP-Version: 0.1\r\nContent-Type: application/x-ndjson\r\nContent-Length: ${line.length}\r\n\r\n${line}`;
     const get = (path: string): string => `GET ${path} HTTP/1.1\r\n${host()}\r\n`;
@@ -92,7 +92,7 @@ describe('invalid HTTP', () => {
     expect(statuses).toEqual([200, 202, 404, 200]);
   });
 
-  it('lets the limits of the stream answer, with their reason, where a query is long', async () => {
+  it('a stream with a long query gets an error that names the limit', async () => {
     const long = await fetch(`${collector.url}/stream?live=0&filter=${encodeURIComponent(JSON.stringify({ type: 'x'.repeat(70_000) }))}`);
     expect([long.status, await long.json()]).toEqual([400, expect.objectContaining({ error: expect.stringMatching(/^(invalid-filter|limit-exceeded)$/) as string })]);
     const from = JSON.stringify(Array.from({ length: 400 }, (_, n) => ({ session: `s${n}`, epoch: 0, seq: 0 })));
@@ -116,7 +116,7 @@ describe('the body of a hook', () => {
     // `afterAll` looks into the log.
   });
 
-  it('is inflated up to the bound', async () => {
+  it('the body of a hook call is decompressed only up to the limit', async () => {
     expect((await hook(collector.url, gzipSync(sessionStart('coded')), { 'content-encoding': 'gzip' })).status).toBe(202);
     const bomb = await hook(collector.url, gzipSync(Buffer.alloc(64 * 1024 ** 2, 0x20)), { 'content-encoding': 'gzip' });
     expect([bomb.status, await bomb.json()]).toEqual([413, expect.objectContaining({ error: 'too-large' })]);
@@ -156,7 +156,7 @@ describe('session ids', () => {
     expect(data).toHaveLength(4);
   });
 
-  it('are all replayed, however many there are', async () => {
+  it('a replay has all sessions, however many there are', async () => {
     const events = Array.from({ length: 2500 }, (_, n) => buildWire({ session: `many-${n}`, source: `aep://test/agent/a/session/many-${n}`, type: 'session.started', data: {}, seq: 0 }));
     expect((await post(collector.url, ndjson(events))).status).toBe(202);
     const { data } = await readReplay(collector.url, { from: 'all', filter: '{"type":"session.started"}' });
@@ -219,7 +219,7 @@ describe('kill -9 during hooks', () => {
 });
 
 describe('a data folder in a bad state', () => {
-  it('is refused with one line and no stack: cut short, or of another program', async () => {
+  it('collector rejects a truncated or foreign history with one line and no stack trace', async () => {
     await using folder = await tempDir();
     const first = await launchCollector({ data: folder.path });
     await post(first.url, ndjson(buildSession(200)));
@@ -265,7 +265,7 @@ describe('a data folder in a bad state', () => {
     await damaged.close();
   });
 
-  it('loses no more than the damaged tail of the journal', async () => {
+  it('collector loses only the damaged end of a write-ahead file', async () => {
     await using folder = await tempDir();
     const first = await launchCollector({ data: folder.path });
     const events = buildSession(100, { session: 'kept' });

@@ -54,7 +54,7 @@ describe('the first hook of a session after a restart', () => {
     });
   });
 
-  it('reads what changes the state and one Event more, of its own source only', async () => {
+  it('restoring a session reads only the Events of its source that change the state, and one more', async () => {
     await withHistory(async (history) => {
       const own = { agent: AGENT, session: 's', source: SOURCE };
       await history.append([
@@ -142,7 +142,7 @@ const TURN_TYPES = ['run.started', 'tool.requested', 'attention.requested', 'att
 const countsOf = ({ events, known, rejected }: RecordsTaken): number[] => [events.length, known, rejected.length];
 
 describe('records', () => {
-  it('become Events in their order, in the place of the call', async () => {
+  it('records become Events in order, like the hook calls that they replace', async () => {
     await withHistory(async (history) => {
       const { hookIngest, made } = hookIngestOf(history);
       expect(countsOf(await hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);

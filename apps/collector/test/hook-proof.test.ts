@@ -15,7 +15,7 @@ const mine = hookProof({ secret, host, nonce });
 describe('a collector', () => {
   const keys = createHookKeys(() => ['another-token-0123', secret], ['http://events.example:81']);
 
-  it('proves that it knows a token to a hook command that knows it', () => {
+  it('collector proves that it knows a token to a hook command that knows it', () => {
     expect(keys.answer(mine.ask, host)).toBe(mine.answer);
   });
 
@@ -28,11 +28,11 @@ describe('a collector', () => {
     ['means another host', mine.ask, 'localhost:81'],
     ['means a port that is not its own', hookProof({ secret, host: 'localhost:82', nonce }).ask, 'localhost:82'],
     ['names no host', mine.ask, ''],
-  ])('proves nothing to a caller that %s', (_, ask, from) => {
+  ])('collector proves nothing to a caller that %s', (_, ask, from) => {
     expect(keys.answer(ask, from)).toBeUndefined();
   });
 
-  it('leaves its key to its owner alone, with the address to connect to, while it runs', async () => {
+  it('a running collector has a file with its key and address that only the owner can read', async () => {
     await using dir = await tempDir();
     vi.stubEnv('XDG_DATA_HOME', dir.path).stubEnv('HOME', dir.path);
     try {
@@ -50,7 +50,7 @@ describe('a collector', () => {
     }
   });
 
-  it('answers on the route of hooks, without a token, but not to web pages', async () => {
+  it('collector proves its identity on the route of hooks without a token, but not to web pages', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, spool: dir.file('spool'), token: secret });
     const request = (ask: string, headers: Readonly<Record<string, string>> = {}): Promise<Response> => fetch(`${collector.url}/hooks/claude-code`, { headers: { [PROOF_HEADER]: ask, ...headers } });

@@ -29,7 +29,7 @@ describe('bytes in are bytes out', () => {
     await collector.close();
   });
 
-  it('when characters are split across packets', async () => {
+  it('Events stay byte-identical when characters are split across packets', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path });
     const body = Buffer.from(LINES[2] ?? '');
@@ -48,7 +48,7 @@ describe('bytes in are bytes out', () => {
     await collector.close();
   });
 
-  it('without the white space around, and line breaks within, of a pretty-printed body', async () => {
+  it('a pretty-printed Event loses only its line breaks and the white space around it', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path });
     const pretty = `\n  ${(LINES[0] ?? '').replaceAll(',"', ',\r\n  "')}\n`;

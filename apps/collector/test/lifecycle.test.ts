@@ -12,7 +12,7 @@ const { cert: CERT, key: KEY } = selfSigned();
 const { key: OTHER_KEY } = selfSigned();
 
 describe('shutdown', () => {
-  it('tells open streams, one that does not read included, keeps what was accepted, and exits with 0', { timeout: 30_000 }, async () => {
+  it('a collector that stops notifies all streams, even a stalled one, stores accepted Events, and exits with 0', { timeout: 30_000 }, async () => {
     await using dir = await tempDir();
     const collector = await launchCollector({ data: dir.path, 'shutdown-ms': '1000' });
     const get = `GET /stream HTTP/1.1\r\nHost: 127.0.0.1:${collector.port}\r\n\r\n`;
@@ -34,7 +34,7 @@ describe('shutdown', () => {
     await again.process.stop();
   });
 
-  it('closes twice as once and leaves no timer behind', async () => {
+  it('collector can be closed twice, and leaves no timer', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path });
     await Promise.all([collector.close(), collector.close()]);
@@ -43,7 +43,7 @@ describe('shutdown', () => {
 });
 
 describe('start', () => {
-  it('makes the data folder for its owner only', async () => {
+  it('collector creates a data folder that only its owner can open', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.file('deep', 'data') });
     expect((await stat(dir.file('deep', 'data'))).mode & 0o777).toBe(0o700);
@@ -51,7 +51,7 @@ describe('start', () => {
     await collector.close();
   });
 
-  it('says that a port is in use and leaves the data folder free', async () => {
+  it('collector says that a port is in use and leaves the data folder free', async () => {
     await using dir = await tempDir();
     await using other = await tempDir();
     const first = await startCollector({ port: 0, data: dir.path });
@@ -60,7 +60,7 @@ describe('start', () => {
     await Promise.all([first.close(), second.close()]);
   });
 
-  it('refuses a data folder it cannot use', async () => {
+  it('collector rejects a data folder it cannot use', async () => {
     await using dir = await tempDir();
     await writeFile(dir.file('file'), '');
     await expect(startCollector({ port: 0, data: dir.file('file') })).rejects.toMatchObject({ code: 'data-unusable' });
@@ -68,7 +68,7 @@ describe('start', () => {
     await expect(startCollector({ port: 0, data: dir.path })).rejects.toMatchObject({ code: 'data-unusable' });
   });
 
-  it.runIf(process.platform === 'linux')('refuses a data folder that cannot be made, and does not try without end', async () => {
+  it.runIf(process.platform === 'linux')('collector rejects a data folder that cannot be made, and does not try without end', async () => {
     await expect(startCollector({ port: 0, data: '/proc/aepkit' })).rejects.toMatchObject({ code: 'data-unusable', message: expect.stringContaining('/proc/aepkit') as string });
   });
 
@@ -81,7 +81,7 @@ describe('start', () => {
     ['a key in the place of the certificate', KEY, KEY],
     ['the key of another certificate', CERT, OTHER_KEY],
     ['a chain that breaks off', `${CERT}-----BEGIN CERTIFICATE-----\nhello\n-----END CERTIFICATE-----\n`, KEY],
-  ])('refuses %s before anything is opened', async (_, cert, key) => {
+  ])('collector rejects %s before anything is opened', async (_, cert, key) => {
     await using dir = await tempDir();
     await writeFile(dir.file('cert.pem'), cert);
     await writeFile(dir.file('key.pem'), key);
@@ -90,7 +90,7 @@ describe('start', () => {
     expect(existsSync(dir.file('data'))).toBe(false);
   });
 
-  it('serves with a pair', async () => {
+  it('collector serves TLS with a certificate and its key', async () => {
     await using dir = await tempDir();
     await writeFile(dir.file('cert.pem'), CERT);
     await writeFile(dir.file('key.pem'), KEY);
@@ -105,7 +105,7 @@ describe('start', () => {
     await collector.close();
   });
 
-  it('refuses half a TLS configuration', async () => {
+  it('collector rejects half a TLS configuration', async () => {
     await expect(startCollector({ port: 0, 'tls-cert': '/nowhere' })).rejects.toMatchObject({ code: 'tls-unusable' });
     await expect(startCollector({ port: 0, 'tls-cert': '/nowhere', 'tls-key': '/nowhere' })).rejects.toMatchObject({ code: 'tls-unusable' });
   });

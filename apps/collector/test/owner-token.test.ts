@@ -52,7 +52,7 @@ describe('a collector without configured tokens', () => {
     expect(await readdir(dir.path)).not.toContain('owner-token');
   });
 
-  it('does not start where it cannot write it, and leaves the port and the folder free', async () => {
+  it('collector does not start if it cannot write the owner token, and releases port and data folder', async () => {
     await using dir = await tempDir();
     await mkdir(ownerTokenFile(dir.path));
     await expect(startCollector({ port: 0, data: dir.path, spool: 'off' })).rejects.toMatchObject({ code: 'owner-token-unusable', message: expect.stringContaining(dir.path) as string });

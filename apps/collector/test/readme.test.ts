@@ -10,7 +10,7 @@ const read = (name: string): string => readFileSync(fileURLToPath(new URL(name, 
 const readme = read('../README.md');
 
 describe('README', () => {
-  it('starts with the program that runs here', async () => {
+  it('README starts with a program that works', async () => {
     expect(readme).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/collector'").trim());
     await using dir = await tempDir();
     const before = process.cwd();
@@ -25,7 +25,7 @@ describe('README', () => {
     }
   });
 
-  it('names every error code, and stays short', () => {
+  it('README names every error code, and stays short', () => {
     const codes: Record<Exclude<EndpointErrorCode, 'upstream-unusable'>, true> = {
       'config-unreadable': true,
       'token-file-unusable': true,

@@ -5,7 +5,7 @@ import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post, readLive, readReplay } from './support.js';
 
 describe('--buffer', () => {
-  it('is advertised, served and honoured exactly [B-097, B-104, B-106, B-213, B-045, B-100]', async () => {
+  it('collector announces the size of its replay buffer, and replays exactly that many Events [B-097, B-104, B-106, B-213, B-045, B-100]', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, buffer: 8 });
     const events = buildSession(20, { session: 's' });

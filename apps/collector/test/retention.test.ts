@@ -6,7 +6,7 @@ import { ownerTokenFile } from '../src/data-folder.js';
 import { startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
-it('deletes sessions that are older than the settings allow, but no pinned ones', async () => {
+it('collector deletes sessions that are older than the settings allow, but no pinned ones', async () => {
   await using dir = await tempDir();
   const collector = await startCollector({ port: 0, data: dir.path, 'keep-days': 30 });
   const { token = '' } = (await readOwnerToken(ownerTokenFile(dir.path))) ?? {};

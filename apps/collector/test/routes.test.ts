@@ -31,7 +31,7 @@ describe('records of hooks', () => {
   const send = (body: string | Uint8Array, headers: Readonly<Record<string, string>> = {}): Promise<Response> =>
     fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body: body as string, headers: { 'content-type': 'application/x-ndjson', ...headers } });
 
-  it('are taken in a batch, and again without effect', async () => {
+  it('collector accepts a batch of hook records, and ignores it the second time', async () => {
     const body = records('n1').join('\n');
     const first = await send(body);
     expect([first.status, await first.json()]).toEqual([202, { accepted: 3, known: 0, refused: [] }]);
@@ -40,7 +40,7 @@ describe('records of hooks', () => {
     expect((await readReplay(collector.url, { from: 'all', filter: '{"session":"n1"}' })).data).toHaveLength(3);
   });
 
-  it('are refused by line, and the others taken', async () => {
+  it('collector rejects invalid hook records by line, and stores the others', async () => {
     const [first = '', second = ''] = records('n2');
     const response = await send([first, '{"v":1,', '{"v":1,"hook":"Stop","prompt":"content"}', '', second].join('\n'));
     const { refused, ...counts } = (await response.json()) as { refused: { line: number; error: string; detail: string }[] };
@@ -53,7 +53,7 @@ describe('records of hooks', () => {
     ['more than a batch may have', Array.from({ length: 51 }, () => '{}').join('\n'), 413, 'too-large'],
     ['more bytes than a body may have', 'x'.repeat(70_000), 413, 'too-large'],
     ['what is no UTF-8', new Uint8Array([0x7b, 0xff, 0x7d]), 400, 'invalid-payload'],
-  ])('are refused whole when there are %s', async (_, body, status, code) => {
+  ])('collector rejects a whole batch of hook records if there are %s', async (_, body, status, code) => {
     const response = await send(body);
     expect([response.status, ((await response.json()) as { error: string }).error]).toEqual([status, code]);
   });
@@ -85,18 +85,18 @@ describe('hooks', () => {
     ['nothing', '', 400, 'invalid-payload'],
     ['a deep value', `{"session_id":"s","hook_event_name":"PreToolUse","tool_name":"t","tool_input":${'['.repeat(20_000)}${']'.repeat(20_000)}}`, 400, 'invalid-payload'],
     ['too much', JSON.stringify({ session_id: 's', pad: 'x'.repeat(70_000) }), 413, 'too-large'],
-  ])('refuses %s', async (_, body, status, code) => {
+  ])('collector rejects %s', async (_, body, status, code) => {
     const response = await hook(body);
     expect([response.status, (await response.json()) as object]).toEqual([status, expect.objectContaining({ error: code })]);
   });
 
-  it('refuses an agent it has no adapter for', async () => {
+  it('collector accepts a hook call with half a character that the agent cut off', async () => {
     for (const agent of ['other', '__proto__', 'constructor']) {
       expect((await fetch(`${collector.url}/hooks/${agent}`, { method: 'POST', body: '{}' })).status).toBe(404);
     }
   });
 
-  it('takes half a character that the agent cut off', async () => {
+  it('collector takes half a character that the agent cut off', async () => {
     expect((await hook('{"session_id":"h3","hook_event_name":"PreToolUse","tool_name":"t","tool_input":{"text":"\\ud83d"}}')).status).toBe(202);
   });
 });

@@ -36,7 +36,7 @@ async function api(method: string, path: string, body?: object, headers: Readonl
   return { status: response.status, body: (await response.json()) as Record<string, unknown> };
 }
 
-it('an agent is connected after a look at the change, and disconnected to the byte', async () => {
+it('set-up shows the change before it connects an agent, and disconnecting restores every byte', async () => {
   await start();
   const file = home.file('.gemini/settings.json');
   const before = '{\n  // mine\n  "theme": "dark"\n}\n';
@@ -55,7 +55,7 @@ it('an agent is connected after a look at the change, and disconnected to the by
   expect(await readFile(file, 'utf8')).toBe(before);
 });
 
-it('what to keep takes effect immediately, and is in the settings file of the owner', async () => {
+it('a new capture level takes effect immediately, and is saved in the settings file of the owner', async () => {
   await start();
   const prompt = async (turn: number): Promise<string> => {
     const body = JSON.stringify({ session_id: 'one', hook_event_name: 'UserPromptSubmit', prompt: 'Say hello' });

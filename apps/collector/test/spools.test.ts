@@ -36,7 +36,7 @@ async function freePort(): Promise<number> {
 }
 
 describe('hook calls that wait', () => {
-  it('are taken immediately and later, in order, from folders that may not exist yet', async () => {
+  it('spooled calls are stored in order, at the start and later, also from folders that do not exist yet', async () => {
     await using dir = await tempDir();
     const path = dir.file('s');
     const got: unknown[] = [];
@@ -58,7 +58,7 @@ describe('hook calls that wait', () => {
     await late.close();
   });
 
-  it('stay if they cannot be stored now; the log says so once, and they are tried again', async () => {
+  it('spooled calls that cannot be stored are tried again, and the log reports that once', async () => {
     await using dir = await tempDir();
     const path = dir.file('s');
     const spool = await openSpool({ path });
@@ -73,7 +73,7 @@ describe('hook calls that wait', () => {
     expect([await spool.isEmpty(), said.map(([message]) => message)]).toEqual([true, ['cannot take hook calls from the spool; trying again', 'stored hook calls that had waited']]);
   });
 
-  it('are dropped if they are not calls; the log names them, but never their content', async () => {
+  it('invalid spooled calls are dropped, and the log names them without their content', async () => {
     await using dir = await tempDir();
     const path = dir.file('s');
     const spool = await openSpool({ path, maxBytes: 8192 });
@@ -93,7 +93,7 @@ describe('hook calls that wait', () => {
     expect(JSON.stringify(said)).not.toContain('secret');
   });
 
-  it('hold up direct calls while another process delivers them, but not for ever, and direct calls keep their order', async () => {
+  it('direct calls wait in order, for a limited time, while another process delivers spooled calls', async () => {
     await using dir = await tempDir();
     const path = dir.file('s');
     const spool = await openSpool({ path });
@@ -117,7 +117,7 @@ describe('hook calls that wait', () => {
 });
 
 describe('the folders', () => {
-  it('are those of all names the collector has', () => {
+  it('collector reads the spool folders of all its names', () => {
     expect(spoolFolders('http://127.0.0.1:8787', { spool: '/s', 'public-url': ['https://events.example/aep'] })).toEqual(['/s/hooks/local-8787', '/s/hooks/https-events.example-443_2faep']);
     expect(spoolFolders('https://192.0.2.7:8787', { spool: '/s', 'public-url': [] })).toEqual(['/s/hooks/local-8787', '/s/hooks/https-192.0.2.7-8787']);
   });
@@ -140,7 +140,7 @@ describe('a collector', () => {
     expect((await collector.process.stop()).code).toBe(0);
   });
 
-  it('accepts the calls in a spool folder that an earlier release wrote', async () => {
+  it('collector accepts the calls in a spool folder that an earlier release wrote', async () => {
     await using dir = await tempDir();
     const port = await freePort();
     await cp(new URL('spool-2', import.meta.url), dir.file('spool', 'hooks', `local-${port}`), { recursive: true });
@@ -211,7 +211,7 @@ describe('a collector', () => {
     });
   });
 
-  it('serves although its spool is unusable, and leaves that of others alone', async () => {
+  it('collector runs although its spool is unusable, and does not touch other spools', async () => {
     await using dir = await tempDir();
     const port = await freePort();
     await mkdir(`${dir.file('spool')}/hooks/local-${port}`, { recursive: true });

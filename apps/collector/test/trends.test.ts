@@ -66,7 +66,7 @@ async function get(path: string, headers: Readonly<Record<string, string>> = { a
   return { status: response.status, body: (await response.json()) as Record<string, never> };
 }
 
-it('counts tokens and cost on the day of the time zone, with what was stated, estimated and unknown', async () => {
+it('the trends API counts tokens and cost on the day of the time zone, with what was stated, estimated and unknown', async () => {
   const { body } = await get(`usage?${PERIOD}`);
   expect(body).toMatchObject({
     by: 'day',
@@ -87,17 +87,17 @@ it.each([
   ['folder', [{ key: '~/code/blog' }, { key: '~/code/shop' }]],
   ['session', [{ key: 2, session: 'blog', name: 'blog', agent: 'codex' }, { key: 1, folder: '~/code/shop' }]],
   ['turn', [{ key: 2, turn: 1, prompt: 'Write about it', cost: { usd: 2.5 } }, { key: 1, turn: 1, prompt: 'Add a test' }, { key: 2, turn: 2 }]],
-])('adds up usage by %s, the dearest first', async (by, rows) => {
+])('the trends API adds up usage by %s, the most expensive first', async (by, rows) => {
   expect((await get(`usage?by=${by}&${PERIOD}`)).body).toMatchObject({ groups: rows.length, rows });
   expect((await get(`usage?by=${by}&limit=1&${PERIOD}`)).body).toMatchObject({ groups: rows.length, rows: rows.slice(0, 1) });
 });
 
-it('adds up waits by day, and time and failures by tool', async () => {
+it('the trends API adds up waits by day, and time and failures by tool', async () => {
   expect((await get(`waits?${PERIOD}`)).body).toMatchObject({ total: { requests: 1, waitedMs: 1000, answered: 1, medianMs: 1000 }, rows: [{ requests: 0, medianMs: null }, { key: '2026-03-30', waitedMs: 1000 }] });
   expect((await get(`tools?${PERIOD}`)).body).toMatchObject({ total: { calls: 2, failed: 1, toolMs: 1000 }, rows: [{ key: 'Bash', calls: 2, failed: 1 }] });
 });
 
-it('filters by agent, folder and session', async () => {
+it('the trends API filters by agent, folder and session', async () => {
   expect((await get('usage?by=turn&session=2')).body).toMatchObject({ groups: 2, rows: [{ key: 2, turn: 1 }, { key: 2, turn: 2 }] });
   expect((await get('tools?session=1')).body).toMatchObject({ total: { calls: 2 } });
   expect((await get(`usage?agent=codex&${PERIOD}`)).body).toMatchObject({ total: { turns: 2 } });
@@ -105,7 +105,7 @@ it('filters by agent, folder and session', async () => {
   expect((await get(`waits?folder=~/code/shop&${PERIOD}`)).body).toMatchObject({ total: { requests: 0, medianMs: null } });
 });
 
-it('shows folders and prompts only to readers with a key', async () => {
+it('the trends API shows folders and prompts only to readers with a key', async () => {
   for (const path of ['usage?by=folder', 'usage?folder=~/code/shop', 'tools?folder=x']) expect(await get(path, {})).toMatchObject({ status: 403, body: { error: 'key-needed' } });
   for (const by of ['session', 'turn']) {
     const { status, body } = await get(`usage?by=${by}&${PERIOD}`, {});
@@ -118,7 +118,7 @@ it.each(['usage?by=x', 'usage?by=toString', 'usage?zone=Mars/Base', 'waits?since
   expect(await get(path)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
 });
 
-it('knows days that begin at one o’clock, are repeated in part, or do not exist', () => {
+it('the trends API knows days that begin at one o’clock, are repeated in part, or do not exist', () => {
   const days = (zone: string, from: string, days: number): string[] => {
     const calendar = new Calendar(zone);
     const since = Date.parse(from);

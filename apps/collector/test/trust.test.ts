@@ -17,12 +17,12 @@ async function status(port: number, head: string): Promise<number> {
 }
 
 describe('without a token', () => {
-  it.each(['0.0.0.0', '::', '192.0.2.1'])('does not listen on %s [B-172]', async (host) => {
+  it.each(['0.0.0.0', '::', '192.0.2.1'])('a collector without a token does not listen on %s [B-172]', async (host) => {
     await using dir = await tempDir();
     await expect(startCollector({ host, port: 0, data: dir.path })).rejects.toMatchObject({ name: 'AccessConfigError', code: 'token-required' });
   });
 
-  it('answers no page of another site and no request of a proxy, on every route', async () => {
+  it('a collector without a token answers no page of another site and no request of a proxy, on every route', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path });
     const routes = ['GET /events', 'POST /events', 'GET /stream', 'GET /api/sessions', 'GET /healthz', 'POST /hooks/claude-code', 'GET /.well-known/aep'];
@@ -49,7 +49,7 @@ it('an error names no port if the system has chosen it', async () => {
 });
 
 describe('a collector with a token', () => {
-  it('needs it on every route but discovery and health, in a header except for the stream [B-173, B-174]', async () => {
+  it('collector requires its token on every route except discovery and health, and only the stream accepts it outside a header [B-173, B-174]', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, token: TOKEN });
     const at = (path: string, init: RequestInit = {}): Promise<number> => fetch(`${collector.url}${path}`, init).then(async (response) => {
@@ -71,7 +71,7 @@ describe('a collector with a token', () => {
     await collector.close();
   });
 
-  it('keeps it out of everything it writes [B-175]', async () => {
+  it('collector never writes its token to any output [B-175]', async () => {
     await using dir = await tempDir();
     const lines: string[] = [];
     const log = (facts: object, message: string): void => void lines.push(JSON.stringify(facts) + message);
@@ -89,7 +89,7 @@ describe('a collector with a token', () => {
     expect(lines.length).toBeGreaterThan(0);
   });
 
-  it('reads token files that only their owner can read', async () => {
+  it('collector reads token files that only their owner can read', async () => {
     await using dir = await tempDir();
     await writeFile(dir.file('tokens'), '');
     await chmod(dir.file('tokens'), 0o644);

@@ -51,7 +51,7 @@ itWithFile('turns, calls, requests and usage are right in whatever order Events 
   );
 });
 
-it('finds rows by session, turn, outcome and time', async () => {
+it('the history finds rows by session, turn, outcome and time', async () => {
   await using store = await testStore();
   await store.history.append(['run.started', 'tool.requested', 'tool.failed', 'tool.requested', 'run.finished'].map((type, seq) => at(seq, { type, data })));
   await store.history.caughtUp();
@@ -66,7 +66,7 @@ it('finds rows by session, turn, outcome and time', async () => {
   expect(await store.history.rows('usages', { limit: 1 })).toMatchObject([{ inputTokens: 7 }]);
 });
 
-it('adds tokens that are reported late to the turn that used them, however old it is', async () => {
+it('the history adds tokens that are reported late to the turn that used them, however old it is', async () => {
   await using store = await testStore();
   const runs = ['r0', 'r1', 'r2', 'r3', 'r4', 'r5'];
   const usage = (model: string): object => ({ run: 'r0', data: { models: [{ model, input: 5, output: 1, cache_write: 4, cache_write_1h: 3 }] } });
@@ -102,7 +102,7 @@ it('a reader gets each session that changed once, with its latest state, also af
   expect(await again.changes(last)).toMatchObject({ sessions: [{ session: 's1', activity: { calls: 1, openCalls: [] } }] });
 });
 
-it('marks a call as failed if a transcript says so after its end', async () => {
+it('the history marks a call as failed if a transcript says so after its end', async () => {
   await using store = await testStore();
   const call = { tool: { name: 'Bash', call_id: 'c' } };
   await store.history.append([at(0, { type: 'tool.completed', data: { ...call, status: 'unknown' } }), at(1, { type: 'x.codex.tool.status', data: { ...call, status: 'error' } })]);

@@ -25,7 +25,7 @@ async function keptBatches(history: History, session?: string): Promise<Map<stri
   return kept;
 }
 
-it('keeps every acknowledged batch whole and once, with the same tables as a rebuild, whenever the process is killed', async () => {
+it('the history keeps every acknowledged batch whole and once, with the same tables as a rebuild, whenever the process is killed', async () => {
   await using folder = await tempDir();
   const path = folder.file('history.db');
   const acknowledged = new Set<string>();

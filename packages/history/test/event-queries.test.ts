@@ -38,7 +38,7 @@ describe('events', () => {
     ['an unknown session', { session: 'none' }, ''],
     ['none', { limit: 0 }, ''],
     ['as many as there are', { limit: 100 }, 'early a2 b0 a4 told a3 a1 agent'],
-  ])('gives %s', async (_, wanted, expected) => {
+  ])('a query for Events returns %s', async (_, wanted, expected) => {
     await using store = await filled();
     expect(await ids(store.history, wanted)).toBe(expected);
   });
@@ -61,12 +61,12 @@ describe('events', () => {
     },
   );
 
-  it.each<EventQuery>([{ limit: -1 }, { limit: 0.5 }, { since: NaN }, { after: 99, session: 's1' }])('refuses %o', async (wanted) => {
+  it.each<EventQuery>([{ limit: -1 }, { limit: 0.5 }, { since: NaN }, { after: 99, session: 's1' }])('a query for Events rejects %o', async (wanted) => {
     await using store = await filled();
     await expect(query(store.history, wanted)).rejects.toThrow(RangeError);
   });
 
-  it('merges the sources of one name', async () => {
+  it('a query for Events merges the sources of one session name', async () => {
     await using store = await testStore();
     for (const source of [1, 2, 3]) await store.history.append([0, 1, 2].map((seq) => at(seq, { id: `${source}:${seq}`, source: `aep://test/${source}` })));
     expect(await ids(store.history, { session: 's1' })).toBe('1:0 2:0 3:0 1:1 2:1 3:1 1:2 2:2 3:2');
@@ -91,7 +91,7 @@ describe('events', () => {
 });
 
 describe('has', () => {
-  it('knows an Event by its source and id together', async () => {
+  it('the history identifies an Event by its source and id together', async () => {
     await using store = await filled();
     const { history } = store;
     expect(await history.has('aep://test/2', 'b0')).toBe(true);

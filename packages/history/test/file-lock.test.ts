@@ -6,7 +6,7 @@ import { lockFile } from '../src/prepare-file.js';
 import { backupHistory, openHistory, readHistory } from '../src/index.js';
 import { at, testStore } from './support.js';
 
-it('locks a file once, and again when the lock was given back', async () => {
+it('a file can be locked again only after its lock was released', async () => {
   await using folder = await tempDir();
   const path = folder.file('x.db');
   const unlock = lockFile(path);
@@ -16,7 +16,7 @@ it('locks a file once, and again when the lock was given back', async () => {
   expect(statSync(`${path}.lock`).mode & 0o777).toBe(0o600);
 });
 
-it('says where the lock file cannot be made', () => {
+it('a lock reports an error if its file cannot be created', () => {
   expect(() => lockFile('/nonexistent/x.db')).toThrow(expect.objectContaining({ code: 'unavailable' }) as Error);
 });
 

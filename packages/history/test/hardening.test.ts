@@ -143,7 +143,7 @@ it('the history works with a permanent reader in another program, and shrinks th
   expect(wal()).toBeLessThan(40 * MIB);
 });
 
-it('keeps names apart, whatever they are, and writes nowhere but beside its file', async () => {
+it('the history keeps names apart, whatever they are, and writes nowhere but beside its file', async () => {
   const names = [
     '../../../../outside/pwned',
     'a/b',
@@ -176,7 +176,7 @@ it('keeps names apart, whatever they are, and writes nowhere but beside its file
   expect(readdirSync(new URL('.', `file://${store.path}`)).sort()).toEqual(['history.db', 'history.db-shm', 'history.db-wal', 'history.db.lock']);
 });
 
-it('reads own properties only', async () => {
+it('the history reads own properties only', async () => {
   await using store = await testStore();
   const prototype = Object.prototype as unknown as Record<string, unknown>;
   try {
@@ -189,7 +189,7 @@ it('reads own properties only', async () => {
   expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 control.cancel', '/s1']);
 });
 
-it('serves a name that thousands of sources share, in small steps', async () => {
+it('the history serves a name that thousands of sources share, in small steps', async () => {
   await using store = await testStore({ buffer: 2 });
   const SOURCES = 3000;
   const events = (seq: number): WireEvent[] => Array.from({ length: SOURCES }, (_, source) => many(1, seq, { source: `aep://test/${source}` })[0] ?? at(0));
@@ -205,7 +205,7 @@ it('serves a name that thousands of sources share, in small steps', async () => 
   expect(steps).toEqual(['!s1 0:6', ...Array<string>(SOURCES).fill('s1 0:6'), ...Array<string>(SOURCES).fill('s1 0:7'), 's1 control.cancel', '/s1']);
 });
 
-it('keeps thousands of Events on one position in order of arrival, and serves the depth of them', async () => {
+it('the history stores thousands of Events at one position in order of arrival, and replays as many as its buffer allows', async () => {
   await using store = await testStore({ buffer: 1000 });
   const events = Array.from({ length: 5000 }, (_, index) => many(1, 0, { id: `same-${String(index)}` })[0] ?? at(0));
   for (let first = 0; first < events.length; first += 1000) await store.history.append(events.slice(first, first + 1000));
@@ -213,7 +213,7 @@ it('keeps thousands of Events on one position in order of arrival, and serves th
   expect(served).toEqual(events.slice(-1000).map(({ event }) => event.id));
 });
 
-it('is not thrown off by one Event as large as a binding may let in', async () => {
+it('the history works with an Event of the largest size that a binding accepts', async () => {
   await using store = await testStore({ buffer: 3 });
   const events = [large(0, 8 * MIB), at(1), large(2, 8 * MIB)];
   await store.history.append(events);

@@ -30,7 +30,7 @@ class CountingSink implements Sink {
   }
 }
 
-it('hands a consumer over from replay to live without a hole or a double, under a writer [B-215]', async () => {
+it('a consumer moves from replay to live Events without a gap or a duplicate during writes [B-215]', async () => {
   await using store = await testStore({ buffer: 500 });
   const hub = new Hub({ log: store.history, id: 'test' });
   const BATCHES = 200;
@@ -61,7 +61,7 @@ it('hands a consumer over from replay to live without a hole or a double, under 
   }
 });
 
-it('lets nothing out that was not committed, and says unavailable', async () => {
+it('hub delivers no Event of a failed commit, and reports unavailable', async () => {
   await using store = await testStore({ maxBytes: 2 * 1024 ** 2 });
   const hub = new Hub({ log: store.history, id: 'test' });
   const sink = new CountingSink();

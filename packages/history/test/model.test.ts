@@ -53,7 +53,7 @@ async function shown(log: EventLog, start: ReplayFrom, upTo?: number): Promise<s
  * The durable log against the one in memory: same Events, same order, same markers, at every depth, across restarts. A position
  * is used once per source and a name that gets commands has one owner, since these two differ where that is left open.
  */
-it('serves what the log in memory serves, also after it was opened again [B-109, B-165, B-213]', async () => {
+it('the history replays the same Events as the log in memory, also after it was opened again [B-109, B-165, B-213]', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 5 }), fc.boolean(), fc.array(step, { maxLength: 25 }), async (buffer, shared, steps) => {
       await using store = await testStore({ buffer });

@@ -19,7 +19,7 @@ const ODD_TEXTS: readonly string[] = [
 ];
 
 describe.each<Partial<HistoryOptions>>([{}, { synchronous: 'FULL' }])('a store with %o', (options) => {
-  it('gives back every text byte for byte, also after it was opened again', async () => {
+  it('the history returns every Event byte for byte, also after it was opened again', async () => {
     await using store = await testStore(options);
     const wires = ODD_TEXTS.map((text) => parseEvent(text));
     expect(await store.history.append(wires)).toEqual(wires.map(() => 'admitted'));
@@ -32,7 +32,7 @@ describe.each<Partial<HistoryOptions>>([{}, { synchronous: 'FULL' }])('a store w
     }
   });
 
-  it('announces commits in order, and what it says agrees with what it serves', async () => {
+  it('the history announces commits in order, and its replays agree with them', async () => {
     await using store = await testStore(options);
     const { history } = store;
     const announced: WireEvent[] = [];
@@ -63,7 +63,7 @@ describe.each<Partial<HistoryOptions>>([{}, { synchronous: 'FULL' }])('a store w
 });
 
 describe('close', () => {
-  it('commits what was appended, leaves one file behind, and answers later calls with closed', async () => {
+  it('close commits what was appended, leaves one file behind, and answers later calls with closed', async () => {
     await using store = await testStore();
     const { history } = store;
     const appended = [history.append([at(0)]), history.append([at(1)])];
@@ -82,7 +82,7 @@ describe('close', () => {
     expect(await query(await store.reopen())).toHaveLength(2);
   });
 
-  it('ends a replay that runs with closed', async () => {
+  it('close ends a running replay with the error closed', async () => {
     await using store = await testStore();
     const { history } = store;
     await history.append(Array.from({ length: 1000 }, (_, seq) => at(seq)));
@@ -117,14 +117,14 @@ it('openHistory releases the lock if it fails', async () => {
   for (let round = 0; round < 2; round += 1) await expect(openHistory({ path: store.path })).rejects.toMatchObject({ code: 'unavailable' });
 });
 
-it('does not keep a process alive that has nothing to do', async () => {
+it('an idle history does not keep the process alive', async () => {
   await using folder = await tempDir();
   const exit = await launchNode(fileURLToPath(new URL('./programs/append-twice.mjs', import.meta.url)), { args: [folder.file('h.db')] }).exit;
   expect(exit).toMatchObject({ code: 0, stdout: "[ 'unbuffered' ] [ 'duplicate' ]\n" });
 });
 
 // In a process of its own: what does not return here would not let a test time out.
-it.runIf(process.platform === 'linux')('fails at once where no folder can be made', () => {
+it.runIf(process.platform === 'linux')('openHistory fails immediately if it cannot create the folder', () => {
   const program = `import { openHistory } from '@aepkit/history'; await openHistory({ path: '/proc/aepkit/deep/h.sqlite', buffer: 10 }).catch(({ code }) => console.log(code))`;
   const child = spawnSync(process.execPath, ['--input-type=module', '-e', program], { cwd: fileURLToPath(new URL('.', import.meta.url)), encoding: 'utf8', timeout: 20_000 });
   expect(child.stdout.trim()).toBe('unavailable');

@@ -27,7 +27,7 @@ const nextVersion: Migration = {
 };
 
 describe('a new store', () => {
-  it('is readable by its owner alone, and so is a folder that was made for it', async () => {
+  it('only the owner can read a new history and its new folder', async () => {
     await using folder = await tempDir();
     const path = folder.file('data', 'deep', 'history.db');
     const history = await openHistory({ path });
@@ -39,7 +39,7 @@ describe('a new store', () => {
     await history.close();
   });
 
-  it('leaves the mode of a folder that was there alone', async () => {
+  it('a new history does not change the permissions of an existing folder', async () => {
     await using folder = await tempDir();
     mkdirSync(folder.file('data'));
     chmodSync(folder.file('data'), 0o755);
@@ -47,7 +47,7 @@ describe('a new store', () => {
     expect(statSync(folder.file('data')).mode & 0o777).toBe(0o755);
   });
 
-  it('is made in place of an empty file, and over what a death in the middle left', async () => {
+  it('a new history replaces an empty file, and the remains of an interrupted creation', async () => {
     await using folder = await tempDir();
     const path = folder.file('history.db');
     writeFileSync(path, '');
@@ -63,7 +63,7 @@ describe('a file of something else', () => {
     ['a text', () => Buffer.from('hello, this is a note to myself\n')],
     ['a short file', () => Buffer.from('x')],
     ['an archive', () => Buffer.alloc(100_000, 7)],
-  ])('is refused and left alone: %s', async (_, content) => {
+  ])('a file that is not a history is rejected and not changed: %s', async (_, content) => {
     await using folder = await tempDir();
     const path = folder.file('x');
     writeFileSync(path, content());
@@ -71,7 +71,7 @@ describe('a file of something else', () => {
     expect(readFileSync(path)).toEqual(content());
   });
 
-  it("is refused and left alone: another program's database, also one in WAL mode", async () => {
+  it('a database of another program is rejected and not changed, also in WAL mode', async () => {
     await using folder = await tempDir();
     const path = folder.file('places.db');
     inFile(path, (db) => {
@@ -82,14 +82,14 @@ describe('a file of something else', () => {
     expect(readFileSync(path)).toEqual(before);
   });
 
-  it('is refused: a folder', async () => {
+  it('a folder is rejected as a history file', async () => {
     await using folder = await tempDir();
     await expect(openHistory({ path: folder.path })).rejects.toMatchObject({ code: 'unavailable' });
   });
 });
 
 describe('another schema', () => {
-  it('refuses one of a newer version with advice, and changes nothing', async () => {
+  it('a history of a newer version is rejected with advice, and not changed', async () => {
     await using store = await testStore();
     await store.history.append([at(0)]);
     await store.history.close();
@@ -104,7 +104,7 @@ describe('another schema', () => {
     expect(readFileSync(store.path)).toEqual(before);
   });
 
-  it('copies a history of an older version before the upgrade, readable only by its owner', async () => {
+  it('an upgrade first makes a copy of the history that only its owner can read', async () => {
     await using store = await testStore();
     const event = at(0);
     await store.history.append([event]);
@@ -121,7 +121,7 @@ describe('another schema', () => {
     await restored.close();
   });
 
-  it('never writes over a copy that is there', async () => {
+  it('an upgrade never overwrites an existing copy', async () => {
     await using store = await testStore();
     await store.history.close();
     writeFileSync(`${store.path}.v${SCHEMA_VERSION}.bak`, 'precious');
@@ -129,7 +129,7 @@ describe('another schema', () => {
     expect(readFileSync(`${store.path}.v${SCHEMA_VERSION}.bak`, 'utf8')).toBe('precious');
   });
 
-  it('leaves the file as it was where a migration fails in the middle', async () => {
+  it('an upgrade that fails halfway leaves the file unchanged', async () => {
     await using store = await testStore();
     await store.history.append([at(0), at(1)]);
     await store.history.close();
@@ -144,7 +144,7 @@ describe('another schema', () => {
     expect(await query(await store.reopen())).toHaveLength(2);
   });
 
-  it('runs every step between the versions, and misses none', async () => {
+  it('an upgrade runs every step between the versions, and misses none', async () => {
     await using store = await testStore();
     await store.history.close();
     const second: Migration = {

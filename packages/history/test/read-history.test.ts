@@ -13,7 +13,7 @@ const read = async (path: string): Promise<string[]> => {
 };
 
 describe('readHistory', () => {
-  it('reads what is committed while a writer runs, and stops neither it nor the next one', async () => {
+  it('readHistory reads what is committed while a writer runs, and stops neither it nor the next one', async () => {
     await using store = await testStore();
     const events = [at(1), command(), at(2)];
     await store.history.append(events);
@@ -28,7 +28,7 @@ describe('readHistory', () => {
     expect((await read(store.path)).slice(0, 3)).toEqual(events.map(({ json }) => json));
   });
 
-  it('reads what a process that was killed had committed, without changing the file', async () => {
+  it('readHistory reads what a process that was killed had committed, without changing the file', async () => {
     await using store = await testStore();
     await using copy = await tempDir();
     const events = [at(1), command(), at(2)];
@@ -42,7 +42,7 @@ describe('readHistory', () => {
     expect(existsSync(`${path}.lock`)).toBe(false);
   });
 
-  it('makes nothing, and says what a file is that it does not read', async () => {
+  it('readHistory creates no file, and says why it cannot read one', async () => {
     await using dir = await tempDir();
     const code = (path: string): unknown => {
       try {

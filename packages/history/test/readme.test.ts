@@ -5,13 +5,13 @@ import { storeEvent } from './example.js';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 
-it('shows the program that runs here', () => {
+it('README shows the program that this test runs', () => {
   const program = read('./example.ts').replace('../src/index.js', '@aepkit/history').trim();
   expect(read('../README.md')).toContain(`\`\`\`ts\n${program}\n\`\`\``);
   expect(Buffer.byteLength(read('../README.md'))).toBeLessThan(8192);
 });
 
-it('does what the README says', async () => {
+it('the program in the README works as described', async () => {
   await using folder = await tempDir();
   const before = process.cwd();
   const line = (seq: number) =>

@@ -35,7 +35,7 @@ itWithFile('reads long stretches that nobody wants step by step', async () => {
   expect(await replay(store.history, { type: 'offset', offset: 0 })).toHaveLength(3001);
 });
 
-it('cuts chunks by size, so that large Events do not pile up', async () => {
+it('replayLog cuts chunks by size, so that large Events do not pile up', async () => {
   await using store = await testStore();
   const large = 'x'.repeat(200 * 1024);
   await store.history.append(Array.from({ length: 20 }, (_, seq) => at(seq, { data: { large } })));

@@ -5,7 +5,7 @@ import { ALL, at, command, from, position, replay, itWithFile, testStore, told }
 const SECOND = { source: 'aep://test/agent/a2/session/s1' };
 
 describe('a resume from a position', () => {
-  it('starts after that position, by epoch and seq [B-165]', async () => {
+  it('a resume starts after the requested position, by epoch and seq [B-165]', async () => {
     await using store = await testStore();
     await store.history.append([at(0), at(1), at(2), at(0, { epoch: 1 }), at(1, { epoch: 1 })]);
     expect(await told(store.history, from(position(1)))).toEqual(['s1 0:2', 's1 1:0', 's1 1:1', '/s1']);
@@ -15,7 +15,7 @@ describe('a resume from a position', () => {
     expect(await told(store.history, from(position(7, 9)))).toEqual(['/s1']);
   });
 
-  it('compares positions that no packed number holds', async () => {
+  it('a resume compares positions whose epoch and seq do not fit into one number', async () => {
     await using store = await testStore();
     const epoch = Number.MAX_SAFE_INTEGER;
     await store.history.append([at(epoch - 1, { epoch }), at(epoch, { epoch }), at(5, { epoch: 1_767_225_600_000 })]);
@@ -23,14 +23,14 @@ describe('a resume from a position', () => {
     expect(await told(store.history, ALL)).toEqual(['s1 1767225600000:5', `s1 ${epoch}:${epoch - 1}`, `s1 ${epoch}:${epoch}`, '/s1']);
   });
 
-  it('returns late Events at their position', async () => {
+  it('a resume returns late Events at their position', async () => {
     await using store = await testStore();
     await store.history.append([at(0), at(1), at(4)]);
     await store.history.append([at(3), at(2)]);
     expect(await told(store.history, from(position(0)))).toEqual(['s1 0:1', 's1 0:2', 's1 0:3', 's1 0:4', '/s1']);
   });
 
-  it('serves one copy of a redelivered Event, and duplicates move no window [B-109]', async () => {
+  it('a resume serves one copy of a redelivered Event, and duplicates move no window [B-109]', async () => {
     await using store = await testStore({ buffer: 3 });
     const events = [at(0), at(1), at(2)];
     await store.history.append(events);
@@ -41,18 +41,18 @@ describe('a resume from a position', () => {
     expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 0:1', 's1 0:2', '/s1']);
   });
 
-  it('says that an unknown session may have a gap', async () => {
+  it('a resume says that an unknown session may have a gap', async () => {
     await using store = await testStore();
     expect(await told(store.history, from(position(3, 0, 'nobody')))).toEqual(['/nobody gap']);
   });
 
-  it('takes the lower of two positions of one session', async () => {
+  it('a resume takes the lower of two positions of one session', async () => {
     await using store = await testStore();
     await store.history.append([at(0), at(1), at(2)]);
     expect(await told(store.history, from(position(1), position(0)))).toEqual(['s1 0:1', 's1 0:2', '/s1']);
   });
 
-  it('replays each named session after its own position', async () => {
+  it('a resume replays each named session after its own position', async () => {
     await using store = await testStore();
     const other = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
     await store.history.append([at(0), at(0, other), at(1), at(1, other), at(2)]);
@@ -67,7 +67,7 @@ describe('a resume from a position', () => {
 });
 
 describe('the marker', () => {
-  it('is sent first if the position is older than the buffer [B-100, B-213]', async () => {
+  it('a gap marker is sent first if the position is older than the buffer [B-100, B-213]', async () => {
     await using store = await testStore({ buffer: 3 });
     await store.history.append([0, 1, 2, 3, 4, 5].map((seq) => at(seq)));
     expect(await told(store.history, from(position(0)))).toEqual(['!s1 0:3', 's1 0:3', 's1 0:4', 's1 0:5', '/s1']);
@@ -77,7 +77,7 @@ describe('the marker', () => {
     expect(await told(store.history, from(position(3)))).toEqual(['s1 0:4', 's1 0:5', '/s1']);
   });
 
-  it('never comes where nothing was lost, whatever gaps there are [B-213]', async () => {
+  it('no gap marker is sent if no Event was lost, even if seq skips numbers [B-213]', async () => {
     await using store = await testStore({ buffer: 3 });
     await store.history.append([at(0), at(7), at(5, { epoch: 4 })]);
     for (const behind of [position(0), position(3), position(7), position(0, 1), position(4, 4)]) {
@@ -85,7 +85,7 @@ describe('the marker', () => {
     }
   });
 
-  it('follows the depth in force when the store is opened again, larger or smaller', async () => {
+  it('gap markers follow the new buffer size after the history is opened again', async () => {
     await using store = await testStore({ buffer: 3 });
     await store.history.append([0, 1, 2, 3, 4, 5].map((seq) => at(seq)));
     const larger = await store.reopen({ buffer: 5 });
@@ -99,7 +99,7 @@ describe('the marker', () => {
     ['a session whose start we do not know', 5, {}, [4, 5], [3, 0]],
     ['one that began with session.started', 5, { type: 'session.started' }, [4, 3, 0], []],
     ['one that began at 0:0', 0, {}, [0, 1], []],
-  ])('for %s', async (_, first, overrides, fine, exhausted) => {
+  ])('a resume decides correctly about a gap marker for %s', async (_, first, overrides, fine, exhausted) => {
     await using store = await testStore();
     await store.history.append([at(first, overrides), at(first + 1), at(first + 2)]);
     for (const seq of fine) expect(await told(store.history, from(position(seq)))).not.toContainEqual(expect.stringMatching(/^!/));
@@ -108,7 +108,7 @@ describe('the marker', () => {
     }
   });
 
-  it('goes by the first Event ever admitted, also when the store was opened again since', async () => {
+  it('a gap marker depends on the first Event ever admitted, also after the history is opened again', async () => {
     await using store = await testStore();
     await store.history.append([at(5)]);
     await store.history.append([at(2, { type: 'session.started' })]);
@@ -118,7 +118,7 @@ describe('the marker', () => {
     expect(await told(again, from(position(2)))).toEqual(['s1 0:5', '/s1']);
   });
 
-  it('says late to what is below the depth, keeps it, and serves it to no replay', async () => {
+  it('an Event that is older than the buffer is stored as late, and never replayed', async () => {
     await using store = await testStore({ buffer: 2 });
     await store.history.append([at(1), at(4), at(6), at(8)]);
     expect(await store.history.append([at(0), at(3), at(5), at(7)])).toEqual(['late', 'late', 'late', 'admitted']);
@@ -128,7 +128,7 @@ describe('the marker', () => {
     expect((await store.history.stats()).events).toBe(8);
   });
 
-  it('keeps two Events on one position, in order of arrival, and counts both', async () => {
+  it('the history keeps two Events on one position, in order of arrival, and counts both', async () => {
     await using store = await testStore({ buffer: 2 });
     const [first, second] = [at(1, { id: 'first' }), at(1, { id: 'second' })];
     expect(await store.history.append([at(0), first, second])).toEqual(['admitted', 'admitted', 'admitted']);
@@ -142,14 +142,14 @@ describe('the marker', () => {
 });
 
 describe('replay of everything', () => {
-  it('starts each session at its earliest position without a marker, also after eviction [B-101, B-106]', async () => {
+  it('a replay of everything starts each session at its earliest position without a marker, also after eviction [B-101, B-106]', async () => {
     await using store = await testStore({ buffer: 2 });
     const other = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
     await store.history.append([at(5), at(6), at(7), at(9, other), at(10, other)]);
     expect(await told(store.history, ALL)).toEqual(['s1 0:6', 's1 0:7', '/s1', 's2 0:9', 's2 0:10', '/s2']);
   });
 
-  it('covers only the sessions with the latest commits, and any session by name [B-105]', async () => {
+  it('a replay of everything covers only the sessions with the latest commits, and any session by name [B-105]', async () => {
     await using store = await testStore({ sessions: 2 });
     for (const session of ['s1', 's2', 's3']) await store.history.append([at(0, { session, source: `aep://test/${session}` })]);
     expect(await told(store.history, ALL)).toEqual(['s2 0:0', '/s2', 's3 0:0', '/s3']);
@@ -158,7 +158,7 @@ describe('replay of everything', () => {
     expect(await told(store.history, from(position(0, 0, 's2')))).toEqual(['/s2']);
   });
 
-  it('leaves Events of agents out, which belong to no session', async () => {
+  it('a replay of everything leaves Events of agents out, which belong to no session', async () => {
     await using store = await testStore();
     const agent = at(0, { type: 'agent.started', session: undefined, seq: undefined });
     expect(await store.history.append([agent, at(0)])).toEqual(['unbuffered', 'admitted']);
@@ -167,7 +167,7 @@ describe('replay of everything', () => {
     expect(await told(store.history, { type: 'offset', offset: 0 })).toEqual(['s1 0:0']);
   });
 
-  it('skips sessions that the hint excludes', async () => {
+  it('a replay of everything skips sessions that the hint excludes', async () => {
     await using store = await testStore({ buffer: 1 });
     const other = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
     await store.history.append([at(0), at(1), at(0, other), at(1, other)]);
@@ -179,7 +179,7 @@ describe('replay of everything', () => {
 });
 
 describe('two sources under one name', () => {
-  it('are merged by position, with one marker that has the lowest position that follows', async () => {
+  it('two sources with one session name are merged by position, with one marker that has the lowest position that follows', async () => {
     await using store = await testStore({ buffer: 2 });
     await store.history.append([0, 1, 2, 3].map((seq) => at(seq)));
     await store.history.append([at(0, SECOND), at(10, SECOND)]);
@@ -187,7 +187,7 @@ describe('two sources under one name', () => {
     expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 0:2', 's1 0:3', 's1 0:10', '/s1']);
   });
 
-  it('have a depth each, and one id may belong to both', async () => {
+  it('two sources with one session name have a buffer each, and can use the same id', async () => {
     await using store = await testStore({ buffer: 1 });
     expect(await store.history.append([at(0, { id: 'x' }), at(0, { id: 'x', ...SECOND })])).toEqual(['admitted', 'admitted']);
     expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 0:0', '/s1']);
@@ -195,7 +195,7 @@ describe('two sources under one name', () => {
 });
 
 describe('Events without a position', () => {
-  it('are replayed after the highest position at their arrival', async () => {
+  it('Events without a position are replayed after the highest position at their arrival', async () => {
     await using store = await testStore();
     expect(await store.history.append([at(0), at(1), command(), at(2)])).toEqual(['admitted', 'admitted', 'admitted', 'admitted']);
     await store.history.append([at(5), at(4)]);
@@ -205,7 +205,7 @@ describe('Events without a position', () => {
     expect(await told(store.history, from(position(2)))).toEqual(['s1 0:4', 's1 0:5', '/s1']);
   });
 
-  it('go out live only where nothing is held; they open no session', async () => {
+  it('Events without a position are only sent live if their session is unknown, and do not create it', async () => {
     await using store = await testStore();
     const early = command();
     expect(await store.history.append([early])).toEqual(['unbuffered']);
@@ -215,7 +215,7 @@ describe('Events without a position', () => {
     expect((await store.history.sessions()).map(({ source }) => source)).toEqual(['aep://test/agent/a1/session/s1']);
   });
 
-  it('are counted apart, so that nobody pushes a history out by writing about it', async () => {
+  it('Events without a position have their own limit, so they cannot evict the Events of a session', async () => {
     await using store = await testStore({ buffer: 2 });
     await store.history.append([at(0), at(1)]);
     const about = [command(), command(), command(), command()];
@@ -230,7 +230,7 @@ describe('Events without a position', () => {
     ]);
   });
 
-  it('leave with their anchor', async () => {
+  it('Events without a position leave the buffer with the Event that they follow', async () => {
     await using store = await testStore({ buffer: 2 });
     await store.history.append([at(0), command(), at(1), command()]);
     expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 control.cancel', 's1 0:1', 's1 control.cancel', '/s1']);
@@ -241,7 +241,7 @@ describe('Events without a position', () => {
 });
 
 describe('a replay up to an offset', () => {
-  it('ignores later commits', async () => {
+  it('a replay up to an offset ignores later commits', async () => {
     await using store = await testStore({ buffer: 3 });
     await store.history.append([0, 1, 2, 4].map((seq) => at(seq)));
     const then = store.history.offset();

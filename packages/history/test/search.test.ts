@@ -26,7 +26,7 @@ async function found(history: History, query: SearchQuery): Promise<string[]> {
 }
 
 describe('search', () => {
-  it('finds words in any case and order, parts of words, and quoted words that follow each other', async () => {
+  it('search finds words in any case and order, parts of words, and quoted words that follow each other', async () => {
     await using store = await testStore();
     await store.history.append([
       prompt(0, 'Fix the Database migration', { id: 'a' }),
@@ -57,7 +57,7 @@ describe('search', () => {
     expect(actual).toEqual(expected);
   });
 
-  it('returns the newest first, in pages that new Events do not move, and an import among the Events of its time', async () => {
+  it('search returns the newest first, in pages that new Events do not move, and an import among the Events of its time', async () => {
     await using store = await testStore();
     await store.history.append([5, 6, 7].map((hour) => prompt(hour, 'word', { id: `h${hour}`, time: time(hour) })));
     await store.history.append([prompt(0, 'word', { id: 'old', time: time(0), session: 'imported' })]);
@@ -68,7 +68,7 @@ describe('search', () => {
     expect(await found(store.history, { text: 'word', limit: 1, before: next! })).toEqual(['h5', 'old']);
   });
 
-  it('shows the place, the words in their surroundings, the turn and the call', async () => {
+  it('search shows the place, the words in their surroundings, the turn and the call', async () => {
     await using store = await testStore();
     await store.history.append([
       prompt(0, 'Build it', { run: 'r' }),
@@ -86,7 +86,7 @@ describe('search', () => {
     expect(text).toMatch(/^….{200}…$/);
   });
 
-  it('meets all other conditions, with or without words', async () => {
+  it('search meets all other conditions, with or without words', async () => {
     await using store = await testStore();
     const tool = (seq: number, overrides: object): WireEvent => at(seq, { type: 'tool.requested', subject: 'Bash', data: { tool: { name: 'Bash' }, args: { command: 'npm test' } }, ...overrides });
     await store.history.append([
@@ -117,7 +117,7 @@ describe('search', () => {
     expect(await found(store.history, { text: 'да' })).toHaveLength(1);
   }, 60_000);
 
-  it.each([[{ text: '' }], [{ text: '" ' }], [{ text: 'x'.repeat(1001) }], [{ limit: 0 }]])('rejects %j', async (query) => {
+  it.each([[{ text: '' }], [{ text: '" ' }], [{ text: 'x'.repeat(1001) }], [{ limit: 0 }]])('search rejects %j', async (query) => {
     await using store = await testStore();
     await expect(store.history.search(query)).rejects.toThrow(RangeError);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { at, command, tested, testStore } from './support.js';
 
 describe('sessions', () => {
-  it('sums up what is kept of each, the latest Event first, whenever it arrived', async () => {
+  it('the list of sessions has a summary of each, sorted by the time of its latest Event', async () => {
     await using store = await testStore();
     await store.history.append([
       at(0, { type: 'session.started', time: '2026-01-01T10:00:00Z' }),
@@ -36,7 +36,7 @@ describe('sessions', () => {
     ]);
   });
 
-  it('stays right over many commits and openings, ended for good', async () => {
+  it('the summary of a session stays correct over many commits and restarts, and its end is final', async () => {
     await using store = await testStore();
     await store.history.append([at(0), at(1, { type: 'session.ended' })]);
     await store.history.sessions();
@@ -46,7 +46,7 @@ describe('sessions', () => {
     expect(await store.history.sessions()).toMatchObject([{ count: 4, lastType: 'tool.requested', ended: true, offset: 4 }]);
   });
 
-  it('comes in pages, and by source and name', async () => {
+  it('the list of sessions has pages, and filters by source and name', async () => {
     await using store = await testStore();
     for (let index = 0; index < 5; index += 1) {
       await store.history.append([at(0, { session: `s${index % 4}`, source: `aep://test/${index % 2}`, id: `e${index}`, time: `2026-01-0${index === 4 ? 2 : 1}T00:00:00Z` })]);
@@ -65,7 +65,7 @@ describe('sessions', () => {
   });
 });
 
-it('counts Events and sessions', async () => {
+it('the history counts Events and sessions', async () => {
   await using store = await testStore();
   expect(await store.history.stats()).toMatchObject({ events: 0, sessions: 0, commits: 0, appended: 0 });
   const first = at(0);

@@ -21,7 +21,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   return await Array.fromAsync(items);
 }
 
-it('adds up tokens by turn and model, with long requests apart from short ones', async () => {
+it('the history adds up tokens by turn and model, with long requests apart from short ones', async () => {
   await using store = await testStore();
   await store.history.append([
     ...session('shop', '~/shop', [
@@ -55,7 +55,7 @@ it('adds up tokens by turn and model, with long requests apart from short ones',
   expect((await all(store.history.usage({ since: START + 300_000, until: START + 360_000 }))).map(brief)).toEqual([[1, 1, 1, 'small', 1, 5, null]]);
 });
 
-it('adds up calls by tool, and finds the questions of a period', async () => {
+it('the history adds up calls by tool, and finds the questions of a period', async () => {
   await using store = await testStore();
   const call = (name: string, ms: number, type = 'tool.completed'): readonly [string, string, object] => [type, 'r', { tool: { name }, duration_ms: ms, ...(type === 'tool.failed' ? { error: {} } : {}) }];
   await store.history.append([

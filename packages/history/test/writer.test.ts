@@ -40,7 +40,7 @@ async function fixture(options: { buffer?: number; maxBytes?: number } = {}): Pr
 const TOO_LARGE_CHARS = 8 * 1024 ** 2;
 
 describe('a group', () => {
-  it('sees its own Events: a repeat inside it is a duplicate, also inside one batch', async () => {
+  it('the writer detects duplicates within a group, and within a batch', async () => {
     await using store = await fixture();
     const [a, b] = [at(0), at(1)];
     expect(store.commit([a, a], [b, a])).toEqual({ admissions: ['admitted', 'duplicate', 'admitted', 'duplicate'], failed: [] });
@@ -67,7 +67,7 @@ describe('a group', () => {
 });
 
 describe('late', () => {
-  it('is the answer for an Event below the replay depth', async () => {
+  it('an Event that is older than the buffer counts as late', async () => {
     await using store = await fixture({ buffer: 3 });
     store.commit([0, 10, 20].map((seq) => at(seq)));
     expect(store.commit([at(5)]).admissions).toEqual(['admitted']);
@@ -82,7 +82,7 @@ describe('late', () => {
     expect(store.commit([at(14), at(15), at(16)]).admissions).toEqual(['late', 'admitted', 'admitted']);
   });
 
-  it('is not said of a repeat, which stays a duplicate', async () => {
+  it('a duplicate that is older than the buffer still counts as a duplicate', async () => {
     await using store = await fixture({ buffer: 1 });
     const first = at(0);
     store.commit([first, at(1), at(2)]);
@@ -91,7 +91,7 @@ describe('late', () => {
 });
 
 describe('an id', () => {
-  it('belongs to its source: the first Event that bears it wins, and another one opens no session', async () => {
+  it('the first Event of a source with an id wins, and a second one creates no session', async () => {
     await using store = await fixture();
     expect(
       store.commit([at(0, { id: 'x' }), at(0, { id: 'x', session: 's2' }), command('s1', { id: 'x' }), at(0, { id: 'x', source: 'aep://test/2', session: 's2' })]),

@@ -19,27 +19,27 @@ describe('askAnswer', () => {
     [['deny'], { option: 'deny' }],
     [['2 not on a Friday '], { option: 'deny', text: 'not on a Friday' }],
     [['', '3', 'maybe', '0', '1'], { option: 'allow' }],
-  ])('reads %j as an option, and returns its id [T-119]', async (lines, expected) => {
+  ])('askAnswer reads %j as an option, and returns its id [T-119]', async (lines, expected) => {
     expect((await answer(OPTIONS, ...lines)).asked).toEqual(expected);
   });
 
-  it('reads a number as a place in the list, not as an id', async () => {
+  it('askAnswer reads a number as a place in the list, not as an id', async () => {
     const options = { options: [{ id: '2', label: 'no' }, { id: '1', label: 'yes' }] };
     expect((await answer(options, '1')).asked).toEqual({ option: '2' });
   });
 
-  it.each([[['s'], 'skip'], [['q'], 'quit'], [[], 'quit'], [['allo'], 'quit']])('does not read %j as an answer', async (lines, type) => {
+  it.each([[['s'], 'skip'], [['q'], 'quit'], [[], 'quit'], [['allo'], 'quit']])('askAnswer does not read %j as an answer', async (lines, type) => {
     expect((await answer(OPTIONS, ...lines)).asked).toEqual(type);
   });
 
-  it('accepts text if there are no options, but never as a permission', async () => {
+  it('askAnswer accepts text if there are no options, but never as a permission', async () => {
     expect((await answer({ kind: 'input' }, 'blue, please')).asked).toEqual({ text: 'blue, please' });
     expect((await answer({ kind: 'input' }, '', 'x')).asked).toEqual({ text: 'x' });
     const { asked, told } = await answer({}, 'yes', 's');
     expect([asked, told.join('\n')]).toEqual(['skip', expect.stringContaining('that does not permit anything')]);
   });
 
-  it('asks for each field of a form, and again after an invalid value', async () => {
+  it('askAnswer asks for each field of a form, and again after an invalid value', async () => {
     const fields = [
       { id: 'name', type: 'string', label: 'Your name', required: true },
       { id: 'age', type: 'number', label: 'Age', min: 0, max: 150 },
@@ -55,7 +55,7 @@ describe('askAnswer', () => {
     expect(told.filter((line) => line === '  this value is not valid')).toHaveLength(3);
   });
 
-  it('accepts empty optional fields, and lets you skip or quit a form', async () => {
+  it('askAnswer accepts empty optional fields, and lets you skip or quit a form', async () => {
     const data = { kind: 'form', fields: [{ id: 'a', type: 'number', label: 'A' }] };
     expect((await answer(data, 'y', '')).asked).toEqual({ values: {} });
     expect((await answer(data, 's')).asked).toEqual('skip');

@@ -25,7 +25,7 @@ describe('findEndpoint', () => {
     ['the file of an owner', `${owner()}\n`, OWNER],
     ['the first line with the scope control', '# mine\nweb observe first-token-12\nold all sha256:00\nme emit,control second-token-1\n', 'second-token-1'],
     ['the scope all', 'me all the-token-0001', 'the-token-0001'],
-  ])('reads a token file: %s', async (_name, text, token) => {
+  ])('findEndpoint reads a token file: %s', async (_name, text, token) => {
     await using home = await tempDir();
     await writeFile(home.file('t'), text, { mode: 0o600 });
     expect(await find({ tokenFile: home.file('t') }, { AEP_TOKEN: 'other' })).toEqual({ url: 'http://127.0.0.1:8787/', token });
@@ -36,7 +36,7 @@ describe('findEndpoint', () => {
     ['other users can read', 'secret', 0o644],
     ['is not a file', undefined, 0],
     ['cannot read', null, 0],
-  ])('rejects an unusable token file without quoting it: %s', async (reason, text, mode) => {
+  ])('findEndpoint rejects an unusable token file without quoting it: %s', async (reason, text, mode) => {
     await using home = await tempDir();
     if (text === undefined) await mkdir(home.file('t'));
     if (typeof text === 'string') {

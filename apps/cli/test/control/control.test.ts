@@ -98,7 +98,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     expect([valid.code, valid.stdout]).toEqual([0, '']);
   });
 
-  it('are rejected and not stored without a token', async () => {
+  it('commands to an agent are rejected and not stored without a token', async () => {
     const demo = await startDemo();
     const exit = await stranger.run(['respond', await demo.request(0), '--option', 'allow']);
     expect([exit.code, exit.stdout, exit.stderr]).toEqual([3, '', expect.stringMatching(/^aep: rejected: unauthorized: .*AEP_TOKEN/)]);
@@ -106,7 +106,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     await demo.process.stop('SIGINT');
   });
 
-  it('are rejected if no agent or two agents have the session', async () => {
+  it('commands to an agent are rejected if no agent or two agents have the session', async () => {
     const none = await aep.run(['cancel', 'nobody']);
     expect([none.code, none.stderr]).toEqual([3, expect.stringContaining('no-route')]);
     await using one = { client: await claim('both', ['control.pause'], 'one'), [Symbol.asyncDispose]: () => one.client.close() };
@@ -118,7 +118,7 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     expect(roster).toEqual([expect.stringMatching(/^both {2}one {2}\S+ {2}pause$/), expect.stringMatching(/^both {2}two {2}\S+ {2}pause$/)]);
   });
 
-  it('end with exit code 3 if the agent does not accept them, and with 4 if it does not answer', async () => {
+  it('commands to an agent end with exit code 3 if the agent does not accept them, and with 4 if it does not answer', async () => {
     await using mute = { client: await claim('mute', ['control.pause'], 'mute'), [Symbol.asyncDispose]: () => mute.client.close() };
     expect(await aep.run(['resume', 'mute'])).toMatchObject({ code: 3, stderr: expect.stringContaining('unsupported') as string });
     const silent = await aep.run(['pause', 'mute', '--retries', '1', '--id', '01JC8Z5W3V0000000000000000']);
@@ -149,14 +149,14 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     expect(await aep.run(command.split(' '))).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });
 
-  it('report a missing collector, and an unknown question', async () => {
+  it('commands to an agent report a missing collector, and an unknown question', async () => {
     expect(await aep.run(['pause', 's', '--url', 'http://127.0.0.1:9'])).toMatchObject({ code: 1, stderr: expect.stringMatching(/[^.]\. Is the collector running\?/) as string });
     expect(await aep.run(['respond', 'no-such-request', '--option', 'x'])).toMatchObject({ code: 1, stderr: expect.stringContaining('found no question no-such-request') as string });
   });
 });
 
 describe('aep inbox', { timeout: 60_000 }, () => {
-  it('asks for all kinds of answers, and again after an invalid one', async () => {
+  it('inbox asks for all kinds of answers, and again after an invalid one', async () => {
     const demo = await startDemo();
     await demo.request(0);
     const asked = await aep.run(['inbox', '-i', '--watch', '--session', demo.session], { input: 'maybe\n1 go ahead\nAda\ny\n3\nbeta\n\nsoon\n' });
@@ -170,7 +170,7 @@ describe('aep inbox', { timeout: 60_000 }, () => {
     expect(stderr).toContain('answered: {"values":{"target":"beta","note":"soon"}}');
   });
 
-  it('stops asking when another person has answered', async () => {
+  it('inbox stops asking when another person has answered', async () => {
     const demo = await startDemo();
     const request = await demo.request(0);
     const asking = aep.start(['inbox', '-i', '--session', demo.session]);

@@ -45,7 +45,7 @@ describe('OpenRequests', () => {
     expect(requests.isDisputed(request('b').event)).toBe(false);
   });
 
-  it('keeps the copy with the highest capture level', () => {
+  it('OpenRequests keeps the copy with the highest capture level', () => {
     const requests = new OpenRequests();
     const id = 'a';
     const rich = request(id, { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' } });
@@ -70,7 +70,7 @@ describe('OpenRequests', () => {
     }
   });
 
-  it('lists the oldest question first, whatever the order of the Events', () => {
+  it('OpenRequests lists the oldest question first, whatever the order of the Events', () => {
     const events = [
       request('c', { time: '2026-01-01T00:00:03Z' }),
       request('a', { time: '2026-01-01T00:00:01Z' }),

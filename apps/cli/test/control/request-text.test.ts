@@ -9,20 +9,20 @@ const ask = (data: JsonObject, over: Readonly<Record<string, unknown>> = {}): Ae
 const text = (event: AepEvent): string => requestLines(event, Date.parse('2026-01-01T00:05:00Z')).join('\n');
 
 describe('requestLines', () => {
-  it('show agent, age, expiry, subject, text and options', () => {
+  it('the lines of a question show agent, age, expiry, subject, text and options', () => {
     const event = ask({ prompt: 'Permission requested: Bash\nrm -r build', options: [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'deny' }], expires_at: '2026-01-01T00:05:50Z' }, { subject: 'Bash', agent: 'claude-code' });
     expect(text(event)).toBe('r1  claude-code  session s1  5 min ago, expires in 50 s\n  permission Bash\n  | Permission requested: Bash\n  | rm -r build\n  options: allow (Allow), deny');
   });
 
-  it('show the id of an option next to its label', () => {
+  it('the lines of a question show the id of an option next to its label', () => {
     expect(text(ask({ options: [{ id: 'allow', label: 'Deny' }] }))).toContain('allow (Deny)');
   });
 
-  it('say that the text was not stored', () => {
+  it('the lines of a question say that the text was not stored', () => {
     expect(text(ask({}, { capture: undefined }))).toContain('capture level metadata');
   });
 
-  it('escape control characters, and shorten a long prompt', () => {
+  it('the lines of a question escape control characters, and shorten a long prompt', () => {
     const hostile = '\u001b]0;x\u0007\u001b[2J\u202eevil';
     const event = ask({ prompt: `${hostile}\n`.repeat(500), options: [{ id: hostile, label: hostile }], fields: [{ id: hostile, type: hostile }], context: { [hostile]: 'y'.repeat(5000) } }, { subject: hostile, agent: hostile });
     const shown = text(event);
@@ -37,7 +37,7 @@ describe('requestLines', () => {
     expect(text(ask({ prompt: 'ls' }))).not.toContain('long lines are cut');
   });
 
-  it('accept a payload with wrong types', () => {
+  it('the lines of a question accept a payload with wrong types', () => {
     for (const data of [{ options: 1 }, { options: [null, 'x', {}] }, { fields: [null, { id: 1 }] }, { prompt: 7 }, { context: null }, { expires_at: 'soon' }] as never[]) {
       const event = ask({});
       Object.assign(event, { data });
@@ -53,7 +53,7 @@ describe('isAnswerable', () => {
     [{ respond_via: ['oob', 'control'] }, true],
     [{ respond_via: ['oob'] }, false],
     [{ respond_via: [] }, false],
-  ])('reads %j', (data, expected) => {
+  ])('isAnswerable reads %j', (data, expected) => {
     expect(isAnswerable(ask(data))).toBe(expected);
   });
 });
