@@ -1,3 +1,4 @@
+// A clause is one member of a filter, such as `"agent": ["a", "b"]`. This file has its types, and tests it against an Event.
 import type { AepEvent, Severity } from '@aepkit/envelope';
 
 /** A string, an integer or a boolean. Integers beyond ±(2^53−1) are bigints. */
@@ -23,6 +24,7 @@ export function canonicalScalar(value: unknown): FilterScalar | undefined {
   if (typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   if (typeof value !== 'number' || !Number.isInteger(value)) return undefined;
+  // Adding 0 turns -0 into 0.
   return Number.isSafeInteger(value) ? value + 0 : BigInt(value);
 }
 

@@ -1,3 +1,4 @@
+// Validates a filter and compiles it into clauses, one for each of its members.
 import { CORE_ATTRIBUTES, EnvelopeError, isExtensionName, parseJson, SEVERITIES, type Severity } from '@aepkit/envelope';
 import { isObject, isSeverity, memberPath, resolveLimits, utf8Length } from '@aepkit/envelope/internal';
 
@@ -60,7 +61,7 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
       readScalar(key, Object.hasOwn(predicate, i) ? predicate[i] : undefined, `${path}[${i}]`, budget, 'inside an array')));
   }
   if (isPlainObject(predicate)) {
-    if (key !== 'severity') reject(comparisonOr(predicate), path, 'only severity can have a comparison');
+    if (key !== 'severity') reject(misplacedObjectCode(predicate), path, 'only severity can have a comparison');
     return rangeClause(predicate, path);
   }
   countValues(budget, 1, path);
@@ -68,7 +69,7 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
 }
 
 function readScalar(key: string, value: unknown, path: string, budget: Budget, where = 'here'): FilterScalar {
-  if (isPlainObject(value)) reject(comparisonOr(value), path, `an object is not allowed ${where}`);
+  if (isPlainObject(value)) reject(misplacedObjectCode(value), path, `an object is not allowed ${where}`);
   const scalar = canonicalScalar(value);
   if (scalar === undefined) reject('invalid-predicate', path, 'must be a string, an integer or a boolean');
   if (typeof value === 'number' && !Number.isSafeInteger(value)) {
@@ -142,7 +143,7 @@ function isPlainObject(value: unknown): value is Record<string, unknown> {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-function comparisonOr(value: object): FilterErrorCode {
+function misplacedObjectCode(value: object): FilterErrorCode {
   return Object.hasOwn(value, 'gte') || Object.hasOwn(value, 'lte') ? 'comparison-not-allowed' : 'invalid-predicate';
 }
 

@@ -129,7 +129,7 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
 }
 
 function unsupportedVersion(given: string | undefined, versions: readonly string[]): RouteError {
-  // Leave out the Upgrade header (O-11). HTTP/2 forbids it, and a client behind a proxy would lose the response.
+  // Leave out the Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose the response.
   const detail = given === undefined ? 'the header AEP-Version is missing' : 'AEP-Version is not a supported version';
   return new RouteError(426, 'unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, {}, { versions });
 }

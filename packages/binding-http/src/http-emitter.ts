@@ -76,6 +76,7 @@ export interface SendOptions {
  */
 export class HttpEmitter {
   readonly #settings: EmitterSettings;
+  /** Resolves when all earlier calls of `send` have ended. */
   #tail: Promise<unknown> = Promise.resolve();
   #queuedBytes = 0;
   readonly #authorization: Record<string, string>;
@@ -175,6 +176,7 @@ function safeText(value: unknown, token: string | undefined): string | undefined
   return (token === undefined ? value : value.replaceAll(token, '[token]')).slice(0, 1_000);
 }
 
+/** Errors after which a request is sent again. */
 const TEMPORARY: ReadonlySet<HttpEmitErrorCode> = new Set(['network', 'overloaded', 'unavailable']);
 
 const CODES: ReadonlyMap<number, HttpEmitErrorCode> = new Map([

@@ -1,3 +1,4 @@
+// Reads and decompresses request bodies within limits on size and time. Node streams and web streams have the same limits.
 import { constants } from 'node:buffer';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
@@ -14,7 +15,7 @@ const BODY_LIMITS = {
   maxBodyBytes: 16_777_216,
   /** Maximum size of all bodies that are being read, in bytes. Further requests get 503. Default: 256 MiB. */
   maxPendingBytes: 268_435_456,
-  /** Time for a body, in milliseconds. Later the request gets 408. Default: 60 s. */
+  /** Time for a body, in milliseconds. A slower request gets 408. Default: 60 s. */
   bodyTimeoutMs: 60_000,
 };
 

@@ -29,13 +29,13 @@ const TAB = 0x09;
 const UNBOUNDED: ParseOptions = { maxBytes: Infinity };
 
 /**
- * Returns the Events of a body with their line numbers, or rejects with {@link RouteError} for the whole (AEP-0003 §3.2). Checks the sizes of all lines
- * before it parses any (O-10).
+ * Returns the Events of a body with their line numbers, or rejects with {@link RouteError} for the whole body (AEP-0003 §3.2). Checks the sizes of all lines
+ * before it parses any, so 413 takes precedence over 400.
  */
 export async function readEvents(bytes: Buffer, shape: BodyShape, bounds: EventBounds): Promise<{ events: WireEvent[]; lines: number[] }> {
-  if (shape === 'single' && bytes.length > bounds.maxEventBytes) throw oversize({ index: 0, line: 1 }, bounds);
+  if (shape === 'single' && bytes.length > bounds.maxEventBytes) throw lineTooLong({ index: 0, line: 1 }, bounds);
   const found = shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : findLines(bytes, bounds);
-  const parse = parser(bytes, bounds);
+  const parse = lineParser(bytes, bounds);
   const events: WireEvent[] = [];
   let tickStart = 0;
   for (const next of found) {
@@ -53,7 +53,7 @@ export async function readEvents(bytes: Buffer, shape: BodyShape, bounds: EventB
 }
 
 /** Each line becomes a string of its own. So a stored Event does not keep the memory of its batch. */
-function parser(bytes: Buffer, { maxEventBytes }: EventBounds): (line: Line) => WireEvent {
+function lineParser(bytes: Buffer, { maxEventBytes }: EventBounds): (line: Line) => WireEvent {
   // The size was checked before. `parseEvent` is faster with its default limits, so keep them if they have no effect.
   const options = maxEventBytes <= DEFAULT_MAX_BYTES ? undefined : UNBOUNDED;
   // If the body is not UTF-8, `parseEvent` gets bytes and finds the invalid line.
@@ -67,7 +67,7 @@ function findLines(bytes: Buffer, bounds: EventBounds): Line[] {
   for (let start = 0, line = 1; start < bytes.length; line += 1) {
     const newline = bytes.indexOf(LF, start);
     const end = newline < 0 ? bytes.length : newline;
-    if (end - start > bounds.maxEventBytes) throw oversize({ index: found.length, line }, bounds);
+    if (end - start > bounds.maxEventBytes) throw lineTooLong({ index: found.length, line }, bounds);
     if (!isBlank(bytes, start, end)) found.push({ start, end, line });
     if (found.length > bounds.maxLines || line - found.length > bounds.maxLines) {
       throw new RouteError(413, 'too-large', `the batch has more than ${String(bounds.maxLines)} lines`, {}, { code: 'too-many-lines' });
@@ -86,6 +86,6 @@ function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
   return true;
 }
 
-function oversize(location: EventLocation, bounds: EventBounds): RouteError {
+function lineTooLong(location: EventLocation, bounds: EventBounds): RouteError {
   return new RouteError(413, 'too-large', `the line is longer than ${String(bounds.maxEventBytes)} bytes`, {}, { code: 'too-large', ...location });
 }

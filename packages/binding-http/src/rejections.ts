@@ -44,7 +44,7 @@ const LINGER_BYTES = 67_108_864;
 const LINGER_MS = 3_000;
 
 /**
- * Returns an error response. If the body of the request may still arrive (O-19), the whole response is sent immediately. But the connection closes
+ * Returns an error response. If the body of the request may still arrive, the whole response is sent immediately. But the connection closes
  * only after the rest of the body was read, up to a limit. If it closed on unread data, the system of the client would drop the response.
  */
 export async function errorResponse({ incoming, header }: RequestView, error: RouteError, cors: Record<string, string> | undefined): Promise<Response> {

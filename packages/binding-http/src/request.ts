@@ -1,3 +1,4 @@
+// Reads the headers of a request, and creates the CORS headers of its response.
 import type { IncomingMessage } from 'node:http';
 
 import { type RequestInfo, requestInfo } from '@aepkit/access';
@@ -76,7 +77,7 @@ export function contentCoding(header: string | null | undefined): Coding | undef
   throw new RouteError(415, 'unsupported-content-encoding', `Content-Encoding is not one of ${CODINGS}`, { 'accept-encoding': CODINGS });
 }
 
-/** Returns the headers of a response to a page of an allowed origin (O-33). Credentials are not allowed, because tokens are sent in headers. */
+/** Returns the headers of a response to a page of an allowed origin. Credentials are not allowed, because tokens are sent in headers. */
 export function corsHeaders(origin: string | undefined): Record<string, string> | undefined {
   if (origin === undefined) return undefined;
   return { 'access-control-allow-origin': origin, 'access-control-expose-headers': 'retry-after', vary: 'origin' };

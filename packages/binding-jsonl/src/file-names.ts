@@ -1,3 +1,4 @@
+// Names of log files: safe names for untrusted ids, and names of rotated files.
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
@@ -48,8 +49,8 @@ export function encodeName(id: string): string {
   if (id === '') throw new JsonlWriteError('invalid-name', 'the id is empty, so it has no file name');
   if (!id.isWellFormed()) throw new JsonlWriteError('invalid-name', 'the id contains half of a surrogate pair');
   if (id.length > MAX_NAME_LENGTH) return hashed(id);
-  let name = id.replace(/[^\w.-]|^[.-]|\.$/gu, percent);
-  if (DEVICE.test(id)) name = name.replace(/^./, percent);
+  let name = id.replace(/[^\w.-]|^[.-]|\.$/gu, percentEncode);
+  if (DEVICE.test(id)) name = name.replace(/^./, percentEncode);
   name += caseMark(name);
   return name.length > MAX_NAME_LENGTH ? hashed(id) : name;
 }
@@ -63,7 +64,7 @@ export function decodeName(name: string): string | undefined {
   });
 }
 
-function percent(char: string): string {
+function percentEncode(char: string): string {
   return Buffer.from(char).toString('hex').replace(/../g, '%$&');
 }
 
@@ -80,7 +81,7 @@ function hashed(id: string): string {
 }
 
 /** Compressed files, which a follower cannot read. */
-const PACKED = /\.(?:gz|bz2|xz|zst|lz4|br|zip|tgz)$/i;
+const COMPRESSED = /\.(?:gz|bz2|xz|zst|lz4|br|zip|tgz)$/i;
 
 /**
  * Returns the path for a rotated file: `{path}.{time}-{suffix}`. The time is UTC, so names sort by age. The suffix makes the name unique,
@@ -96,5 +97,5 @@ export function rotatedPath(path: string, nowMs: number, suffix: string): string
  * a `.jsonl` nor a compressed file. Matches {@link rotatedPath} and common rotation tools (`log.1`, `log-20260131`).
  */
 export function isRotatedName(name: string, base: string): boolean {
-  return (name.startsWith(`${base}.`) || name.startsWith(`${base}-`)) && !name.endsWith(LOG_EXTENSION) && !PACKED.test(name);
+  return (name.startsWith(`${base}.`) || name.startsWith(`${base}-`)) && !name.endsWith(LOG_EXTENSION) && !COMPRESSED.test(name);
 }

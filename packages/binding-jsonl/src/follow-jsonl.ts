@@ -36,6 +36,7 @@ export function followJsonl(path: string, options: FollowOptions = {}): JsonlFol
   return new Follower(pathOption('path', path), resolveFollowOptions(options));
 }
 
+/** Decides which file to read next. A {@link Tail} reads one open file, and the {@link Watcher} says when to check again. */
 class Follower implements JsonlFollower {
   readonly #path: string;
   readonly #settings: FollowSettings;

@@ -15,7 +15,7 @@ export interface JsonlReaderOptions extends LineReaderOptions {
 /** Maximum number of unsupported versions that are reported. Lines of further versions are only counted. */
 const MAX_VERSIONS = 16;
 /** Maximum length of a version that is stored and reported. */
-const SHOWN_VERSION = 64;
+const MAX_VERSION_LENGTH = 64;
 const CR = 0x0d;
 const BYTE_ORDER_MARK = 0xfeff;
 
@@ -42,7 +42,7 @@ export class JsonlReader {
   readonly #versions = new Set<string>();
   #offset: number;
   #line: number;
-  #crlf = false;
+  #hasReportedCrlf = false;
   readonly #counts = { event: 0, bad: 0, blank: 0, 'skipped-version': 0 };
 
   /** Throws RangeError for invalid options. */
@@ -96,8 +96,8 @@ export class JsonlReader {
     const hasMark = range.start === 0 && text.charCodeAt(0) === BYTE_ORDER_MARK;
     const hasCr = text.charCodeAt(text.length - 1) === CR;
     if (hasMark) items.push({ type: 'note', code: 'byte-order-mark', ...range });
-    if (hasCr && !this.#crlf) items.push({ type: 'note', code: 'crlf', ...range });
-    this.#crlf ||= hasCr;
+    if (hasCr && !this.#hasReportedCrlf) items.push({ type: 'note', code: 'crlf', ...range });
+    this.#hasReportedCrlf ||= hasCr;
     return hasMark || hasCr ? text.slice(hasMark ? 1 : 0, hasCr ? -1 : undefined) : text;
   }
 
@@ -129,14 +129,14 @@ export class JsonlReader {
 }
 
 /**
- * Returns the version if the line belongs to an unsupported one, which is anything but `0.1` (AEP-0003 §3.1, O-09). Such a line may break
+ * Returns the version if the line belongs to an unsupported one, which is anything but `0.1` (AEP-0003 §3.1). Such a line may break
  * our limits on depth and text. A duplicate member is always invalid, because the line could name two versions.
  */
 function otherVersion(text: string, code: EnvelopeError['code']): string | undefined {
   if (code !== 'unsupported-version' && code !== 'too-deep' && code !== 'lone-surrogate') return undefined;
   const aep = own(ignoreErrors((): unknown => JSON.parse(text)), 'aep');
   if (typeof aep !== 'string' || isSupportedVersion(aep)) return undefined;
-  return aep.length <= SHOWN_VERSION ? aep : `${aep.slice(0, SHOWN_VERSION)}…`;
+  return aep.length <= MAX_VERSION_LENGTH ? aep : `${aep.slice(0, MAX_VERSION_LENGTH)}…`;
 }
 
 /** A source of bytes: a Node stream, a web stream, or any iterable. */

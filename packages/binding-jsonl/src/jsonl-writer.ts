@@ -57,14 +57,14 @@ abstract class Appender implements AsyncDisposable {
 
   /** Flushes everything appended so far to the disk. Rejects with {@link JsonlWriteError} `sync-failed`. */
   sync(): Promise<void> {
-    return this.enqueue(() => all(Array.from(this.#files.values(), (file) => file.sync())));
+    return this.enqueue(() => settleAll(Array.from(this.#files.values(), (file) => file.sync())));
   }
 
   /** Writes everything that is waiting, syncs unless `fsync` is `never`, and closes all files. Rejects with {@link JsonlWriteError} `sync-failed`. */
   close(): Promise<void> {
     this.#closing ??= this.enqueue(() => {
       this.#cancelSync?.();
-      return all(Array.from(this.#files.values(), (file) => file.close())).finally(() => this.#files.clear());
+      return settleAll(Array.from(this.#files.values(), (file) => file.close())).finally(() => this.#files.clear());
     });
     return this.#closing;
   }
@@ -170,7 +170,7 @@ export class JsonlLog extends Appender {
 }
 
 /** Waits for all tasks, then throws the first error. */
-async function all(tasks: readonly Promise<void>[]): Promise<void> {
+async function settleAll(tasks: readonly Promise<void>[]): Promise<void> {
   const results = await Promise.allSettled(tasks);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }

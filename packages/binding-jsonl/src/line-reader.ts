@@ -14,7 +14,7 @@ type OnLine = (size: number, text: string | undefined) => void;
 /** Calls back for each line that a chunk completes. The rest of the chunk stays in `pending`. */
 export function splitLines(chunk: Uint8Array, pending: LineBuffer, maxLineBytes: number, onLine: OnLine): void {
   let start = 0;
-  /** Up to here, lines are decoded separately. */
+  /** Lines that start before this offset are decoded separately: they began in an earlier chunk, or their block is not UTF-8. */
   let separateUntil = pending.size > 0 ? 1 : 0;
   for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
     const blockEnd = start < separateUntil ? 0 : chunk.lastIndexOf(LF, start + Math.min(BLOCK_BYTES, maxLineBytes)) + 1;

@@ -1,3 +1,4 @@
+// The parts of an event stream that server and client share: `id:` values, gap markers and closing comments.
 import { decodeUtf8, type Position } from '@aepkit/envelope';
 import { ignoreErrors, utf8Length } from '@aepkit/envelope/internal';
 

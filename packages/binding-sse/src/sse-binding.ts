@@ -38,14 +38,14 @@ export interface SseBindingOptions extends Partial<Readonly<typeof LIMITS>> {
 /** Parameters of `GET /stream` (AEP-0003 §3.3). */
 const PARAMETERS = ['filter', 'capture', 'from', 'live', 'access_token'] as const;
 
-const HEAD: Readonly<Record<string, string>> = {
+const STREAM_HEADERS: Readonly<Record<string, string>> = {
   'Content-Type': 'text/event-stream',
   'Cache-Control': 'no-cache, no-transform',
   'X-Accel-Buffering': 'no',
   'X-Content-Type-Options': 'nosniff',
 };
 
-const PREFLIGHT = {
+const PREFLIGHT_HEADERS = {
   'Access-Control-Allow-Methods': 'GET',
   'Access-Control-Allow-Headers': 'Accept, Authorization, Last-Event-ID',
   'Access-Control-Max-Age': '600',
@@ -76,6 +76,7 @@ export function sseBinding(options: SseBindingOptions): Hono {
   return app;
 }
 
+/** Answers a request for a stream. Adds the CORS headers to `cors`, so that the caller has them if this throws. */
 function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Record<string, string>): Response {
   const { incoming, outgoing } = (c.env ?? {}) as { readonly incoming?: IncomingMessage; readonly outgoing?: NodeResponse };
   const { url, method } = c.req;
@@ -83,7 +84,7 @@ function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Re
   const origin = options.access.crossOrigin(info);
   // Error responses need these headers, too. Otherwise the page could not read the status.
   if (origin !== undefined) Object.assign(cors, { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' });
-  if (origin !== undefined && method === 'OPTIONS') return c.body(null, 204, { ...cors, ...PREFLIGHT });
+  if (origin !== undefined && method === 'OPTIONS') return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
   // Hono calls the handler of GET for HEAD. A stream without a body would never end.
   if (method !== 'GET') throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
   if (url.includes('?') && url.length - url.indexOf('?') - 1 > options.maxQueryChars) {
@@ -99,7 +100,7 @@ function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Re
   const connection = connect(options, sink, principal);
   subscribe(connection, parameters, typeof last === 'object' ? [last] : undefined);
   const body = sink.start(last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'], () => connection.close());
-  return c.body(body, 200, { ...HEAD, ...cors });
+  return c.body(body, 200, { ...STREAM_HEADERS, ...cors });
 }
 
 function subscribe(connection: Connection, { filter, capture, from, live }: Readonly<Record<string, string>>, last: Position[] | undefined): void {

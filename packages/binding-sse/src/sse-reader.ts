@@ -61,6 +61,7 @@ export function sseReader(maxMessageBytes: number, onStep: (step: SseStep) => vo
   };
 }
 
+/** Whether a line starts with `data:`, after an optional byte-order mark. */
 function isData(line: Uint8Array): boolean {
   return /^(?:\u00ef\u00bb\u00bf)?data:/.test(String.fromCharCode(...line.subarray(0, 8)));
 }

@@ -1,3 +1,4 @@
+// Options of the SSE client, and the HTTP request that opens one stream.
 import { after, bearer, defined, endpointUrl, type FetchLike, parseRetryAfter, resolveLimits, responseObject, systemTimers } from '@aepkit/envelope/internal';
 import type { Closed, MemoryOptions, ReconnectOptions, Refused, ResumeItem, ResumeRequest, SubscribeOptions } from '@aepkit/resume';
 

@@ -26,9 +26,10 @@ interface ConnectionEvents {
 type Ending = Pick<SocketEnd, 'status' | 'code'> & { readonly reason: ClosedReason; readonly detail?: string | undefined };
 
 /** Codes of permanent rejections. Others are temporary, such as too many connections. */
-const FINAL: ReadonlySet<string> = new Set(['version-unsupported', 'hello-required', 'invalid-hello', 'unauthorized']);
-const MAX_DETAIL = 1_000;
-const PING = 'alive';
+const PERMANENT_REJECTIONS: ReadonlySet<string> = new Set(['version-unsupported', 'hello-required', 'invalid-hello', 'unauthorized']);
+const MAX_DETAIL_LENGTH = 1_000;
+/** The `t` of automatic pings. It distinguishes their pongs from those that confirm Events. */
+const KEEPALIVE_PING = 'alive';
 /** Pings are not answered above this number of unsent bytes. */
 const MAX_PONG_BACKLOG = 1_048_576;
 
@@ -41,6 +42,7 @@ export class ClientConnection {
   readonly #hello: Omit<HelloFrame, 'type' | 'versions'>;
   readonly #events: ConnectionEvents;
   #socket: WebSocketLike | undefined;
+  /** `idle`: not started. `waiting`: a reconnect is scheduled. `busy`: `isBusy` has prevented it. `over`: closed permanently. */
   #state: 'idle' | 'opening' | 'open' | 'waiting' | 'busy' | 'over' = 'idle';
   /** Reason in the `closing` frame of the endpoint. */
   #closingReason: string | undefined;
@@ -145,7 +147,7 @@ export class ClientConnection {
       if (this.#state === 'opening') this.#handleFirst(message);
       else if (message.type === 'event') this.#events.event(message.wire);
       else if (message.type === 'frame') this.#handleFrame(message.frame);
-      else if (message.type === 'invalid') this.#events.invalid(message.code, message.detail.slice(0, MAX_DETAIL));
+      else if (message.type === 'invalid') this.#events.invalid(message.code, message.detail.slice(0, MAX_DETAIL_LENGTH));
     }
   }
 
@@ -156,10 +158,10 @@ export class ClientConnection {
       this.#handleHello(frame);
     } else if (frame?.type === 'error') {
       const rejection = refusedItem(frame);
-      if (FINAL.has(frame.code)) this.#handleRejection(rejection);
+      if (PERMANENT_REJECTIONS.has(frame.code)) this.#handleRejection(rejection);
       else this.#fail({ reason: 'unavailable', detail: rejection.detail || rejection.code });
     } else if (message.type === 'invalid' && message.frame === 'hello') {
-      this.#rejectOpening(message.code, `The hello of the endpoint is invalid: ${message.detail}`.slice(0, MAX_DETAIL));
+      this.#rejectOpening(message.code, `The hello of the endpoint is invalid: ${message.detail}`.slice(0, MAX_DETAIL_LENGTH));
     } else {
       this.#rejectOpening('hello-required', 'The first message of the endpoint is not a hello.');
     }
@@ -186,11 +188,11 @@ export class ClientConnection {
     if (frame.type === 'ping') {
       // An endpoint that does not read the answers must not fill our memory.
       if ((this.#socket?.bufferedAmount ?? 0) <= MAX_PONG_BACKLOG) this.send({ type: 'pong', t: frame.t });
-    } else if (frame.type === 'pong' && frame.t === PING) {
+    } else if (frame.type === 'pong' && frame.t === KEEPALIVE_PING) {
       // The connection has lasted long enough for a ping.
       this.reconnector.reset();
     } else if (frame.type === 'closing') {
-      this.#closingReason = frame.reason.slice(0, MAX_DETAIL);
+      this.#closingReason = frame.reason.slice(0, MAX_DETAIL_LENGTH);
       // The endpoint should close the connection now. Otherwise, do it ourselves.
       this.#setTimer(CLOSE_TIMEOUT_MS, () => this.#fail({ reason: 'ended', detail: this.#closingReason }));
     } else {
@@ -206,7 +208,7 @@ export class ClientConnection {
       const silentMs = this.#hasReceived || this.#isPaused ? 0 : silentBeforeMs + pingIntervalMs;
       this.#watch(silentMs);
       if (silentMs >= silenceTimeoutMs) this.#fail({ reason: 'silent' });
-      else this.send({ type: 'ping', t: PING });
+      else this.send({ type: 'ping', t: KEEPALIVE_PING });
     });
   }
 
@@ -217,7 +219,8 @@ export class ClientConnection {
 
   #handleEnd({ code, reason, status, errno }: SocketEnd): void {
     if (this.#state === 'open') {
-      const detail = this.#closingReason ?? (typeof reason === 'string' && reason !== '' ? reason.slice(0, MAX_DETAIL) : undefined);
+      const detail = this.#closingReason ?? (typeof reason === 'string' && reason !== '' ? reason.slice(0, MAX_DETAIL_LENGTH) : undefined);
+      // 1005 and 1006 mean that the endpoint sent no close code (RFC 6455 §7.4.1).
       const isCut = this.#closingReason === undefined && (code === undefined || code === 1005 || code === 1006);
       this.#fail({ reason: code === CLOSE_CODES.overload ? 'unavailable' : isCut ? 'cut' : 'ended', code, detail });
     } else if (status !== undefined && status >= 400 && status < 500 && ![408, 425, 429].includes(status)) {
@@ -256,5 +259,5 @@ export class ClientConnection {
 
 /** Returns the item for an `error` frame, with strings of limited length. */
 export function refusedItem({ code, detail = '' }: ErrorFrame): Refused {
-  return { type: 'refused', code: code.slice(0, 200), detail: detail.slice(0, MAX_DETAIL) };
+  return { type: 'refused', code: code.slice(0, 200), detail: detail.slice(0, MAX_DETAIL_LENGTH) };
 }

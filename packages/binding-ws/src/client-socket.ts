@@ -1,3 +1,4 @@
+// Hides the differences between the WebSocket of browsers and that of the `ws` package.
 import { systemTimers, within } from '@aepkit/envelope/internal';
 
 /** Information about the end of a socket. */

@@ -16,10 +16,10 @@ interface SubscriptionClient {
 }
 
 /** Id of the only subscription on its connection. */
-const ID = 'events';
+const SUBSCRIPTION_ID = 'events';
 /** Error codes after which another request may succeed (AEP-0003 §6.5). */
-const TRY_NEXT: ReadonlySet<string> = new Set(['invalid-filter', 'limit-exceeded']);
-/** Reading stops above the first part of `maxReceivedBytes`, and continues below the second. */
+const FALLBACK_CODES: ReadonlySet<string> = new Set(['invalid-filter', 'limit-exceeded']);
+/** Reading stops above the first fraction of `maxReceivedBytes`, and continues below the second. */
 const PAUSE_ABOVE = 1 / 2;
 const RESUME_BELOW = 1 / 4;
 
@@ -28,6 +28,8 @@ const MAX_POSITIONS = 1_000;
 
 /** Approximate maximum length of the positions in a `subscribe`. An endpoint that accepts 1 MiB can read it in any encoding. */
 const MAX_POSITIONS_LENGTH = 262_144;
+/** Approximate length of a position as JSON text, without the name of its session. */
+const POSITION_OVERHEAD = 64;
 
 /** A subscription with its own connection. After each reconnect, it requests the missing Events. */
 export class SocketSubscription extends Subscription<ClosedReason> {
@@ -75,7 +77,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
 
   protected fit(positions: readonly Position[]): number {
     let length = 0;
-    return positions.slice(0, MAX_POSITIONS).filter(({ session }) => (length += session.length + 64) <= MAX_POSITIONS_LENGTH).length;
+    return positions.slice(0, MAX_POSITIONS).filter(({ session }) => (length += session.length + POSITION_OVERHEAD) <= MAX_POSITIONS_LENGTH).length;
   }
 
   protected createError(code: SocketClientErrorCode, message: string, cause?: unknown): Error {
@@ -95,23 +97,23 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     this.#request = request;
     if (request === undefined) return false;
     const from = { live: undefined, all: 'all', positions: request.positions }[request.resume];
-    const frame = encodeFrame({ type: 'subscribe', id: ID, from, capture: this.#capture });
+    const frame = encodeFrame({ type: 'subscribe', id: SUBSCRIPTION_ID, from, capture: this.#capture });
     // Insert the original text of the filter, so that numbers keep their digits.
     this.#connection.send(this.filter === undefined ? frame : `${frame.slice(0, -1)},"filter":${this.filter}}`);
     return true;
   }
 
   #handleFrame(frame: Frame): void {
-    if (frame.type === 'replay-exhausted' && frame.sub === ID) this.receiveGapMarker({ session: frame.session, ...frame.earliest });
+    if (frame.type === 'replay-exhausted' && frame.sub === SUBSCRIPTION_ID) this.receiveGapMarker({ session: frame.session, ...frame.earliest });
     if (this.#request === undefined) return;
-    if (frame.type === 'subscribed' && frame.id === ID) {
+    if (frame.type === 'subscribed' && frame.id === SUBSCRIPTION_ID) {
       this.accept(this.#request);
       this.#request = undefined;
       this.#firstOpen.resolve(true);
-    } else if (frame.type === 'error' && frame.id === ID) {
+    } else if (frame.type === 'error' && frame.id === SUBSCRIPTION_ID) {
       // Report the first rejection, because later requests are only alternatives.
       this.#rejection ??= refusedItem(frame);
-      if (!TRY_NEXT.has(frame.code) || !this.#sendRequest(this.nextRequest())) this.push(this.#rejection);
+      if (!FALLBACK_CODES.has(frame.code) || !this.#sendRequest(this.nextRequest())) this.push(this.#rejection);
     }
   }
 }

@@ -68,15 +68,15 @@ export function decodeMessage(message: string | Uint8Array, { maxEventBytes = DE
 function decodeText(text: string, maxEventBytes: number): DecodedMessage {
   // Most messages are Events, so try that first. No text is valid as both.
   const isLong = text.length > MAX_FRAME_LENGTH;
-  const probable = isLong || text.includes('"aep"') ? readEvent(text, maxEventBytes) : undefined;
-  if (probable?.type === 'event') return probable;
-  if (isLong) return describeInvalid(text, probable?.detail, 'limit-exceeded');
+  const asEvent = isLong || text.includes('"aep"') ? readEvent(text, maxEventBytes) : undefined;
+  if (asEvent?.type === 'event') return asEvent;
+  if (isLong) return describeInvalid(text, asEvent?.detail, 'limit-exceeded');
   const value = parseJson(text, { bigints: true, maxBytes: Infinity });
   const members = membersOf(value);
   const { type } = members;
   if (typeof type !== 'string') return invalid('invalid-message', isObject(value) ? '$.type: expected a string' : '$: expected an object');
   if (type.includes('.')) {
-    const read = probable ?? readEvent(text, maxEventBytes);
+    const read = asEvent ?? readEvent(text, maxEventBytes);
     return read.type === 'event' ? read : defined({ ...read, cause: echoed(members.id) });
   }
   if (!isFrameType(type)) return { type: 'unknown' };

@@ -23,7 +23,7 @@ export class Liveness {
   readonly #host: LivenessHost;
   #aliveAt: number;
   /** Number of times that data has arrived. */
-  #heard = 0;
+  #arrivals = 0;
   #pingAt: number;
   #stopTimer = (): void => undefined;
   #stopProbe: (() => void) | undefined;
@@ -39,7 +39,7 @@ export class Liveness {
 
   /** Called when data has arrived. */
   alive(): void {
-    this.#heard++;
+    this.#arrivals++;
     this.#aliveAt = performance.now();
   }
 
@@ -52,15 +52,16 @@ export class Liveness {
   probe(): void {
     if (this.#stopProbe !== undefined) return;
     const { probeTimeoutMs, highWaterMarkBytes } = this.#host.options;
-    const heard = this.#heard;
+    const arrivalsBefore = this.#arrivals;
     const { buffered } = this.#host.wire;
     this.#ping();
     this.#stopProbe = after(backgroundTimers, probeTimeoutMs, () => {
       // With a full buffer, no ping can be sent. But if the buffer shrinks, the peer is still reading.
-      const dead = (): boolean => this.#heard === heard && !(buffered >= highWaterMarkBytes && this.#host.wire.buffered < buffered);
+      const isDead = (): boolean => this.#arrivals === arrivalsBefore && !(buffered >= highWaterMarkBytes && this.#host.wire.buffered < buffered);
+      // If this process was blocked, the answer may be unread. So decide one tick later.
       this.#stopProbe = after(backgroundTimers, 1, () => {
         this.#stopProbe = undefined;
-        if (dead()) this.#host.end('idle-timeout');
+        if (isDead()) this.#host.end('idle-timeout');
       });
     });
   }

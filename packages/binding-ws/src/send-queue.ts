@@ -7,13 +7,14 @@ import { SocketClientError } from './errors.js';
 import type { ErrorFrame } from './frame.js';
 
 /** Additional memory for a queued Event in bytes. */
-const ENTRY_COST = 512;
+const ENTRY_OVERHEAD_BYTES = 512;
 
 /** A call of `send`. It ends when all its Events are settled. */
 interface Call {
   /** Whether to send the Events only on the current or next connection. */
   readonly once: boolean;
   readonly settle: PromiseWithResolvers<undefined>;
+  /** Number of its Events that are neither confirmed nor rejected. */
   left: number;
   /** Whether the call has failed, so its Events are not sent again. */
   isAbandoned?: true;
@@ -21,6 +22,7 @@ interface Call {
   rejection?: SocketClientError;
 }
 
+/** A queued Event. `index` is its place in the call. */
 interface Entry {
   readonly text: string;
   readonly id: string;
@@ -78,8 +80,8 @@ export class SendQueue {
     this.#writtenBytes = 0;
     this.#isOneByOne = tooLarge;
     this.#waiting = [...written, ...this.#waiting];
-    this.#giveUp(written.filter(({ call }) => call.once), lost('written'));
-    this.#giveUp(this.#waiting.filter(({ call }) => call.once), lost('not-written'));
+    this.#giveUp(written.filter(({ call }) => call.once), disconnectedError('written'));
+    this.#giveUp(this.#waiting.filter(({ call }) => call.once), disconnectedError('not-written'));
   }
 
   /** Rejects all calls. */
@@ -110,7 +112,7 @@ export class SendQueue {
     if (size > this.#settings.maxEventBytes) {
       throw new SocketClientError('too-large', `An Event has ${size} bytes, more than ${this.#settings.maxEventBytes}.`, { index });
     }
-    return { text: wire.json, id: wire.event.id, bytes: size + ENTRY_COST, index, call, ping: 0 };
+    return { text: wire.json, id: wire.event.id, bytes: size + ENTRY_OVERHEAD_BYTES, index, call, ping: 0 };
   }
 
   /** Writes as many Events as may be in flight, and then a ping. */
@@ -157,6 +159,6 @@ export class SendQueue {
   }
 }
 
-function lost(reach: 'written' | 'not-written'): SocketClientError {
+function disconnectedError(reach: 'written' | 'not-written'): SocketClientError {
   return new SocketClientError('disconnected', 'The connection ended before the endpoint confirmed the Events.', { reason: reach });
 }

@@ -1,3 +1,4 @@
+// Encodes the messages of the endpoint, and chooses their error codes and close codes.
 import { SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
 import { utf8Length } from '@aepkit/envelope/internal';
 import { type CloseReason, type DeliveredPosition, HubError, type Refused, type RosterEntry } from '@aepkit/hub';

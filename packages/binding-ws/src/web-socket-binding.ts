@@ -31,13 +31,14 @@ export class WebSocketBinding {
   readonly #server: WebSocketServer;
   readonly #peers = new Map<string, { readonly connection: ServerConnection; readonly wire: Wire }>();
   readonly #empty = new Wakeup();
+  /** Number of connections that have not sent `hello` yet. */
   #opening = 0;
   #unfinishedBytes = 0;
   #isClosed = false;
 
   constructor(options: ResolvedBindingOptions) {
     this.#options = options;
-    this.#server = upgrader(options);
+    this.#server = createUpgradeServer(options);
   }
 
   /** Number of connections, including those without a `hello`. */
@@ -103,17 +104,17 @@ export class WebSocketBinding {
   }
 }
 
-function upgrader({ maxMessageBytes }: ResolvedBindingOptions): WebSocketServer {
+function createUpgradeServer({ maxMessageBytes }: ResolvedBindingOptions): WebSocketServer {
   // `ws` uses 0 for no limit, and 31-bit numbers.
-  const most = (count: number): number => (count > 0x7fff_ffff ? 0 : count);
+  const wsLimit = (count: number): number => (count > 0x7fff_ffff ? 0 : count);
   const options = {
     noServer: true,
     clientTracking: false,
     perMessageDeflate: false,
-    maxPayload: most(maxMessageBytes),
+    maxPayload: wsLimit(maxMessageBytes),
     // Each fragment costs an object, so many small ones would take much more memory than their size.
     maxFragments: MAX_FRAGMENTS,
-    maxBufferedChunks: most(Math.max(MAX_FRAGMENTS, Math.ceil(maxMessageBytes / MIN_CHUNK_BYTES))),
+    maxBufferedChunks: wsLimit(Math.max(MAX_FRAGMENTS, Math.ceil(maxMessageBytes / MIN_CHUNK_BYTES))),
     // AEP defines no subprotocol.
     handleProtocols: () => false as const,
   };

@@ -7,7 +7,7 @@ import { compactLength } from './proof.js';
 import { isRfc3339 } from './time.js';
 
 const SECTION = 'AEP-0001 §5.1';
-const SCOPE = 'AEP-0001 §5.2';
+const SCOPE_SECTION = 'AEP-0001 §5.2';
 const TYPE_FORMS = 'neither a core type, {category}.{name} with one of the categories, nor a vendor type, x.{vendor}.{category}.{name}';
 const NOT_EMPTY = 'must be a string that is not empty';
 const TRACEPARENT = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
@@ -17,12 +17,12 @@ const SOURCE = /^[A-Za-z][A-Za-z0-9+.-]*:[^\s\u0000-\u001f\u007f-\u009f]*$/;
 
 /** Attributes whose presence is checked, as bits of a set. */
 const BIT = { aep: 1, id: 2, type: 4, time: 8, source: 16, agent: 32, session: 64, seq: 128, run: 256, step: 512 } as const;
-const ALWAYS = BIT.aep | BIT.id | BIT.type | BIT.time | BIT.source | BIT.agent;
+const REQUIRED = BIT.aep | BIT.id | BIT.type | BIT.time | BIT.source | BIT.agent;
 
 /**
- * Checks the envelope rules: attributes, names and scope. Accepts any value. Below the top level it only measures.
+ * Checks the envelope rules: attributes, names and scope. Accepts any value. Does not check the content of `data`.
  *
- * Returns the first issue. For a valid Event it returns the length for `isCompact`, measured up to `room` levels deep. One pass does both,
+ * Returns the first issue. For a valid Event it returns its `compactLength` (see proof.ts), measured up to `room` levels deep. One pass does both,
  * because every endpoint calls this for every Event.
  */
 export function checkEnvelope(event: unknown, room: number): EnvelopeIssue | number {
@@ -100,9 +100,10 @@ export function checkEnvelope(event: unknown, room: number): EnvelopeIssue | num
         if (issue !== undefined) return issue;
       }
     }
+    // Each member adds two quotes, a colon, and a comma or the closing brace.
     length += name.length + 4 + (typeof value === 'string' ? value.length + 2 : compactLength(value, room - 1));
   }
-  if ((present & ALWAYS) !== ALWAYS) return missing(ALWAYS & ~present, SECTION);
+  if ((present & REQUIRED) !== REQUIRED) return missing(REQUIRED & ~present, SECTION);
   return scopeIssue(event.type as string, present) ?? length;
 }
 
@@ -113,11 +114,11 @@ function scopeIssue(type: string, present: number): EnvelopeIssue | undefined {
     return wrong === 0 ? undefined : forbidden(wrong, 'an agent-scoped Event belongs to no session');
   }
   if (isForeignEmitter(type)) {
-    if ((present & BIT.session) === 0) return missing(BIT.session, SCOPE);
+    if ((present & BIT.session) === 0) return missing(BIT.session, SCOPE_SECTION);
     return (present & BIT.seq) === 0 ? undefined : forbidden(BIT.seq, 'only the owner of the session numbers its Events');
   }
   const lacking = (BIT.session | BIT.seq) & ~present;
-  return lacking === 0 ? undefined : missing(lacking, SCOPE);
+  return lacking === 0 ? undefined : missing(lacking, SCOPE_SECTION);
 }
 
 function missing(bits: number, section: string): EnvelopeIssue {
@@ -125,7 +126,7 @@ function missing(bits: number, section: string): EnvelopeIssue {
 }
 
 function forbidden(bits: number, detail: string): EnvelopeIssue {
-  return issueAt('forbidden-attribute', memberPath(firstOf(bits)), SCOPE, detail);
+  return issueAt('forbidden-attribute', memberPath(firstOf(bits)), SCOPE_SECTION, detail);
 }
 
 function firstOf(bits: number): string {
@@ -154,12 +155,12 @@ function countIssue(name: string, attribute: unknown): EnvelopeIssue {
 
 /** The last valid source. Events arrive in runs of one source, and this is the longest string to check. */
 let lastSource = '';
-const MAX_REMEMBERED = 512;
+const MAX_CACHED_SOURCE_LENGTH = 512;
 
 function isSource(text: string): boolean {
   if (text === lastSource) return text !== '';
   if (!ASCII_SOURCE.test(text) && !SOURCE.test(text)) return false;
-  if (text.length <= MAX_REMEMBERED) lastSource = text;
+  if (text.length <= MAX_CACHED_SOURCE_LENGTH) lastSource = text;
   return true;
 }
 

@@ -28,7 +28,7 @@ export function createIdFactory(options: IdFactoryOptions = {}): (now?: number) 
     if (!(at >= 0 && at <= TIME_MAX)) throw new RangeError('the time of an id is 0 to 2^48-1 milliseconds');
     if (at > lastTime || lastRandom === LAST_RANDOM) {
       lastTime = Math.max(at, lastTime + 1);
-      lastRandom = draw(random);
+      lastRandom = randomPart(random);
     } else {
       lastRandom = incrementBase32(lastRandom);
     }
@@ -36,7 +36,7 @@ export function createIdFactory(options: IdFactoryOptions = {}): (now?: number) 
   };
 }
 
-let shared: ((now?: number) => string) | undefined;
+let defaultFactory: ((now?: number) => string) | undefined;
 
 /**
  * Returns a new ULID. Ids are ascending within this process.
@@ -44,11 +44,11 @@ let shared: ((now?: number) => string) | undefined;
  * @param now milliseconds since 1970. Default: the current time
  */
 export function createId(now?: number): string {
-  shared ??= createIdFactory();
-  return shared(now);
+  defaultFactory ??= createIdFactory();
+  return defaultFactory(now);
 }
 
-function draw(random: () => number): string {
+function randomPart(random: () => number): string {
   let text = '';
   for (let count = 0; count < RANDOM_CHARS; count += 1) text += ULID_ALPHABET.charAt(Math.floor(random() * 32) & 31);
   return text;

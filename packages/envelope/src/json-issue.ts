@@ -6,16 +6,17 @@ import { formatPath, type PathSegment } from './json.js';
  * rejects values without a JSON form, for values built in code. `at` is the path of the value.
  */
 export function jsonIssue(value: unknown, maxDepth: number, strict = false, at: readonly PathSegment[] = []): EnvelopeIssue | undefined {
-  return isFine(value, walkDepth(maxDepth), strict) ? undefined : findIssue(value, maxDepth, strict, at);
+  return isValidJson(value, walkDepth(maxDepth), strict) ? undefined : findIssue(value, maxDepth, strict, at);
 }
 
-function isFine(value: unknown, room: number, strict: boolean): boolean {
+/** The fast check, which builds no path. If it fails, `findIssue` decides. */
+function isValidJson(value: unknown, levelsLeft: number, strict: boolean): boolean {
   if (typeof value === 'string') return value.isWellFormed();
   if (typeof value !== 'object' || value === null) return !strict || isJsonScalar(value);
-  if (room <= 0 || (strict && !isPlain(value))) return false;
+  if (levelsLeft <= 0 || (strict && !isPlain(value))) return false;
   if (Array.isArray(value)) {
     for (const item of value as readonly unknown[]) {
-      if (!isFine(item, room - 1, strict)) return false;
+      if (!isValidJson(item, levelsLeft - 1, strict)) return false;
     }
     return true;
   }
@@ -23,7 +24,7 @@ function isFine(value: unknown, room: number, strict: boolean): boolean {
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
     if (!name.isWellFormed()) return false;
     const item = (value as Readonly<Record<string, unknown>>)[name];
-    if (item !== undefined && !isFine(item, room - 1, strict)) return false;
+    if (item !== undefined && !isValidJson(item, levelsLeft - 1, strict)) return false;
   }
   return true;
 }

@@ -24,15 +24,15 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   const limits = resolveParseLimits(options);
   const text = decodeInput(input, limits.maxBytes);
   const value = readText(text, limits);
-  const verdict = checkEnvelope(value, walkDepth(limits.maxDepth));
-  if (typeof verdict === 'number' && isCompact(text, verdict)) return { event: value as unknown as AepEvent, json: text };
+  const lengthOrIssue = checkEnvelope(value, walkDepth(limits.maxDepth));
+  if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) return { event: value as unknown as AepEvent, json: text };
 
   // JSON text with two meanings is rejected for that first, whatever else is wrong with one of them.
-  if (typeof verdict !== 'number' || !isProven(text, value, limits.maxDepth)) checkHidden(text, limits.maxDepth);
-  if (typeof verdict !== 'number') throw new EnvelopeError(verdict);
+  if (typeof lengthOrIssue !== 'number' || !isProven(text, value, limits.maxDepth)) checkHidden(text, limits.maxDepth);
+  if (typeof lengthOrIssue !== 'number') throw new EnvelopeError(lengthOrIssue);
   const event = value as unknown as AepEvent;
   // NaN means that numbers may have been rounded.
-  if (Number.isNaN(verdict) && hasRounded(event)) restoreIntegers(event, text);
+  if (Number.isNaN(lengthOrIssue) && hasRounded(event)) restoreIntegers(event, text);
   const json = oneLine(text);
   if (json !== text && isCommand(event.type)) return { event, json, received: text };
   return { event, json };
@@ -109,8 +109,8 @@ export function isEvent(value: unknown): value is AepEvent {
 
 /** Checks the envelope rules alone, without reading `data`. */
 function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
-  const verdict = checkEnvelope(value, 0);
-  return typeof verdict === 'number' ? undefined : verdict;
+  const lengthOrIssue = checkEnvelope(value, 0);
+  return typeof lengthOrIssue === 'number' ? undefined : lengthOrIssue;
 }
 
 /**

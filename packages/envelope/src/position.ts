@@ -34,7 +34,7 @@ export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   return 0;
 }
 
-/** Returns the lowest position of each session. If a consumer names a session twice, too many Events are legal, and a loss is not. */
+/** Returns the lowest position of each session. If a consumer names a session twice, the lower position is safe: it can repeat Events, but loses none. */
 export function lowestPositions(positions: readonly Position[]): Map<string, Position> {
   const lowest = new Map<string, Position>();
   for (const position of positions) {

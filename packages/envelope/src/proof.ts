@@ -1,3 +1,5 @@
+// `JSON.parse` silently accepts duplicate members, lone surrogates and any depth. Finding them token by token (inspect-text.ts) is slow.
+// The two fast checks here, `isCompact` and `isProven`, prove for most texts that there are none.
 import { isEscaped } from './inspect-text.js';
 import { jsonIssue, walkDepth } from './json-issue.js';
 import type { JsonValue } from './json.js';
@@ -5,6 +7,7 @@ import type { JsonValue } from './json.js';
 const QUOTE = 0x22;
 const SPACE = 0x20;
 const EIGHT = 0x38;
+const LOWER_CASE_BIT = 0x20;
 const LOWER_D = 0x64;
 const LOWER_U = 0x75;
 /** A surrogate escape, or text that looks like one, such as `\\ud800`. */
@@ -31,7 +34,7 @@ export function isCompact(text: string, compact: number): boolean {
 
 /** Whether the escape `\uXXXX` at `at` is half of a surrogate pair: it starts with D8 to DF. */
 function isSurrogateEscape(text: string, at: number): boolean {
-  return (text.charCodeAt(at + 2) | 32) === LOWER_D && text.charCodeAt(at + 3) >= EIGHT;
+  return (text.charCodeAt(at + 2) | LOWER_CASE_BIT) === LOWER_D && text.charCodeAt(at + 3) >= EIGHT;
 }
 
 /**

@@ -29,13 +29,13 @@ export function sessionView(events: Iterable<AepEvent>): AepEvent[] {
     else sequenced.push(event);
   }
   sequenced.sort((a, b) => comparePositions(positionOf(a) ?? START, positionOf(b) ?? START));
-  return foreign.length === 0 ? sequenced : weave(sequenced, foreign);
+  return foreign.length === 0 ? sequenced : insertForeign(sequenced, foreign);
 }
 
 const START = { epoch: 0, seq: 0 };
 
-/** Inserts each foreign Event into a gap. Gap `n` is before the numbered Event `n`. */
-function weave(sequenced: readonly AepEvent[], foreign: readonly AepEvent[]): AepEvent[] {
+/** Inserts each foreign Event, which has no position, between the numbered ones. Gap `n` is before the numbered Event `n`. */
+function insertForeign(sequenced: readonly AepEvent[], foreign: readonly AepEvent[]): AepEvent[] {
   const indexOf = new Map<string, number>();
   const firstEffect = new Map<string, number>();
   for (const [index, { id, cause }] of sequenced.entries()) {

@@ -17,11 +17,13 @@ export interface QueueOwner {
   end(reason: CloseReason, error?: unknown): void;
 }
 
-/** A consumer keeps up if, after it has drained, at most this part of its limit waits: a quarter. */
-const KEEPS_UP = 4;
+/** A consumer keeps up if its queue is at most a quarter full after its sink has drained. */
+const KEEP_UP_DIVISOR = 4;
 
 /**
- * Events that one consumer is still to get, in order, with bounded memory.
+ * Events that wait for one consumer, in order, with bounded memory.
+ *
+ * The sink is the connection to the consumer. An admitted Event is one that the log has stored and can replay.
  *
  * The queue is a list of segments that are sent from the front. An Event is written in the tick of its commit if nothing waits and the
  * sink is not full. Otherwise it waits in the last segment.
@@ -76,7 +78,7 @@ export class ConsumerQueue implements Consumer {
     this.#owner = owner;
     this.#gaps = new PendingGapMarkers(hub.options.maxPositions);
     this.#delivered = positions ? new DeliveredPositions(hub.options.maxDeliveredPositions) : undefined;
-    this.#last = this.#open(hub.offset);
+    this.#last = this.#appendLiveSegment(hub.offset);
   }
 
   get queuedBytes(): number {
@@ -97,7 +99,7 @@ export class ConsumerQueue implements Consumer {
       // A consumer that keeps up gets a commit whole, since no sink can drain between two slices of it. Events that still wait when
       // the next commit comes count against the consumer.
       this.#commit = commit;
-      this.#acceptsWholeCommit = this.#idle || (this.#hasDrained && this.queuedBytes * KEEPS_UP <= this.#hub.options.maxQueueBytes);
+      this.#acceptsWholeCommit = this.#idle || (this.#hasDrained && this.queuedBytes * KEEP_UP_DIVISOR <= this.#hub.options.maxQueueBytes);
       this.#hasDrained = false;
     }
     if (this.#idle) {
@@ -119,8 +121,8 @@ export class ConsumerQueue implements Consumer {
     this.#idle = false;
     this.#last.to = offset;
     this.#segments.push({ type: 'replay', subscription, from, upTo: offset });
-    this.#last = this.#open(offset);
-    if (this.#full) this.#armStall();
+    this.#last = this.#appendLiveSegment(offset);
+    if (this.#full) this.#startStallTimer();
     this.#startPump();
   }
 
@@ -129,7 +131,7 @@ export class ConsumerQueue implements Consumer {
     const offset = this.#hub.offset;
     if (this.#segments.length === 1 || (this.#last.from === offset && this.#last.empty && !this.#last.incomplete)) return;
     this.#last.to = offset;
-    this.#last = this.#open(offset);
+    this.#last = this.#appendLiveSegment(offset);
   }
 
   /** Schedules a gap marker before the next Event of the session. */
@@ -160,12 +162,12 @@ export class ConsumerQueue implements Consumer {
   /** Drops everything that waits. */
   close(): void {
     this.#closed = true;
-    this.#disarmStall();
+    this.#stopStallTimer();
     for (const segment of this.#segments) if (segment.type === 'live') segment.take(Infinity);
     this.#flushed.wake();
   }
 
-  #open(from: LogOffset): LiveSegment {
+  #appendLiveSegment(from: LogOffset): LiveSegment {
     const segment = new LiveSegment(from);
     this.#segments.push(segment);
     return segment;
@@ -177,6 +179,7 @@ export class ConsumerQueue implements Consumer {
     void this.#pump();
   }
 
+  /** Sends the segments in order until the queue is empty. Waits whenever the sink is full. */
   async #pump(): Promise<void> {
     // The binding answers a subscribe before anything is written for it (AEP-0003 §6.5).
     await Promise.resolve();
@@ -312,21 +315,21 @@ export class ConsumerQueue implements Consumer {
   }
 
   async #drain(): Promise<void> {
-    this.#armStall();
+    this.#startStallTimer();
     await this.#sink.drained();
     this.#full = false;
     this.#hasDrained = true;
-    this.#disarmStall();
+    this.#stopStallTimer();
   }
 
   /** A replay drops nothing. So a consumer that accepts nothing is closed after a while (AEP-0003 §8.4). */
-  #armStall(): void {
+  #startStallTimer(): void {
     const { replayStallMs } = this.#hub.options;
     if (this.#segments.length === 1 || this.#closed) return;
     this.#cancelStall ??= after(backgroundTimers, replayStallMs, () => this.#owner.end('replay-stalled'));
   }
 
-  #disarmStall(): void {
+  #stopStallTimer(): void {
     this.#cancelStall?.();
     this.#cancelStall = undefined;
   }

@@ -1,3 +1,4 @@
+// Interfaces between the hub and its users: bindings, which are transports such as SSE, and the router of commands.
 import type { Principal } from '@aepkit/access';
 import type { Capture, Position, WireEvent } from '@aepkit/envelope';
 
@@ -13,7 +14,7 @@ export interface Encoder {
   readonly text?: (event: WireEvent) => string;
 }
 
-/** One Event, lowered to one ceiling. Shared by all consumers that get it in this form. */
+/** One Event without the content above one {@link Ceiling}. Shared by all consumers that get it in this form. */
 export interface Delivery {
   readonly event: WireEvent;
 }
@@ -95,7 +96,7 @@ export interface Refused {
   readonly detail: string;
 }
 
-/** One live claim (AEP-0003 §4.1). */
+/** A claim: a connected emitter receives the commands for this session (AEP-0003 §4.1). */
 export interface RosterEntry {
   readonly session: string;
   readonly agent?: string;
@@ -106,16 +107,18 @@ export interface RosterEntry {
 
 /** Handles the commands of an endpoint. Without it, the hub rejects every command. */
 export interface Commands {
+  /** Called when a peer has connected. */
   hello(connection: PeerConnection): void;
   /** Called for each numbered Event of an emitter connection. The first one of a session claims the session. */
   seen(connection: PeerConnection, event: WireEvent): void;
+  /** Called when a peer has disconnected. */
   closed(connection: PeerConnection): void;
   /** Returns a promise if several processes share the log. The hub then does not append the command. */
   route(command: WireEvent, from: PeerConnection): Handed | Refused | Promise<Routed | Refused>;
   roster(): readonly RosterEntry[];
 }
 
-/** Capture ceiling of a subscription. `undefined`: Events are sent as stored. */
+/** Highest capture level that a subscription receives. `undefined`: Events are sent as stored. */
 export type Ceiling = Capture | undefined;
 
 /** A filter as text from a URL, or as a JSON value that the caller parsed. */

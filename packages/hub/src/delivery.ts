@@ -1,3 +1,4 @@
+// Events and batches that consumers share, so that each is encoded only once. A ceiling is the highest capture level that a consumer receives.
 import { comparePositions, headOf, isCommand, type Position, sessionKey, severityOf, type WireEvent } from '@aepkit/envelope';
 
 import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';

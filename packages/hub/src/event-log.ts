@@ -1,7 +1,7 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
 import type { Admission, ReplayBuffer, Replayed, ReplayHint } from '@aepkit/replay-buffer';
 
-// Every log uses the terms of the one in memory.
+// All logs share these types with the replay buffer.
 export type { Admission, Replayed, ReplayHint };
 
 /** Place of an Event in an {@link EventLog}. Offsets rise with each commit of the same log. Otherwise they are opaque. */
@@ -59,7 +59,7 @@ export interface EventLog {
    * without a live part. Such a log may report a batch in several parts.
    */
   sync?(): Promise<void>;
-  /** Registers a listener for the loss of the log's end, as in a failover. Offsets are then given again. Returns a function that removes it. */
+  /** Registers a listener for the loss of the log's end, as in a failover. The log then reuses offsets. Returns a function that removes it. */
   onReset?(listener: () => void): () => void;
   /** The offset after the last committed batch. */
   offset(): LogOffset;
@@ -68,7 +68,7 @@ export interface EventLog {
 }
 
 /** A call of `append` that waits for its commit. */
-interface Waiting {
+interface PendingAppend {
   readonly events: readonly WireEvent[];
   readonly resolve: (admissions: readonly Admission[]) => void;
   readonly reject: (error: unknown) => void;
@@ -83,7 +83,7 @@ interface Waiting {
  */
 export function memoryLog(buffer: ReplayBuffer): EventLog {
   const listeners = new Set<(batch: CommittedBatch) => void>();
-  let waiting: Waiting[] = [];
+  let waiting: PendingAppend[] = [];
 
   const commit = (): void => {
     const group = waiting;

@@ -16,7 +16,7 @@ export interface IngestReceipt {
 /** Accepts Events: checks all of a batch, then appends it to the log. */
 export class Ingest {
   readonly #hub: HubState;
-  #running = 0;
+  #pendingBatches = 0;
   readonly #idle = new Wakeup();
 
   constructor(hub: HubState) {
@@ -25,7 +25,7 @@ export class Ingest {
 
   /** Resolves when no batch waits for its commit. */
   idle(): Promise<void> {
-    return this.#running === 0 ? Promise.resolve() : this.#idle.wait();
+    return this.#pendingBatches === 0 ? Promise.resolve() : this.#idle.wait();
   }
 
   /** See `Hub.ingest`. Everything up to the append happens synchronously, so batches keep their order. */
@@ -40,7 +40,7 @@ export class Ingest {
       this.#hub.counters.refused++;
       throw error;
     }
-    // Without `accepted`, so that the next command of the sender cannot overtake this one.
+    // Do not call `accepted` here, so that the next command of the sender cannot overtake this one.
     if (routing !== undefined) return this.#routed(routing, bytes);
     const append = async (): Promise<IngestReceipt> => ({ admissions: await this.#hub.options.log.append(events) });
     const receipt = events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
@@ -57,7 +57,7 @@ export class Ingest {
 
   async #store<T>(commit: () => Promise<T>, bytes: number): Promise<T> {
     this.#hub.counters.uncommittedBytes += bytes;
-    this.#running++;
+    this.#pendingBatches++;
     try {
       return await commit();
     } catch (error) {
@@ -65,7 +65,7 @@ export class Ingest {
       throw new HubError('unavailable', 'the log could not store the batch', { cause: error });
     } finally {
       this.#hub.counters.uncommittedBytes -= bytes;
-      if (--this.#running === 0) this.#idle.wake();
+      if (--this.#pendingBatches === 0) this.#idle.wake();
     }
   }
 
@@ -83,7 +83,7 @@ export class Ingest {
       bytes += wire.json.length;
       index++;
     }
-    // A single batch above the limit could never be accepted, so it only has to be alone.
+    // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always be rejected.
     if (this.#hub.counters.uncommittedBytes > 0 && this.#hub.counters.uncommittedBytes + bytes > this.#hub.options.maxUncommittedBytes) {
       throw new HubError('overloaded', `more than ${String(this.#hub.options.maxUncommittedBytes)} bytes wait for their commit`);
     }

@@ -27,6 +27,7 @@ export class PendingGapMarkers {
   readonly #maxUncertain: number;
   /** UTF-16 units of the names of the sessions. */
   #length = 0;
+  /** Number of markers with `after`. Only the next Event shows whether they are needed. */
   #uncertain = 0;
 
   /** @param maxUncertain limit of sessions that the log has never seen. A consumer can name any number of them, so the rest is ignored. */

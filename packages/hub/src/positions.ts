@@ -14,6 +14,7 @@ const latestFirst = (a: SessionEntry, b: SessionEntry): number => b.stamp - a.st
 interface SessionEntry {
   readonly sub: string;
   readonly session: string;
+  /** Order of the last write: higher is later. */
   stamp: number;
   /** The first source, with its position as numbers: an update then creates no objects for the garbage collector. */
   readonly source: string;
@@ -43,7 +44,7 @@ export class DeliveredPositions {
     for (const position of latest) {
       if (this.#entry?.sub !== sub || this.#entry.session !== position.session) this.#entry = this.#entryOf(sub, position);
       this.#entry.stamp = ++this.#stamp;
-      raise(this.#entry, position);
+      advancePosition(this.#entry, position);
     }
   }
 
@@ -79,7 +80,7 @@ export class DeliveredPositions {
 }
 
 /** A redelivery does not move a position back. */
-function raise(entry: SessionEntry, position: SourcePosition): void {
+function advancePosition(entry: SessionEntry, position: SourcePosition): void {
   if (entry.source === position.source) {
     if (comparePositions(position, entry) <= 0) return;
     entry.epoch = position.epoch;

@@ -1,3 +1,4 @@
+// The parts of a consumer's queue (consumer-queue.ts): live Events that wait in memory, and ranges that are read from the log.
 import { setImmediate } from 'node:timers/promises';
 
 import { Fifo } from '@aepkit/envelope/internal';
@@ -100,7 +101,7 @@ export class LiveSegment {
   }
 }
 
-/** The same with a part of its batch, or `undefined` if nothing is left. */
+/** Returns a queued batch with only the Events of `part`, or `undefined` if nothing is left. */
 function withBatch(queued: QueuedBatch, part: SharedBatch): QueuedBatch | undefined {
   if (part === queued.batch) return queued;
   if (part.deliveries.length === 0) return undefined;
@@ -110,7 +111,7 @@ function withBatch(queued: QueuedBatch, part: SharedBatch): QueuedBatch | undefi
   return { ...queued, batch: part, matched: queued.matched.filter((_, i) => deliveries[i] !== undefined && kept.has(deliveries[i])) };
 }
 
-/** The same without the Events that only the given subscription wanted, or `undefined` if nothing is left. */
+/** Returns a queued batch without the Events that only the given subscription wanted, or `undefined` if nothing is left. */
 function withoutSubscription(queued: QueuedBatch, subscription: LiveSubscription): QueuedBatch | undefined {
   const { batch, sole, matched } = queued;
   if (sole !== undefined) return sole === subscription ? undefined : queued;

@@ -7,6 +7,7 @@ import type { CommittedBatch } from './event-log.js';
 export interface HubStats {
   /** Committed Events, duplicates included. */
   readonly ingested: number;
+  /** This and the next three count committed Events by their `Admission`. */
   readonly admitted: number;
   readonly duplicates: number;
   readonly late: number;
@@ -20,6 +21,7 @@ export interface HubStats {
   readonly replays: number;
   /** Gap markers that were sent: a consumer has missed Events that cannot be replayed. */
   readonly gaps: number;
+  /** Closed connections by reason. `peer`: the binding has closed it. */
   readonly closed: Readonly<Record<CloseReason | 'peer', number>>;
   readonly incidents: number;
   readonly connections: number;
@@ -34,6 +36,7 @@ export type Counters = Record<Exclude<keyof HubStats, 'closed' | 'connections' |
   readonly closed: Record<CloseReason | 'peer', number>;
 };
 
+/** Creates counters that are all 0. */
 export function newCounters(): Counters {
   return {
     ingested: 0,

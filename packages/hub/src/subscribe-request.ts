@@ -21,7 +21,7 @@ interface CheckedRequest {
 /** Maximum length in UTF-16 units. */
 const MAX_ID_LENGTH = 256;
 const MATCH_ALL: Filter = compileFilter({});
-/** Positions such as `[{"session":…}]` have two levels. */
+/** Positions such as `[{"session":…}]` have two levels. More are parsed, so that the error can name the real problem. */
 const FROM_DEPTH = 8;
 
 /**

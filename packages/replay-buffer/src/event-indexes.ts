@@ -1,3 +1,4 @@
+// Two indexes of the stored Events: by id, to find duplicates, and by order number, which counts Events as they arrive.
 import { detached, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 
@@ -11,19 +12,19 @@ export class SeenIds {
   #ids: SourceIds | undefined;
 
   has(source: string, id: string): boolean {
-    return this.#of(source)?.has(id) === true;
+    return this.#idsOf(source)?.has(id) === true;
   }
 
   add(source: string, id: string): void {
-    if (this.#of(source) === undefined) {
+    if (this.#idsOf(source) === undefined) {
       this.#bySource.set(detached(source), new SourceIds());
       this.bytes += costOf(source);
     }
-    this.#of(source)?.add(id);
+    this.#idsOf(source)?.add(id);
   }
 
   delete(source: string, id: string): void {
-    const ids = this.#of(source);
+    const ids = this.#idsOf(source);
     ids?.delete(id);
     if (ids === undefined || ids.size > 0) return;
     this.#bySource.delete(source);
@@ -31,7 +32,7 @@ export class SeenIds {
     this.bytes -= costOf(source);
   }
 
-  #of(source: string): SourceIds | undefined {
+  #idsOf(source: string): SourceIds | undefined {
     if (this.#ids !== undefined && this.#source === source) return this.#ids;
     this.#source = source;
     return (this.#ids = this.#bySource.get(source));

@@ -35,7 +35,7 @@ export function detached(text: string): string {
   return copy === text ? copy : text;
 }
 
-/** @param copy `false`: the text shares no memory with another string */
+/** Returns a JSON text in its stored form, with its size. Pass `copy: false` if it shares no memory with another string. */
 export function storeText(json: string, copy: boolean): { readonly text: StoredText; readonly bytes: number } {
   if (WIDE.test(json) && json.isWellFormed()) {
     const text = encoder.encode(json);

@@ -64,7 +64,7 @@ export class Replay {
     const buffers = [...(this.#store.groups.get(session)?.buffers.values() ?? [])];
     const compare = (item: SeqPosition): number => (after === undefined ? 1 : comparePositions(item, after));
     const events = (upTo: number): SortedRun[] => buffers.map((buffer) => startRun(buffer.events, (event) => compare(event) <= 0, upTo));
-    const hasGap = after !== undefined && this.#store.predates(session, after);
+    const hasGap = after !== undefined && this.#store.hasGapAfter(session, after);
     // If no Event is within the bound of the replay, the marker names a later one.
     const first = hasGap ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))?.next : undefined;
     if (first !== undefined) this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });

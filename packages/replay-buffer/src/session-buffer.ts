@@ -21,7 +21,9 @@ export class SessionBuffer {
   readonly key: string;
   readonly owner: Owner;
   readonly events: SortedList<StoredEvent> = new SortedList<StoredEvent>(compareOrdered);
+  /** Places of the Events that have no position, such as commands. */
   readonly anchors: SortedList<Anchor> = new SortedList<Anchor>(compareOrdered);
+  /** The highest evicted position. */
   evictedTo: SeqPosition | undefined;
   readonly #startKnown: boolean;
 
@@ -51,7 +53,7 @@ export class SessionBuffer {
    * Whether Events after a position are missing. If nothing was evicted and the start of the session is unknown, that is the case unless
    * the position directly precedes the earliest stored Event.
    */
-  predates(position: SeqPosition): boolean {
+  hasGapAfter(position: SeqPosition): boolean {
     if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;
     const { first } = this.events;
     return !this.#startKnown && first !== undefined && comparePositions(position, first) < 0 && !(position.epoch === first.epoch && position.seq + 1 === first.seq);
@@ -73,15 +75,16 @@ interface EvictedSession {
  * not admitted (AEP-0003 §5). Bounded: the session that was evicted first is forgotten first.
  */
 export class EvictedSessions {
-  readonly #count: number;
+  readonly #maxSessions: number;
   readonly #maxBytes: number;
   readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
   #size = 0;
   bytes = 0;
+  /** Highest order number among the sessions that were dropped from this list. */
   #forgottenOrder = 0;
 
-  constructor(count: number, maxBytes: number) {
-    this.#count = count;
+  constructor(maxSessions: number, maxBytes: number) {
+    this.#maxSessions = maxSessions;
     this.#maxBytes = maxBytes;
   }
 
@@ -118,7 +121,7 @@ export class EvictedSessions {
     known.order = Math.max(known.order, order);
     this.#sessions.set(detached(session), known);
     // One is kept even if its name alone exceeds the limit.
-    while (this.#size > this.#count || (this.bytes > this.#maxBytes && this.#size > 1)) this.#forgetFirst();
+    while (this.#size > this.#maxSessions || (this.bytes > this.#maxBytes && this.#size > 1)) this.#forgetFirst();
   }
 
   /** Removes and returns the position, because the session is stored again and its buffer has the position now. */

@@ -26,6 +26,7 @@ export class Store {
   readonly #types = new TypeNames();
   /** Result of the last search, since Events arrive in runs of one session. */
   #latest: SessionBuffer | undefined;
+  /** Order number of the last admitted Event. Each one gets the next number. */
   order = 0;
   #bytes = 0;
   evictedEvents = 0;
@@ -54,7 +55,7 @@ export class Store {
    * replay would return them and skip the missing ones silently.
    */
   missed(session: string, position: SeqPosition): void {
-    const gone = before(position);
+    const gone = previousPosition(position);
     if (gone === undefined) return;
     const buffers = [...(this.groups.get(session)?.buffers.values() ?? [])];
     for (const buffer of buffers) this.#evictBefore(buffer, position, gone);
@@ -68,8 +69,8 @@ export class Store {
   }
 
   /** Whether Events after a position are missing, in any session of this name. */
-  predates(session: string, position: SeqPosition): boolean {
-    for (const buffer of this.groups.get(session)?.buffers.values() ?? []) if (buffer.predates(position)) return true;
+  hasGapAfter(session: string, position: SeqPosition): boolean {
+    for (const buffer of this.groups.get(session)?.buffers.values() ?? []) if (buffer.hasGapAfter(position)) return true;
     for (const evictedTo of this.evicted.positions(session)) if (comparePositions(position, evictedTo) < 0) return true;
     return false;
   }
@@ -98,16 +99,17 @@ export class Store {
       else this.#evictBefore(known, position, position);
       return 'unbuffered';
     }
-    const buffer = known ?? this.#open(owner, wire, position);
+    const buffer = known ?? this.#createBuffer(owner, wire, position);
     this.recency.touch(buffer.key);
     buffer.events.add(event);
     this.#ids.add(source, event.id);
     this.#bytes += event.bytes;
     if (buffer.events.size > this.options.perSession) this.#evictLowest(buffer);
     this.#makeRoom(buffer);
-    return event.isStored ? this.#number(event) : 'late';
+    return event.isStored ? this.#recordAdmitted(event) : 'late';
   }
 
+  /** Stores an Event without a position, such as a command. An anchor places it after the latest Event of the session. */
   #admitForeign(session: string, wire: WireEvent): Admission {
     const group = this.groups.get(session);
     if (group === undefined) return 'unbuffered';
@@ -125,7 +127,7 @@ export class Store {
       if (buffer.anchors.size > this.options.perSession) this.#removeLowestAnchor(buffer);
     }
     this.#makeRoomForForeign(group);
-    return event.isStored ? this.#number(event) : 'unbuffered';
+    return event.isStored ? this.#recordAdmitted(event) : 'unbuffered';
   }
 
   #find(session: string, source: string): SessionBuffer | undefined {
@@ -134,13 +136,13 @@ export class Store {
     return (this.#latest = this.groups.get(session)?.buffers.get(source));
   }
 
-  #number(event: StoredEvent): Admission {
+  #recordAdmitted(event: StoredEvent): Admission {
     this.order = event.order;
     this.log.add(event);
     return 'admitted';
   }
 
-  #open(owner: Owner, wire: WireEvent, position: SeqPosition): SessionBuffer {
+  #createBuffer(owner: Owner, wire: WireEvent, position: SeqPosition): SessionBuffer {
     const { session, source } = owner;
     const [oldest] = this.recency.values();
     if (this.recency.size >= this.options.sessions && oldest !== undefined) this.#evictWhole(oldest);
@@ -237,7 +239,7 @@ export class Store {
 }
 
 /** Returns the highest position before another one, or `undefined` if there is none. */
-function before({ epoch, seq }: SeqPosition): SeqPosition | undefined {
+function previousPosition({ epoch, seq }: SeqPosition): SeqPosition | undefined {
   if (seq > 0) return { epoch, seq: seq - 1 };
   return epoch > 0 ? { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER } : undefined;
 }

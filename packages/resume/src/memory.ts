@@ -38,7 +38,7 @@ export interface Missing {
 }
 
 /** Progress of one session of one source. */
-interface Track {
+interface SessionProgress {
   readonly source: string;
   readonly session: string;
   /** The highest position that was received. */
@@ -55,11 +55,12 @@ interface Track {
   resumed: SeqPosition | undefined;
 }
 
-interface Seen {
+/** A received Event, with the rank of its highest capture level, the progress of its session, and its position (`reached`). */
+interface SeenEvent {
   readonly rank: number;
   /** The connection that sent it last. */
   connection: number;
-  readonly track: Track | undefined;
+  readonly track: SessionProgress | undefined;
   readonly reached: SeqPosition | undefined;
 }
 
@@ -81,12 +82,12 @@ interface Seen {
  */
 export class Memory {
   /** The least recently used session is dropped first. */
-  readonly #tracks: BoundedMap<Track>;
+  readonly #tracks: BoundedMap<SessionProgress>;
   /** Sessions whose position has changed. Sessions that are dropped leave this set, because a client may never read it. */
-  readonly #changed = new Set<Track>();
+  readonly #changed = new Set<SessionProgress>();
   // Events without a position have a map of their own, because only their id shows a duplicate. Others must not evict them.
-  readonly #seen: BoundedMap<Seen>;
-  readonly #seenWithoutPosition: BoundedMap<Seen>;
+  readonly #seen: BoundedMap<SeenEvent>;
+  readonly #seenWithoutPosition: BoundedMap<SeenEvent>;
   /** Positions from the caller. Their sources are unknown. */
   #given = new Map<string, Position>();
   #resume: ResumeMode = 'live';
@@ -130,11 +131,11 @@ export class Memory {
     }
   }
 
-  /** Returns what an Event is, and changes no position. */
+  /** Returns whether an Event is new, and whether Events before it are missing. Changes no position. */
   judge(wire: WireEvent): { readonly verdict: Verdict; readonly missing?: Missing } {
     const position = positionOf(wire.event);
     const track = position === undefined ? undefined : this.#tracks.get(sessionKey({ source: wire.event.source, session: position.session }));
-    const missing = position === undefined || track === undefined ? undefined : this.#arrive(track, position);
+    const missing = position === undefined || track === undefined ? undefined : this.#checkForGap(track, position);
     const verdict = this.#verdict(wire, position, track);
     return missing === undefined ? { verdict } : { verdict, missing };
   }
@@ -172,7 +173,7 @@ export class Memory {
     return Array.from(lowest.values(), ({ session, epoch, seq }) => ({ session, epoch, seq }));
   }
 
-  #verdict(wire: WireEvent, position: Position | undefined, track: Track | undefined): Verdict {
+  #verdict(wire: WireEvent, position: Position | undefined, track: SessionProgress | undefined): Verdict {
     const { event } = wire;
     const seen = (position === undefined ? this.#seenWithoutPosition : this.#seen).get(dedupeKey(event));
     if (seen !== undefined) {
@@ -192,7 +193,7 @@ export class Memory {
   }
 
   /** Whether a known Event cannot come from the replay of this connection. */
-  #isLive(position: Position | undefined, track: Track | undefined): boolean {
+  #isLive(position: Position | undefined, track: SessionProgress | undefined): boolean {
     if (this.#resume === 'live' || track?.passed === true) return true;
     if (this.#resume === 'all' || position === undefined) return false;
     const asked = this.#asked.get(position.session);
@@ -200,7 +201,7 @@ export class Memory {
   }
 
   /** Finds missing Events. A replay of everything has no gap markers (AEP-0003 §5), so the client has to check how far back it reached. */
-  #arrive(track: Track, position: Position): Missing | undefined {
+  #checkForGap(track: SessionProgress, position: Position): Missing | undefined {
     const { resumed } = track;
     if (resumed === undefined || track.passed) return undefined;
     const order = comparePositions(position, resumed);
@@ -213,14 +214,14 @@ export class Memory {
     return { source: track.source, session: track.session, after: resumed, earliest: { epoch: position.epoch, seq: position.seq } };
   }
 
-  #addTrack(source: string, session: string, high: SeqPosition): Track {
-    const track: Track = { source, session, high, low: undefined, forgotten: this.#given.get(session), touched: 'no', passed: false, resumed: undefined };
+  #addTrack(source: string, session: string, high: SeqPosition): SessionProgress {
+    const track: SessionProgress = { source, session, high, low: undefined, forgotten: this.#given.get(session), touched: 'no', passed: false, resumed: undefined };
     this.#tracks.set(sessionKey({ source, session }), track);
     return track;
   }
 
   /** Moves the position of a session, and makes it the most recently used one. */
-  #advance(source: string, { session, epoch, seq }: Position): Track {
+  #advance(source: string, { session, epoch, seq }: Position): SessionProgress {
     const reached = { epoch, seq };
     const known = this.#tracks.touch(sessionKey({ source, session }));
     const track = known ?? this.#addTrack(source, session, reached);
@@ -235,11 +236,11 @@ export class Memory {
 }
 
 /** Called when an id is forgotten. From now on, its position shows a duplicate. */
-function forget({ track, reached }: Seen): void {
+function forget({ track, reached }: SeenEvent): void {
   if (track === undefined || reached === undefined) return;
   if (track.forgotten === undefined || comparePositions(track.forgotten, reached) < 0) track.forgotten = reached;
 }
 
-function saved({ source, session, high }: Track): SavedPosition {
+function saved({ source, session, high }: SessionProgress): SavedPosition {
   return { source, session, epoch: high.epoch, seq: high.seq };
 }

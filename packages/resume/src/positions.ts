@@ -12,7 +12,7 @@ export interface PositionStore {
 }
 
 /**
- * Positions of processed Events, for a client with a queue. {@link Memory} has the positions of received Events. Only these are saved, so
+ * Positions of processed Events, for a client with a queue. {@link Memory} has the positions of received Events. Only processed ones are saved, so
  * that queued Events are sent again after a restart. Limited: the session that changed longest ago is dropped first.
  */
 export class ProcessedPositions {

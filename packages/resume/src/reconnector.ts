@@ -30,7 +30,7 @@ export class Reconnector {
     if (this.#options.minBackoffMs > this.#options.maxBackoffMs) throw new RangeError('minBackoffMs must not exceed maxBackoffMs');
   }
 
-  /** Call this if a connection was useful. The next delay is then short again. */
+  /** Call this if a connection was useful, for example if it delivered an Event. The next delay is then short again. */
   reset(): void {
     this.#failures = 0;
   }

@@ -48,19 +48,19 @@ export function resumePlan(options: ResumeOptions): ResumeRequest[] {
   if (!options.resuming) {
     if (from === undefined) return [live(false)];
     if (from === 'all') return [...all, ...liveFallback(options)];
-    return named(options, from, all, false);
+    return positionRequests(options, from, all, false);
   }
   if (sessions !== undefined) {
     const listed = new Map(options.positions.map((position) => [position.session, position]));
     const positions = Array.from(sessions, (session) => listed.get(session)).filter((position) => position !== undefined);
     const complete = positions.length === sessions.size;
-    return complete ? named(options, positions, all, false) : [...all, ...named(options, positions, [], true)];
+    return complete ? positionRequests(options, positions, all, false) : [...all, ...positionRequests(options, positions, [], true)];
   }
-  return [...((options.prefer ?? 'all') === 'all' ? all : []), ...named(options, options.positions, [], true)];
+  return [...((options.prefer ?? 'all') === 'all' ? all : []), ...positionRequests(options, options.positions, [], true)];
 }
 
 /** Returns a request with all positions if they fit, then `all`, then one with as many as fit, then a live one. */
-function named(options: ResumeOptions, given: readonly Position[], all: readonly ResumeRequest[], unlisted: boolean): ResumeRequest[] {
+function positionRequests(options: ResumeOptions, given: readonly Position[], all: readonly ResumeRequest[], unlisted: boolean): ResumeRequest[] {
   if (given.length === 0) return unlisted ? [...all, ...liveFallback(options)] : [live(false)];
   const positions = given.map(({ session, epoch, seq }) => ({ session, epoch, seq }));
   const fitting = positions.slice(0, options.fit?.(positions));
@@ -73,7 +73,7 @@ function live(unlisted: boolean): ResumeRequest {
   return { resume: 'live', positions: [], unlisted };
 }
 
-/** Not useful if only the replay is wanted. */
+/** Returns the last resort, a request without a replay. There is none if only the replay is wanted. */
 function liveFallback(options: ResumeOptions): ResumeRequest[] {
   return (options.live ?? true) ? [live(true)] : [];
 }

@@ -1,7 +1,7 @@
 import { type AepEvent, captureOf, compareSeverity, isVendorType, type JsonObject, type JsonValue, severityOf } from '@aepkit/envelope';
 import { elementsOf, isObject, memberPath, own } from '@aepkit/envelope/internal';
 
-import { type GateTree, levelRank, NONE } from './gate-tree.js';
+import { FULL, type GateTree, levelRank, NONE } from './gate-tree.js';
 import { gates, requiredMembers } from './generated/gates.js';
 import { issueList, type IssueList, type IssueOptions, type PayloadIssue, report } from './payload-issue.js';
 import { typeEntry } from './registry.js';
@@ -53,7 +53,7 @@ function reportAbove(list: IssueList, tree: GateTree, data: JsonValue, rank: num
     if (value === undefined || typeof node === 'string') continue;
     const at = memberPath(name, path);
     if (typeof node === 'number') {
-      if (node > rank) report(list, 'above-capture', at, `needs capture ${node === 3 ? 'full' : 'redacted or full'}`);
+      if (node > rank) report(list, 'above-capture', at, `needs capture ${node === FULL ? 'full' : 'redacted or full'}`);
     } else if ('members' in node) {
       reportAbove(list, node.members, value, rank, at);
     } else {

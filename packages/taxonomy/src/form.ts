@@ -41,6 +41,7 @@ export function isStructuralAnswer(field: FormField, value: JsonValue): boolean 
   return field.type !== 'string' && isStructural(value);
 }
 
+/** Whether a value is the id of one of the choices of a field. */
 export function isChoice(field: FormField, value: JsonValue): boolean {
   return typeof value === 'string' && field.choices.has(value);
 }

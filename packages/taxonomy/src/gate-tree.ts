@@ -1,9 +1,11 @@
+// A gate tree says which capture level each member of a payload needs. generated/gates.ts has the trees of the core types.
 import { type Capture, captureRank, type JsonValue } from '@aepkit/envelope';
 import { own, ownString } from '@aepkit/envelope/internal';
 
 import { GateError } from './errors.js';
 import type { Degraded } from './table/nodes.js';
 
+// Ranks of the capture levels.
 export const NONE = 0;
 export const METADATA = 1;
 export const REDACTED = 2;

@@ -103,6 +103,7 @@ function lowerContainer(lowering: Lowering, node: Extract<GateNode, object | 'va
   // Text or structure of another type cannot be classified. Numbers, booleans and null stay.
   if (editor.peek() !== open) return !degrade || !'"{['.includes(editor.peek());
   // Without the form, only numbers and booleans in answers are known to contain no free text (AEP-0006).
+  // They start with a minus sign, a digit, `t` or `f`.
   if (node === 'values') editor.filter(open, () => /[-\dtf]/.test(editor.peek()));
   else if ('members' in node) lowerMembers(lowering, node.members, parsed, index);
   else editor.filter(open, (_, at) => lowerContainer(lowering, { members: node.elements }, elementsOf(parsed)[at], at));

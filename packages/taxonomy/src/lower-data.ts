@@ -7,7 +7,7 @@ import { fitContent, mapContent, redactMember, type Redactor } from './redactor.
 
 /** Options of {@link lowerData}. */
 export interface LowerContext extends GateContext {
-  /** Redaction pipeline. Without one the level `redacted` lands on `metadata`, because cutting makes no text redacted (AEP-0001 §8.2(e)). */
+  /** Redaction pipeline. Without one, `redacted` becomes `metadata`, because removing members does not redact text (AEP-0001 §8.2(e)). */
   readonly redactor?: Redactor | undefined;
   /** Maximum size of the payload in bytes of JSON. Long strings above `metadata` are cut to fit. Default: no limit. */
   readonly maxBytes?: number | undefined;
@@ -38,12 +38,12 @@ export function lowerData(type: string, original: JsonObject, level: Capture, co
   const data = withDerived(type, original, context);
   const metadata = gateData(type, data, 'metadata', context);
   if (level === 'metadata' || (level === 'redacted' && redactor === undefined)) return { capture: 'metadata', data: metadata };
-  const content = gateData(type, level === 'full' ? data : withTwins(type, data), level, context) ?? {};
-  const shown = gateData(type, content, 'metadata', context);
-  if (shown === undefined || shown === content) return { capture: 'metadata', data: metadata };
+  const content = gateData(type, level === 'full' ? data : withRedactedCopies(type, data), level, context) ?? {};
+  const atMetadata = gateData(type, content, 'metadata', context);
+  if (atMetadata === undefined || atMetadata === content) return { capture: 'metadata', data: metadata };
   const pipeline = level === 'full' ? undefined : redactor;
   try {
-    const lowered = maxBytes === undefined ? redacted(content, shown, pipeline) : fitContent(content, shown, pipeline, maxBytes);
+    const lowered = maxBytes === undefined ? redacted(content, atMetadata, pipeline) : fitContent(content, atMetadata, pipeline, maxBytes);
     return lowered === undefined ? { capture: 'metadata', data: metadata } : { capture: level, data: resultAsText(type, lowered) };
   } catch (failure) {
     // Content that cannot be redacted is not shown (AEP-0003 §9).
@@ -51,8 +51,8 @@ export function lowerData(type: string, original: JsonObject, level: Capture, co
   }
 }
 
-function redacted(content: JsonObject, shown: JsonObject, redactor: Redactor | undefined): JsonObject {
-  return redactor === undefined ? content : (mapContent(content, shown, (value, name) => redactMember(value, name, redactor)) as JsonObject);
+function redacted(content: JsonObject, atMetadata: JsonObject, redactor: Redactor | undefined): JsonObject {
+  return redactor === undefined ? content : (mapContent(content, atMetadata, (value, name) => redactMember(value, name, redactor)) as JsonObject);
 }
 
 /** Members whose original goes into a digest (AEP-0003 §9.3), by type. */
@@ -71,12 +71,12 @@ function withDerived(type: string, data: JsonObject, { agent, subject, prompt }:
   const [name, digestName] = names;
   const { [name]: content = null, ...others } = data;
   const derived = { ...others, [digestName]: digest(content) };
-  // `args` must be an object, and `result` an object or a string (AEP-0002 §8). Sources send anything.
+  // `args` must be an object, and `result` an object or a string (AEP-0002 §8). Agents may send other types.
   return content === null || (name === 'args' && !isObject(content)) ? derived : { ...derived, [name]: content };
 }
 
 /** Members that exist verbatim for `full`, and with the suffix `_redacted` for `redacted` (AEP-0002 §6). Some are in the elements of lists. */
-const TWINS: ReadonlyMap<string, readonly [member: string, ...lists: string[]]> = new Map([
+const VERBATIM_MEMBERS: ReadonlyMap<string, readonly [member: string, ...lists: string[]]> = new Map([
   ['tool.requested', ['args']],
   ['tool.completed', ['result']],
   ['resource.retrieval.returned', ['content', 'documents']],
@@ -85,18 +85,18 @@ const TWINS: ReadonlyMap<string, readonly [member: string, ...lists: string[]]> 
 ]);
 
 /** Copies each verbatim member to the name that it has at `redacted`. */
-function withTwins(type: string, data: JsonObject): JsonObject {
-  const [member, ...lists] = TWINS.get(type) ?? [];
+function withRedactedCopies(type: string, data: JsonObject): JsonObject {
+  const [member, ...lists] = VERBATIM_MEMBERS.get(type) ?? [];
   if (member === undefined) return data;
-  if (lists.length === 0) return withTwin(data, member);
+  if (lists.length === 0) return withRedactedCopy(data, member);
   const result = { ...data };
   for (const list of lists) {
-    if (Array.isArray(own(data, list))) result[list] = elementsOf(data[list]).map((item) => (isObject(item) ? withTwin(item, member) : item));
+    if (Array.isArray(own(data, list))) result[list] = elementsOf(data[list]).map((item) => (isObject(item) ? withRedactedCopy(item, member) : item));
   }
   return result;
 }
 
-function withTwin(data: JsonObject, member: string): JsonObject {
+function withRedactedCopy(data: JsonObject, member: string): JsonObject {
   const content = own(data, member);
   return content === undefined || Object.hasOwn(data, `${member}_redacted`) ? data : { ...data, [`${member}_redacted`]: content };
 }

@@ -72,16 +72,18 @@ export interface IssueOptions {
   readonly maxIssues?: number;
 }
 
-/** Collects issues up to the limit, so that a hostile payload needs no memory. */
+/** Collects issues up to the limit, so that a hostile payload cannot fill the memory. */
 export interface IssueList {
   readonly issues: PayloadIssue[];
   readonly max: number;
 }
 
+/** Creates an empty list. Throws RangeError for an invalid `maxIssues`. */
 export function issueList(options: IssueOptions | undefined): IssueList {
   return { issues: [], max: checkLimit('maxIssues', options?.maxIssues ?? 100) };
 }
 
+/** Adds an issue. The first one above the limit becomes `more`, and later ones are dropped. */
 export function report(list: IssueList, code: PayloadIssueCode, path: string, detail: string, severity: 'error' | 'warning' = 'error'): void {
   const { issues, max } = list;
   if (issues.length < max) issues.push({ code, severity, path, message: `${path}: ${detail}` });

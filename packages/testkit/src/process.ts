@@ -30,7 +30,7 @@ export interface Launched {
   /** All output so far. */
   stdout(): string;
   stderr(): string;
-  /** Waits until the combined output matches; rejects with the output when the program ends first. */
+  /** Waits until standard output or standard error matches. Rejects with the output if the program ends first. */
   output(pattern: RegExp): Promise<RegExpExecArray>;
   /** Sends a signal and waits for the end. */
   stop(signal?: NodeJS.Signals): Promise<Exit>;

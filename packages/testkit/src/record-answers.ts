@@ -104,6 +104,7 @@ function joinChunks(answer: string, end: number): string {
   return `${head}${body}${rest}${length === 0 ? '' : '(unfinished)'}`;
 }
 
+/** Returns one line for each WebSocket frame: its header in hex, then its payload (RFC 6455 §5.2). */
 function framesOf(text: string): string {
   const bytes = Buffer.from(text, 'latin1');
   const lines: string[] = [];
@@ -129,7 +130,7 @@ function isBytes(step: Step): step is string | Uint8Array {
 }
 
 const post = (body: string): Buffer => httpRequest('POST /events', ['AEP-Version: 0.1', 'Content-Type: application/json'], body);
-const plain = (head: string): string => `${head}\r\n\r\n`;
+const rawHead = (head: string): string => `${head}\r\n\r\n`;
 
 /** Conversations that every endpoint has to answer, whatever program it is. For `recordAnswers`. */
 export const ENDPOINT_REQUESTS: Readonly<Record<string, Step | readonly Step[]>> = {
@@ -152,12 +153,12 @@ export const ENDPOINT_REQUESTS: Readonly<Record<string, Step | readonly Step[]>>
   'a WebSocket from another Origin': upgradeRequest('/socket', ['Origin: http://evil.example']),
   'a WebSocket on another path': upgradeRequest('/healthz/socket'),
   'an upgrade to HTTP/2': httpRequest('GET /nothing', ['Connection: Upgrade, HTTP2-Settings', 'Upgrade: h2c', 'HTTP2-Settings: AAMAAABk']),
-  'no HTTP': plain('hello'),
-  'no Host': plain('GET /healthz HTTP/1.1'),
-  'a Host that makes no URL': plain('GET /healthz HTTP/1.1\r\nHost: a b'),
-  'a target that makes no URL': plain('GET http://[bad/ HTTP/1.1\r\nHost: 127.0.0.1'),
-  'a target of *': plain('OPTIONS * HTTP/1.1\r\nHost: 127.0.0.1'),
-  'a request for a tunnel': plain('CONNECT 127.0.0.1:80 HTTP/1.1\r\nHost: 127.0.0.1'),
+  'no HTTP': rawHead('hello'),
+  'no Host': rawHead('GET /healthz HTTP/1.1'),
+  'a Host that makes no URL': rawHead('GET /healthz HTTP/1.1\r\nHost: a b'),
+  'a target that makes no URL': rawHead('GET http://[bad/ HTTP/1.1\r\nHost: 127.0.0.1'),
+  'a target of *': rawHead('OPTIONS * HTTP/1.1\r\nHost: 127.0.0.1'),
+  'a request for a tunnel': rawHead('CONNECT 127.0.0.1:80 HTTP/1.1\r\nHost: 127.0.0.1'),
   'an expectation nobody meets': httpRequest('GET /healthz', ['Expect: wonders']),
   'a head that is too long': httpRequest('GET /healthz', [`X-Long: ${'x'.repeat(99_000)}`]),
 };

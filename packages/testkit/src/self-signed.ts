@@ -18,27 +18,35 @@ export function selfSigned(name = 'localhost'): SelfSigned {
   };
 }
 
+// Tags of ASN.1 types.
+const INTEGER = 0x02;
+const BIT_STRING = 0x03;
+const UTF8_STRING = 0x0c;
+const GENERALIZED_TIME = 0x18;
 const SEQUENCE = 0x30;
+const SET = 0x31;
+
 /** `ecdsa-with-SHA256`. */
 const ALGORITHM = der(SEQUENCE, Buffer.from('06082a8648ce3d040302', 'hex'));
 const COMMON_NAME = Buffer.from('0603550403', 'hex');
 
 /** An X.509 certificate of version 1 (RFC 5280 §4.1). */
 function certificate(name: string, publicKey: KeyObject, privateKey: KeyObject): Buffer {
-  const subject = der(SEQUENCE, der(0x31, der(SEQUENCE, COMMON_NAME, der(0x0c, Buffer.from(name)))));
-  const time = (text: string): Buffer => der(0x18, Buffer.from(text));
+  const subject = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, der(UTF8_STRING, Buffer.from(name)))));
+  const time = (text: string): Buffer => der(GENERALIZED_TIME, Buffer.from(text));
   const signed = der(
     SEQUENCE,
-    der(0x02, Buffer.of(1)),
+    der(INTEGER, Buffer.of(1)),
     ALGORITHM,
     subject,
     der(SEQUENCE, time('20000101000000Z'), time('21000101000000Z')),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
   );
-  return der(SEQUENCE, signed, ALGORITHM, der(0x03, Buffer.of(0), sign('sha256', signed, privateKey)));
+  return der(SEQUENCE, signed, ALGORITHM, der(BIT_STRING, Buffer.of(0), sign('sha256', signed, privateKey)));
 }
 
+/** Encodes an ASN.1 value: tag, length and content. */
 function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(parts);
   const { length } = content;

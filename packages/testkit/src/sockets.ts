@@ -11,13 +11,13 @@ export interface RawClient {
   write(bytes: string | Uint8Array): void;
   /** Half-closes. */
   end(): void;
-  /** Waits until what was received matches; rejects when the peer closes first. A function in place of a pattern says `null` for "not yet". */
+  /** Waits until what was received matches; rejects when the peer closes first. `exec` returns `null` to keep waiting. */
   until<T = RegExpExecArray>(pattern: { exec(text: string): T | null }): Promise<T>;
   /** Waits for the end of the connection and returns everything received. */
   closed(): Promise<string>;
   /** Stops reading: the kernel's buffers fill, then the peer's. */
   stall(): void;
-  /** Reads on. */
+  /** Continues reading. */
   resume(): void;
   destroy(): void;
 }
@@ -75,7 +75,7 @@ export interface CuttingProxy {
 }
 
 /**
- * Forwards to `target` and destroys a connection once `marker` has come down it `every` times, right after the marker.
+ * Starts a proxy for the port `target`. It destroys each connection as soon as the server has sent `marker` on it `every` times.
  */
 export async function cuttingProxy(target: number, marker: string, every: number): Promise<CuttingProxy> {
   let cuts = 0;

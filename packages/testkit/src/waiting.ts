@@ -1,6 +1,6 @@
 import { Wakeup } from '@aepkit/envelope/internal';
 
-/** Lets everything that is already queued run: microtasks, I/O callbacks and immediates of this turn. */
+/** Lets everything that is already queued run: microtasks, I/O callbacks and immediates of this tick. */
 export function turn(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

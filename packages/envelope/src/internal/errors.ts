@@ -50,7 +50,7 @@ export class RouteError<Code extends string = string> extends Error {
 
 /**
  * Returns the parameters of a URL that have one of these names. Throws RouteError 400 with the given code if one comes twice or is not
- * percent-encoded UTF-8: a guess could let in the wrong caller or send too much. `URLSearchParams` guesses.
+ * percent-encoded UTF-8: a guess could let in the wrong caller or send too much. `URLSearchParams` would accept both.
  */
 export function queryParameters<Name extends string>(url: string, names: readonly Name[], code: string): ReadonlyMap<Name, string> {
   const values = new Map<Name, string>();

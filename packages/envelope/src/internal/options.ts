@@ -12,7 +12,7 @@ export function checkInteger(name: string, value: number, least = 0, most: numbe
   throw new RangeError(`${name} must be a whole number from ${String(least)} to ${String(most)}`);
 }
 
-/** Returns a time in milliseconds. Throws RangeError unless a timer can count it, or it is `Infinity` for "never". */
+/** Returns a time in milliseconds. Throws RangeError unless it is a whole number from `least` to {@link MAX_TIMER_MS}, or `Infinity` for "never". */
 export function checkDuration(name: string, value: number, least = 1): number {
   return value === Infinity ? value : checkInteger(name, value, least, MAX_TIMER_MS);
 }

@@ -1,3 +1,5 @@
+// For HTTP clients: reads responses within a size limit, and computes the delay before a retry.
+
 /** Returns the body of a response as text, or undefined if it is longer than this many bytes. */
 export async function responseText(response: Response, maxBytes: number): Promise<string | undefined> {
   if (response.body === null) return '';

@@ -29,7 +29,7 @@ export const backgroundTimers: Timers = {
   clearTimeout,
 };
 
-/** Calls back after a delay, or never if no timer can count it. Returns a function that cancels. */
+/** Calls back after a delay, or never if it exceeds {@link MAX_TIMER_MS}. Returns a function that cancels. */
 export function after(timers: Timers, ms: number, callback: () => void): () => void {
   if (ms > MAX_TIMER_MS) return () => undefined;
   const timer = timers.setTimeout(callback, ms);

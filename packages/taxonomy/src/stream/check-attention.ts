@@ -1,3 +1,4 @@
+// Stream rules for `attention.*` Events, with which an agent asks a person and reports the answer.
 import { type AepEvent, captureOf, compareCapture, comparePositions, type JsonValue } from '@aepkit/envelope';
 import { isObject, memberPath, own, ownString } from '@aepkit/envelope/internal';
 
@@ -5,25 +6,25 @@ import { type FormField, formOf, isChoice, isStructuralAnswer } from '../form.js
 import { addIssue, type Finding, type StreamIssue } from './stream-issue.js';
 import { cut, type KeyedPosition, keyOf, quoted, type RequestState, sessionOf, type StreamState } from './stream-state.js';
 
-const LATER: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
+const FOLLOW_UP_TYPES: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
 
 /** Checks that an attention Event names its request, from any source (AEP-0002 §7.1, AEP-0004 §6). */
 export function checkAttentionLinks(finding: Finding): void {
   const { event } = finding;
-  const later = LATER.has(event.type) || event.type === 'attention.routed';
-  if (!later && event.type !== 'control.attention.respond') return;
+  const isFollowUp = FOLLOW_UP_TYPES.has(event.type) || event.type === 'attention.routed';
+  if (!isFollowUp && event.type !== 'control.attention.respond') return;
   if (event.subject === undefined) addIssue(finding, 'missing-subject', 'does not name its request', '$.subject');
-  if (later && event.cause === undefined) addIssue(finding, 'unlinked-attention', 'does not name its cause', '$.cause', 'warning');
+  if (isFollowUp && event.cause === undefined) addIssue(finding, 'unlinked-attention', 'does not name its cause', '$.cause', 'warning');
 }
 
 /** Checks the requests to people in one session (AEP-0002 §7). */
 export function checkAttention(state: StreamState, finding: Finding, position: KeyedPosition): void {
   const { event } = finding;
   if (event.type === 'attention.requested') {
-    raise(state, event, position);
+    recordRequest(state, event, position);
     return;
   }
-  if (!LATER.has(event.type) || event.subject === undefined) return;
+  if (!FOLLOW_UP_TYPES.has(event.type) || event.subject === undefined) return;
   const named = state.events.touch(keyOf(event.source, event.subject));
   if (named?.nameKey === position.nameKey && named.type !== 'attention.requested') {
     addIssue(finding, 'wrong-subject', `subject ${quoted(event.subject)} is an Event of type ${named.type}`, '$.subject');
@@ -43,7 +44,7 @@ export function checkAttention(state: StreamState, finding: Finding, position: K
   addIssue(finding, 'second-attention-terminal', `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`, '$.type', isAfterTimeout ? 'warning' : 'error');
 }
 
-function raise(state: StreamState, event: AepEvent, position: KeyedPosition): void {
+function recordRequest(state: StreamState, event: AepEvent, position: KeyedPosition): void {
   const fields = own(event.data, 'fields');
   const form = Array.isArray(fields) ? formOf(fields) : undefined;
   let size = 1;
@@ -55,6 +56,7 @@ function raise(state: StreamState, event: AepEvent, position: KeyedPosition): vo
   if (request.terminal === undefined) (sessionOf(state, position).open ??= new Map()).set(request.key, request);
 }
 
+/** Returns the state of a request, and creates it if necessary. `size` is how much it counts towards `maxRequests`. */
 function requestOf(state: StreamState, position: KeyedPosition, id: string, size?: number): RequestState {
   const key = keyOf(position.sessionKey, id);
   const known = state.requests.touch(key);

@@ -1,3 +1,4 @@
+// Stream rules within a session: the order of positions, starts and ends, and the acknowledgements (acks) of commands.
 import { type AepEvent, comparePositions, isCommand, type JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/envelope/internal';
 
@@ -25,6 +26,7 @@ export function checkOrder(state: StreamState, finding: Finding, position: Keyed
   }
 }
 
+/** A kind of work with one Event for its start and one for its end. */
 interface Unit {
   readonly kind: 'run' | 'tool' | 'step' | 'task' | 'subagent';
   readonly start: string;

@@ -75,6 +75,7 @@ export interface Finding {
   readonly issues: StreamIssue[];
 }
 
+/** Adds an issue about the Event that is being checked. */
 export function addIssue(finding: Finding, code: StreamIssueCode, message: string, path?: string, severity: 'error' | 'warning' = 'error'): void {
   const { event, issues } = finding;
   issues.push({ code, severity, message, source: event.source, eventId: event.id, ...(path === undefined ? {} : { path }) });

@@ -87,6 +87,7 @@ export interface StreamState {
   readonly acks: BoundedMap<true>;
 }
 
+/** Creates an empty state. Throws RangeError or TypeError for invalid options. */
 export function streamState({ order = 'emission', merged = false, ...limits }: StreamOptions): StreamState {
   if (!['emission', 'arrival'].includes(order)) throw new TypeError('order must be emission or arrival');
   const options = { order, merged, ...resolveLimits(limits, { maxEvents: 200_000, maxSessions: 20_000, maxUnits: 100_000, maxRequests: 50_000 }) };
@@ -103,6 +104,7 @@ export function streamState({ order = 'emission', merged = false, ...limits }: S
   };
 }
 
+/** Returns the state of a session, and creates it at its first Event. */
 export function sessionOf(state: StreamState, { sessionKey, nameKey }: KeyedPosition): SessionState {
   const known = state.sessions.touch(sessionKey);
   if (known !== undefined) return known;
@@ -114,7 +116,7 @@ export function sessionOf(state: StreamState, { sessionKey, nameKey }: KeyedPosi
 const MAX_KEY_CHARS = 256;
 const MAX_QUOTED_CHARS = 64;
 /** Attributes that are the same on every path that an Event takes. */
-const ANYWHERE: ReadonlySet<string> = new Set(CORE_ATTRIBUTES.filter((name) => name !== 'capture' && name !== 'data'));
+const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(CORE_ATTRIBUTES.filter((name) => name !== 'capture' && name !== 'data'));
 
 /**
  * Returns one key for several strings. Different strings always have different keys. Long keys are hashed, so that a limit on entries also
@@ -146,7 +148,7 @@ export function fingerprint(event: AepEvent, merged: boolean): number {
 }
 
 function digestOf(event: AepEvent, merged: boolean): string {
-  const members = Object.entries(event).filter(([name, value]) => value !== undefined && (!merged || ANYWHERE.has(name)));
+  const members = Object.entries(event).filter(([name, value]) => value !== undefined && (!merged || STABLE_ATTRIBUTES.has(name)));
   // A list cannot be confused with a value, because extension attributes are never lists.
   const comparable = Object.fromEntries(members.map(([name, value]) => [name, typeof value === 'bigint' ? [String(value)] : value])) as JsonObject;
   try {

@@ -1,7 +1,7 @@
 /** Capture level that a payload member can require. `none` is missing, because there is no payload at `none`. */
 export type GatedLevel = 'metadata' | 'redacted' | 'full';
 
-/** Replacement of a `[metadata*]` member below `redacted` (AEP-0002 §5.3). */
+/** Kind of a member whose text is replaced below `redacted`. The specification marks these as `[metadata*]` (AEP-0002 §5.3). */
 export type Degraded = 'prompt' | 'label' | 'values';
 
 /**
@@ -72,14 +72,14 @@ export const open = (level: GatedLevel, note?: Note): PayloadSchema => node({ ty
 /** An object or string with unknown content, at one level. */
 export const openOrText = (level: GatedLevel, note?: Note): PayloadSchema => node({ type: ['object', 'string'] }, level, note);
 
-export const list = (items: PayloadSchema, note?: Note): PayloadSchema => node({ type: 'array', items: unlevelled(items) }, 'metadata', note);
+export const list = (items: PayloadSchema, note?: Note): PayloadSchema => node({ type: 'array', items: withoutLevel(items) }, 'metadata', note);
 
 /** A list that is above `metadata` as a whole. */
 export const gatedList = (items: PayloadSchema, level: GatedLevel, note?: Note): PayloadSchema =>
-  node({ type: 'array', items: unlevelled(items) }, level, note);
+  node({ type: 'array', items: withoutLevel(items) }, level, note);
 
 /** One of the `[metadata*]` members (AEP-0002 §5.3). */
-export const degraded = (schema: PayloadSchema, kind: 'prompt' | 'label' | 'values'): PayloadSchema => ({ $comment: `[metadata*] ${kind}`, ...schema });
+export const degraded = (schema: PayloadSchema, kind: Degraded): PayloadSchema => ({ $comment: `[metadata*] ${kind}`, ...schema });
 
 /** The same node with another note. */
 export const noted = (schema: PayloadSchema, note: string): PayloadSchema => ({ ...schema, description: note });
@@ -94,6 +94,6 @@ export function payload(members: Members = {}, required: readonly string[] = [])
 }
 
 // Elements of an array have no level of their own. The list has one, and so do the members of the elements.
-function unlevelled({ 'x-aep-capture': _, ...schema }: PayloadSchema): PayloadSchema {
+function withoutLevel({ 'x-aep-capture': _, ...schema }: PayloadSchema): PayloadSchema {
   return schema;
 }
