@@ -254,7 +254,7 @@ describe('the answer to a waiting hook', { timeout: 60_000 }, () => {
     ['prints nothing for an answer that is too large', ' '.repeat(300_000), {}, ''],
     ['prints nothing for an answer that breaks off', said('allow'), { dropped: 1 }, ''],
     ['prints nothing if only interim answers come', '', { pieces: [interim, interim] }, ''],
-  ])('a waiting hook checks the answer: %s', async (_, text, { pieces = [interim], dropped = 0 }: { pieces?: string[]; dropped?: number }, printed) => {
+  ])('a waiting hook %s', async (_, text, { pieces = [interim], dropped = 0 }: { pieces?: string[]; dropped?: number }, printed) => {
     await using home = await tempDir();
     const answer = (socket: Socket): void => {
       for (const piece of pieces) socket.write(piece);

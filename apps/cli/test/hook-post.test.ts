@@ -9,7 +9,7 @@ describe('an answer', () => {
   const inPieces = (text: string, cut = text.length): AsyncIterable<Buffer> => ReadableStream.from([Buffer.from(text.slice(0, cut)), Buffer.from(text.slice(cut))]);
 
   it.each(['', 'HTTP/1.1 202', 'HTTP/1.1 202 OK\r\nx: y\r\n', 'HTTP/2 202 OK\r\n\r\n', 'HTTP/1.1 999 What\r\n\r\n', 'HTTP/1.1 2020\r\n\r\n', 'HTTP/1.1  202 OK\r\n\r\n', ' HTTP/1.1 202 OK\r\n\r\n', 'x'.repeat(70_000)])(
-    'that starts with %j is not HTTP',
+    'a response that starts with %j is not HTTP',
     async (text) => {
       await expect(readAnswers(inPieces(text)).head()).rejects.toThrow('not HTTP');
     },

@@ -216,7 +216,7 @@ describe('names, pins and what was seen', () => {
     expect((await put(path, body)).status).toBe(status);
   });
 
-  it('a client without a key cannot use names, pins and marks of what was seen', async () => {
+  it('a client without a key cannot mark a session as seen', async () => {
     expect((await put('seen', { at: 1 }, {})).status).toBe(403);
   });
 });

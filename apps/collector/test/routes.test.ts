@@ -67,7 +67,7 @@ describe('records of hooks', () => {
 });
 
 describe('hooks', () => {
-  it('takes a call, keeps its Events and answers with their number', async () => {
+  it('collector stores the Events of a hook call, and answers with their number', async () => {
     const response = await hook({ session_id: 'h1', hook_event_name: 'SessionStart', source: 'startup' });
     expect([response.status, await response.json()]).toEqual([202, { accepted: 1 }]);
     expect((await readReplay(collector.url, { from: 'all', filter: '{"session":"h1"}' })).data).toHaveLength(1);
@@ -90,18 +90,18 @@ describe('hooks', () => {
     expect([response.status, (await response.json()) as object]).toEqual([status, expect.objectContaining({ error: code })]);
   });
 
-  it('collector accepts a hook call with half a character that the agent cut off', async () => {
+  it('collector rejects an agent for which it has no adapter', async () => {
     for (const agent of ['other', '__proto__', 'constructor']) {
       expect((await fetch(`${collector.url}/hooks/${agent}`, { method: 'POST', body: '{}' })).status).toBe(404);
     }
   });
 
-  it('collector takes half a character that the agent cut off', async () => {
+  it('collector accepts a hook call with half a character that the agent cut off', async () => {
     expect((await hook('{"session_id":"h3","hook_event_name":"PreToolUse","tool_name":"t","tool_input":{"text":"\\ud83d"}}')).status).toBe(202);
   });
 });
 
-it.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data; boundary=x', ''])('refuses a hook call of type %j, which a web page could send', async (type) => {
+it.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data; boundary=x', ''])('collector rejects a hook call of type %j, which a web page could send', async (type) => {
   const response = await fetch(`${collector.url}/hooks/claude-code`, {
     method: 'POST',
     body: new Blob(['{"session_id":"form","hook_event_name":"SessionStart","source":"startup"}']),
@@ -135,7 +135,7 @@ it('the list of agents has the state of their hook calls', async () => {
 });
 
 describe('health', () => {
-  it('says that the collector serves', async () => {
+  it('the health route reports that the collector runs', async () => {
     const response = await fetch(`${collector.url}/healthz`);
     expect([response.status, await response.json()]).toEqual([200, expect.objectContaining({ status: 'ok' })]);
   });
@@ -188,7 +188,7 @@ describe('odd requests', () => {
     'NOT HTTP AT ALL\r\n\r\n',
     '\0\0\0\0\r\n\r\n',
   ];
-  it.each(heads.map((head) => [head.slice(0, 60), head] as const))('get an ordinary status: %j', async (_, head) => {
+  it.each(heads.map((head) => [head.slice(0, 60), head] as const))('unusual requests get an ordinary status: %j', async (_, head) => {
     const client = await rawClient(collector.port);
     client.write(head.replace('\r\n\r\n', '\r\nConnection: close\r\n\r\n'));
     client.end();

@@ -1,5 +1,5 @@
 // `JSON.parse` silently accepts duplicate members, lone surrogates and any depth. Finding them token by token (inspect-text.ts) is slow.
-// The two fast checks here, `isCompact` and `isProven`, prove for most texts that there are none.
+// The two fast checks here, `isCompact` and `isProven`, prove for most inputs that there are none.
 import { isEscaped } from './inspect-text.js';
 import { jsonIssue, walkDepth } from './json-issue.js';
 import type { JsonValue } from './json.js';

@@ -44,7 +44,7 @@ describe('events', () => {
   });
 
   it.each<EventQuery>([{}, { order: 'descending' }, { session: 's1' }, { session: 's1', order: 'descending' }, { types: ['tool.requested'] }])(
-    'comes in pages that add up: %o',
+    'the pages of a query add up to its whole result: %o',
     async (wanted) => {
       await using store = await filled();
       const whole = await query(store.history, wanted);
