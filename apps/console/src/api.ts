@@ -1,10 +1,10 @@
+// Requests of the page to the collector's API.
 import type { Request } from '@aepkit/activity';
 
 import { accessToken, forgetToken } from './browser-key.js';
 import { sentence } from './format.js';
 import type { SessionList } from './schemas/index.js';
 
-export { hasKey } from './browser-key.js';
 export type { Session, SessionDetails } from './schemas/index.js';
 
 /** A question of an agent, with the session that asks. */
@@ -38,12 +38,12 @@ export class ApiError extends Error {
 }
 
 /** Sends a request. Throws {@link ApiError}, or TypeError if the collector cannot be reached. */
-export async function request(path: string, init: RequestInit = {}, isFirst = true): Promise<Response> {
+export async function request(path: string, init: RequestInit = {}, mayRetry = true): Promise<Response> {
   const token = await accessToken();
   const headers = { ...(token === undefined ? {} : { authorization: `Bearer ${token}` }), ...(init.headers as Record<string, string> | undefined) };
   const response = await fetch(`/api/${path}`, { ...init, headers, credentials: 'omit' });
   if (response.ok) return response;
-  if (response.status === 401 && token !== undefined && isFirst) {
+  if (response.status === 401 && token !== undefined && mayRetry) {
     // The collector was started again, or this browser lost its key.
     forgetToken(token);
     return request(path, init, false);

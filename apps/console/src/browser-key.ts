@@ -1,3 +1,4 @@
+// Signs this browser in. It trades the one-time code from `aep console` for a key pair, and proves with that key that it may have a token.
 import { signal } from '@preact/signals';
 
 import { sentence } from './format.js';
@@ -13,10 +14,10 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const key = signal<StoredKey | undefined>(undefined);
 /** Why the code in the address gave this browser no key, as a sentence. */
 export const codeError = signal<string | undefined>(undefined);
-/** Ends with the collector that gave it, so it is kept in memory only. */
+/** Access token. It is valid until the collector stops, so it is stored in memory only. */
 let token: string | undefined;
 let signingIn: Promise<string | undefined> | undefined;
-/** Comes from the collector while the browser looks for its key. */
+/** Nonce for the first sign-in. To save time, it is requested while the browser loads its key. */
 let firstNonce: Promise<string> | undefined;
 /** Resolves when the browser has looked for its key. Requests wait for this, the frame of the page does not. It starts before the other modules run. */
 export const keyLoaded = loadKey();
@@ -61,7 +62,7 @@ export async function accessToken(): Promise<string | undefined> {
   return (token = await signingIn);
 }
 
-/** Signs in again for the next request, unless that was done: the collector no longer knows the token. */
+/** Forgets a token that the collector has rejected, so that the next request signs in again. A newer token stays. */
 export function forgetToken(old: string): void {
   if (token === old) token = undefined;
 }
@@ -94,6 +95,7 @@ async function post<T>(path: string, body: object): Promise<T | undefined> {
   throw new Error(answer.detail ?? `the collector answered ${response.status}`);
 }
 
+/** Runs one request on the IndexedDB store that has the key. */
 function inStore<T>(mode: IDBTransactionMode, use: (store: IDBObjectStore) => IDBRequest<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const opening = indexedDB.open('aepkit', 1);

@@ -1,3 +1,4 @@
+// Tabs, buttons and dialogs that all views share. `look` has CSS classes from styles/controls.css: `say` is a button without a frame.
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 

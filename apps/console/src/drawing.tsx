@@ -1,3 +1,4 @@
+// Shared parts of charts. A path is the `d` attribute of an SVG path.
 import type { VNode } from 'preact';
 
 /** Look of a bar or block. styles/charts.css has the colours. */
@@ -30,7 +31,7 @@ export function clamp(value: number, min: number, max: number): number {
 }
 
 /** Returns the place of the pointer in the element that listens: 0 at its left edge, 1 at its right edge. */
-export function pointerPlace({ currentTarget, clientX }: PointerEvent): number {
+export function pointerFraction({ currentTarget, clientX }: PointerEvent): number {
   const { left, width } = (currentTarget as Element).getBoundingClientRect();
   return clamp((clientX - left) / width, 0, 1);
 }

@@ -1,3 +1,4 @@
+// Entry for Node. The collector uses it to serve the built page.
 import { fileURLToPath } from 'node:url';
 
 /** Returns the folder with the files of the page: `index.html`, and `assets` that it loads from `/assets/`. */

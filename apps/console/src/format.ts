@@ -1,13 +1,18 @@
+// Formats times, numbers and addresses. Times are in milliseconds since 1970.
 import { formatCount, formatDuration, type Turn, visibleText as visible } from '@aepkit/activity';
 
+// `visible` escapes characters that could hide a part of a string. Use it for all text of agents.
 export { visible };
 
-/** Returns the length of a call: `0.4 s`, `39 s`. */
+/** Returns the duration of a call: `0.4 s`, `39 s`. */
 export function callLength(ms: number): string {
   return ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
 }
 
-const DAY_MS = 86_400_000;
+/** One minute in milliseconds. */
+export const MINUTE_MS = 60_000;
+/** One day in milliseconds. */
+export const DAY_MS = 86_400_000;
 
 /** Returns a time: `13:02` today, `Wed 13:02` this week, `3 Nov` before. */
 export function time(at: number, now: number): string {

@@ -57,7 +57,7 @@ function Connection(): VNode {
   if (live) return <span class="line num"><i class="dot" data-tone="live" />Live</span>;
   if (needsKey.value) return <span>No key</span>;
   if (!loaded.value) return <span>Connecting …</span>;
-  // The time of the collector moves on each second, and this with it.
+  // Reading `now` renders this countdown again each second.
   const seconds = now.value === 0 ? 0 : Math.max(0, Math.ceil((retryAt - Date.now()) / 1000));
   return <span class="fail" role="status">Not connected since {time(since, Date.now())}<span class="wide" aria-hidden="true">, trying again{seconds > 0 ? ` in ${seconds} s` : ''}</span></span>;
 }

@@ -1,3 +1,4 @@
+// Keyboard shortcuts.
 import { useEffect, useRef } from 'preact/hooks';
 
 import { clamp } from './drawing.js';
@@ -20,7 +21,7 @@ export function useListener<Type extends keyof DocumentEventMap>(type: Type, lis
   }, []);
 }
 
-/** Lets keys do something while a component is shown. They come before those of the whole page. */
+/** Adds shortcuts while a component is shown. They override those of the whole page. */
 export function useKeys(keys: Keys): void {
   useListener('keydown', (event) => runKey(keys, event));
 }
@@ -40,7 +41,7 @@ export function listenToKeys(keys: Keys): void {
   });
 }
 
-/** Keys in input fields and dialogs, and those with Ctrl, Alt or Meta, belong to the browser. */
+/** Runs the function of a key. Keys in input fields and dialogs, and those with Ctrl, Alt or Meta, belong to the browser. */
 function runKey(keys: Keys, event: KeyboardEvent): void {
   const action = keys[event.key];
   if (action === undefined || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;

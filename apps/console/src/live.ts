@@ -1,6 +1,8 @@
+// Sessions and questions as signals that stay up to date. One tab reads the collector's stream of changes, and forwards it to the other tabs.
 import { computed, signal } from '@preact/signals';
 
-import { ApiError, get, hasKey, type Question, type Session, type Sessions } from './api.js';
+import { ApiError, get, type Question, type Session, type Sessions } from './api.js';
+import { hasKey } from './browser-key.js';
 import { visible } from './format.js';
 import type { KnownAgent } from './schemas/index.js';
 import { settings } from './settings.js';
@@ -9,7 +11,7 @@ import { changes } from './stream.js';
 /** Whether the page is up to date. */
 export interface Connection {
   readonly live: boolean;
-  /** Begin of this state. */
+  /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
   /** When the page tries again, by the clock of this machine. */
   readonly retryAt?: number;
@@ -31,7 +33,7 @@ export const loaded = signal(false);
 export const now = signal(Date.now());
 /** {@link now} in whole minutes. Parts that show no seconds read this, so that an idle page draws little. */
 export const minute = computed(() => now.value - (now.value % 60_000));
-/** When each session changed last, for those that did while the page was open. Views that show one load it again. */
+/** Revision of the latest change of each session, by its key. A view reloads its session when this number changes. */
 export const changed = signal<ReadonlyMap<number, number>>(new Map());
 /** The collector has sessions that are older than those in {@link sessions}. */
 export const hasOlder = signal(false);
@@ -52,7 +54,7 @@ export function agentName(agent: string): string {
 
 const MIN_RETRY_MS = 500;
 const MAX_RETRY_MS = 10_000;
-/** A page that nobody sees lets go of the stream after this time, unless it may notify. */
+/** A hidden page closes the stream after this time, unless notifications are on. */
 const HIDDEN_MS = 60_000;
 /** Sessions also change without an Event: they become quiet. So the page loads them this often, and right after the machine slept. */
 const REFRESH_MS = 60_000;
@@ -61,13 +63,15 @@ const PAGE_SESSIONS = 200;
 /** Sent by the tab that reads the stream to the others. Browsers allow six connections to one address, and each tab needs some. */
 type Message = { readonly update: Sessions } | { readonly connection: Connection } | { readonly reload: true };
 
-let ahead = 0;
+/** Time of the collector minus the time of this machine. */
+let clockOffsetMs = 0;
+/** Number of the latest change that the page has applied. */
 let revision = 0;
 let loadedAt = 0;
 let pages = 1;
 
-function takeTime(time: number): void {
-  ahead = time - Date.now();
+function syncClock(time: number): void {
+  clockOffsetMs = time - Date.now();
   now.value = time;
 }
 
@@ -75,7 +79,7 @@ function takeTime(time: number): void {
 export function follow(): void {
   setInterval(() => {
     if (document.hidden) return;
-    now.value = Date.now() + ahead;
+    now.value = Date.now() + clockOffsetMs;
     if (connection.value.live && Date.now() - loadedAt > REFRESH_MS) void load().catch(() => undefined);
   }, 1000);
   // Tabs with and without a key see different content.
@@ -84,7 +88,7 @@ export function follow(): void {
   let awake: AbortController | undefined;
   channel.onmessage = ({ data }: MessageEvent<Message>) => {
     if (awake === undefined) return;
-    if ('update' in data) void takeUpdate(data.update);
+    if ('update' in data) void applyUpdate(data.update);
     else if ('connection' in data) connection.value = data.connection;
     else void load().catch(() => undefined);
   };
@@ -93,13 +97,13 @@ export function follow(): void {
     const { signal: stop } = (awake = new AbortController());
     const first = load();
     first.then(() => (connection.value = { live: true, since: Date.now() }), () => undefined);
-    const run = (): Promise<void> => lead(stop, first, (message) => channel.postMessage(message));
+    const run = (): Promise<void> => readStream(stop, first, (message) => channel.postMessage(message));
     // Only pages that are local or encrypted have locks.
     if ('locks' in navigator) navigator.locks.request(name, { signal: stop }, run).catch(() => undefined);
     else void run();
   };
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const seen = (): void => {
+  const onVisibilityChange = (): void => {
     clearTimeout(timer);
     if (!document.hidden) wake();
     else if (!settings.value.notify) {
@@ -109,14 +113,14 @@ export function follow(): void {
       }, HIDDEN_MS);
     }
   };
-  document.addEventListener('visibilitychange', seen);
+  document.addEventListener('visibilitychange', onVisibilityChange);
   wake();
-  seen();
+  onVisibilityChange();
 }
 
 /** Reads the stream and passes it on, until `stop`. After a break it loads everything again, so the page shows the latest state. */
-async function lead(stop: AbortSignal, first: Promise<void>, send: (message: Message) => void): Promise<void> {
-  const tell = (state: Connection): void => {
+async function readStream(stop: AbortSignal, first: Promise<void>, send: (message: Message) => void): Promise<void> {
+  const setConnection = (state: Connection): void => {
     connection.value = state;
     send({ connection: state });
   };
@@ -126,18 +130,18 @@ async function lead(stop: AbortSignal, first: Promise<void>, send: (message: Mes
       await (failures === 0 ? first : load());
       if (failures > 0) send({ reload: true });
       for await (const update of changes(revision, stop)) {
-        if (!connection.value.live || failures > 0) tell({ live: true, since: Date.now() });
+        if (!connection.value.live || failures > 0) setConnection({ live: true, since: Date.now() });
         failures = 0;
         if (update === undefined) continue;
         send({ update });
-        await takeUpdate(update);
+        await applyUpdate(update);
       }
     } catch {
       // Whatever went wrong, the next attempt shows the latest state.
     }
     if (isStopped()) return;
     const pause = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** failures);
-    tell({ live: false, since: connection.value.live ? Date.now() : connection.value.since, retryAt: Date.now() + pause });
+    setConnection({ live: false, since: connection.value.live ? Date.now() : connection.value.since, retryAt: Date.now() + pause });
     await new Promise((resolve) => setTimeout(resolve, pause));
   }
 }
@@ -174,19 +178,19 @@ async function load(): Promise<void> {
   missed.add(updates);
   const [known, page] = await Promise.all([get<{ agents: KnownAgent[] }>('agents'), loadSessions(), loadQuestions()]).finally(() => missed.delete(updates));
   agents.value = new Map(known.agents.map((each) => [each.agent, each]));
-  takeTime(page.now);
+  syncClock(page.now);
   sessions.value = new Map(page.sessions.map((session) => [session.key, session]));
   revision = page.revision;
   // Views that show one session load it again.
   changed.value = new Map(page.sessions.map(({ key }) => [key, page.revision]));
   loaded.value = true;
-  for (const update of updates) if (update.revision > page.revision) await takeUpdate(update);
+  for (const update of updates) if (update.revision > page.revision) await applyUpdate(update);
   void checkVersion().catch(() => undefined);
 }
 
-async function takeUpdate(update: Sessions): Promise<void> {
+async function applyUpdate(update: Sessions): Promise<void> {
   for (const updates of missed) updates.push(update);
-  takeTime(update.now);
+  syncClock(update.now);
   revision = update.revision;
   const deleted = new Set(update.deleted);
   const before = sessions.value;

@@ -1,10 +1,12 @@
+// Preact hooks that load data from the collector, and run the work that a click starts.
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { ApiError, errorText, get } from './api.js';
 import { connection } from './live.js';
+import type { UsageReport } from './schemas/index.js';
 
-/** Answer of a route. After an error, `data` is the answer before. */
+/** Answer of a route. After an error, `data` is the previous answer. */
 export interface Loaded<T> {
   readonly data?: T | undefined;
   readonly error?: unknown;
@@ -13,7 +15,7 @@ export interface Loaded<T> {
 }
 
 /**
- * Loads a route, and again when `revision` changes or the collector is back. Changes neither delay a load nor add to it, however fast they come.
+ * Loads a route, and again when `revision` changes or the collector is back. All changes during a request cause one further request.
  * A hidden page loads nothing.
  *
  * @param path undefined loads nothing
@@ -80,4 +82,12 @@ export function useAction(): Action {
     work().then(() => setState({}), (thrown: unknown) => setState({ error: errorText(thrown) }));
   };
   return { run, isBusy, alert: error === undefined ? undefined : <p class="note fail" role="alert">{error}</p> };
+}
+
+const COSTS_RELOAD_MS = 5000;
+
+/** Returns costs in US dollars, by the key of a session or the number of a turn. The collector estimates them at list prices. */
+export function useCosts(by: 'session' | 'turn', query: string | undefined, revision: unknown): ReadonlyMap<number | undefined, number> {
+  const { data } = useLoad<UsageReport>(query && `usage?by=${by}&${query}&limit=1000`, revision, COSTS_RELOAD_MS);
+  return new Map(data?.rows.flatMap(({ key, turn, cost: { usd } }) => (usd === null ? [] : [[by === 'turn' ? turn : Number(key), usd] as const])));
 }

@@ -1,3 +1,4 @@
+// Starts the page, and chooses the view for its address.
 import { effect } from '@preact/signals';
 import { render, type VNode } from 'preact';
 
@@ -50,7 +51,7 @@ listenToKeys({
   },
 });
 announceQuestions();
-// The first minute. Set-up stays open when the first session arrives.
+// Without any session, the page opens set-up. It stays open when the first session arrives.
 effect(() => {
   if (loaded.value && ordered.value.length === 0 && address.peek().pathname === '/') go('/setup', { replace: true });
 });

@@ -9,7 +9,9 @@ import { settings } from './settings.js';
 /** Said to users of screen readers. It is about questions only, never about Events. */
 export const spoken = signal('');
 
+/** Minimum time between two announcements to a screen reader. */
 const MIN_SPEECH_MS = 5000;
+/** Highest number that the icon of the tab can show. */
 const MAX_ICON = 9;
 
 /** Counts questions in the title and icon of the tab, and says when a new one comes. */

@@ -1,3 +1,4 @@
+// The view "Now". Each session is a row (strip.tsx) with a chart of its last hour (ribbon.tsx).
 import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
 import { signal, useSignal } from '@preact/signals';
 import type { VNode } from 'preact';
@@ -5,9 +6,9 @@ import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
 import { Tabs } from './controls.js';
-import { useCosts } from './costs.js';
 import { clock, isSameDay, money, time, visible } from './format.js';
 import { agentName, hasOlder, loaded, loadOlder, now, ordered, settled } from './live.js';
+import { useCosts } from './load.js';
 import { AllRequests, answerWord } from './requests.js';
 import { useHour } from './ribbon.js';
 import { seen, SinceYouLooked } from './since.js';
@@ -15,10 +16,11 @@ import { Strip } from './strip.js';
 
 /** Sessions without an Event for this long are listed under "Earlier", unless they work, ask or are pinned. */
 const RECENT_MS = 3_600_000;
-const SHOWN = ['asks-you', 'working', 'your-turn', 'failed'] as const;
-const TABS = [[undefined, 'All'], ...SHOWN.map((state) => [state, STATE_NAMES[state]] as const)] as const;
+const TAB_STATES = ['asks-you', 'working', 'your-turn', 'failed'] as const;
+const TABS = [[undefined, 'All'], ...TAB_STATES.map((state) => [state, STATE_NAMES[state]] as const)] as const;
+/** Number of sessions under "Earlier" until a person asks for more. */
 const FIRST_EARLIER = 8;
-/** Strips that fill a high window. The others follow when these are in sight. */
+/** Number of sessions in the first paint, enough to fill a tall window. The others follow immediately after it. */
 const FIRST_STRIPS = 24;
 
 const filter = signal<Session['state'] | undefined>(undefined);
@@ -56,7 +58,7 @@ export function Now(): VNode {
 
 const LOADING_MS = 300;
 
-/** Empty strips at their size. A short wait needs no word. */
+/** Placeholders for sessions. The word "Loading" appears only after a while. */
 function Loading(): VNode {
   const isLong = useSignal(false);
   useEffect(() => {

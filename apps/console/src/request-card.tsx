@@ -2,7 +2,8 @@ import { formatCount, formatDuration, readPermission } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { hasKey, type Payload, type Question, stringAt } from './api.js';
+import { type Payload, type Question, stringAt } from './api.js';
+import { hasKey } from './browser-key.js';
 import { CopyButton, takeFocus, withValues } from './controls.js';
 import { visible } from './format.js';
 import { agents, connection, now, sessions, settled } from './live.js';
@@ -51,7 +52,7 @@ export function RequestCard({ question, onAnswer }: RequestCardProps): VNode {
   const shown = isOpen ? what : beginning(what, FIRST_LINES, FIRST_CHARS);
   const rest = what.slice(shown.length);
   const failedCalls = sessions.value.get(question.session)?.turn?.failedCalls ?? 0;
-  const give = (given: Payload): void => run(() => onAnswer(given));
+  const sendAnswer = (given: Payload): void => run(() => onAnswer(given));
   return (
     <article class={`card box wrap${isOpen ? ' whole' : ''}`} tabIndex={-1} aria-busy={isBusy}>
       <header class="line">
@@ -65,9 +66,9 @@ export function RequestCard({ question, onAnswer }: RequestCardProps): VNode {
       {failedCalls > 0 && <p class="note before">Before this, {formatCount(failedCalls, 'call')} of the turn failed.</p>}
       {mayAnswer && (
         <fieldset class="stack" disabled={!connection.value.live}>
-          {fields.length > 0 && <Form fields={fields} onAnswer={(values) => give({ values })} />}
-          {options.length > 0 && <Options options={options} onAnswer={give} onShowRest={rest === '' ? undefined : () => setOpen(true)} />}
-          {!isPermission && fields.length + options.length === 0 && <Form fields={FREE_TEXT} onAnswer={give} />}
+          {fields.length > 0 && <Form fields={fields} onAnswer={(values) => sendAnswer({ values })} />}
+          {options.length > 0 && <Options options={options} onAnswer={sendAnswer} onShowRest={rest === '' ? undefined : () => setOpen(true)} />}
+          {!isPermission && fields.length + options.length === 0 && <Form fields={FREE_TEXT} onAnswer={sendAnswer} />}
         </fieldset>
       )}
       {alert}
@@ -90,7 +91,7 @@ function howToAnswer({ respondVia, expiresAt, agent }: Question, isReadable: boo
 interface OptionsProps {
   readonly options: readonly Option[];
   readonly onAnswer: (given: Payload) => void;
-  /** Given while a part of the question is not shown. Until then, a person can only deny. */
+  /** Shows the hidden part of the question. Undefined if nothing is hidden. While a part is hidden, a person can only deny. */
   readonly onShowRest: (() => void) | undefined;
 }
 
@@ -129,7 +130,7 @@ function Form({ fields, onAnswer }: { readonly fields: readonly Field[]; readonl
   );
 }
 
-/** The name of an input replaces the member of its form with that name, such as `parentNode`. So an agent must not choose it. */
+/** Adds a prefix to the agent's id. Otherwise an input with a name such as `parentNode` would replace that property of its form. */
 function inputName(id: string): string {
   return `field-${id}`;
 }

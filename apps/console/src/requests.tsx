@@ -1,3 +1,4 @@
+// Lists of the questions that agents ask, which the API calls requests. A click must never answer a card that has just moved under the pointer.
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -22,16 +23,16 @@ export function Requests({ session, rowsAbove }: { readonly session?: number; re
   const [shown, setShown] = useState<readonly Question[]>(waiting);
   const [hasPointer, setPointer] = useState(false);
   const [hasFocus, setFocus] = useState(false);
-  const isHeld = hasPointer || hasFocus;
+  const isFrozen = hasPointer || hasFocus;
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const isOpen = (question: Question): boolean => waiting.some((each) => isSame(each, question));
     setShown((known) => {
-      const kept = known.filter((question) => isHeld || isOpen(question));
+      const kept = known.filter((question) => isFrozen || isOpen(question));
       const added = waiting.filter((question) => !known.some((each) => isSame(each, question)));
       return kept.length === known.length && added.length === 0 ? known : [...kept, ...added];
     });
-  }, [questions.value, isHeld]);
+  }, [questions.value, isFrozen]);
   const [top, setTop] = useState<number>();
   useLayoutEffect(() => setTop(shown.length === 0 ? undefined : list.current?.getBoundingClientRect().top), [shown, rowsAbove]);
   const [uncoveredAt, setUncoveredAt] = useState(0);
@@ -110,7 +111,7 @@ function Slot({ question, current }: SlotProps): VNode {
   const [isFromHere, setFromHere] = useState(false);
   // The open card is still in the page while its result is rendered for the first time.
   if (current === undefined) height.current ||= slot.current?.offsetHeight ?? 0;
-  const give = async (given: Payload): Promise<void> => {
+  const sendAnswer = async (given: Payload): Promise<void> => {
     // A second click can come between the response and the news that the question is settled.
     if (isFromHere) return;
     setFromHere(true);
@@ -121,7 +122,7 @@ function Slot({ question, current }: SlotProps): VNode {
   };
   return (
     <div ref={slot} style={{ minHeight: current === undefined ? `${height.current}px` : '' }}>
-      {current === undefined ? <Settled question={question} isFromHere={isFromHere} takesFocus={hasFocus} /> : <RequestCard question={current} onAnswer={give} />}
+      {current === undefined ? <Settled question={question} isFromHere={isFromHere} takesFocus={hasFocus} /> : <RequestCard question={current} onAnswer={sendAnswer} />}
     </div>
   );
 }

@@ -1,3 +1,4 @@
+// A ribbon is the small chart beside a session in a list.
 import { formatCount } from '@aepkit/activity';
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
@@ -5,13 +6,13 @@ import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
 import { bars, block, clamp, crosses, STEP } from './drawing.js';
+import { MINUTE_MS } from './format.js';
 import { now, sessions } from './live.js';
 import { useLoad } from './load.js';
 import type { Hour } from './schemas/index.js';
 import { seen } from './since.js';
 
 const hour = signal<Hour>({ from: Date.now(), minutes: {} });
-const MINUTE_MS = 60_000;
 const RELOAD_MS = 15_000;
 const WIDTH = 60 * STEP;
 const HEIGHT = 18;
@@ -30,16 +31,16 @@ export function Ribbon({ session }: { readonly session: Session }): VNode {
   const scale = HEIGHT / Math.max(6, ...buckets.map(([, calls]) => calls));
   const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
   const untilNow = (time: number, height: number): string => block(minuteOf(time) * STEP, WIDTH - 1, height);
-  const looked = minuteOf(seen.value?.seenAt ?? 0);
+  const seenMinute = minuteOf(seen.value?.seenAt ?? 0);
   const failures = crosses(state === 'failed' ? [...buckets, [minuteOf(since), 0, 1]] : buckets);
   const calls = buckets.reduce((total, [, each]) => total + each, 0);
   const label = `Last hour: ${formatCount(calls, 'call')}${failures === '' ? '' : ', with failures'}${state === 'asks-you' ? ', waits for you' : ''}`;
   return (
     <svg class="ribbon wide" viewBox={`0 -26 ${WIDTH} 36`} role="img" aria-label={label}>
       <path class="base" d={`M0 .5h${WIDTH}`} />
-      {looked > 0 && <path class="base" d={`M${looked * STEP - 0.5} 0v-22`} />}
-      <path data-tone="grey" d={bars(buckets.filter(([step]) => step < looked), scale)} />
-      <path data-tone="dark" d={bars(buckets.filter(([step]) => step >= looked), scale)} />
+      {seenMinute > 0 && <path class="base" d={`M${seenMinute * STEP - 0.5} 0v-22`} />}
+      <path data-tone="grey" d={bars(buckets.filter(([step]) => step < seenMinute), scale)} />
+      <path data-tone="dark" d={bars(buckets.filter(([step]) => step >= seenMinute), scale)} />
       {state === 'working' && now.value - lastAt < MINUTE_MS && <path data-tone="live" d={untilNow(now.value, 10)} />}
       {state === 'working' && doing !== null && <path data-tone="live" d={untilNow(doing.startedAt, 5)} />}
       {state === 'asks-you' && <path data-tone="asks" d={untilNow(since, 9)} />}

@@ -7,21 +7,21 @@ import { closeDialog, Dialog, Tabs } from './controls.js';
 export interface Settings {
   readonly theme: 'system' | 'light' | 'dark';
   readonly density: 'comfortable' | 'compact';
-  /** Single keys work. */
+  /** Whether shortcuts of one character are on. */
   readonly keys: boolean;
   /** The browser shows a notification when an agent asks. */
   readonly notify: boolean;
 }
 
-const STORED = 'aepkit-settings';
+const STORAGE_KEY = 'aepkit-settings';
 const DEFAULTS: Settings = { theme: 'system', density: 'comfortable', keys: true, notify: false };
 
 /** The settings in force. */
-export const settings = signal<Settings>(stored());
+export const settings = signal<Settings>(readSettings());
 
-function stored(): Settings {
+function readSettings(): Settings {
   try {
-    return { ...DEFAULTS, ...(JSON.parse(localStorage.getItem(STORED) ?? '{}') as Partial<Settings>) };
+    return { ...DEFAULTS, ...(JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Settings>) };
   } catch {
     return DEFAULTS;
   }
@@ -29,7 +29,7 @@ function stored(): Settings {
 
 /** Applies settings now and when they change, also in another tab. */
 export function applySettings(): void {
-  addEventListener('storage', () => (settings.value = stored()));
+  addEventListener('storage', () => (settings.value = readSettings()));
   effect(() => {
     const { theme, density } = settings.value;
     document.documentElement.dataset.theme = theme;
@@ -42,7 +42,7 @@ export function applySettings(): void {
 function change(changes: Partial<Settings>): void {
   settings.value = { ...settings.value, ...changes };
   // Last, since it throws in a browser that stores nothing.
-  localStorage.setItem(STORED, JSON.stringify(settings.value));
+  localStorage.setItem(STORAGE_KEY, JSON.stringify(settings.value));
 }
 
 const THEMES = [['system', 'As the system'], ['light', 'Light'], ['dark', 'Dark']] as const;

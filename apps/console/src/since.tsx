@@ -3,7 +3,8 @@ import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 
-import { hasKey, send } from './api.js';
+import { send } from './api.js';
+import { hasKey } from './browser-key.js';
 import { time } from './format.js';
 import { changed, now } from './live.js';
 import { useAction, useLoad } from './load.js';

@@ -1,17 +1,18 @@
+// A strip is the row of one session in a list.
 import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
 import type { Session } from './api.js';
-import { callCount, visible } from './format.js';
+import { callCount, MINUTE_MS, visible } from './format.js';
 import { Icon } from './icons.js';
 import { agentName, now } from './live.js';
 import { Ribbon } from './ribbon.js';
 import { seen } from './since.js';
 
-/** An agent that works reports something more often. It may still run one long call. */
+/** After this time without an Event, a working session shows "no sign". It may still run one long call. */
 const SILENT_MS = 300_000;
+/** If the same call took at least this long before, the row says so. */
 const LONG_CALL_MS = 10_000;
-const MINUTE_MS = 60_000;
 
 /** One session in the list: state, name, what it does, and the last hour. Each field always has the same place. */
 export function Strip({ session }: { readonly session: Session }): VNode {

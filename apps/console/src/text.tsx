@@ -1,3 +1,4 @@
+// Shows text of agents, which is untrusted and can be very long.
 import { formatCount } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -5,8 +6,8 @@ import { useState } from 'preact/hooks';
 import { visible } from './format.js';
 
 /** Size of the first page of an output, and of each further one. A line can have a megabyte. */
-const FIRST = { lines: 30, chars: 4000 };
-const MORE = { lines: 500, chars: 60_000 };
+const FIRST_PAGE = { lines: 30, chars: 4000 };
+const NEXT_PAGE = { lines: 500, chars: 60_000 };
 const LONG_WORD = /(\S{400})/;
 /** Lines that say what went wrong. */
 const ERROR_LINE = /^([ \t]*(?:\w*error|fatal|panic)\b.*)/im;
@@ -46,7 +47,7 @@ export function More({ rest, onClick }: { readonly rest: string; readonly onClic
 /** Input or output of a call, in pages. Lines that report an error are marked. */
 export function Output({ text }: TextProps): VNode {
   const [pages, setPages] = useState(0);
-  const shown = beginning(text, FIRST.lines + pages * MORE.lines, FIRST.chars + pages * MORE.chars);
+  const shown = beginning(text, FIRST_PAGE.lines + pages * NEXT_PAGE.lines, FIRST_PAGE.chars + pages * NEXT_PAGE.chars);
   return (
     <>
       <pre>{split(shown, ERROR_LINE, (line) => <span class="fail"><Text text={line} /></span>, (part) => <Text text={part} />)}</pre>

@@ -1,6 +1,7 @@
+// Conditions of a search: in the address of the page, as a query of the API, and as a command.
 import type { TextPlace } from '@aepkit/activity';
 
-import { visible } from '../format.js';
+import { DAY_MS, visible } from '../format.js';
 
 /** Names of the conditions in the address of the page. `GET /api/find` has parameters of the same names, except for `time`. */
 export const CONDITIONS = ['time', 'since', 'until', 'session', 'agent', 'place', 'tool', 'outcome'] as const;
@@ -23,9 +24,7 @@ export const ENDS: Readonly<Record<string, string>> = {
 /** Time ranges that a click offers. A key is a number of days. */
 export const TIMES: Readonly<Record<string, string>> = { '1d': 'last 24 hours', '7d': 'last 7 days', '30d': 'last 30 days' };
 
-const DAY_MS = 86_400_000;
-
-/** Returns the parameters of `GET /api/find` for the address of the view. Without words, calls count once, and other Events do not count. */
+/** Returns the parameters of `GET /api/find` for the address of the view. A search without words finds prompts, questions and the start of each call. */
 export function apiQuery(search: string, now: number): URLSearchParams {
   const query = new URLSearchParams(search);
   const days = Number.parseInt(query.get('time') ?? '', 10);
@@ -46,8 +45,8 @@ export function commandOf(search: string, session: string | undefined): string {
   const flags = Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, quote(value)]));
   // As in the search itself, words in double quotes follow each other. The command takes such words as one argument.
   const words = Array.from((query.get('text') ?? '').matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, phrase]) => quote(phrase ?? word));
-  const isFlag = words.some((word) => word.startsWith('-'));
-  return ['npx --no aep search', ...(isFlag ? [...flags, '--', ...words] : [...words, ...flags])].join(' ');
+  const looksLikeFlag = words.some((word) => word.startsWith('-'));
+  return ['npx --no aep search', ...(looksLikeFlag ? [...flags, '--', ...words] : [...words, ...flags])].join(' ');
 }
 
 function isoOf(ms = ''): string | undefined {

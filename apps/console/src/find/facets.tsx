@@ -1,3 +1,4 @@
+// The sidebar of the view "Find".
 import type { VNode } from 'preact';
 
 import { Meter } from '../drawing.js';
@@ -7,7 +8,7 @@ import { address, setQuery } from '../route.js';
 import { type Condition, ENDS, PLACES } from './conditions.js';
 import type { Counts, Tally } from './search.js';
 
-const SHOWN = 6;
+const MAX_VALUES = 6;
 
 /** Counts by value. A click on a value makes it a condition, another click removes it. */
 export function Facets({ counts }: { readonly counts: Counts }): VNode {
@@ -31,7 +32,7 @@ function sessionName(sessions: Counts['sessions'], key: string): string {
   return isOnly ? session.name : `${session.name}, ${time(session.startedAt, now.value)}`;
 }
 
-/** Calls and turns have different words for the same end. */
+/** Adds up outcomes that mean the same, such as `completed` of a call and `finished` of a turn. */
 function endsOf(tally: Tally): Tally {
   const sums = Object.keys(ENDS).map((key) => [key, key.split(',').reduce((sum, outcome) => sum + (tally[outcome] ?? 0), 0)] as const);
   return Object.fromEntries(sums.filter(([, count]) => count > 0));
@@ -45,7 +46,7 @@ interface FacetProps {
 }
 
 function Facet({ title, name, tally, label = (key) => key }: FacetProps): VNode | null {
-  const rows = Object.entries(tally).sort(([, a], [, b]) => b - a).slice(0, SHOWN);
+  const rows = Object.entries(tally).sort(([, a], [, b]) => b - a).slice(0, MAX_VALUES);
   const chosen = address.value.searchParams.get(name);
   const most = rows[0]?.[1] ?? 0;
   if (rows.length === 0) return null;

@@ -16,6 +16,7 @@ import { Histogram } from './histogram.js';
 import { byTurn, HitGroup, turnKey } from './hits.js';
 import { type Counts, type Found, saveHits, useSearch } from './search.js';
 
+/** The search starts after this pause in typing. */
 const TYPING_MS = 250;
 
 /** Finds words and calls in all sessions. The address has all conditions, so it can be kept and shared. */
@@ -31,7 +32,7 @@ export function Find(): VNode {
       <Conditions named={counts?.sessions ?? {}} />
       <section class="hits stack" aria-label="Found" aria-busy={found?.search !== search}>
         <div class="wrap apart">
-          <h1>{found === undefined ? 'Searching …' : sumOf(found)}</h1>
+          <h1>{found === undefined ? 'Searching …' : headingOf(found)}</h1>
           {found?.counts?.from !== undefined && <span class="quiet">since {time(found.counts.from, now.value)} <button class="say" onClick={countMore}>Count further back</button></span>}
           <button class="say push" aria-pressed={follow.value} onClick={() => (follow.value = !follow.value)}>{follow.value ? 'Following new ones' : 'Follow new ones'}</button>
           {searchParams.has('text') && <CopyButton text={commandOf(search, found?.sessions.get(Number(searchParams.get('session')))?.session)} label="Copy as command" />}
@@ -53,13 +54,14 @@ export function Find(): VNode {
   );
 }
 
-function sumOf({ counts, hits, error }: Found): string {
+function headingOf({ counts, hits, error }: Found): string {
   if (error !== undefined) return 'The search failed';
   if (counts === undefined) return hits.length === 0 ? 'Searching …' : 'Counting …';
   const turns = Object.keys(counts.by.turn).length;
   return counts.hits === 0 ? 'Nothing found' : `${formatCount(counts.hits, 'place')} in ${formatCount(turns, 'turn')}`;
 }
 
+/** The search field and the chosen conditions. `named` has the names of the sessions that were found. */
 function Conditions({ named }: { readonly named: Counts['sessions'] }): VNode {
   const { searchParams } = address.value;
   const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
@@ -77,7 +79,7 @@ function Conditions({ named }: { readonly named: Counts['sessions'] }): VNode {
   const labelOf = (name: Condition, value: string): string => {
     if (name === 'session') return sessions.value.get(Number(value))?.name ?? named[value]?.name ?? value;
     if ((name === 'since' || name === 'until') && /^\d{1,14}$/.test(value)) return time(Number(value), now.value);
-    return new Map(offered().find((group) => group.name === name)?.choices).get(value) ?? value;
+    return new Map(menuConditions().find((group) => group.name === name)?.choices).get(value) ?? value;
   };
   return (
     <div class="query sheet wrap" role="search">
@@ -94,7 +96,7 @@ function Conditions({ named }: { readonly named: Counts['sessions'] }): VNode {
 }
 
 /** Returns the conditions that the menu offers. A choice is a value and its label. */
-function offered(): readonly { readonly name: Condition; readonly title: string; readonly choices: readonly (readonly [string, string])[] }[] {
+function menuConditions(): readonly { readonly name: Condition; readonly title: string; readonly choices: readonly (readonly [string, string])[] }[] {
   return [
     { name: 'time', title: 'Time', choices: Object.entries(TIMES) },
     { name: 'agent', title: 'Agent', choices: [...agents.value].map(([id, { title }]) => [id, title]) },
@@ -121,7 +123,7 @@ function AddCondition(): VNode {
       <button ref={opener} class="say" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>Add a condition</button>
       {isOpen && (
         <div class="overlay box wrap">
-          {offered().map(({ name, title, choices }) => (
+          {menuConditions().map(({ name, title, choices }) => (
             <section key={name} class="list">
               <h2 class="note">{title}</h2>
               {choices.map(([value, label]) => <button key={value} class="link" onClick={() => add(name, value)}>{label}</button>)}

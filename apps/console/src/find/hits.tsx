@@ -1,3 +1,4 @@
+// The results of the view "Find". A hit is an Event that matches the search.
 import { formatCount } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -75,7 +76,7 @@ function Row({ hit }: { readonly hit: Hit }): VNode {
   );
 }
 
-/** How the call ended. Only the command says it, so that people read it once. */
+/** Returns how the call of a hit ended. Hits in its output or error leave that out, so that it appears once. */
 function endingOf({ place, event, call }: Hit): VNode | string {
   if (questions.value.some((question) => question.event === event)) return <span class="line ask"><Icon shape="asks-you" />waits</span>;
   if (call === undefined || place === 'output' || place === 'error') return '';

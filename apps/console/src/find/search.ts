@@ -1,3 +1,4 @@
+// Loads, counts and saves the hits of a search.
 import { formatCount } from '@aepkit/activity';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
@@ -17,10 +18,11 @@ export interface Counts extends HitCounts {
 
 /** Results of a search, as far as they are loaded. */
 export interface Found {
-  /** Address whose results these are. Until new ones are there, they are those of the search before. */
+  /** Query that these results belong to. While a new search loads, it is still the previous one. */
   readonly search: string;
   readonly hits: readonly Hit[];
   readonly sessions: ReadonlyMap<number, Session>;
+  /** Cursor for the next page. Undefined after the last one. */
   readonly next: number | undefined;
   readonly counts: Counts | undefined;
   readonly error: unknown;
@@ -40,7 +42,7 @@ export function useSearch(search: string, follow: boolean): { readonly found: Fo
   const current = useRef('');
 
   const load = async (before?: number): Promise<void> => {
-    const page = await ask<Hits>('find', search, { limit: PAGE_HITS, before });
+    const page = await fetchPage<Hits>('find', search, { limit: PAGE_HITS, before });
     if (current.current !== search) return;
     setFound((known = NOTHING) => {
       const sessions = new Map([...known.sessions, ...page.sessions.map((session) => [session.key, session] as const)]);
@@ -52,9 +54,9 @@ export function useSearch(search: string, follow: boolean): { readonly found: Fo
   const count = async (from?: Counts): Promise<void> => {
     let counts = from;
     for (let answers = 0; answers < COUNT_ANSWERS && (counts === undefined || counts.next !== undefined); answers += 1) {
-      const answer = await ask<Counts>('find/counts', search, { before: counts?.next });
+      const answer = await fetchPage<Counts>('find/counts', search, { before: counts?.next });
       if (current.current !== search) return;
-      counts = counts === undefined ? answer : add(counts, answer);
+      counts = counts === undefined ? answer : addCounts(counts, answer);
       const sum = counts;
       setFound((known = NOTHING) => ({ ...known, counts: sum }));
     }
@@ -86,20 +88,20 @@ export function useSearch(search: string, follow: boolean): { readonly found: Fo
   };
 }
 
-function add(sum: Counts, answer: Counts): Counts {
+function addCounts(sum: Counts, answer: Counts): Counts {
   const names = Object.keys(sum.by) as (keyof Counts['by'])[];
-  const by = Object.fromEntries(names.map((name) => [name, merge(sum.by[name], answer.by[name])])) as Counts['by'];
+  const by = Object.fromEntries(names.map((name) => [name, addTallies(sum.by[name], answer.by[name])])) as Counts['by'];
   return { ...answer, hits: sum.hits + answer.hits, sessions: { ...sum.sessions, ...answer.sessions }, by };
 }
 
-function merge(a: Tally, b: Tally): Tally {
+function addTallies(a: Tally, b: Tally): Tally {
   // A tool can have any name, also `constructor`.
   const sum = new Map(Object.entries(a));
   for (const [key, count] of Object.entries(b)) sum.set(key, (sum.get(key) ?? 0) + count);
   return Object.fromEntries(sum);
 }
 
-function ask<T>(route: string, search: string, page: { readonly limit?: number; readonly before: number | undefined }): Promise<T> {
+function fetchPage<T>(route: string, search: string, page: { readonly limit?: number; readonly before: number | undefined }): Promise<T> {
   return get<T>(withQuery(`${route}?${apiQuery(search, now.peek()).toString()}`, page));
 }
 
@@ -108,7 +110,7 @@ export async function saveHits(search: string): Promise<void> {
   const lines: string[] = [];
   let before: number | undefined;
   do {
-    const { hits, next }: Hits = await ask<Hits>('find', search, { limit: PAGE_HITS, before });
+    const { hits, next }: Hits = await fetchPage<Hits>('find', search, { limit: PAGE_HITS, before });
     lines.push(...hits.map((hit) => `${JSON.stringify(hit)}\n`));
     before = next;
   } while (before !== undefined && lines.length < MAX_SAVED);

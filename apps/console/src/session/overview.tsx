@@ -2,7 +2,7 @@ import { formatDuration, type Turn } from '@aepkit/activity';
 import type { VNode } from 'preact';
 
 import type { Session } from '../api.js';
-import { bars, block, clamp, crosses, pointerPlace, STEP } from '../drawing.js';
+import { bars, block, clamp, crosses, pointerFraction, STEP } from '../drawing.js';
 import { time } from '../format.js';
 import { minute } from '../live.js';
 import { useLoad } from '../load.js';
@@ -39,7 +39,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   }
   const [from, to] = sight === undefined ? [0, 0] : [at(sight[0]), Math.max(at(sight[0]) + 8, at(sight[1]))];
   const inSight = turnAt(turns, sight?.[0])?.number ?? 1;
-  const seek = (event: PointerEvent): void => onSeek(interpolate(axis.map(([moment, x]) => [x, moment]), pointerPlace(event)));
+  const seek = (event: PointerEvent): void => onSeek(interpolate(axis.map(([moment, x]) => [x, moment]), pointerFraction(event)));
   return (
     <div
       class="overview sheet" role="slider" tabIndex={0} aria-label="Turn in sight" aria-valuemin={1} aria-valuemax={session.turns} aria-valuenow={inSight}

@@ -8,7 +8,8 @@ import { now } from '../live.js';
 import { answerWord } from '../requests.js';
 import type { HrefOf, Row } from './rows.js';
 
-const BAR = 144;
+const BAR_WIDTH = 144;
+/** Number of inputs that a fold shows. A fold is one row for several calls of the same tool. */
 const FOLD_TEXTS = 3;
 
 interface RowProps {
@@ -86,12 +87,13 @@ interface BarProps {
   readonly failed?: boolean;
 }
 
+/** Shows when a call ran within its turn. */
 function Bar({ from, to, span: [start, end], failed = false }: BarProps): VNode {
   const whole = Math.max(1, end - start);
-  const x = clamp(((from - start) / whole) * BAR, 0, BAR - 2);
-  const width = clamp(((to - from) / whole) * BAR, 2, BAR - x);
+  const x = clamp(((from - start) / whole) * BAR_WIDTH, 0, BAR_WIDTH - 2);
+  const width = clamp(((to - from) / whole) * BAR_WIDTH, 2, BAR_WIDTH - x);
   return (
-    <svg class="ribbon wide" viewBox={`0 -19 ${BAR} 30`} preserveAspectRatio="none" aria-hidden="true">
+    <svg class="ribbon wide" viewBox={`0 -19 ${BAR_WIDTH} 30`} preserveAspectRatio="none" aria-hidden="true">
       <path class="base" d="M36 11v-30M72 11v-30M108 11v-30" />
       <path data-tone={failed ? 'failed' : 'grey'} d={block(Math.round(x), Math.round(x + width), 8)} />
     </svg>

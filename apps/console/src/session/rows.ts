@@ -1,3 +1,4 @@
+// Loads the rows of a turn page by page, because a turn can have thousands of calls.
 import type { Call } from '@aepkit/activity';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
@@ -31,7 +32,7 @@ export interface Rows {
   show(first: number, last: number): void;
 }
 
-const PAGE = 200;
+const PAGE_ROWS = 200;
 /** Pages that stay loaded: 2,000 rows. */
 const MAX_PAGES = 10;
 
@@ -59,15 +60,15 @@ export function useRows(path: string, open: string, revision: unknown): Rows {
   const load = async (page: number): Promise<void> => {
     const number = ++pages.requests;
     // For rows that stay as they are, the new total is enough.
-    const count = pages.shown.get(page)?.open !== open || canChange(pages.rows.get(page)) ? PAGE : 1;
-    if (count === PAGE) pages.inFlight.set(page, number);
+    const count = pages.shown.get(page)?.open !== open || canChange(pages.rows.get(page)) ? PAGE_ROWS : 1;
+    if (count === PAGE_ROWS) pages.inFlight.set(page, number);
     try {
-      const answer = await get<Page>(withQuery(path, { open, from: page * PAGE, count }));
+      const answer = await get<Page>(withQuery(path, { open, from: page * PAGE_ROWS, count }));
       if (pages.inFlight.get(page) === number) pages.inFlight.delete(page);
       // A slow answer counts although a later request is in flight. Otherwise a busy session would never show its rows.
       if (number < (pages.shown.get(page)?.number ?? 0)) return;
       pages.shown.set(page, { number, open });
-      if (count === PAGE) pages.rows.set(page, answer.rows);
+      if (count === PAGE_ROWS) pages.rows.set(page, answer.rows);
       pages.total = answer.total;
       pages.error = undefined;
       keepAtMost(MAX_PAGES);
@@ -90,9 +91,9 @@ export function useRows(path: string, open: string, revision: unknown): Rows {
     counts,
     error: pages.error,
     reload,
-    at: (index) => pages.rows.get(Math.floor(index / PAGE))?.[index % PAGE],
+    at: (index) => pages.rows.get(Math.floor(index / PAGE_ROWS))?.[index % PAGE_ROWS],
     show(first, last) {
-      pages.sight = new Set([first, last].map((index) => Math.floor(index / PAGE)));
+      pages.sight = new Set([first, last].map((index) => Math.floor(index / PAGE_ROWS)));
       for (const page of pages.sight) if (!pages.rows.has(page) && !pages.inFlight.has(page)) void load(page);
     },
   };
@@ -100,5 +101,5 @@ export function useRows(path: string, open: string, revision: unknown): Rows {
 
 /** Returns whether the rows of a page can still change: a call runs, or there is room for more. */
 function canChange(rows: readonly Row[] = []): boolean {
-  return rows.length < PAGE || rows.some((row) => row.kind === 'call' && row.call.endedAt === null);
+  return rows.length < PAGE_ROWS || rows.some((row) => row.kind === 'call' && row.call.endedAt === null);
 }

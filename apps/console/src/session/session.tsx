@@ -1,13 +1,14 @@
+// The view of one session, at `/s/{key}`.
 import type { Turn } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
-import { ApiError, hasKey, send, type SessionDetails } from '../api.js';
-import { useCosts } from '../costs.js';
+import { ApiError, send, type SessionDetails } from '../api.js';
+import { hasKey } from '../browser-key.js';
 import { callCount, money, time, visible, withQuery } from '../format.js';
 import { useKeys } from '../keys.js';
 import { changed, minute, now } from '../live.js';
-import { LoadError, useLoad } from '../load.js';
+import { LoadError, useCosts, useLoad } from '../load.js';
 import { isDrawerOpen } from '../requests.js';
 import { address, go } from '../route.js';
 import { CallDetails } from './call-details.js';
@@ -29,9 +30,9 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
   const mayMark = hasKey();
   useEffect(() => {
     if (!mayMark) return;
-    const look = (): void => void send('PUT', `sessions/${id}/marks`, { seenAt: now.peek() }).catch(() => undefined);
-    look();
-    return look;
+    const markSeen = (): void => void send('PUT', `sessions/${id}/marks`, { seenAt: now.peek() }).catch(() => undefined);
+    markSeen();
+    return markSeen;
   }, [id, mayMark]);
   const index = Math.max(0, details?.turns.findIndex(({ number }) => String(number) === searchParams.get('turn')) ?? 0);
   const call = Number(searchParams.get('call') ?? 0) || undefined;
@@ -52,8 +53,8 @@ export function SessionPage({ id }: { readonly id: number }): VNode {
   const { session, turns } = details;
   const turn = turns[index];
   const seekTo = (moment: number): void => {
-    const there = turnAt(turns, moment);
-    if (there !== turn && there !== undefined) go(hrefOf({ turn: there.number }), { replace: true });
+    const target = turnAt(turns, moment);
+    if (target !== turn && target !== undefined) go(hrefOf({ turn: target.number }), { replace: true });
     setSeek(moment);
   };
   return (

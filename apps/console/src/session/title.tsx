@@ -2,7 +2,8 @@ import { formatCount, formatDuration } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { hasKey, send, type Session } from '../api.js';
+import { send, type Session } from '../api.js';
+import { hasKey } from '../browser-key.js';
 import { Dialog, takeFocus, withValues } from '../controls.js';
 import { money, time, visible } from '../format.js';
 import { Icon } from '../icons.js';

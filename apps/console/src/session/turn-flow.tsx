@@ -17,21 +17,23 @@ import { type Filter, type HrefOf, type Row, useRows } from './rows.js';
 import { scroller, VirtualList, WIDE } from './virtual-list.js';
 
 const FILTERS = [[undefined, 'Everything'], ['failed', 'Failed'], ['repeated', 'Repeated'], ['slow', 'Slow']] as const;
-/** Rows have the beginning of a string, up to this length. */
+/** A turn has this many characters of its prompt and answer. The rest is in their Events. */
 const STORED_CHARS = 1000;
 /** A prompt of this length reads well in bold. */
 const SHORT_CHARS = 160;
 /** The page counts as scrolled to its end if it is this close, in pixels. */
 const END_PX = 8;
-/** An agent that works usually uses a tool earlier. */
+/** After this time without a call, the page suggests checking the hooks. */
 const NO_CALLS_MS = 180_000;
 
 interface TurnFlowProps {
   readonly session: number;
   readonly turn: Turn;
+  /** The previous turn. */
   readonly before: Turn | undefined;
   /** Changes when the session does. */
   readonly revision: unknown;
+  /** Number of the chosen call. */
   readonly picked: number | undefined;
   /** Scrolls to the rows of this time when it changes. */
   readonly seek: number | undefined;
@@ -74,8 +76,8 @@ export function TurnFlow({ session, turn, before, revision, picked, seek, hrefOf
         <Tabs label="Show" choices={FILTERS} value={only} onChoose={setOnly} countOf={(filter) => filter && rows.counts?.[filter]} />
         {isWorking && <button class="say push wide" aria-pressed={following} onClick={toEnd}>{following ? 'Following' : 'Follow'}</button>}
       </div>
-      {only === undefined && before !== undefined && <Said session={session} turn={before} part="answer" title={before.prompt ?? `Turn ${before.number}`} />}
-      <Said session={session} turn={turn} part="prompt" />
+      {only === undefined && before !== undefined && <Message session={session} turn={before} part="answer" title={before.prompt ?? `Turn ${before.number}`} />}
+      <Message session={session} turn={turn} part="prompt" />
       <LoadError error={rows.error} reload={rows.reload} />
       {turn.calls === 0 && isWorking && asks.length === 0 && now.value - turn.startedAt > NO_CALLS_MS && <p class="nothing">No call for {formatDuration(now.value - turn.startedAt)}. If the agent works, its calls do not arrive: <code>npx --no aep hooks status</code> says why.</p>}
       {rows.total === 0 && only !== undefined && <p class="nothing">No call of this turn is {only}.</p>}
@@ -90,14 +92,14 @@ export function TurnFlow({ session, turn, before, revision, picked, seek, hrefOf
           return <TurnRow row={row} span={[turn.startedAt, end]} picked={row?.kind === 'call' && row.call.number === picked} isOpen={row?.kind === 'fold' && open.has(row.number)} hrefOf={hrefOf} onFold={fold} />;
         }}
       />
-      {!isWorking && isLoaded && <Said session={session} turn={turn} part="answer" />}
+      {!isWorking && isLoaded && <Message session={session} turn={turn} part="answer" />}
       <Requests session={session} rowsAbove={rows.total} />
       {news > 0 && isWorking && <button class="btn small news" onClick={toEnd}>↓ {formatCount(news, 'new call')}</button>}
     </>
   );
 }
 
-/** Keeps the end in sight while it is there, and else counts the calls that came. It never moves the page under a selection. */
+/** Scrolls with new rows while the list is at its end, unless text is selected. Otherwise it counts the new calls in `news`. */
 function useFollow(atStart: boolean, calls: number): { readonly following: boolean; readonly news: number; readonly toEnd: () => void } {
   const [following, setFollowing] = useState(atStart);
   const seen = useRef(calls);
@@ -130,7 +132,7 @@ const ENDS: Readonly<Record<Turn['outcome'], string>> = {
   unfinished: 'The end was not reported.',
 };
 
-interface SaidProps {
+interface MessageProps {
   readonly session: number;
   readonly turn: Turn;
   readonly part: 'prompt' | 'answer';
@@ -139,7 +141,7 @@ interface SaidProps {
 }
 
 /** The prompt of a turn, or its answer or error. */
-function Said({ session, turn, part, title }: SaidProps): VNode | null {
+function Message({ session, turn, part, title }: MessageProps): VNode | null {
   const [wantsAll, setWantsAll] = useState(false);
   const isPrompt = part === 'prompt';
   const event = useLoad<{ data?: Payload }>(wantsAll ? eventPath(session, isPrompt ? turn.startEvent : turn.endEvent) : undefined);

@@ -5,8 +5,8 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { clamp } from '../drawing.js';
 import { useListener } from '../keys.js';
 
-/** Rows beyond those in sight, so that a short way needs no new ones. */
-const EXTRA = 16;
+/** Number of rows that are rendered above and below the visible ones, so that a short scroll needs no new rows. */
+const OVERSCAN = 16;
 /** Browsers cannot lay out much higher elements. In a longer list, the rows move faster than the scrollbar. */
 const MAX_PX = 8_000_000;
 
@@ -27,7 +27,7 @@ interface VirtualListProps {
 /** A list in the page of which only rows in sight exist. All rows have the height `--row`. */
 export function VirtualList({ total, row, onSight, target }: VirtualListProps): VNode {
   const list = useRef<HTMLOListElement>(null);
-  const [[first, last], setRange] = useState<readonly [number, number]>([0, 2 * EXTRA]);
+  const [[first, last], setRange] = useState<readonly [number, number]>([0, 2 * OVERSCAN]);
   const [focused, setFocused] = useState<number>();
   const [skippedPx, setSkippedPx] = useState(0);
   const height = rowHeight();
@@ -45,7 +45,8 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
     const from = clamp(Math.floor((sight.top - top) / height), 0, total - 1);
     const to = clamp(Math.floor((sight.bottom - top) / height), from, total - 1);
     onSight(from, to);
-    setRange((range) => (from - range[0] >= EXTRA / 2 && range[1] - to >= EXTRA / 2 && from - range[0] <= 2 * EXTRA && range[1] - to <= 2 * EXTRA ? range : [from - EXTRA, to + EXTRA]));
+    const isGoodMargin = (rows: number): boolean => rows >= OVERSCAN / 2 && rows <= 2 * OVERSCAN;
+    setRange((range) => (isGoodMargin(from - range[0]) && isGoodMargin(range[1] - to) ? range : [from - OVERSCAN, to + OVERSCAN]));
   };
   useEffect(measure);
   useListener('scroll', measure);
@@ -69,7 +70,7 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
   );
 }
 
-/** In such a window the rows scroll in their panel, and following them hides nothing else. */
+/** Matches a window that is large enough for the rows to scroll in their own panel. */
 export const WIDE = matchMedia('(width >= 900px) and (height >= 560px)');
 
 /** Returns the element that scrolls the rows: their panel, or the page if the window is small. */

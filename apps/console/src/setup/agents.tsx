@@ -7,13 +7,13 @@ import { sentence, visible } from '../format.js';
 import { Icon } from '../icons.js';
 import { agents } from '../live.js';
 import { useAction, useLoad } from '../load.js';
-import type { AgentSetup } from '../schemas/index.js';
+import type { AgentSetup, KnownAgent } from '../schemas/index.js';
 import { Step } from './parts.js';
 
 /** Connects agents. The change to their settings is shown first. */
 export function Agents({ all, onChange }: { readonly all: readonly AgentSetup[]; readonly onChange: () => Promise<void> }): VNode {
   const found = all.filter((agent) => agent.found || agent.connected);
-  const { data } = useLoad<{ agents: { agent: string; title: string; hooks?: { waiting?: number } }[] }>('agents', all);
+  const { data } = useLoad<{ agents: KnownAgent[] }>('agents', all);
   const others = all.filter((agent) => !found.includes(agent));
   return (
     <Step title="Connect your agents" text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back.">
@@ -41,23 +41,23 @@ function AgentRow({ agent: { agent, title, file, connected, outdated, problems, 
   const [preview, setPreview] = useState<Preview>();
   const { run, isBusy, alert } = useAction();
   const words = WORDS[connected && preview?.change === 'connect' ? 'renew' : (preview?.change ?? 'connect')];
-  const look = (change: Preview['change']): void => run(async () => setPreview({ change, diff: (await get<{ diff: string }>(`setup/agents/${agent}/${change}`)).diff }));
+  const showPreview = (change: Preview['change']): void => run(async () => setPreview({ change, diff: (await get<{ diff: string }>(`setup/agents/${agent}/${change}`)).diff }));
   const confirm = ({ change }: Preview): void => run(() => send('POST', `setup/agents/${agent}/${change}`).then(onChange).then(() => setPreview(undefined)));
   return (
     <li class="found box stack" aria-busy={isBusy}>
       <div class="line apart">
         <p class="words wrap apart">
           <b>{title}</b>
-          <code class="quiet cut">{inHome(file)}</code>
+          <code class="quiet cut">{withTilde(file)}</code>
           {connected && <span class="line"><Icon shape="your-turn" />Connected</span>}
         </p>
-        <button class={connected ? 'say' : 'btn small'} aria-expanded={preview !== undefined} onClick={() => (preview === undefined ? look(connected ? 'disconnect' : 'connect') : setPreview(undefined))}>
+        <button class={connected ? 'say' : 'btn small'} aria-expanded={preview !== undefined} onClick={() => (preview === undefined ? showPreview(connected ? 'disconnect' : 'connect') : setPreview(undefined))}>
           {preview !== undefined ? 'Cancel' : connected ? 'Disconnect' : 'Connect'}<span class="sr"> {title}</span>
         </button>
       </div>
       {preview !== undefined && (
         <>
-          <p>{words.lines} <code>{inHome(file)}</code>. All others stay.</p>
+          <p>{words.lines} <code>{withTilde(file)}</code>. All others stay.</p>
           <pre class="well scroll" tabIndex={0}>{changedLines(preview.diff)}</pre>
           {!connected && <p class="note">{agents.value.get(agent)?.limits.join(' ')}</p>}
           <button class="btn main" onClick={() => confirm(preview)}>{words.button}</button>
@@ -65,7 +65,7 @@ function AgentRow({ agent: { agent, title, file, connected, outdated, problems, 
       )}
       {alert}
       {problems.map((text) => <p key={text} class="note fail" role="alert">{sentence(text)}</p>)}
-      {outdated && preview === undefined && <button class="btn small" onClick={() => look('connect')}>Renew its hooks<span class="sr"> in {title}</span></button>}
+      {outdated && preview === undefined && <button class="btn small" onClick={() => showPreview('connect')}>Renew its hooks<span class="sr"> in {title}</span></button>}
       {notes.map((text) => <p key={text} class="note">{sentence(text)}</p>)}
     </li>
   );
@@ -76,6 +76,6 @@ function changedLines(diff: string): string {
   return visible(diff.split('\n').filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line)).join('\n').trimEnd());
 }
 
-function inHome(file: string): string {
+function withTilde(file: string): string {
   return visible(file.replace(/^\/(?:home\/[^/]+|Users\/[^/]+|root)(?=\/)/, '~'));
 }

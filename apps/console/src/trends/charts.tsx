@@ -1,9 +1,8 @@
 import type { VNode } from 'preact';
 
 import { Meter, type Tone } from '../drawing.js';
-import { visible } from '../format.js';
+import { date, isSameDay, visible, weekday } from '../format.js';
 import { minute } from '../live.js';
-import { dayName } from './numbers.js';
 
 interface ColumnsProps<Day> {
   readonly days: readonly Day[];
@@ -65,4 +64,10 @@ export function Lines({ lines, tone }: { readonly lines: readonly Line[]; readon
 /** Names a tone of a chart. */
 export function Legend({ tone, name }: { readonly tone: Tone; readonly name: string }): VNode {
   return <span class="line"><i class="legend" data-tone={tone} /><span class="cut">{visible(name)}</span></span>;
+}
+
+/** Returns the name of a day on an axis with `days` days. */
+function dayName(since: number, now: number, days: number): string {
+  if (isSameDay(since, now)) return 'today';
+  return (days > 7 ? date : weekday)(since);
 }

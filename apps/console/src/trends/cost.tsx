@@ -5,7 +5,6 @@ import { money, percent, visible } from '../format.js';
 import { type Loaded, useLoad } from '../load.js';
 import type { UsageReport, UsageRow, UsageSums } from '../schemas/index.js';
 import { Columns, Legend } from './charts.js';
-import { tokens } from './numbers.js';
 import { Panel, Table } from './panel.js';
 
 /** Tokens and costs of a period, by day or model. */
@@ -22,7 +21,7 @@ interface CostProps {
 
 /** Tones of the most expensive models. All others share the last one. */
 const TONES: readonly Tone[] = ['dark', 'grey', 'pale'];
-const MODELS = 5;
+const MAX_MODELS = 5;
 
 /** Costs by day and model, and the most expensive turns. */
 export function Cost({ usage, query, revision, days }: CostProps): VNode {
@@ -36,7 +35,7 @@ export function Cost({ usage, query, revision, days }: CostProps): VNode {
     const rest = (day.cost.usd ?? 0) - parts.reduce((sum, [, usd]) => sum + usd, 0);
     return rest < 1e-6 ? parts : [...parts, ['pale', rest]];
   };
-  const listed = models.slice(0, MODELS);
+  const listed = models.slice(0, MAX_MODELS);
   const modelRows = listed.map((model) => [<Legend tone={toneOf(model)} name={model.key ?? 'unknown'} />, money(model.cost.usd), model.turns]);
   const turnRows = turns.map(({ key, turn, name, prompt, cost }) => [<a class="link" href={`/s/${key}?turn=${turn}`}>{visible(prompt ?? `${name}, turn ${turn}`)}</a>, money(cost.usd)]);
   return (
@@ -84,12 +83,19 @@ export function Tokens({ usage }: Pick<CostProps, 'usage'>): VNode {
         const all = total.inputTokens + total.outputTokens;
         if (all === 0) return { answer: 'None reported' };
         return {
-          answer: `${tokens(all).replace(' M', ' million').replace(' k', ' thousand')}, ${percent(total.cacheReadTokens, total.inputTokens)} from cache`,
+          answer: `${formatTokens(all).replace(' M', ' million').replace(' k', ' thousand')}, ${percent(total.cacheReadTokens, total.inputTokens)} from cache`,
           note: <><Legend tone="pale" name="from cache" /><Legend tone="dark" name="new, at about ten times the price" /></>,
-          chart: <Columns days={rows} format={tokens} partsOf={(day) => [['dark', day.inputTokens - day.cacheReadTokens + day.outputTokens], ['pale', day.cacheReadTokens]]} />,
+          chart: <Columns days={rows} format={formatTokens} partsOf={(day) => [['dark', day.inputTokens - day.cacheReadTokens + day.outputTokens], ['pale', day.cacheReadTokens]]} />,
           table: { head: ['Day', 'Input', 'From cache', 'Output'], rows: rows.toReversed().map((day) => [day.key ?? '', day.inputTokens, day.cacheReadTokens, day.outputTokens]) },
         };
       }}
     />
   );
+}
+
+/** Returns a number of tokens: `840`, `12 k`, `5.7 M`. */
+function formatTokens(count: number): string {
+  if (count < 1000) return String(count);
+  if (count < 999_500) return `${Math.round(count / 1000)} k`;
+  return `${(count / 1_000_000).toFixed(1)} M`;
 }

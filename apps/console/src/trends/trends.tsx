@@ -9,12 +9,11 @@ import { address, setQuery } from '../route.js';
 import type { Tools, Waits } from '../schemas/index.js';
 import { Columns, Lines } from './charts.js';
 import { Cost, Tokens, type Usage } from './cost.js';
-import { shortDuration } from './numbers.js';
 import { Panel } from './panel.js';
 
 const RANGES = [[1, 'Today'], [7, '7 days'], [30, '30 days']] as const;
 const RELOAD_MS = 300_000;
-const LINES = 6;
+const MAX_TOOLS = 6;
 /** A tool with fewer calls says little about how often it fails. */
 const MIN_CALLS = 5;
 
@@ -55,20 +54,20 @@ export function Trends(): VNode {
           show={({ total, rows }) => ({
             answer: total.toolMs === 0 || rows[0] === undefined ? 'No calls in this time' : `${percent(rows[0].toolMs, total.toolMs)} is ${visible(rows[0].key)}`,
             note: total.toolMs === 0 ? undefined : `Of ${formatDuration(total.toolMs)} in tools.`,
-            chart: <Lines tone="dark" lines={rows.filter(({ toolMs }) => toolMs > 0).slice(0, LINES).map(({ key, toolMs, medianMs }) => ({ key: visible(key), size: toolMs, value: shortDuration(toolMs), note: medianMs === null ? '' : `usually ${shortDuration(medianMs)}` }))} />,
+            chart: <Lines tone="dark" lines={rows.filter(({ toolMs }) => toolMs > 0).slice(0, MAX_TOOLS).map(({ key, toolMs, medianMs }) => ({ key: visible(key), size: toolMs, value: shortDuration(toolMs), note: medianMs === null ? '' : `usually ${shortDuration(medianMs)}` }))} />,
             table: { head: ['Tool', 'Calls', 'Time', 'Median'], rows: rows.map(({ key, calls, toolMs, medianMs }) => [key, calls, shortDuration(toolMs), medianMs === null ? '–' : shortDuration(medianMs)]) },
           })}
         />
         <Panel<Tools>
           title="What fails?" name="fails" loaded={tools}
           show={({ total, rows }) => {
-            const isTelling = ({ calls }: Tools['rows'][number]): boolean => calls >= MIN_CALLS;
-            const failing = rows.filter(({ failed }) => failed > 0).sort((a, b) => Number(isTelling(b)) - Number(isTelling(a)) || rate(b) - rate(a));
-            const worst = failing.find(isTelling);
+            const hasEnoughCalls = ({ calls }: Tools['rows'][number]): boolean => calls >= MIN_CALLS;
+            const failing = rows.filter(({ failed }) => failed > 0).sort((a, b) => Number(hasEnoughCalls(b)) - Number(hasEnoughCalls(a)) || failureRate(b) - failureRate(a));
+            const worst = failing.find(hasEnoughCalls);
             return {
               answer: total.failed === 0 ? 'No call failed' : worst === undefined ? formatCount(total.failed, 'call') : `${visible(worst.key)}, ${percent(worst.failed, worst.calls)} of its calls`,
               note: total.calls === 0 ? undefined : `All tools together: ${total.failed.toLocaleString('en')} of ${formatCount(total.calls, 'call')} failed.`,
-              chart: <Lines tone="failed" lines={failing.slice(0, LINES).map((row) => ({ key: visible(row.key), size: rate(row), value: percent(row.failed, row.calls), note: `${row.failed.toLocaleString('en')} of ${row.calls.toLocaleString('en')}` }))} />,
+              chart: <Lines tone="failed" lines={failing.slice(0, MAX_TOOLS).map((row) => ({ key: visible(row.key), size: failureRate(row), value: percent(row.failed, row.calls), note: `${row.failed.toLocaleString('en')} of ${row.calls.toLocaleString('en')}` }))} />,
               table: { head: ['Tool', 'Failed', 'Calls', 'Part'], rows: failing.map((row) => [row.key, row.failed, row.calls, percent(row.failed, row.calls)]) },
             };
           }}
@@ -78,7 +77,7 @@ export function Trends(): VNode {
   );
 }
 
-function rate({ failed, calls }: Tools['rows'][number]): number {
+function failureRate({ failed, calls }: Tools['rows'][number]): number {
   return failed / Math.max(1, calls);
 }
 
@@ -96,4 +95,11 @@ function Select({ name, values, labelOf }: { readonly name: string; readonly val
       {[...new Set(['', ...values, chosen])].map((value) => <option key={value} value={value}>{value === '' ? `All ${name}s` : labelOf(value)}</option>)}
     </select>
   );
+}
+
+/** Returns a length of time that fits a column: `22 m`, `6 h 52 m`. */
+function shortDuration(ms: number): string {
+  if (ms < 100) return `${Math.round(ms)} ms`;
+  if (ms < 9950) return `${(ms / 1000).toFixed(1)} s`;
+  return formatDuration(ms < 3_600_000 && ms >= 60_000 ? Math.round(ms / 60_000) * 60_000 : ms).replaceAll('min', 'm');
 }
