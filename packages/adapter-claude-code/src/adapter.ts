@@ -22,7 +22,7 @@ import {
 import { AGENT } from './agent.js';
 
 /** The tool whose permission dialog is a list of questions. */
-const QUESTIONS = 'AskUserQuestion';
+const QUESTION_TOOL = 'AskUserQuestion';
 
 /**
  * The hooks of Claude Code as Events (AEP-0002 Annex A.1 and the published adapter guidance).
@@ -75,7 +75,7 @@ export const adapter: AdapterDefinition = defineAdapter({
 
 function replyToPermission(call: HookCall, decision: Decision): string | undefined {
   const { behavior, values } = decision;
-  if (call.required('tool_name') !== QUESTIONS || behavior === 'deny') return permissionOutput(call, decision);
+  if (call.required('tool_name') !== QUESTION_TOOL || behavior === 'deny') return permissionOutput(call, decision);
   const input = call.object('tool_input');
   return values && hookOutput(call, { decision: { behavior, updatedInput: { ...input, answers: questionReplies(input, values) } } });
 }
@@ -89,21 +89,22 @@ function taskOf(call: HookCall): { readonly id: string | undefined; readonly tit
 }
 
 /** Members of the inputs of the agent's tools that say what a call is about, in order. */
-const ABOUT = ['command', 'file_path', 'notebook_path', 'url', 'path', 'pattern', 'query', 'plan', 'prompt'];
+const SUMMARY_MEMBERS = ['command', 'file_path', 'notebook_path', 'url', 'path', 'pattern', 'query', 'plan', 'prompt'];
 
-/** The dialog has no call id, so the call is found by name and input. */
+/** Returns the request for a permission prompt. It has no call id, so the call is found by name and input. */
 function permission(call: HookCall): HookEvent {
   const tool = toolOf(call);
   const input = call.object('tool_input') ?? {};
-  const fields = tool.name === QUESTIONS ? questionFields(input) : [];
+  const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
   if (fields.length > 0) return { type: 'attention.requested', tool, prompt: `${AGENT} asks ${count(fields.length, 'question')}`, data: { kind: 'form', fields } };
-  return permissionRequest(tool, firstText(input, ...ABOUT), firstText(input, 'description'));
+  return permissionRequest(tool, firstText(input, ...SUMMARY_MEMBERS), firstText(input, 'description'));
 }
 
+/** Returns the answers of the person, if the tool has asked questions. */
 function answered(call: HookCall): readonly HookEvent[] {
   const tool = toolOf(call);
   const input = call.object('tool_input');
-  if (tool.name !== QUESTIONS) return [];
+  if (tool.name !== QUESTION_TOOL) return [];
   const values = questionAnswers(input, call.object('tool_response')?.answers);
   return [{ type: 'attention.answered', tool, fields: questionFields(input), data: { answer: { values }, via: 'oob' } }];
 }
@@ -119,6 +120,7 @@ function notification(call: HookCall): HookEvent {
   return { type: 'progress.status', subject, data: { message } };
 }
 
+/** Returns the request for an elicitation, in which an MCP server asks the person for input. */
 function elicitation(call: HookCall): HookEvent {
   const subject = elicitationId(call);
   const prompt = call.text('message');

@@ -20,7 +20,7 @@ export const hookSettings: HookSettings = {
   // `claude -p` and programs that start Claude Code have no terminal with a person.
   isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CLAUDE_CODE_SESSION_ATTENDED, CI = '' }) =>
     CLAUDE_CODE_ENTRYPOINT === 'cli' && CLAUDE_CODE_SESSION_ATTENDED !== '0' && ['', '0', 'false'].includes(CI),
-  // `PostCompact` tells of the same compaction.
+  // `PostCompact` reports the same compaction.
   optionalHooks: ['PreCompact'],
   strictVersions: {
     program: 'claude',

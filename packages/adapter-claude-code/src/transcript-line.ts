@@ -1,3 +1,4 @@
+// Reads single lines of a Claude Code transcript.
 import { type AnswerTokens, countOf, firstText, messageText, objects, own } from '@aepkit/emitter/hooks';
 import type { JsonObject } from '@aepkit/envelope';
 
@@ -17,15 +18,15 @@ export function tokensOf(message: JsonObject): AnswerTokens {
 }
 
 /** A line of the user: something typed, or what the agent says in the user's name. */
-export type Said =
+export type UserLine =
   | { readonly kind: 'prompt' | 'command'; readonly prompt: string }
   | { readonly kind: 'interrupted' }
   /** Output of a command that the agent ran without a model. */
   | { readonly kind: 'output' }
   | { readonly kind: 'nothing' };
 
-/** Tells what a user line without results of tools is. */
-export function saidIn(line: JsonObject): Said {
+/** Returns the meaning of a user line that has no tool results. */
+export function parseUserLine(line: JsonObject): UserLine {
   if (line.isMeta === true || line.isCompactSummary === true || line.isVisibleInTranscriptOnly === true || line.repeatsCompactSummary === true) return { kind: 'nothing' };
   const content = own(line.message, 'content');
   const text = messageText(content);

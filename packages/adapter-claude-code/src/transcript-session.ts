@@ -3,7 +3,7 @@ import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/envelope/internal';
 
 import { AGENT } from './agent.js';
-import { saidIn, tokensOf } from './transcript-line.js';
+import { parseUserLine, tokensOf } from './transcript-line.js';
 
 /** Calls without a result, and answers without an end, that are remembered. */
 const MAX_OPEN = 1000;
@@ -18,24 +18,25 @@ interface Prompt {
   readonly branch: string | undefined;
 }
 
-/** Reader of the lines of one session. */
+/** Turns the transcript lines of one Claude Code session into the hook calls that would have reported them. `isSidechain` marks a line of a helper. */
 export class TranscriptSession {
   readonly #session: string;
   #isStarted = false;
   #branch: string | undefined;
   #run: string | undefined;
   /** Whether the turn has no end yet. */
-  #isOpen = false;
+  #isTurnOpen = false;
   /** A prompt without an answer. It may be the copy of a prompt in another session, or a command that needs no model. */
   #prompt: Prompt | undefined;
   /** Whether the lines are copies from another session: resuming and forking can copy all that was said. */
   #isCopy = false;
   /** The latest text of the agent, unless it has used a tool since. */
-  #last: { readonly time: number; readonly text: string } | undefined;
+  #lastMessage: { readonly time: number; readonly text: string } | undefined;
   /** Names of the tools, by id of the call. */
   readonly #calls = new BoundedMap<string>(MAX_OPEN);
   /** Answers that may continue in the next line. Each line repeats the tokens, and the last one is right. */
   readonly #answers = new BoundedMap<{ readonly output: number; readonly step: TranscriptStep }>(MAX_OPEN);
+  /** Id of the last answer whose tokens were reported. */
   #counted: string | undefined;
 
   constructor(session: string) {
@@ -51,12 +52,12 @@ export class TranscriptSession {
       return [this.#step(`compact ${textOf(line, 'uuid')}`, time, 'PostCompact', { trigger: firstText(line.compactMetadata, 'trigger') })];
     }
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
-    if (type === 'assistant') return this.#answer(line, message, time);
+    if (type === 'assistant') return this.#readAnswer(line, message, time);
     if (type !== 'user') return undefined;
     const results = objects(message.content).filter((block) => block.type === 'tool_result');
     if (line.isSidechain === true) this.#run = firstText(line, 'promptId') ?? this.#run;
-    if (results.length > 0) return results.flatMap((result) => this.#result(result, line, results.length === 1 ? line.toolUseResult : undefined, time));
-    return line.isSidechain === true ? [] : this.#say(line, uuid, time);
+    if (results.length > 0) return results.flatMap((result) => this.#readResult(result, line, results.length === 1 ? line.toolUseResult : undefined, time));
+    return line.isSidechain === true ? [] : this.#readUser(line, uuid, time);
   }
 
   /** Ends what is open, because the next prompt or the end of the file has come. */
@@ -64,26 +65,26 @@ export class TranscriptSession {
     return [...this.#startTurn(undefined), ...this.#endTurn()];
   }
 
-  #say(line: JsonObject, uuid: string, time: number): readonly TranscriptStep[] {
-    const said = saidIn(line);
-    if (said.kind === 'nothing') return [];
-    if (said.kind === 'output') {
+  #readUser(line: JsonObject, uuid: string, time: number): readonly TranscriptStep[] {
+    const user = parseUserLine(line);
+    if (user.kind === 'nothing') return [];
+    if (user.kind === 'output') {
       if (this.#prompt?.kind === 'command') this.#prompt = undefined;
       return [];
     }
-    if (said.kind === 'interrupted') {
+    if (user.kind === 'interrupted') {
       const steps = [...this.#startTurn(undefined), ...this.#countAnswers()];
-      if (!this.#isOpen) return steps;
-      this.#isOpen = false;
+      if (!this.#isTurnOpen) return steps;
+      this.#isTurnOpen = false;
       return [...steps, this.#step(`end ${String(this.#run)}`, time, 'Interrupt', {}, { type: 'run.cancelled', data: { by: 'user' } })];
     }
     const steps = this.end();
     this.#isCopy = false;
-    this.#prompt = { ...said, uuid, time, run: firstText(line, 'promptId') ?? uuid, cwd: firstText(line, 'cwd'), branch: firstText(line, 'gitBranch') };
+    this.#prompt = { ...user, uuid, time, run: firstText(line, 'promptId') ?? uuid, cwd: firstText(line, 'cwd'), branch: firstText(line, 'gitBranch') };
     return steps;
   }
 
-  /** Reports the prompt that waits for an answer. The first one starts the session. Without an answer, a command was none for the model. */
+  /** Reports the prompt that waits for an answer. The first one starts the session. A slash command without an answer starts no turn. */
   #startTurn(model: string | undefined): readonly TranscriptStep[] {
     const prompt = this.#prompt;
     this.#prompt = undefined;
@@ -92,8 +93,8 @@ export class TranscriptSession {
     const start = this.#isStarted ? [] : [this.#step(`session ${this.#session}`, time, 'SessionStart', { cwd, model })];
     this.#isStarted = true;
     this.#run = run;
-    this.#isOpen = true;
-    this.#last = undefined;
+    this.#isTurnOpen = true;
+    this.#lastMessage = undefined;
     return [...start, this.#step(`prompt ${prompt.uuid}`, time, 'UserPromptSubmit', { prompt: prompt.prompt, cwd }), ...this.#changeBranch(prompt)];
   }
 
@@ -104,36 +105,36 @@ export class TranscriptSession {
     return [this.#step(`branch ${uuid}`, time, 'Branch', {}, branchEvent(AGENT, branch))];
   }
 
-  #answer(line: JsonObject, message: JsonObject, time: number): readonly TranscriptStep[] {
+  #readAnswer(line: JsonObject, message: JsonObject, time: number): readonly TranscriptStep[] {
     const blocks = objects(message.content);
     const text = messageText(message.content);
-    if (line.isSidechain === true) return [...this.#count(message, time), ...this.#useTools(blocks, line, time)];
-    if (this.#copies(line, time)) {
+    if (line.isSidechain === true) return [...this.#readTokens(message, time), ...this.#useTools(blocks, line, time)];
+    if (this.#isCopiedAnswer(line, time)) {
       this.#isCopy = true;
       this.#prompt = undefined;
       return [];
     }
     if (line.isApiErrorMessage === true) {
       const steps = [...this.#startTurn(''), ...this.#countAnswers()];
-      this.#isOpen = false;
+      this.#isTurnOpen = false;
       return [...steps, this.#step(`end ${String(this.#run)}`, time, 'StopFailure', { error: firstText(line, 'error'), error_details: text })];
     }
     // The agent itself wrote this.
     if (message.model === '<synthetic>') return [];
-    const steps = [...this.#startTurn(firstText(message, 'model') ?? ''), ...this.#countAnswers(message.id), ...this.#count(message, time), ...this.#useTools(blocks, line, time)];
-    if (blocks.some(({ type }) => type === 'tool_use')) this.#last = undefined;
-    else if (text !== undefined) this.#last = { time, text };
+    const steps = [...this.#startTurn(firstText(message, 'model') ?? ''), ...this.#countAnswers(message.id), ...this.#readTokens(message, time), ...this.#useTools(blocks, line, time)];
+    if (blocks.some(({ type }) => type === 'tool_use')) this.#lastMessage = undefined;
+    else if (text !== undefined) this.#lastMessage = { time, text };
     const isLast = typeof message.stop_reason === 'string' && message.stop_reason !== 'tool_use' && message.stop_reason !== 'pause_turn';
     return isLast && text !== undefined ? [...steps, ...this.#endTurn()] : steps;
   }
 
   /** Later versions name the session that asked. In older ones, a copy has no id of a request, and all of it has the time of copying. */
-  #copies({ requestSessionId, requestId }: JsonObject, time: number): boolean {
+  #isCopiedAnswer({ requestSessionId, requestId }: JsonObject, time: number): boolean {
     if (requestSessionId !== undefined) return requestSessionId !== this.#session;
     return requestId === undefined && (this.#isCopy || this.#prompt?.time === time);
   }
 
-  #count(message: JsonObject, time: number): readonly TranscriptStep[] {
+  #readTokens(message: JsonObject, time: number): readonly TranscriptStep[] {
     const id = firstText(message, 'id');
     const tokens = tokensOf(message);
     if (id === undefined || id === this.#counted || tokens.input + tokens.output === 0) return [];
@@ -164,7 +165,7 @@ export class TranscriptSession {
     });
   }
 
-  #result({ tool_use_id: id, content, is_error }: JsonObject, line: JsonObject, response: unknown, time: number): readonly TranscriptStep[] {
+  #readResult({ tool_use_id: id, content, is_error }: JsonObject, line: JsonObject, response: unknown, time: number): readonly TranscriptStep[] {
     const name = typeof id === 'string' ? this.#calls.get(id) : undefined;
     if (typeof id !== 'string' || name === undefined) return [];
     this.#calls.delete(id);
@@ -179,9 +180,9 @@ export class TranscriptSession {
   /** Ends a turn that is still open. If the agent has used a tool last, the turn broke off, and the next prompt cancels it. */
   #endTurn(): readonly TranscriptStep[] {
     const steps = this.#countAnswers();
-    const last = this.#last;
-    if (!this.#isOpen || last === undefined) return steps;
-    this.#isOpen = false;
+    const last = this.#lastMessage;
+    if (!this.#isTurnOpen || last === undefined) return steps;
+    this.#isTurnOpen = false;
     return [...steps, this.#step(`end ${String(this.#run)}`, last.time, 'Stop', { last_assistant_message: last.text })];
   }
 

@@ -1,3 +1,4 @@
+// Reads the messages of Cline, both for the plugin and for transcripts.
 import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
 
 // The plugin and the transcript have the same messages, but other names for the members of their parts.

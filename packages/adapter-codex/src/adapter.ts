@@ -33,7 +33,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   questions: { PermissionRequest: { terminal: 'afterwards', reply: permissionOutput } },
 });
 
-/** Hooks of a helper have the session of the agent that started it, and a turn of their own. */
+/** Returns the id of the helper that called a hook. Its hooks have the session of the agent that started it, and a turn of their own. */
 function helper(call: HookCall): string | undefined {
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop' ? undefined : call.identifier('agent_id');
 }
@@ -46,7 +46,7 @@ function toolOf(call: HookCall): ToolCall {
 function permission(call: HookCall): HookEvent {
   const tool = toolOf(call);
   const { command, description, ...others } = call.object('tool_input') ?? {};
-  // Other tools have a member of that name of their own.
+  // For other tools, `description` is a real part of the input.
   const isReason = typeof command === 'string' && description !== undefined && Object.keys(others).length === 0;
   return permissionRequest(isReason ? { ...tool, input: { command } } : tool, firstText(tool.input, 'command'), firstText(tool.input, 'description'));
 }

@@ -19,7 +19,7 @@ export const hookSettings: HookSettings = {
   file: '.codex/hooks.json',
   folderVariable: 'CODEX_HOME',
   maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },
-  // `PostCompact` tells of the same compaction.
+  // `PostCompact` reports the same compaction.
   optionalHooks: ['PreCompact'],
   acceptsNull: true,
   switchFiles: ({ folder, project }) => [

@@ -3,8 +3,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/envelope/internal';
 
 import { AGENT } from './agent.js';
-import { addedTokens, type Tokens, tokensIn } from './transcript-tokens.js';
-import { callIn, type Ended, endedIn, outputOf, type ToolUse } from './transcript-tools.js';
+import { addedTokens, callIn, type CallOutcome, outcomeOfItem, outcomeOfOutput, type Tokens, tokensIn, type ToolUse } from './transcript-line.js';
 
 /** Calls without a result that are remembered. */
 const MAX_OPEN = 1000;
@@ -45,7 +44,7 @@ class Reader implements TranscriptReader {
   #model: string | undefined;
   #startedAt = 0;
   /** Lines before these are copies from the session that was forked. */
-  #ownFrom = { ordinal: 0, time: 0 };
+  #endOfCopy = { ordinal: 0, time: 0 };
   #run: string | undefined;
   /** Whether the agent named the turn. Older versions do not. */
   #isNamed = false;
@@ -53,7 +52,7 @@ class Reader implements TranscriptReader {
   #isTurnOpen = false;
   #prompts = 0;
   #lastMessage: { readonly time: number; readonly text: string } | undefined;
-  readonly #calls = new BoundedMap<ToolUse & { ended?: Ended }>(MAX_OPEN);
+  readonly #calls = new BoundedMap<ToolUse & { ended?: CallOutcome }>(MAX_OPEN);
   #total: Tokens | undefined;
 
   read(text: string): readonly TranscriptStep[] | undefined {
@@ -62,16 +61,16 @@ class Reader implements TranscriptReader {
     if (type === undefined || !(time >= 0)) return undefined;
     if (type === 'session_meta') return this.#openSession(payload, time);
     if (this.#session === '') return undefined;
-    if (time < this.#ownFrom.time) this.#findEndOfCopy(textOf(payload, 'turn_id') ?? '');
+    if (time < this.#endOfCopy.time) this.#findEndOfCopy(textOf(payload, 'turn_id') ?? '');
     const ordinal = own(line, 'ordinal');
-    const isCopy = time < this.#ownFrom.time || (typeof ordinal === 'number' && ordinal < this.#ownFrom.ordinal);
+    const isCopy = time < this.#endOfCopy.time || (typeof ordinal === 'number' && ordinal < this.#endOfCopy.ordinal);
     const steps = this.#steps(type, payload, time);
-    return isCopy && steps !== undefined ? this.#skip() : steps;
+    return isCopy && steps !== undefined ? this.#skipCopy() : steps;
   }
 
   /** Older versions do not report the end of a turn. If the last thing in it is a call, it broke off, and the next prompt cancels it. */
   end(): readonly TranscriptStep[] {
-    return this.#lastMessage === undefined ? [] : this.#close(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
+    return this.#lastMessage === undefined ? [] : this.#endTurn(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
   }
 
   /** Each day has a folder, and a helper can start on a later day than its session. */
@@ -83,7 +82,7 @@ class Reader implements TranscriptReader {
   /** A helper starts to work immediately, so time alone cannot tell its lines from the copy. Its own turns are younger than its id. */
   #findEndOfCopy(turn: string): void {
     const id = this.#helper ?? this.#session;
-    if (TIMED_ID.test(turn) && TIMED_ID.test(id)) this.#ownFrom.time = turn < id ? Infinity : 0;
+    if (TIMED_ID.test(turn) && TIMED_ID.test(id)) this.#endOfCopy.time = turn < id ? Infinity : 0;
   }
 
   /** The first line counts. Copied histories have the line of the other session as well. */
@@ -92,7 +91,7 @@ class Reader implements TranscriptReader {
     if (id === undefined) return undefined;
     this.version = textOf(meta, 'cli_version') ?? this.version;
     if (this.#session !== '') {
-      if (id !== (this.#helper ?? this.#session) && this.#ownFrom.ordinal === 0) this.#ownFrom = { ordinal: 0, time: time + COPY_MS };
+      if (id !== (this.#helper ?? this.#session) && this.#endOfCopy.ordinal === 0) this.#endOfCopy = { ordinal: 0, time: time + COPY_MS };
       return [];
     }
     this.#session = textOf(meta, 'session_id') ?? id;
@@ -101,12 +100,12 @@ class Reader implements TranscriptReader {
     this.#branch = textOf(own(meta, 'git'), 'branch');
     this.#startedAt = time;
     const ordinal = own(meta, 'subagent_history_start_ordinal');
-    if (typeof ordinal === 'number') this.#ownFrom = { ordinal, time: 0 };
+    if (typeof ordinal === 'number') this.#endOfCopy = { ordinal, time: 0 };
     return [];
   }
 
   /** Only the totals of copied lines matter: this session adds to them. */
-  #skip(): readonly TranscriptStep[] {
+  #skipCopy(): readonly TranscriptStep[] {
     this.#isTurnOpen = false;
     this.#run = undefined;
     this.#isNamed = false;
@@ -123,27 +122,27 @@ class Reader implements TranscriptReader {
         this.#model = textOf(payload, 'model') ?? this.#model;
         return [];
       case 'response_item':
-        return this.#item(payload, time);
+        return this.#readToolItem(payload, time);
       case 'token_usage_record':
-        return this.#answer(payload, time);
+        return this.#readUsage(payload, time);
       case 'compacted':
         return this.#prompts > 0 ? [this.#step(`compact ${this.#session} ${time}`, time, 'PostCompact')] : [];
       case 'task_started':
       case 'turn_started':
-        return this.#begin(payload);
+        return this.#startTurn(payload);
       case 'user_message':
-        return this.#prompt(textOf(payload, 'message'), time);
+        return this.#readPrompt(textOf(payload, 'message'), time);
       case 'agent_message':
         return this.#rememberMessage(textOf(payload, 'message'), time);
       case 'item_completed':
         return this.#itemCompleted(own(payload, 'item'), time);
       case 'token_count':
-        return this.#count(own(payload, 'info'), time);
+        return this.#readTotals(own(payload, 'info'), time);
       case 'turn_aborted':
-        return this.#close(time, 'Interrupt');
+        return this.#endTurn(time, 'Interrupt');
       case 'task_complete':
       case 'turn_complete':
-        return this.#finish(payload, time);
+        return this.#finishTurn(payload, time);
       default:
         return type === 'event_msg' || IGNORED.has(type) ? [] : undefined;
     }
@@ -152,15 +151,15 @@ class Reader implements TranscriptReader {
   #itemCompleted(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const type = textOf(item, 'type');
     const text = objects(own(item, 'content')).map((part) => textOf(part, 'text') ?? '').join('\n');
-    if (type === 'UserMessage') return this.#prompt(text, time);
+    if (type === 'UserMessage') return this.#readPrompt(text, time);
     if (type === 'AgentMessage') return this.#rememberMessage(text, time);
     for (const helper of [own(item, 'receiver_thread_ids')].flat()) if (typeof helper === 'string') this.#helpers.set(helper, true);
     const call = this.#calls.get(textOf(item, 'id') ?? '');
-    if (call !== undefined) call.ended = endedIn(item);
+    if (call !== undefined) call.ended = outcomeOfItem(item);
     return [];
   }
 
-  #begin(event: JsonValue | undefined): readonly TranscriptStep[] {
+  #startTurn(event: JsonValue | undefined): readonly TranscriptStep[] {
     const steps = this.end();
     // The calls of a helper belong to the turn that waits for it.
     const run = (this.#helper === undefined ? undefined : textOf(event, 'root_turn_id')) ?? textOf(event, 'turn_id');
@@ -169,7 +168,7 @@ class Reader implements TranscriptReader {
     return steps;
   }
 
-  #prompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
+  #readPrompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
     // People can add to a prompt while the agent works.
     if (this.#helper !== undefined || (this.#isTurnOpen && this.#isNamed)) return [];
     const steps = [...this.end()];
@@ -187,23 +186,23 @@ class Reader implements TranscriptReader {
     return [];
   }
 
-  #finish(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+  #finishTurn(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const message = textOf(own(event, 'error'), 'message');
-    const steps = this.#close(time, 'Stop', endOf(textOf(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
+    const steps = this.#endTurn(time, 'Stop', endOf(textOf(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
     if (message === undefined || steps.length === 0) return steps;
     // No hook tells that a turn has failed. By now, the turn may have another end.
     const failure: HookEvent = { type: `x.${AGENT}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
     return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, failure)];
   }
 
-  #close(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {
+  #endTurn(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {
     this.#lastMessage = undefined;
     if (!this.#isTurnOpen) return [];
     this.#isTurnOpen = false;
     return [this.#step(`end ${String(this.#run)}`, time, hook, {}, event)];
   }
 
-  #item(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+  #readToolItem(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = textOf(item, 'call_id');
     if (id === undefined) return [];
     const call = callIn(item);
@@ -215,7 +214,7 @@ class Reader implements TranscriptReader {
     const known = this.#calls.get(id);
     const output = own(item, 'output');
     if (known === undefined || output === undefined) return [];
-    const { status, ms } = { ...outputOf(output), ...known.ended };
+    const { status, ms } = { ...outcomeOfOutput(output), ...known.ended };
     this.#calls.delete(id);
     // A refused call has no result. `Stop` ends it, as with hooks.
     if (status === 'declined') return [];
@@ -229,7 +228,7 @@ class Reader implements TranscriptReader {
   }
 
   /** Later versions report each answer once. */
-  #answer(record: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
+  #readUsage(record: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
     const tokens = tokensIn(own(record, 'usage'));
     if (tokens === undefined) return undefined;
     this.#total = tokensIn(own(record, 'thread_token_usage')) ?? this.#total;
@@ -237,7 +236,7 @@ class Reader implements TranscriptReader {
   }
 
   /** Older versions repeat the totals, with each answer and at other times. */
-  #count(info: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+  #readTotals(info: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const [before, total] = [this.#total, tokensIn(own(info, 'total_token_usage'))];
     if (total === undefined || (total.input === before?.input && total.output === before.output)) return [];
     this.#total = total;
@@ -258,7 +257,7 @@ class Reader implements TranscriptReader {
   }
 }
 
-/** Hooks do not report what the agent answered. */
+/** Returns the Event that ends a turn, with the answer or error that hooks do not report. */
 function endOf(summary: string | undefined, error?: string): HookEvent {
   return error === undefined ? { type: 'run.finished', data: { summary }, endsCalls: true } : { type: 'run.failed', data: { reason: 'error', error: { message: error } }, endsCalls: true };
 }

@@ -18,7 +18,7 @@ const HOOK_NAMES = new Map(Object.entries({
 const EXIT_CODE = /\n?<(?:shellId: \S{1,100} completed|exited) with exit code ([1-9]\d*)>$/;
 
 /** Returns the name that hooks give to a tool of a transcript. */
-export function hookName(tool: string | undefined): string | undefined {
+export function toolNameInHooks(tool: string | undefined): string | undefined {
   return HOOK_NAMES.get(tool ?? '') ?? tool;
 }
 

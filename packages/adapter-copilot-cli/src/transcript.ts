@@ -2,7 +2,7 @@ import { countOf, objects, own, type SessionCalls, type SessionHeader, sessionRe
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './agent.js';
-import { commandError, hookName } from './tools.js';
+import { commandError, toolNameInHooks } from './tools.js';
 
 /** The transcripts of GitHub Copilot CLI: a file for each session, which includes its helpers. */
 export const transcript: TranscriptFormat = {
@@ -51,7 +51,7 @@ const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: 
     calls.failed(textOf(data, 'message'), textOf(data, 'errorType'));
     calls.endTurn();
   },
-  'tool.execution_start': (calls, data) => calls.startCall(textOf(data, 'toolCallId'), hookName(textOf(data, 'toolName')), own(data, 'arguments')),
+  'tool.execution_start': (calls, data) => calls.startCall(textOf(data, 'toolCallId'), toolNameInHooks(textOf(data, 'toolName')), own(data, 'arguments')),
   'permission.completed'(calls, data) {
     const call = textOf(data, 'toolCallId');
     if (textOf(own(data, 'result'), 'kind')?.startsWith('approved') === true) calls.reportCall(call, 'PermissionReply', { allowed: true });

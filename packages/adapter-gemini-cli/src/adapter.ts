@@ -1,7 +1,6 @@
 import { type AdapterDefinition, defineAdapter, firstText, type HookCall, type HookEvent, isToken, own, permissionPrompt, type ToolCall } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
-import { shellReport } from './shell-report.js';
 
 /**
  * The hooks of Gemini CLI as Events (AEP-0002 Annex A.3). A run lasts from `BeforeAgent` to `AfterAgent`.
@@ -52,7 +51,7 @@ function toolEnded(call: HookCall): HookEvent {
   const tool = toolOf(call);
   const { error, llmContent } = call.object('tool_response') ?? {};
   if (error === undefined || error === null || error === false || error === '') {
-    return { type: 'tool.completed', tool, data: { result: call.value('tool_response'), status: shellReport(tool.name, llmContent) } };
+    return { type: 'tool.completed', tool, data: { result: call.value('tool_response'), status: shellStatus(tool.name, llmContent) } };
   }
   const type = own(error, 'type');
   const message = typeof error === 'string' ? error : firstText(error, 'message');
@@ -64,7 +63,7 @@ function model(call: HookCall): HookEvent {
   return { data: { model: isToken(name) ? name : undefined } };
 }
 
-/** The hook is called before every request to the model, even if nothing is compressed. Something is if a person asked for it. */
+/** The hook is called before every request to the model, even if nothing is compressed. Only a manual call certainly compresses. */
 function compressed(call: HookCall): HookEvent {
   const trigger = call.token('trigger');
   return trigger === 'auto' ? { severity: 'debug', data: { trigger } } : { type: 'session.compacted', data: { trigger } };
@@ -73,4 +72,27 @@ function compressed(call: HookCall): HookEvent {
 /** When the agent called, in milliseconds since 1970; NaN if it does not say so in its usual form. */
 function parseTime(timestamp: string): number {
   return /^\d{4}-\d\d-\d\dT[\d:.]{8,16}Z$/.test(timestamp) ? Date.parse(timestamp) : Number.NaN;
+}
+
+/** Tool that reports the end of its command only in the text for the model. */
+const SHELL = 'run_shell_command';
+
+/** Number of characters at the end of the text that are searched. A report has a few short lines. */
+const REPORT_CHARS = 4096;
+
+const FAILED = /^(?:Exit Code: -?[1-9]\d{0,9}|Signal: \S{1,32})$/;
+/** Lines that can follow the exit code. */
+const TRAILER = /^(?:Background PIDs: [\d, ]*|Process Group PGID: \d+|<\/untrusted_context>|)$/;
+/** If the text starts like this, there is no report. */
+const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?cancelled /;
+
+/**
+ * Returns how the command of the shell tool ended. Only the text for the model says so, in a report after the output of the command. If the output
+ * itself ends with such a line, it counts as the report.
+ */
+function shellStatus(tool: string, text: unknown): 'error' | 'cancelled' | undefined {
+  if (tool !== SHELL || typeof text !== 'string') return undefined;
+  if (CANCELLED.test(text.slice(0, 100))) return 'cancelled';
+  const lastLine = text.slice(-REPORT_CHARS).split('\n').findLast((line) => !TRAILER.test(line));
+  return FAILED.test(lastLine ?? '') ? 'error' : undefined;
 }

@@ -18,8 +18,9 @@ const FOLDER = /(?:currently working in the directory: |\*\*Workspace Directorie
 const BROKE_OFF = /^(?:Request cancelled|User cancelled|\[API Error)/;
 /** Words with which the model says what it does next. */
 const ANNOUNCEMENT = /\b(?:I will|I['’]ll|I am going to|I['’]m going to|let me(?! know)|let['’]s)\b/i;
-/** Length of a token in English, and tokens of a short call. */
+/** Average number of characters in a token of English text. */
 const TOKEN_CHARS = 4;
+/** Number of tokens in a short tool call. */
 const CALL_TOKENS = 8;
 /** Records that the agent makes itself have a digest as id. Those of a person and of the model have a UUID. */
 const OWN_ID = /^[\da-f]{32}$/;
@@ -48,7 +49,7 @@ class Reader implements TranscriptReader {
   #cwd: string | undefined;
   #run: string | undefined;
   /** The latest text of the agent, unless it has used a tool since. */
-  #last: { readonly time: number; readonly text: string } | undefined;
+  #lastMessage: { readonly time: number; readonly text: string } | undefined;
   readonly #records = new BoundedMap<'seen' | 'counted'>(MAX_RECORDS);
   readonly #calls = new BoundedMap<true>(MAX_RECORDS);
 
@@ -59,16 +60,16 @@ class Reader implements TranscriptReader {
   read(text: string): readonly TranscriptStep[] | undefined {
     const line = ignoreErrors(() => parsePayload(text));
     if (!isObject(line)) return undefined;
-    if (typeof line.sessionId === 'string') return this.#open(line, line.sessionId);
+    if (typeof line.sessionId === 'string') return this.#readHeader(line, line.sessionId);
     if (this.#session === undefined) return undefined;
-    if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#record(line);
+    if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#readRecord(line);
     // Other lines change the session. Resuming it writes all of it again.
-    return objects(own(line.$set, 'messages')).flatMap((message) => this.#record(message) ?? []);
+    return objects(own(line.$set, 'messages')).flatMap((message) => this.#readRecord(message) ?? []);
   }
 
   end(): readonly TranscriptStep[] {
-    const last = this.#last;
-    this.#last = undefined;
+    const last = this.#lastMessage;
+    this.#lastMessage = undefined;
     if (last === undefined || this.#run === undefined) return [];
     // Hooks do not report what the agent answered.
     return [this.#step(`end ${this.#run}`, last.time, 'AfterAgent', {}, { type: 'run.finished', data: { summary: last.text }, endsCalls: true })];
@@ -78,7 +79,7 @@ class Reader implements TranscriptReader {
     return this.#session === undefined ? undefined : { folder: this.#session };
   }
 
-  #open(header: JsonValue, session: string): readonly TranscriptStep[] {
+  #readHeader(header: JsonValue, session: string): readonly TranscriptStep[] {
     this.#isHelper = textOf(header, 'kind') === 'subagent';
     this.#session = this.#isHelper ? this.#parent : session;
     this.#startedAt = timeOf(header, 'startTime') || 0;
@@ -86,17 +87,17 @@ class Reader implements TranscriptReader {
   }
 
   /** Returns undefined for a record of an unknown form. */
-  #record(record: JsonValue): readonly TranscriptStep[] | undefined {
+  #readRecord(record: JsonValue): readonly TranscriptStep[] | undefined {
     const [id, type, time] = [textOf(record, 'id'), textOf(record, 'type'), timeOf(record)];
     if (id === undefined || !(time >= 0)) return undefined;
-    if (type === 'gemini') return this.#answer(record, id, time);
-    if (type === 'user') return this.#say(record, id, time);
-    if (!this.#records.has(id) && BROKE_OFF.test(messageText(own(record, 'content')) ?? '')) this.#last = undefined;
+    if (type === 'gemini') return this.#readAnswer(record, id, time);
+    if (type === 'user') return this.#readUser(record, id, time);
+    if (!this.#records.has(id) && BROKE_OFF.test(messageText(own(record, 'content')) ?? '')) this.#lastMessage = undefined;
     this.#records.set(id, 'seen');
     return type === 'info' || type === 'warning' || type === 'error' ? [] : undefined;
   }
 
-  #say(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
+  #readUser(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
     const prompt = messageText(own(record, 'content'));
     if (this.#records.has(id) || this.#isHelper || prompt === undefined) return [];
     this.#records.set(id, 'seen');
@@ -111,7 +112,7 @@ class Reader implements TranscriptReader {
   }
 
   /** The agent repeats a record with its calls when they have ended. After resuming, tokens and calls can be missing. */
-  #answer(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
+  #readAnswer(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
     const steps: TranscriptStep[] = [];
     const tokens = own(record, 'tokens');
     const known = this.#records.get(id);
@@ -125,16 +126,16 @@ class Reader implements TranscriptReader {
     if (this.#isHelper) return steps;
     const calls = objects(own(record, 'toolCalls'));
     const text = messageText(own(record, 'content'));
-    if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#call(call, time))];
-    if (known === undefined) this.#last = text === undefined || announcesCall(text, countOf(tokens, 'output')) ? undefined : { time, text };
+    if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#readCall(call, time))];
+    if (known === undefined) this.#lastMessage = text === undefined || announcesCall(text, countOf(tokens, 'output')) ? undefined : { time, text };
     return steps;
   }
 
-  #call(call: JsonValue, time: number): readonly TranscriptStep[] {
+  #readCall(call: JsonValue, time: number): readonly TranscriptStep[] {
     const [id, name, status] = [textOf(call, 'id'), textOf(call, 'name'), textOf(call, 'status')];
     if (id === undefined || name === undefined || this.#calls.has(id)) return [];
     this.#calls.set(id, true);
-    this.#last = undefined;
+    this.#lastMessage = undefined;
     const tool = { tool_name: name, tool_input: own(call, 'args') ?? null };
     const start = this.#step(`call ${id}`, time, 'BeforeTool', tool);
     // A refused call has no result. `AfterAgent` ends it, as with hooks.

@@ -1,3 +1,4 @@
+// Reads the messages of OpenCode, both for the plugin and for transcripts.
 import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 

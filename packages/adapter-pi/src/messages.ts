@@ -1,6 +1,7 @@
+// Reads the messages of pi, both for the plugin and for transcripts.
 import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
 
-/** Reports a complete message. The extension and the transcript have the same ones. Only their times name them in both. */
+/** Reports a complete message. Its time serves as its id, because the extension and the transcript share no other one. */
 export function readMessage(calls: SessionCalls, message: unknown): void {
   const id = String(countOf(message, 'timestamp'));
   const text = messageText(own(message, 'content'));

@@ -18,9 +18,9 @@ import {
 import { AGENT } from './agent.js';
 
 /** The tool whose permission prompt is a list of questions. */
-const QUESTIONS = 'ask_user_question';
+const QUESTION_TOOL = 'ask_user_question';
 /** Members of the inputs of the agent's tools that say what a call is about, in order. */
-const ABOUT = ['command', 'file_path', 'url', 'path', 'plan', 'prompt'];
+const SUMMARY_MEMBERS = ['command', 'file_path', 'url', 'path', 'plan', 'prompt'];
 
 const common = commonSpec(AGENT);
 
@@ -42,7 +42,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     PermissionRequest: {
       terminal: 'afterwards',
       // These tools need more than a yes, so the agent shows their dialog in any case.
-      accepts: (call) => ![QUESTIONS, 'exit_plan_mode'].includes(call.required('tool_name')),
+      accepts: (call) => ![QUESTION_TOOL, 'exit_plan_mode'].includes(call.required('tool_name')),
       reply: permissionOutput,
     },
   },
@@ -57,12 +57,12 @@ function startTurn(call: HookCall): HookEvent | undefined {
 function request(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const input = call.object('tool_input');
-  const fields = tool.name === QUESTIONS ? questionFields(input) : [];
+  const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
   if (fields.length > 0) {
     const prompt = textOf(objects(input?.questions)[0], 'question');
     return { type: 'attention.requested', tool, prompt: `${AGENT} asks a question`, data: { kind: 'form', prompt, fields } };
   }
-  return permissionRequest(tool, firstText(input, ...ABOUT), textOf(input, 'description'));
+  return permissionRequest(tool, firstText(input, ...SUMMARY_MEMBERS), textOf(input, 'description'));
 }
 
 function deniedCalls(call: HookCall): readonly HookEvent[] {
@@ -74,7 +74,7 @@ function deniedCalls(call: HookCall): readonly HookEvent[] {
 function notification(call: HookCall): HookEvent | undefined {
   const subject = call.token('notification_type');
   const message = call.text('message');
-  // `PermissionRequest` has said more, and each start signs in.
+  // `PermissionRequest` has already reported the prompt. `auth_success` comes at each start, and is not news.
   if (subject === 'permission_prompt' || subject === 'auth_success') return undefined;
   if (subject !== 'idle_prompt') return { type: 'progress.status', subject, data: { message } };
   return { type: 'attention.requested', subject, data: { kind: 'input', prompt: message }, unless: ['input'], outsideRun: true };

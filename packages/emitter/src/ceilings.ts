@@ -1,3 +1,4 @@
+// A capture level says how much content an Event has: `none`, `metadata`, `redacted` or `full`. A ceiling is the highest level allowed.
 import { type Capture, CAPTURES, compareCapture } from '@aepkit/envelope';
 import { defined, isCapture } from '@aepkit/envelope/internal';
 

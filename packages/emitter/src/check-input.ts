@@ -1,3 +1,4 @@
+// Checks and copies the values that a program passes to the emitter.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { formatPath, ignoreErrors, isObject, isPlain } from '@aepkit/envelope/internal';
 
@@ -11,23 +12,23 @@ export const MAX_SUBJECT_LENGTH = 256;
 export const MAX_SUBJECT_WORDS = 8;
 
 // Control characters, line and paragraph separators, and characters that change the direction of text.
-const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/;
+const INVISIBLE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/;
 
 /**
  * Returns an identifier if it is valid (AEP-0003 §9.6): a string that is not blank or too long, and has no control characters. Throws
  * {@link EmitterError} `invalid-identifier`.
  */
-export function identifier(name: string, value: unknown, longest: number = MAX_IDENTIFIER_LENGTH): string {
+export function identifier(name: string, value: unknown, maxLength: number = MAX_IDENTIFIER_LENGTH): string {
   const invalid = (problem: string): EmitterError => new EmitterError('invalid-identifier', `the ${name} ${problem}`, { path: `$.${name}` });
   if (typeof value !== 'string') throw invalid('must be a string');
   if (value.trim() === '') throw invalid('must not be empty');
-  if (value.length > longest) throw invalid(`must have at most ${longest} characters`);
+  if (value.length > maxLength) throw invalid(`must have at most ${maxLength} characters`);
   if (!value.isWellFormed()) throw invalid('must not have half of a surrogate pair');
-  if (UNSEEN.test(value)) throw invalid('must not have control characters');
+  if (INVISIBLE.test(value)) throw invalid('must not have control characters');
   return value;
 }
 
-/** Same for a subject. It is visible at all capture levels, so it must not be content (AEP-0001 §12). */
+/** Returns a subject if it is a valid identifier of a few words. It is visible at all capture levels, so it must not be content (AEP-0001 §12). */
 export function subjectIdentifier(value: unknown): string {
   const subject = identifier('subject', value, MAX_SUBJECT_LENGTH);
   if (subject.split(/\s+/, MAX_SUBJECT_WORDS + 1).length > MAX_SUBJECT_WORDS) {

@@ -1,3 +1,4 @@
+// Handles the commands that an emitter receives. An ack is the Event that accepts or rejects a command.
 import { checkAnswer, createInbox, type Decision, type Inbox, type Rejection } from '@aepkit/control';
 import type { AepEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
@@ -41,7 +42,7 @@ export function commandInbox(settings: EmitterSettings, sender: Sender, findSess
 
 /** Asks the program about a command that fits its session. */
 function decide(command: AepEvent, session: OwnedSession, onCommand: CommandHandler): Decision | Promise<Decision> {
-  const fit = commandFit(command, session);
+  const fit = checkCommand(command, session);
   if (fit.type === 'rejected') return fit;
   const { respond } = fit;
   const complete = (decision: CommandDecision): Decision => {
@@ -50,7 +51,7 @@ function decide(command: AepEvent, session: OwnedSession, onCommand: CommandHand
       type: 'accepted',
       // The session may have changed while the program decided.
       confirm() {
-        const again = commandFit(command, session);
+        const again = checkCommand(command, session);
         return again.type === 'rejected' ? again : undefined;
       },
       async execute(ack) {
@@ -68,13 +69,13 @@ function decide(command: AepEvent, session: OwnedSession, onCommand: CommandHand
 }
 
 /** Result of checking a command. */
-type CommandFit = { readonly type: 'fits'; readonly respond?: CheckedAnswer } | Rejection;
+type CommandCheck = { readonly type: 'fits'; readonly respond?: CheckedAnswer } | Rejection;
 
 /**
  * Checks whether a command matches its session: the answered request must be open and the answer valid, and a cancelled run must not have ended.
  * While an answer is being executed, another answer to the same request gets `busy`.
  */
-function commandFit({ type, subject, run, data }: AepEvent, session: OwnedSession): CommandFit {
+function checkCommand({ type, subject, run, data }: AepEvent, session: OwnedSession): CommandCheck {
   if (session.ended) return invalid('the session has ended');
   if (type === 'control.cancel' && data?.scope === 'run' && session.state.lacksRun(run ?? '')) return invalid('run: no such run is open');
   if (type !== 'control.attention.respond') return { type: 'fits' };
@@ -92,6 +93,7 @@ function invalid(detail: string): Rejection {
   return { type: 'rejected', reason: 'invalid', detail };
 }
 
+/** Returns the session for `execute`. Its Events have the command as their default cause. */
 function commandSession(command: AepEvent, session: OwnedSession, respond: CheckedAnswer | undefined): CommandSession {
   const linked = (emission?: AnyEmission): AnyEmission => ({ cause: command.id, ...defined(copyArgument(emission, 'invalid-payload')) });
   return {

@@ -1,3 +1,4 @@
+// First step of `emit`: turns its arguments into a draft. event-maker.ts then turns the draft into an Event.
 import { CATEGORIES, checkExtensions, DEFAULT_MAX_DEPTH, EnvelopeError, type ExtensionValue, isAgentScoped, isForeignEmitter, isVendorType, type JsonObject } from '@aepkit/envelope';
 import { isCapture, memberPath } from '@aepkit/envelope/internal';
 import { typeEntry } from '@aepkit/taxonomy';

@@ -1,3 +1,4 @@
+// Public types for sessions, commands and emissions. An emission is the second argument of `emit`.
 import type { EffectiveAnswer, Rejection } from '@aepkit/control';
 import type { AepEvent, Capture, ExtensionValue, JsonObject, Severity } from '@aepkit/envelope';
 import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';

@@ -1,3 +1,4 @@
+// An epoch store on disk: one shared counter, and a file of notes for each session.
 import { appendFileSync } from 'node:fs';
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -54,7 +55,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
         makeFolder(folder);
         const epoch = await nextEpoch(counter, above);
         const file = join(folder, `${digest(session)}.jsonl`);
-        const memory = await recall(file, session, source);
+        const memory = await loadSession(file, session, source);
         files.set(session, file);
         if (memory === undefined) await prune(folder, maxSessions, new Set(files.values()));
         return { epoch, ...(memory ?? { source }) };
@@ -82,7 +83,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
 }
 
 /** Returns the notes of a session. Creates its file if it is missing. */
-async function recall(file: string, session: string, source: string): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
+async function loadSession(file: string, session: string, source: string): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
   const text = (await orMissing(readFile(file, 'utf8'))) ?? '';
   const memory = readNotes(text, session);
   const next = compacted(session, memory ?? { source });

@@ -1,3 +1,4 @@
+// An epoch is a number that grows each time a session is opened, so that `seq` can start at 0 again.
 import type { Choice, FieldSpec } from '@aepkit/taxonomy';
 
 import { EmitterError } from './errors.js';

@@ -18,6 +18,11 @@ export function priorityOf({ event }: WireEvent): Priority {
   return rank === 0 ? 0 : 1;
 }
 
+/** Returns whether a full queue or spool may drop an Event. */
+export function isDroppable(wire: WireEvent): boolean {
+  return priorityOf(wire) < 2;
+}
+
 /** A queued Event. */
 interface QueueEntry {
   readonly wire: WireEvent;

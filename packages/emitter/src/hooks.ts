@@ -1,21 +1,20 @@
+// Entry `@aepkit/emitter/hooks`, for adapters that turn the hook calls of an agent into Events. Start with `defineAdapter`.
 export { AdapterError } from './hooks/errors.js';
 export { defineAdapter } from './hooks/define-adapter.js';
-export { formAnswers } from './hooks/answers.js';
 export { isExpendable, mayBeSilent, RECORD_VERSION } from './hooks/hook-record.js';
 export { isToken, MAX_IDENTIFIER_LENGTH, MAX_PAYLOAD_DEPTH } from './hooks/hook-call.js';
 export { parsePayload } from './hooks/parse-payload.js';
-export { permissionPrompt, permissionRequest } from './hooks/permission-request.js';
 export { callKey, isCallKey } from './hooks/call-key.js';
-export { questionAnswers, questionFields, questionReplies, schemaFields } from './hooks/forms.js';
+export { formAnswers, questionAnswers, questionFields, questionReplies, schemaFields } from './hooks/forms.js';
 export { branchEvent, transcriptStep, usageEvent } from './hooks/transcript.js';
-export { objects, own, textOf } from './members.js';
-export { commonHooks, commonSpec, commonTool, hookOutput, permissionAnswer, permissionOutput } from './hooks/common-hooks.js';
+export { countOf, firstText, messageText, objects, own, textOf, timeOf } from './members.js';
+export { commonHooks, commonSpec, commonTool, hookOutput, permissionAnswer, permissionOutput, permissionPrompt, permissionRequest } from './hooks/common-hooks.js';
 export { SessionCalls } from './hooks/session-calls.js';
-export { countOf, firstText, messageText, sessionReader, timeOf } from './hooks/session-reader.js';
+export { sessionReader } from './hooks/session-reader.js';
 
 export type { AdapterDefinition, AdapterSpec, HookMapping, QuestionHook } from './hooks/define-adapter.js';
 export type { CommonHook, CommonSpec } from './hooks/common-hooks.js';
-export type { PluginHost } from './hooks/plugin-host.js';
+export type { PluginHost } from './hooks/session-calls.js';
 export type { LineReader, SessionHeader } from './hooks/session-reader.js';
 export type { AdapterErrorCode } from './hooks/errors.js';
 export type { AdapterOptions, Decision, EventDraft, HookAdapter, ReadOptions, TerminalPrompt } from './hooks/hook-adapter.js';

@@ -2,7 +2,7 @@ import type { AepEvent, Severity, WireEvent } from '@aepkit/envelope';
 import { after, backgroundTimers, backoffMs, defined, delay, ignoreErrors, systemTimers, utf8Length, Wakeup, withDeadline, within } from '@aepkit/envelope/internal';
 
 import { EmitterError, transportErrorInfo } from './errors.js';
-import { EventQueue, priorityOf } from './event-queue.js';
+import { EventQueue, isDroppable } from './event-queue.js';
 import { Losses, type LossReason } from './losses.js';
 import type { EmitterSettings } from './options.js';
 import { describeFailure, OUT_OF_TIME, pendingOf, type TransportIssue } from './transport.js';
@@ -95,7 +95,7 @@ export class Sender {
   /** Adds an Event to the queue. If that is full, this or other Events are lost. With `whenFull: 'throw'`, it may throw `queue-full` instead. */
   add(wire: WireEvent): void {
     const dropped = this.#queue.offer(wire, utf8Length(wire.json));
-    if (dropped === undefined && this.#settings.whenFull === 'throw' && priorityOf(wire) === 2) {
+    if (dropped === undefined && this.#settings.whenFull === 'throw' && !isDroppable(wire)) {
       throw new EmitterError('queue-full', 'the queue is full of Events that are never dropped. Wait for flush, and emit again');
     }
     this.#emitted += 1;

@@ -1,3 +1,4 @@
+// Tracks the runs, tool calls and requests of a session. Emitters and hook adapters share this code.
 import { digest, type JsonObject } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString } from '@aepkit/envelope/internal';
 import { type Choice, type FieldSpec, gateData } from '@aepkit/taxonomy';
@@ -12,7 +13,7 @@ export const TOOL_ENDS: ReadonlySet<string> = new Set(['tool.completed', 'tool.f
 /** Types that close a request for attention. */
 export const REQUEST_ENDS: ReadonlySet<string> = new Set(['attention.resolved', 'attention.timeout']);
 
-/** `x.{vendor}.` and this name mark a tool call that has no end when its run or session ends. */
+/** End of the type `x.{vendor}.tool.unfinished`. It marks a tool call that is still open when its run or session ends. */
 export const UNFINISHED = 'tool.unfinished';
 
 /** Maximum number of open requests in a session. */
@@ -130,8 +131,8 @@ export class SessionState {
   apply(event: EventInfo & { readonly id: string }): void {
     const { type, id, time, run, subject = '', cause = '' } = event;
     if (run !== undefined && !this.runs.has(run)) this.runs.set(run, undefined);
-    const place = this.#placeOf(event);
-    if (place !== undefined && !isFinal(place.units.get(place.key))) place.units.set(place.key, { type, id, time });
+    const slot = this.#slotOf(event);
+    if (slot !== undefined && !isFinal(slot.units.get(slot.key))) slot.units.set(slot.key, { type, id, time });
     const request = this.openRequests.get(subject);
     if (type === 'session.ended') this.ended = true;
     else if (type === 'tool.requested') this.calls.set(id, callOf(event));
@@ -144,8 +145,8 @@ export class SessionState {
 
   /** Returns the unit that an Event starts or ends, if the session knows it. */
   protected unitOf(event: EventInfo): Unit | undefined {
-    const place = this.#placeOf(event);
-    return place?.units.get(place.key);
+    const slot = this.#slotOf(event);
+    return slot?.units.get(slot.key);
   }
 
   protected addRequest(memory: RequestMemory, event?: EventInfo): void {
@@ -153,7 +154,8 @@ export class SessionState {
     this.openRequests.set(memory.id, { memory, call: event?.cause, prompt: prompt === undefined ? undefined : digest(prompt) }, requestSize(memory));
   }
 
-  #placeOf(event: EventInfo): { readonly units: BoundedMap<Unit | undefined>; readonly key: string } | undefined {
+  /** Returns the map and the key under which the unit of an Event is stored. */
+  #slotOf(event: EventInfo): { readonly units: BoundedMap<Unit | undefined>; readonly key: string } | undefined {
     const kind = UNITS.get(event.type);
     const id = kind?.idOf(event);
     if (kind === undefined || id === undefined) return undefined;

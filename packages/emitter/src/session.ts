@@ -25,7 +25,7 @@ interface SessionHost {
   onChange(): void;
 }
 
-/** The {@link Session} of an emitter. */
+/** The {@link Session} of an emitter. It checks each Event against the earlier ones, numbers it, and passes it to the sender. */
 export class OwnedSession implements Session {
   readonly name: string;
   readonly source: string;
@@ -157,7 +157,7 @@ function checkAnswered(answer: AepEvent, { id, kind, fields }: RequestMemory): v
 /** Types that only the program itself can report, also as vendor types (AEP-0001 §9). */
 const NOT_FOR_MODELS = /^(?:x\.[^.]*\.)?(?:agent|session|run|tool|delegation|control)\.|^attention\.(?:answered|resolved|timeout)$/;
 /** Members that a model can set. */
-const MEMBERS: readonly string[] = ['type', 'subject', 'run', 'step', 'severity', 'data'];
+const MODEL_MEMBERS: readonly string[] = ['type', 'subject', 'run', 'step', 'severity', 'data'];
 
 /** Limits for the input of a model. They are much lower than those for programs. */
 const MODEL_LIMITS = { maxDepth: 16, maxLength: 65_536 };
@@ -173,7 +173,7 @@ const MODEL_LIMITS = { maxDepth: 16, maxLength: 65_536 };
  */
 export function emitFromModel(session: Session, input: unknown): string {
   const { type, ...emission } = snapshot(input, 'input', MODEL_LIMITS.maxDepth, MODEL_LIMITS.maxLength);
-  if (Object.keys(emission).some((name) => !MEMBERS.includes(name))) throw new EmitterError('invalid-payload', `can only have ${MEMBERS.join(', ')}`, { path: '$.input' });
+  if (Object.keys(emission).some((name) => !MODEL_MEMBERS.includes(name))) throw new EmitterError('invalid-payload', `can only have ${MODEL_MEMBERS.join(', ')}`, { path: '$.input' });
   if (typeof type === 'string' && NOT_FOR_MODELS.test(type)) throw new EmitterError('not-for-models', 'the program reports this type itself', { path: '$.type' });
   // `emit` checks all attributes and the payload.
   return session.emit(type as VendorType, emission);

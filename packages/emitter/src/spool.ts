@@ -1,9 +1,10 @@
+// A transport that stores undelivered Events in a spool, which is a queue on disk. A drain delivers them from there.
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { after, backgroundTimers, backoffMs, defined, delay, ignoreErrors, serial, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
 import { openSpool, type Spool, SpoolError, type SpoolLine, type SpoolOptions } from '@aepkit/spool';
 
 import { TransportError, transportErrorInfo } from './errors.js';
-import { priorityOf } from './event-queue.js';
+import { isDroppable } from './event-queue.js';
 import { resolveTimes } from './options.js';
 import type { Transport, TransportOptions, TransportPeer } from './transport.js';
 
@@ -248,7 +249,7 @@ function tookTooLong(): TransportError {
 function groupLines(batch: readonly WireEvent[]): readonly (readonly SpoolLine[])[] {
   const groups: SpoolLine[][] = [];
   for (const wire of batch) {
-    const line = { text: wire.json, expendable: priorityOf(wire) < 2 };
+    const line = { text: wire.json, expendable: isDroppable(wire) };
     const group = groups.at(-1);
     if (group?.[0]?.expendable === line.expendable) group.push(line);
     else groups.push([line]);

@@ -7,13 +7,13 @@ import { resolveTimes } from './options.js';
 import type { Transport, TransportPeer } from './transport.js';
 
 /** If the endpoint rejects the connection, Events wait until the configuration is corrected. The emitter limits the queue. */
-const FIXED = { role: 'emitter', retryRefused: true, maxQueuedBytes: Infinity } as const;
+const FIXED_OPTIONS = { role: 'emitter', retryRefused: true, maxQueuedBytes: Infinity } as const;
 
 /** Options of the client that the transport sets itself, or that are not about sending. */
-type Reserved = 'role' | 'retryRefused' | 'maxQueuedBytes' | 'identity' | 'capabilities' | 'onCommand' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
+type ReservedOption = 'role' | 'retryRefused' | 'maxQueuedBytes' | 'identity' | 'capabilities' | 'onCommand' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
 
 /** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
-export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Reserved> {
+export interface WebSocketTransportOptions extends Omit<SocketClientOptions, ReservedOption> {
   /** Id of this process of the agent. Default: a new id for each transport. */
   readonly instance?: string;
   /** Identity document (AEP-0003 §8.3). */
@@ -66,7 +66,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
       if (onCommand !== undefined) targets = openSessions;
       const identity = defined({ agent, instance, card });
       const capabilities = (emits ?? control) && defined({ emits, control });
-      client = connectSocket({ ...socket, ...defined({ identity, capabilities, onCommand }), ...FIXED, onStatus: handleStatus });
+      client = connectSocket({ ...socket, ...defined({ identity, capabilities, onCommand }), ...FIXED_OPTIONS, onStatus: handleStatus });
       attached.resolve(client);
     },
 

@@ -1,6 +1,6 @@
 import { SpoolError } from './errors.js';
 import { replaceFile, syncFolder } from './files.js';
-import { BLOCK_BYTES, entryName, fitting, type Folder, occupied, totalOf } from './folder.js';
+import { BLOCK_BYTES, entryName, firstThatFit, type Folder, diskBytes, totalOf } from './folder.js';
 import type { AppendOutcome, SpoolLine } from './options.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */
@@ -9,8 +9,8 @@ const ENTRY_BYTES = 262_144;
 const ENTRY_LINES = 1000;
 
 /**
- * Appends lines. Each run of lines of one kind is written to a draft and gets its place in the queue by one `rename`. So a process that dies leaves
- * whole runs or none, and no append waits for another.
+ * Appends lines. Each group of lines is written to a temporary file and gets its place in the queue by one `rename`. So a process that dies leaves
+ * whole groups or none, and no append waits for another.
  *
  * The place is one after the highest existing one. An append that ended before this one started is in the folder or has been delivered. Appends at
  * the same time may get the same number. Any order is right for those.
@@ -28,19 +28,19 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], l
   let seq = entries.at(-1)?.seq ?? 0;
   let freeBytes = maxBytes - totalOf(entries).bytes;
   try {
-    for (const run of runsOf(lines)) {
-      const expendable = run[0]?.expendable === true;
+    for (const group of groupsOf(lines)) {
+      const expendable = group[0]?.expendable === true;
       const room = freeBytes + (expendable ? 0 : totalOf(expendables).bytes);
-      const kept = fitting(run, Math.floor(room / BLOCK_BYTES) * BLOCK_BYTES, bytesOf);
-      outcome.dropped += run.length - kept.length;
+      const kept = firstThatFit(group, Math.floor(room / BLOCK_BYTES) * BLOCK_BYTES, bytesOf);
+      outcome.dropped += group.length - kept.length;
       if (kept.length === 0) continue;
       const content = Buffer.from(kept.map(({ text }) => `${text}\n`).join(''));
       const name = entryName({ seq: (seq += 1), expendable, lines: kept.length, bytes: content.length, label });
-      freeBytes -= occupied(content.length);
+      freeBytes -= diskBytes(content.length);
       while (freeBytes < 0) {
         const oldest = expendables.shift();
         if (oldest === undefined) break;
-        freeBytes += occupied(oldest.bytes);
+        freeBytes += diskBytes(oldest.bytes);
         if (await folder.remove(oldest.name)) outcome.dropped += totalOf([oldest]).lines;
       }
       await replaceFile(folder.pathOf(name), content, { sync: fsync });
@@ -53,12 +53,12 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], l
   return outcome;
 }
 
-/** Splits lines into runs for one file each. The lines of a run are all expendable, or none is. */
-function* runsOf(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
+/** Splits lines into groups for one file each. The lines of a group are all expendable, or none is. */
+function* groupsOf(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
   for (let start = 0; start < lines.length; ) {
     const next = lines.slice(start, start + ENTRY_LINES);
     const sizeOf = (line: SpoolLine): number => (Boolean(line.expendable) === Boolean(next[0]?.expendable) ? bytesOf(line) : Infinity);
-    const count = Math.max(1, fitting(next, ENTRY_BYTES, sizeOf).length);
+    const count = Math.max(1, firstThatFit(next, ENTRY_BYTES, sizeOf).length);
     yield next.slice(0, count);
     start += count;
   }

@@ -1,9 +1,10 @@
+// A drain delivers the lines of a spool, and removes them. An entry is one file of lines, and a draft is an entry that is being written.
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 
 import { errorCode } from './files.js';
-import { type Entry, fitting, type Folder, type Listing, nonce } from './folder.js';
+import { type Entry, firstThatFit, type Folder, type Listing, nonce } from './folder.js';
 import type { DrainOptions, DrainOutcome } from './options.js';
 
 /** Number of files that are read in parallel. Each one mostly waits for a thread, not for the disk. */
@@ -13,7 +14,7 @@ const ABANDONED_MS = 86_400_000;
 /** Maximum length of a string in Node, in bytes of ASCII. */
 const MAX_STRING_BYTES = 536_870_888;
 /** Codes for a link, a socket, a device, or a file that only another user can read. */
-const ODD_FILE = new Set(['ELOOP', 'EMLINK', 'EFTYPE', 'ENXIO', 'ENODEV', 'EACCES', 'EPERM', 'EISDIR']);
+const FOREIGN_FILE_CODES = new Set(['ELOOP', 'EMLINK', 'EFTYPE', 'ENXIO', 'ENODEV', 'EACCES', 'EPERM', 'EISDIR']);
 
 /** Limits of one drain. */
 type Bounds = Required<Omit<DrainOptions, 'signal'>> & { readonly isStopped: () => boolean };
@@ -35,11 +36,11 @@ export async function drainLines(folder: Folder, lock: string, deliver: (lines: 
     if (!left || bounds.isStopped() || found.locks[0]?.name !== lock) return { delivered, left, busy: false };
     await folder.touch(lock);
     // A batch needs the entries that leave room in it, and one more.
-    const withinLines = fitting(found.entries, maxLines - 1, ({ lines, skipped }) => lines - skipped);
-    const needed = found.entries.slice(0, fitting(withinLines, maxBytes - 1, ({ bytes }) => bytes).length + 1);
+    const withinLines = firstThatFit(found.entries, maxLines - 1, ({ lines, skipped }) => lines - skipped);
+    const needed = found.entries.slice(0, firstThatFit(withinLines, maxBytes - 1, ({ bytes }) => bytes).length + 1);
     const files = (await inParallel(needed, (entry) => readEntry(folder, entry))).flat();
     const lines = files.flatMap((file) => file.lines).slice(0, maxLines);
-    const batch = lines.slice(0, Math.max(1, fitting(lines, maxBytes, (line) => Buffer.byteLength(line) + 1).length));
+    const batch = lines.slice(0, Math.max(1, firstThatFit(lines, maxBytes, (line) => Buffer.byteLength(line) + 1).length));
     if (batch.length > 0) await deliver(batch);
     await removeLines(folder, files, batch.length);
     delivered += batch.length;
@@ -57,7 +58,7 @@ async function readEntry(folder: Folder, entry: Entry): Promise<EntryContent[]> 
     return [{ entry, lines: lines.slice(entry.skipped), lost: Math.max(0, entry.lines - lines.length) }];
   } catch (error) {
     // It would block the queue for ever. It is not removed, because it may belong to another user.
-    if (ODD_FILE.has(errorCode(error) ?? '')) await folder.rename(entry.name, `odd-${nonce()}-${entry.name}`);
+    if (FOREIGN_FILE_CODES.has(errorCode(error) ?? '')) await folder.rename(entry.name, `odd-${nonce()}-${entry.name}`);
     else if (errorCode(error) !== 'ENOENT') throw error;
     return [];
   }
@@ -79,7 +80,7 @@ async function readOwnFile(path: string, bytes: number): Promise<Buffer> {
 
 /** Removes the first `count` lines of these entries. */
 async function removeLines(folder: Folder, files: readonly EntryContent[], count: number): Promise<void> {
-  const whole = fitting(files, count, ({ lines }) => lines.length);
+  const whole = firstThatFit(files, count, ({ lines }) => lines.length);
   // If a file is gone, an append that needed room has dropped it during its delivery, and counted its lines.
   await inParallel(whole, async ({ entry, lines, lost }) => folder.countDropped((await folder.remove(entry.name)) ? lost : -lines.length));
   const rest = count - whole.flatMap(({ lines }) => lines).length;

@@ -1,3 +1,4 @@
+// The lock that lets only one process at a time deliver the lines of a spool.
 import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
@@ -40,7 +41,7 @@ export async function withDrainLock<T>(folder: Folder, task: (lock: string) => P
     return newest?.name === mine ? await task(mine) : undefined;
   } finally {
     clearInterval(heartbeat);
-    // After an error, no other process may take the lock, because this one is alive. But this one may.
+    // If the release fails, the lock still names a living process. Remember it, so that this process can take it again.
     await folder.rename(mine, `lock-${lock.number + 2}-free`).catch(() => givenUp.add(holder));
   }
 }
@@ -84,6 +85,6 @@ async function startOf(pid: number): Promise<string | undefined> {
   const text = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
   // The second field is the name of the program. It may contain anything, including parentheses.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  // A zombie process does nothing any more.
+  // `fields[0]` is the state (Z: zombie, X: dead), and `fields[19]` the start time.
   return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
 }

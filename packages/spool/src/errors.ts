@@ -26,7 +26,7 @@ export class SpoolError extends Error {
 const NO_SPACE = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
 
 /** Wraps an error of the file system. */
-export function failure(what: string, error: unknown): SpoolError {
+export function toSpoolError(what: string, error: unknown): SpoolError {
   if (error instanceof SpoolError) return error;
   const code = errorCode(error) ?? 'unknown error';
   return new SpoolError(NO_SPACE.has(code) ? 'no-space' : 'unavailable', `${what}: ${code}`, { cause: error });

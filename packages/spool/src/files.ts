@@ -1,3 +1,4 @@
+// Entry `@aepkit/spool/files`: file operations that other packages use, too.
 import { closeSync, constants, fstatSync, mkdirSync, openSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';

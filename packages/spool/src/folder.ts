@@ -1,3 +1,4 @@
+// The layout of a spool on disk. All state is in file names, so that one `rename` changes it atomically.
 import { readdirSync } from 'node:fs';
 import { chmod, open, readdir, rename, stat, unlink, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -43,7 +44,7 @@ export function hasLines(path: string): boolean {
 export const BLOCK_BYTES = 4096;
 
 /** Returns the disk space for a number of bytes, in whole blocks. */
-export function occupied(bytes: number): number {
+export function diskBytes(bytes: number): number {
   return Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
 }
 
@@ -185,12 +186,12 @@ async function succeeds(change: Promise<unknown>, expected = 'ENOENT'): Promise<
 export function totalOf(entries: readonly Entry[]): { readonly lines: number; readonly bytes: number } {
   return {
     lines: entries.reduce((sum, { lines, skipped }) => sum + Math.max(0, lines - skipped), 0),
-    bytes: entries.reduce((sum, { bytes }) => sum + occupied(bytes), 0),
+    bytes: entries.reduce((sum, { bytes }) => sum + diskBytes(bytes), 0),
   };
 }
 
 /** Returns the first items, as many as fit into the room together. */
-export function fitting<T>(items: readonly T[], room: number, sizeOf: (item: T) => number): readonly T[] {
+export function firstThatFit<T>(items: readonly T[], room: number, sizeOf: (item: T) => number): readonly T[] {
   let total = 0;
   const end = items.findIndex((item) => (total += sizeOf(item)) > room);
   return end < 0 ? items : items.slice(0, end);

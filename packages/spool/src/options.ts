@@ -1,3 +1,4 @@
+// Options and results of a spool, which is a queue of lines on disk.
 /** Options of {@link Spool.drain}. */
 export interface DrainOptions {
   /** Maximum number of lines in a batch. Default 500. */

@@ -1,7 +1,7 @@
 import { appendLines } from './append-lines.js';
 import { drainLines } from './drain-lines.js';
 import { withDrainLock } from './drain-lock.js';
-import { failure, SpoolError } from './errors.js';
+import { SpoolError, toSpoolError } from './errors.js';
 import { errorCode } from './files.js';
 import { Folder, totalOf } from './folder.js';
 import { type AppendOutcome, checkLimits, type DrainOptions, type DrainOutcome, type SpoolLine, type SpoolOptions, type SpoolStats } from './options.js';
@@ -82,7 +82,7 @@ export class Spool {
     return this.#use(() => this.#folder.takeDropped());
   }
 
-  /** Ends a running drain after its current delivery. A spool keeps no file open, so others need not be closed. */
+  /** Ends a running drain after its current delivery. A spool keeps no file open, so you only need this call to stop a drain. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled([this.#appends, this.#draining]);
@@ -103,7 +103,7 @@ export class Spool {
   async #use<T>(task: () => Promise<T>): Promise<T> {
     const { path } = this.#folder.options;
     if (this.#isClosed) throw new SpoolError('closed', `the spool ${path} is closed`);
-    return task().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${path}`, error)));
+    return task().catch((error: unknown) => Promise.reject(toSpoolError(`cannot use the spool ${path}`, error)));
   }
 }
 
@@ -123,6 +123,6 @@ export async function openSpool({ path, maxBytes = 67_108_864, maxLineBytes = 1_
   if (path === '') throw new RangeError('path must not be empty');
   checkLimits({ maxBytes, maxLineBytes });
   const folder = new Folder({ path, maxBytes, maxLineBytes, fsync });
-  await folder.prepare().catch((error: unknown) => Promise.reject(failure(`cannot use the spool ${path}`, error)));
+  await folder.prepare().catch((error: unknown) => Promise.reject(toSpoolError(`cannot use the spool ${path}`, error)));
   return new Spool(folder);
 }

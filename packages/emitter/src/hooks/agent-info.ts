@@ -1,3 +1,4 @@
+// Types with which an adapter describes its agent: how to install hooks, and what aepkit cannot see.
 /**
  * How an agent runs hooks: where its settings are, and what an entry looks like. Its adapter package exports one as `hookSettings`.
  *
@@ -35,9 +36,9 @@ export interface HookSettings {
   readonly acceptsNull?: boolean;
   /** Versions of the agent that ignore the whole file because of a hook that they do not know. Default: there are none. */
   readonly strictVersions?: StrictVersions;
-  /** Returns the files that can turn hooks off, the strongest last. A path with `/` at the end is a folder of JSON files. Default: the settings file. */
+  /** Returns the files that can turn hooks off, in rising order of precedence. A path with `/` at the end is a folder of JSON files. Default: the settings file. */
   readonly switchFiles?: (place: AgentPlace) => readonly string[];
-  /** Settings that turn all hooks off, with the value that does it: `{ 'hooks.enabled': false }`. The strongest file that has the setting counts. */
+  /** Settings that turn all hooks off, with the value that does it: `{ 'hooks.enabled': false }`. The last of the `switchFiles` that has the setting counts. */
   readonly offSwitches?: Readonly<Record<string, boolean>>;
   /** Returns further reasons why the agent does not run the installed hooks, for people. */
   readonly problems?: (situation: HookSituation) => readonly string[];
@@ -67,7 +68,7 @@ export interface AgentPlace {
 export interface HookSituation {
   /** Content of the settings file. */
   readonly settings: Readonly<Record<string, unknown>>;
-  /** Returns the values that a setting such as `hooks.enabled` has in the {@link HookSettings.switchFiles}, the strongest last. Further names are older ones. */
+  /** Returns the values that a setting such as `hooks.enabled` has in the {@link HookSettings.switchFiles}, in rising order of precedence. Further names are older ones. */
   readonly valuesOf: (...names: readonly string[]) => readonly { readonly file: string; readonly value: unknown }[];
   /** Names that the settings file has, with and without links. */
   readonly files: readonly string[];

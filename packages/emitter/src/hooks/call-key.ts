@@ -1,3 +1,4 @@
+// Each hook call has a key: a ULID, which is an id of 26 characters that starts with a time.
 import { digest } from '@aepkit/envelope';
 
 // Crockford's base 32, as ULIDs have it.

@@ -1,3 +1,4 @@
+// Parts that the adapters of several agents share: mappings of hooks to Events, and permission prompts.
 import type { AdapterSpec, HookMapping } from './define-adapter.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
@@ -90,4 +91,22 @@ function usage(agent: string, call: HookCall): HookEvent {
 
 function helperEvent(type: `delegation.subagent.${'started' | 'stopped'}`, call: HookCall): HookEvent {
   return { type, subject: call.identifier('agent_id'), data: { agent_type: call.token('agent_type') } };
+}
+
+/** Returns the request for a permission to call a tool, answered with `allow` or `deny`. */
+export function permissionRequest(tool: ToolCall, what?: string, why?: string): HookEvent {
+  const options = [
+    { id: 'allow', label: 'Allow' },
+    { id: 'deny', label: 'Deny' },
+  ];
+  return { type: 'attention.requested', tool, data: { kind: 'permission', prompt: permissionPrompt(tool.name, what, why), options } };
+}
+
+/**
+ * Returns the prompt of a request for a permission: `Permission requested: {name} — {why}`, and below it what the agent wants to run, open or change.
+ * Parts that are missing are left out. On a line of its own, a command cannot pass for a reason.
+ */
+export function permissionPrompt(name: string, what?: string, why?: string): string {
+  const reason = why?.replace(/\s+/g, ' ').trim() ?? '';
+  return `Permission requested: ${name}${reason === '' ? '' : ` — ${reason}`}${what === undefined ? '' : `\n${what}`}`;
 }

@@ -60,7 +60,7 @@ export interface AdapterDefinition extends Pick<HookAdapter, 'agent' | 'question
   create(options: AdapterOptions): HookAdapter;
 }
 
-const AGENT = /^[a-z0-9][a-z0-9_-]{0,63}$/;
+const AGENT_NAME = /^[a-z0-9][a-z0-9_-]{0,63}$/;
 
 /**
  * Declares the adapter of an agent. Throws {@link AdapterError} `invalid-definition`.
@@ -74,7 +74,7 @@ const AGENT = /^[a-z0-9][a-z0-9_-]{0,63}$/;
  */
 export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
   const { agent, questions = {} } = spec;
-  if (!AGENT.test(agent)) throw new AdapterError('invalid-definition', '$.agent', 'must have lower-case letters, digits, - and _ only');
+  if (!AGENT_NAME.test(agent)) throw new AdapterError('invalid-definition', '$.agent', 'must have lower-case letters, digits, - and _ only');
   const questionOf = (call: HookCall): QuestionHook | undefined => {
     const question = Object.hasOwn(questions, call.hook) ? questions[call.hook] : undefined;
     return question?.accepts?.(call) === false ? undefined : question;
@@ -110,7 +110,7 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       sessions.set(name, session);
       return events;
     } catch (error) {
-      // Positions of Events that nobody gets are given again.
+      // The Events are discarded, so forget the session to free their positions.
       sessions.delete(name);
       throw error;
     }
@@ -192,13 +192,13 @@ function vendorType(agent: string, hook: string): string {
   return `x.${agent}.session.${words.replace(/[^a-z0-9_]/g, '_').slice(0, 64)}`;
 }
 
-/** An id that is too long belongs to no call that was accepted. */
+/** Returns the valid ids of tool calls, as many as fit into a record. */
 function callIds(ids: readonly unknown[]): readonly string[] {
   const fits = idBudget();
   return ids.filter((id): id is string => typeof id === 'string' && id !== '' && id.length <= MAX_IDENTIFIER_LENGTH).slice(0, MAX_CALLS).filter(fits);
 }
 
-/** Created for the first string that needs it: most calls have none. */
+/** Returns a redactor that is created on first use, because most hook calls need none. */
 function defaultRedactor(): Redactor {
   let created: Redactor | undefined;
   const redactor = (): Redactor => (created ??= createRedactor());

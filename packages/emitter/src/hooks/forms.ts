@@ -1,4 +1,5 @@
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
+// Turns the questions of agents into the fields of a form, and converts the answers in both directions.
+import { digest, type JsonObject, type JsonValue } from '@aepkit/envelope';
 
 import { isObject, objects, own, textOf } from '../members.js';
 
@@ -8,7 +9,7 @@ export const MAX_FORM_ITEMS = 100;
 /** Maximum length of all ids of a form, or of one list, in UTF-16 units: an Event that is too large would hide the request. */
 const MAX_ID_CHARS = 50_000;
 
-/** Returns a function that accepts strings while they fit together. */
+/** Returns a function that accepts ids until their total length reaches the limit. */
 export function idBudget(): (text: string) => boolean {
   let left = MAX_ID_CHARS;
   return (text) => text.length <= left && (left -= text.length) >= 0;
@@ -46,7 +47,7 @@ function answerOf(question: JsonObject, answer: string): JsonValue {
   return multi ? ids : (ids[0] ?? answer);
 }
 
-/** Returns the answers to a list of questions as Claude Code takes them: labels or text by question. Takes back {@link questionAnswers}. */
+/** Returns the answers to a list of questions as Claude Code takes them: labels or text by question. It is the inverse of {@link questionAnswers}. */
 export function questionReplies(input: JsonObject | undefined, values: JsonObject): JsonObject {
   return Object.fromEntries(
     objects(own(input, 'questions'), MAX_FORM_ITEMS).flatMap((question, index) => {
@@ -87,4 +88,39 @@ function labelOr(label: unknown, id: string): string {
 
 function primitive(type: unknown): 'number' | 'boolean' | 'string' {
   return type === 'number' || type === 'integer' ? 'number' : type === 'boolean' ? 'boolean' : 'string';
+}
+
+/** Returns the answers that a form can have: strings, numbers and booleans by id of their field. */
+export function formAnswers(values: JsonObject | undefined): JsonObject {
+  const fits = idBudget();
+  const simple = Object.entries(values ?? {}).filter(([id, value]) => id !== '' && ['string', 'number', 'boolean'].includes(typeof value));
+  return Object.fromEntries(simple.slice(0, MAX_FORM_ITEMS).filter(([id]) => fits(id)));
+}
+
+/**
+ * Returns a mark for each answer that is a string: four digits of its digest. A string is content unless it is one of the choices, which only
+ * the session knows. The mark finds it among the choices, and is too short to find it anywhere else.
+ */
+export function answerMarks(values: JsonValue | undefined): JsonObject {
+  return Object.fromEntries((isObject(values) ? Object.entries(values) : []).flatMap(([id, value]) => (typeof value === 'string' ? [[id, markOf(value)]] : [])));
+}
+
+function markOf(text: string): string {
+  return digest(text).slice(0, 4);
+}
+
+/** Returns the answers that fit the fields of their form. Choices are found by their marks. */
+export function answersByField(fields: readonly JsonValue[], values: JsonValue | undefined, marks: JsonObject): JsonObject {
+  return Object.fromEntries(
+    objects(fields).flatMap((field): [string, JsonValue][] => {
+      const id = own(field, 'id') as string;
+      if (own(field, 'type') === 'select') {
+        const found = objects(own(field, 'choices')).filter((choice) => markOf(own(choice, 'id') as string) === own(marks, id));
+        // Two choices with the same mark cannot be told apart.
+        return found.length === 1 ? [[id, own(found[0], 'id') as string]] : [];
+      }
+      const value = own(values, id);
+      return value !== undefined && typeof value === own(field, 'type') ? [[id, value]] : [];
+    }),
+  );
 }

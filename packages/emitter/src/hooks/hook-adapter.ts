@@ -90,7 +90,7 @@ export interface HookAdapter {
   parse(record: unknown): HookRecord;
   /** Makes the Events of a record, with their positions: none, one or several. If it throws, the session is forgotten. */
   place(record: HookRecord): readonly WireEvent[];
-  /** {@link place} of {@link read}. */
+  /** Returns the Events of a hook call. It calls {@link read}, and then {@link place}. */
   handle(payload: unknown, options?: ReadOptions): readonly WireEvent[];
   /** Returns source and id of the first Event of a record. If a log has it, the call was stored before. The session must be known or new. */
   identityOf(record: HookRecord): { readonly source: string; readonly id: string } | undefined;

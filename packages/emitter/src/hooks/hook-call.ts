@@ -1,3 +1,4 @@
+// Reads the payload of a hook call, which is untrusted JSON.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
@@ -79,24 +80,24 @@ export function hookCall(payload: unknown, { session, hook }: PayloadNames = {})
 
 /** Returns a reader of an object at a path. Throws {@link AdapterError} with the code unless the value is an object. */
 export function membersOf(object: unknown, path: string, code: AdapterErrorCode): Members {
-  const refuse = (name: string | undefined, message: string): never => {
+  const reject = (name: string | undefined, message: string): never => {
     throw new AdapterError(code, name === undefined ? path : `${path}.${name}`, message);
   };
-  if (!isObject(object)) return refuse(undefined, 'must be an object');
+  if (!isObject(object)) return reject(undefined, 'must be an object');
   const identifier = (name: string): string | undefined => {
     const value = own(object, name);
     if (value === undefined || value === null || value === '') return undefined;
-    if (typeof value !== 'string') return refuse(name, 'must be a string');
-    if (value.length > MAX_IDENTIFIER_LENGTH) return refuse(name, `must have at most ${MAX_IDENTIFIER_LENGTH} characters`);
+    if (typeof value !== 'string') return reject(name, 'must be a string');
+    if (value.length > MAX_IDENTIFIER_LENGTH) return reject(name, `must have at most ${MAX_IDENTIFIER_LENGTH} characters`);
     return value.toWellFormed();
   };
-  const value = (name: string): JsonValue => jsonOf(own(object, name), 0, (message) => refuse(name, message));
+  const value = (name: string): JsonValue => jsonOf(own(object, name), 0, (message) => reject(name, message));
   const only = <T>(name: string, is: (item: unknown) => item is T): T | undefined => {
     const item: unknown = own(object, name);
     return is(item) ? item : undefined;
   };
   return {
-    required: (name) => identifier(name) ?? refuse(name, 'must be a string that is not empty'),
+    required: (name) => identifier(name) ?? reject(name, 'must be a string that is not empty'),
     identifier,
     token: (name) => only(name, isToken),
     count: (name) => only(name, isCount),
@@ -119,8 +120,8 @@ function isText(value: unknown): value is string {
 }
 
 /** Returns a copy without lone surrogates. Numbers that a JSON number of JavaScript cannot hold become strings, as RFC 8785 advises. */
-function jsonOf(value: unknown, depth: number, refuse: (message: string) => never): JsonValue {
-  if (depth > MAX_PAYLOAD_DEPTH) return refuse(`is nested deeper than ${MAX_PAYLOAD_DEPTH}`);
+function jsonOf(value: unknown, depth: number, reject: (message: string) => never): JsonValue {
+  if (depth > MAX_PAYLOAD_DEPTH) return reject(`is nested deeper than ${MAX_PAYLOAD_DEPTH}`);
   switch (typeof value) {
     case 'undefined':
       return null;
@@ -135,10 +136,10 @@ function jsonOf(value: unknown, depth: number, refuse: (message: string) => neve
       return Number.isFinite(value) ? value + 0 : String(value);
     case 'object':
       if (value === null) return null;
-      if (Array.isArray(value)) return value.map((item: unknown) => jsonOf(item, depth + 1, refuse));
+      if (Array.isArray(value)) return value.map((item: unknown) => jsonOf(item, depth + 1, reject));
       // fromEntries defines members; assigning would let a key of `__proto__` set the prototype.
-      return Object.fromEntries(Object.entries(value).map(([key, item]: [string, unknown]) => [key.toWellFormed(), jsonOf(item, depth + 1, refuse)]));
+      return Object.fromEntries(Object.entries(value).map(([key, item]: [string, unknown]) => [key.toWellFormed(), jsonOf(item, depth + 1, reject)]));
     default:
-      return refuse('has something that is not JSON');
+      return reject('has something that is not JSON');
   }
 }

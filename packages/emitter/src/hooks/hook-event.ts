@@ -1,3 +1,4 @@
+// The Events of a hook call before they have ids and positions. To lower an Event means to remove content above its capture level.
 import { type Capture, digest, type JsonObject, type JsonValue, type Severity } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
 import { gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
@@ -5,7 +6,7 @@ import { gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
 import { ceilingOf, type Ceilings } from '../ceilings.js';
 import type { AgentType, SessionType, VendorType } from '../emission.js';
 import { own } from '../members.js';
-import { answerMarks } from './answers.js';
+import { answerMarks } from './forms.js';
 
 /** Payload of a {@link HookEvent}. Members that are undefined are left out. */
 export interface HookData {
@@ -36,7 +37,7 @@ export interface HookEvent {
   readonly prompt?: string;
   /** Fields of the answered form. Default: those of the request. */
   readonly fields?: readonly JsonObject[];
-  /** No request is made while one of these kinds is open. */
+  /** Kinds of requests. If one of them is open, this request is left out. */
   readonly unless?: readonly string[];
   /** Whether the end of the run ends its tool calls, too. `run.cancelled` always does. */
   readonly endsCalls?: boolean;
@@ -110,7 +111,7 @@ function payloadOf({ data = {}, tool }: HookEvent, type: string, { request, help
   return defined({ tool: defined({ name: tool.name, call_id: tool.call }), ...(type === 'tool.requested' ? { args: tool.input } : {}), subagent: helper, ...given });
 }
 
-/** Lowers a payload. */
+/** Returns a payload without content above `level`, and the capture level of the result. */
 export function lowered(
   type: string,
   data: JsonObject,

@@ -1,3 +1,4 @@
+// A record is a hook call in the form that the hook command sends to the collector, or stores in a spool.
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
 
@@ -49,15 +50,15 @@ const EVENT_MEMBERS = ['type', 'subject', 'severity', 'capture', 'data', 'tool',
 export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   if (own(value, 'v') === 2) return parseRecord(fromVersion2(value as JsonObject), options);
   const record = readerOf(value, '$', RECORD_MEMBERS);
-  if (record.count('v') !== RECORD_VERSION) return refuse('$.v', `must be 2 or ${RECORD_VERSION}`);
-  if (record.required('agent') !== options.agent) return refuse('$.agent', `must be ${options.agent}`);
+  if (record.count('v') !== RECORD_VERSION) return reject('$.v', `must be 2 or ${RECORD_VERSION}`);
+  if (record.required('agent') !== options.agent) return reject('$.agent', `must be ${options.agent}`);
   const ceilings = lowerCeilings(options.ceilings, ceilingsOf(record));
   const [key, run, time] = [record.identifier('key'), record.identifier('run'), record.count('time') ?? Infinity];
-  if (key !== undefined && !isCallKey(key)) return refuse('$.key', 'must be a ULID');
-  if (run !== undefined && !isRunId(run)) return refuse('$.run', 'must be the name of a run');
-  if (time > MAX_TIME_MS) return refuse('$.time', 'must be milliseconds since 1970');
+  if (key !== undefined && !isCallKey(key)) return reject('$.key', 'must be a ULID');
+  if (run !== undefined && !isRunId(run)) return reject('$.run', 'must be the name of a run');
+  if (time > MAX_TIME_MS) return reject('$.time', 'must be milliseconds since 1970');
   const events = record.value('events');
-  if (!Array.isArray(events) || events.length > MAX_RECORD_EVENTS) return refuse('$.events', `must be a list of at most ${MAX_RECORD_EVENTS}`);
+  if (!Array.isArray(events) || events.length > MAX_RECORD_EVENTS) return reject('$.events', `must be a list of at most ${MAX_RECORD_EVENTS}`);
   const calls = record.value('endedCalls');
   return defined({
     v: RECORD_VERSION,
@@ -85,7 +86,7 @@ const TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-
 function parseEvent(value: unknown, path: string, options: LowerOptions): RecordedEvent {
   const event = readerOf(value, path, EVENT_MEMBERS);
   const type = event.required('type');
-  if (!TYPE.test(type)) return refuse(`${path}.type`, 'must be a type that hooks can report');
+  if (!TYPE.test(type)) return reject(`${path}.type`, 'must be a type that hooks can report');
   const [subject, prompt] = [event.identifier('subject'), event.text('prompt')];
   const [tool, unless, list] = [event.object('tool'), event.value('unless'), event.value('fields')];
   const called = tool === undefined ? undefined : readerOf(tool, `${path}.tool`, ['name', 'call', 'input']);
@@ -116,17 +117,17 @@ function shownData(type: string, data: JsonObject, capture: Capture, shape: Para
 }
 
 function levelOf(members: Members, name: string, path: string): Capture {
-  return CAPTURES.find((level) => level === members.text(name)) ?? refuse(`${path}.${name}`, `must be one of ${CAPTURES.join(', ')}`);
+  return CAPTURES.find((level) => level === members.text(name)) ?? reject(`${path}.${name}`, `must be one of ${CAPTURES.join(', ')}`);
 }
 
-/** A record has no other members: what a reader does not know may be content. */
+/** Returns a reader of an object that may have only these members. An unknown member could contain content, so it is rejected. */
 function readerOf(value: unknown, path: string, names: readonly string[]): Members {
   const members = membersOf(value, path, 'invalid-record');
-  if (Object.keys(value as object).some((name) => !names.includes(name))) return refuse(path, 'has a member that records do not have');
+  if (Object.keys(value as object).some((name) => !names.includes(name))) return reject(path, 'has a member that records do not have');
   return members;
 }
 
-function refuse(path: string, message: string): never {
+function reject(path: string, message: string): never {
   throw new AdapterError('invalid-record', path, message);
 }
 

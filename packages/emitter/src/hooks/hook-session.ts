@@ -82,7 +82,7 @@ export class HookSession extends SessionState {
 
   /**
    * Finds the open call that a hook is about: by its id or, if a hook has none, by name and input. Of several that look the same, it is the
-   * oldest one without a mark.
+   * oldest one that is not marked as unfinished.
    *
    * @param unasked prefer a call without an open request
    */

@@ -5,8 +5,8 @@ import { gateData } from '@aepkit/taxonomy';
 import { ceilingOf } from '../ceilings.js';
 import { isObject, own, textOf } from '../members.js';
 import { type OpenCall, type OpenRequest, requestOf, RUN_ENDS, TOOL_ENDS, UNFINISHED, unfinishedCall } from '../session-state.js';
-import { answersByField } from './answers.js';
 import { idAfter } from './call-key.js';
+import { answersByField } from './forms.js';
 import type { RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import type { HookSession } from './hook-session.js';
@@ -57,22 +57,22 @@ class Linker {
     else if (this.#session.repeats(event, time)) return;
     else if (type === 'tool.requested' && this.#isCallKnown) return;
     else if (TOOL_ENDS.has(type)) this.#endCall(event);
-    else if (type === 'attention.requested') this.#ask(event);
-    else if (type === 'attention.answered' && event.tool !== undefined && event.fields === undefined) this.#decide(event);
-    else if (type === 'attention.answered' || type === 'attention.resolved') this.#answer(event);
+    else if (type === 'attention.requested') this.#openRequest(event);
+    else if (type === 'attention.answered' && event.tool !== undefined && event.fields === undefined) this.#answerPermission(event);
+    else if (type === 'attention.answered' || type === 'attention.resolved') this.#answerForm(event);
     else if (type === 'delegation.subagent.stopped') this.#emit(event, { run: this.#runOf(event), cause: this.#session.causeOf(event) });
     else this.#emit(event, { run: this.#runOf(event) });
     const overdue = this.#session.overdueCall();
-    if (overdue !== undefined) this.#mark(overdue);
+    if (overdue !== undefined) this.#markUnfinished(overdue);
   }
 
-  /** A call that was refused has no other end. */
+  /** Closes the tool calls with these ids. For a call that a person has denied, no other hook reports an end. */
   endCalls(ids: readonly string[]): void {
     for (const id of ids) {
       const call = this.#session.findCall({ name: '', call: id });
       if (call?.callId !== id) continue;
       for (const request of this.#session.requestsAbout(call.id)) this.#dismiss(request);
-      if (!call.unfinished) this.#mark(call);
+      if (!call.unfinished) this.#markUnfinished(call);
     }
   }
 
@@ -85,7 +85,7 @@ class Linker {
       if (request.memory.kind === 'input' && request.call === undefined) this.#settle(request, {});
       else this.#dismiss(request);
     }
-    this.#markCalls();
+    this.#markAllUnfinished();
     // An interrupted turn has no hook for its end.
     this.#cancelRun();
     this.#emit(event, { run: this.#namedRun() ?? this.#record.key ?? this.#options.createId() });
@@ -99,7 +99,7 @@ class Linker {
     if (open === undefined || open.id === run) {
       const all = event.endsCalls === true || event.type === 'run.cancelled';
       for (const request of this.#session.requests()) if (all || (request.call === undefined && request.memory.kind === 'permission')) this.#dismiss(request);
-      if (all) this.#markCalls();
+      if (all) this.#markAllUnfinished();
     }
     this.#emit(event, { run, cause: open?.id === run ? open.event : undefined });
   }
@@ -107,7 +107,7 @@ class Linker {
   /** A session has one `session.ended` (AEP-0002 §2.5), so the end of a resumed one has a type of its own. */
   #endSession(event: RecordedEvent): void {
     for (const request of this.#session.requests()) this.#dismiss(request);
-    this.#markCalls();
+    this.#markAllUnfinished();
     this.#cancelRun();
     if (!this.#session.ended) this.#emit(event);
     else if (this.#session.resumed) this.#emit({ ...event, type: `x.${this.#record.agent}.session.ended` });
@@ -124,7 +124,7 @@ class Linker {
     this.#emit(event, { run, cause: call?.id });
   }
 
-  #ask(event: RecordedEvent): void {
+  #openRequest(event: RecordedEvent): void {
     const { tool, unless } = event;
     const open = this.#session.requests();
     if (unless !== undefined && open.some(({ memory }) => unless.includes(memory.kind))) return;
@@ -141,18 +141,18 @@ class Linker {
   }
 
   /** A person has allowed or denied a call in the terminal. At `none` the Event does not say which. */
-  #decide(event: RecordedEvent): void {
+  #answerPermission(event: RecordedEvent): void {
     const call = this.#callOf(event);
     const option = textOf(own(event.data, 'answer'), 'option');
     const [request] = this.#requestsAbout(event, call);
     if (request !== undefined) this.#settle(request, answerTo(request, option), call?.run);
     if (call === undefined || call.unfinished) return;
-    if (option === 'deny') this.#mark(call);
+    if (option === 'deny') this.#markUnfinished(call);
     else this.#isCallKnown = call.callId === undefined && (request !== undefined || call.digest !== undefined);
   }
 
-  /** A hook names what was asked about, and not the request. */
-  #answer(event: RecordedEvent): void {
+  /** Answers or dismisses a form. The hook does not know the id of the request, so it is found by tool or subject. */
+  #answerForm(event: RecordedEvent): void {
     const { type, subject, tool, marks } = event;
     const call = this.#callOf(event);
     const request =
@@ -175,31 +175,31 @@ class Linker {
 
   /** Records an answer that was given in the interface of the agent, and closes the request. */
   #settle({ memory: { id } }: OpenRequest, answer: JsonObject, run = this.#session.run?.id, capture: RecordedEvent['capture'] = 'metadata'): void {
-    const cause = this.#emitOwn('attention.answered', { answer, via: 'oob' }, { subject: id, run, cause: id, capture });
-    this.#emitOwn('attention.resolved', { resolution: 'answered' }, { subject: id, run, cause });
+    const cause = this.#emitInferred('attention.answered', { answer, via: 'oob' }, { subject: id, run, cause: id, capture });
+    this.#emitInferred('attention.resolved', { resolution: 'answered' }, { subject: id, run, cause });
   }
 
   /** Closes a request that nobody answered, or that the user refused in the agent (AEP-0002 §7.2). */
   #dismiss({ memory: { id } }: OpenRequest, resolution: 'dismissed' | 'auto' = 'dismissed', run = this.#session.run?.id): void {
-    this.#emitOwn('attention.resolved', { resolution }, { subject: id, run, cause: id });
+    this.#emitInferred('attention.resolved', { resolution }, { subject: id, run, cause: id });
   }
 
-  #markCalls(): void {
-    for (const call of this.#session.openCalls()) this.#mark(call);
+  #markAllUnfinished(): void {
+    for (const call of this.#session.openCalls()) this.#markUnfinished(call);
   }
 
-  #mark(call: OpenCall): void {
+  #markUnfinished(call: OpenCall): void {
     const { data, ...link } = unfinishedCall(call);
-    this.#emitOwn(`x.${this.#record.agent}.${UNFINISHED}`, data, link);
+    this.#emitInferred(`x.${this.#record.agent}.${UNFINISHED}`, data, link);
   }
 
   #cancelRun(): void {
     const { run } = this.#session;
-    if (run !== undefined) this.#emitOwn('run.cancelled', {}, { run: run.id, cause: run.event });
+    if (run !== undefined) this.#emitInferred('run.cancelled', {}, { run: run.id, cause: run.event });
   }
 
   /** Makes an Event that no hook reports. */
-  #emitOwn(type: string, data: JsonObject, { subject, capture = 'metadata', ...link }: Link & { readonly subject?: string | undefined; readonly capture?: RecordedEvent['capture'] }): string {
+  #emitInferred(type: string, data: JsonObject, { subject, capture = 'metadata', ...link }: Link & { readonly subject?: string | undefined; readonly capture?: RecordedEvent['capture'] }): string {
     const shown = ceilingOf(this.#record, type) !== 'none';
     return this.#emit(defined({ type, subject, capture: shown ? capture : 'none', data: shown ? data : undefined }), link);
   }
@@ -215,7 +215,7 @@ class Linker {
     return tool === undefined ? undefined : this.#session.findCall(tool, unasked);
   }
 
-  /** An agent may ask before it reports the call. Then the only request about the tool is the one. */
+  /** Returns the open requests about a call. If the agent asked before it reported the call, a single request about the same tool counts. */
   #requestsAbout({ tool }: RecordedEvent, call: OpenCall | undefined): readonly OpenRequest[] {
     const about = call === undefined ? [] : this.#session.requestsAbout(call.id);
     if (about.length > 0) return about;
@@ -228,17 +228,19 @@ class Linker {
     return outsideRun === true || type === 'session.started' ? undefined : (this.#exactRun() ?? this.#session.run?.id ?? this.#namedRun());
   }
 
+  /** Returns the run that the hook names, if this agent's names are reliable. */
   #exactRun(): string | undefined {
     return this.#options.namedRuns ? this.#record.run : undefined;
   }
 
+  /** Returns the run that the hook names, unless it has ended. */
   #namedRun(): string | undefined {
     const { run } = this.#record;
     return run === undefined || this.#session.hasEnded(run) ? undefined : run;
   }
 }
 
-/** Forms and requests for input have no options. */
+/** Returns the `answer` for an option. It is empty for forms and requests for input, which have no options. */
 function answerTo({ memory: { kind } }: OpenRequest, option: string | undefined): JsonObject {
   return option === undefined || kind === 'form' || kind === 'input' ? {} : { option };
 }

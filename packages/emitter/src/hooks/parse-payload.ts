@@ -8,8 +8,8 @@ const MAYBE_ROUNDED = /[[:,]\s*-?\d(?:\d{15}|[\d.]*[eE])/;
  *
  * An integer that JavaScript would round becomes a string of its digits, as RFC 8785 advises: ids of other programs have 18 and more.
  *
- * Programs between agent and hook can damage the text, and a call with a blemish is better than none. So bytes that are not UTF-8 are replaced, and
- * control characters in strings become spaces. UTF-16 is read as well. Of a cut text, the last member is left out.
+ * Programs between agent and hook can damage the text, and a repaired call is better than a lost one. So bytes that are not UTF-8 are replaced, and
+ * control characters in strings become spaces. UTF-16 is read as well. If the text is cut off, its last member is left out.
  *
  * @example
  * parsePayload('{"id":1497549923779084388}') // { id: '1497549923779084388' }

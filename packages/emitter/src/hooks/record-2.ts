@@ -27,7 +27,7 @@ function eventsOf(step: JsonObject, level: JsonValue): readonly JsonObject[] {
   return [...(isObject(answer) ? [{ ...merged(answer), ...about, fields: answeredFields(answer) }] : []), { ...(isObject(event) ? merged(event) : {}), ...hints }];
 }
 
-/** An Event had in `data` what `metadata` shows, and in `content` what `capture` shows beyond it. */
+/** Joins the two parts of a payload of version 2: `data` had the metadata, and `content` the rest. */
 function merged({ data, content, ...event }: JsonObject): JsonObject {
   return { ...event, ...(isObject(data) ? defined({ data: merge(data, content ?? {}), prompt: data.prompt }) : {}) };
 }

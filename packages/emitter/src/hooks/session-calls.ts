@@ -36,7 +36,7 @@ export class SessionCalls {
   }
 
   /**
-   * Sets when the following happens, and who does it. Prompts and answers of a helper do not start or end turns.
+   * Sets the time and the helper for the next reports. Prompts and answers of a helper do not start or end turns.
    *
    * @param time milliseconds since 1970. If it is 0 or NaN, the last time stays
    * @param helper id of a helper. Default: the agent itself
@@ -63,7 +63,7 @@ export class SessionCalls {
     this.report('UserPromptSubmit', { prompt });
   }
 
-  /** Starts a turn with a prompt that a person may have typed while the agent worked. The turn that gives way to it is not cancelled. */
+  /** Starts a turn with a prompt that may have been typed while the agent worked. A turn that was just active then counts as finished, not cancelled. */
   steer(id: string, prompt: string | undefined): void {
     if (this.#ending?.hook === 'Interrupt' && this.#time - this.#ending.time < MAX_STEER_MS) this.answered();
     this.startTurn(id, prompt);
@@ -71,17 +71,17 @@ export class SessionCalls {
 
   /** Notes an answer of the agent. If nothing follows, the turn has finished. */
   answered(text?: string): void {
-    this.#expect('Stop', { last_assistant_message: text });
+    this.#setEnding('Stop', { last_assistant_message: text });
   }
 
   /** Notes an error of the model. If nothing follows, the turn has failed. */
   failed(message: string | undefined, type?: string): void {
-    this.#expect('StopFailure', { error: type, error_details: message });
+    this.#setEnding('StopFailure', { error: type, error_details: message });
   }
 
   /** Notes that the agent has not finished. If nothing follows, the turn was cancelled. */
   unfinished(): void {
-    this.#expect('Interrupt', {});
+    this.#setEnding('Interrupt', {});
   }
 
   /** Ends the open turn as it was last noted. */
@@ -121,7 +121,24 @@ export class SessionCalls {
     if (tokens.input + tokens.output > 0) this.report('Usage', { ...tokens }, id);
   }
 
-  #expect(hook: CommonHook, members: Members): void {
+  #setEnding(hook: CommonHook, members: Members): void {
     if (this.isWorking && this.#helper === undefined) this.#ending = { hook, time: this.#time, members };
   }
+}
+
+/**
+ * Connection of a plugin to aepkit. An agent without hook commands loads a plugin into its own process. Its package exports
+ * `createPlugin(host)` from the entry `./plugin`, and `@aepkit/agents` provides the host. No method throws or waits for the collector.
+ */
+export interface PluginHost {
+  /** Returns milliseconds since 1970. */
+  now(): number;
+  /** Creates the reporter of a session. */
+  session(id: string): SessionCalls;
+  /** Returns a handler for the agent that never fails and has no result, whatever `handler` does. */
+  guard<Args extends unknown[]>(handler: (...args: Args) => unknown): (...args: Args) => Promise<void>;
+  /** Adds a listener for answers that people give in aepkit. It gets the `reply` of the adapter, parsed. Returns a function that removes it. */
+  onReply(listener: (reply: JsonValue) => unknown): () => void;
+  /** Resolves when the calls so far will outlast this process, or after a second. */
+  flush(): Promise<void>;
 }

@@ -1,6 +1,5 @@
 import type { JsonValue } from '@aepkit/envelope';
 
-import { objects, own, textOf } from '../members.js';
 import { type CommonHook, commonSpec } from './common-hooks.js';
 import { hookCall } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
@@ -64,27 +63,4 @@ export function sessionReader(agent: string, headerOf: (line: JsonValue) => Sess
       return steps.splice(0);
     },
   };
-}
-
-/** Returns an own member that is a whole number above 0, otherwise 0. */
-export function countOf(value: unknown, name: string): number {
-  const member = own(value, name);
-  return typeof member === 'number' && Number.isSafeInteger(member) && member > 0 ? member : 0;
-}
-
-/** Returns the text of a message, which is a string or a list of parts. Thoughts, images and tool calls are left out. */
-export function messageText(content: unknown): string | undefined {
-  const parts = objects(content).filter((part) => (part.type ?? 'text') === 'text' && part.thought !== true);
-  const text = typeof content === 'string' ? content : parts.flatMap((part) => textOf(part, 'text') ?? []).join('\n');
-  return text === '' ? undefined : text;
-}
-
-/** Returns the first of these own members that is a string and not empty. */
-export function firstText(value: unknown, ...names: readonly string[]): string | undefined {
-  return names.map((name) => textOf(value, name)).find((text) => text !== undefined && text !== '');
-}
-
-/** Returns the time in an own member, in milliseconds since 1970. NaN if it has none. */
-export function timeOf(value: unknown, name = 'timestamp'): number {
-  return Date.parse(textOf(value, name) ?? '');
 }

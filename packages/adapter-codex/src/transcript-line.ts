@@ -1,4 +1,5 @@
-import { own, textOf } from '@aepkit/emitter/hooks';
+// Reads tool calls and tokens from single lines of a Codex transcript.
+import { countOf, own, textOf } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { ignoreErrors } from '@aepkit/envelope/internal';
 
@@ -9,7 +10,7 @@ export interface ToolUse {
 }
 
 /** How a call ended, as far as it is known. */
-export interface Ended {
+export interface CallOutcome {
   readonly status?: 'success' | 'error' | 'declined' | 'unknown';
   /** Duration in milliseconds. */
   readonly ms?: number;
@@ -23,7 +24,7 @@ export function callIn(item: JsonValue | undefined): ToolUse | undefined {
   if (type === 'local_shell_call') return { name: 'Bash', input: { command: commandOf(own(own(item, 'action'), 'command')) } };
   const name = textOf(item, 'name');
   if (name === undefined || (type !== 'function_call' && type !== 'custom_tool_call')) return undefined;
-  const input = type === 'function_call' ? parse(own(item, 'arguments')) : (own(item, 'input') ?? null);
+  const input = type === 'function_call' ? parseArguments(own(item, 'arguments')) : (own(item, 'input') ?? null);
   if (SHELLS.has(name)) return { name: 'Bash', input: { command: commandOf(own(input, 'cmd') ?? own(input, 'command')) } };
   if (name === 'apply_patch') return { name, input: { command: own(input, 'input') ?? input } };
   const server = textOf(item, 'namespace');
@@ -38,7 +39,7 @@ function commandOf(command: JsonValue | undefined): string {
 }
 
 /** Returns how a call ended, from the item that later versions write when it is done. */
-export function endedIn(item: JsonValue | undefined): Ended {
+export function outcomeOfItem(item: JsonValue | undefined): CallOutcome {
   const [status, duration] = [textOf(item, 'status'), own(item, 'duration')];
   const [seconds, nanos] = [own(duration, 'secs'), own(duration, 'nanos')];
   return {
@@ -48,18 +49,35 @@ export function endedIn(item: JsonValue | undefined): Ended {
 }
 
 // The report comes before the output of the command.
-const REPORT = /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
+const EXIT_REPORT = /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
 
 /** Returns how a call ended, from the output for the model. */
-export function outputOf(output: JsonValue): Ended {
+export function outcomeOfOutput(output: JsonValue): CallOutcome {
   const success = own(output, 'success');
   if (typeof success === 'boolean') return { status: success ? 'success' : 'error' };
   const text = typeof output === 'string' ? output : (textOf(output, 'content') ?? '');
-  const code = REPORT.exec(text)?.[1] ?? own(own(text.startsWith('{"output":') ? parse(text) : undefined, 'metadata'), 'exit_code');
+  const code = EXIT_REPORT.exec(text)?.[1] ?? own(own(text.startsWith('{"output":') ? parseArguments(text) : undefined, 'metadata'), 'exit_code');
   return { status: code === undefined ? 'unknown' : Number(code) === 0 ? 'success' : 'error' };
 }
 
 /** Arguments are JSON in a string. */
-function parse(text: JsonValue | undefined): JsonValue {
+function parseArguments(text: JsonValue | undefined): JsonValue {
   return typeof text === 'string' ? (ignoreErrors(() => JSON.parse(text) as JsonValue) ?? text) : (text ?? null);
+}
+
+/** Tokens as Codex counts them: input includes the cache, output includes reasoning. */
+export type Tokens = Readonly<Record<'input' | 'output' | 'cacheRead' | 'cacheWrite', number>>;
+
+/** Returns the tokens of a usage object. Undefined if there are none. */
+export function tokensIn(usage: unknown): Tokens | undefined {
+  const count = (name: string): number => countOf(usage, `${name}_tokens`);
+  const tokens = { input: count('input'), output: count('output'), cacheRead: count('cached_input'), cacheWrite: count('cache_write_input') };
+  return tokens.input + tokens.output === 0 ? undefined : tokens;
+}
+
+/** Returns what was added between two totals. Undefined if the second one started anew. */
+export function addedTokens(before: Tokens | undefined, total: Tokens): Tokens | undefined {
+  if (before === undefined) return undefined;
+  const added = { input: total.input - before.input, output: total.output - before.output, cacheRead: total.cacheRead - before.cacheRead, cacheWrite: total.cacheWrite - before.cacheWrite };
+  return Object.values(added).every((count) => count >= 0) ? added : undefined;
 }
