@@ -10,7 +10,7 @@ function play(adapter: HookAdapter, payloads = recorded): AepEvent[] {
 }
 
 describe('every recorded payload', () => {
-  it('creates valid Events that form a valid stream', () => {
+  it('the recorded payloads give valid Events that form a valid stream', () => {
     for (const session of recordedSessions) {
       const validator = new StreamValidator();
       for (const event of play(testAdapter(), session)) {
@@ -21,14 +21,14 @@ describe('every recorded payload', () => {
     }
   });
 
-  it('carries no content at metadata [B-186, B-190, T-185, E-095]', () => {
+  it('the recorded payloads give no content at metadata [B-186, B-190, T-185, E-095]', () => {
     for (const { payload } of recorded) {
       const text = JSON.stringify(testAdapter().handle(payload).map(({ json }) => json));
       for (const content of contentOf(payload)) expect(text).not.toContain(content);
     }
   });
 
-  it('tells the four stories [T-009, T-019, T-186]', () => {
+  it('the four recorded sessions give the expected sequences of Events [T-009, T-019, T-186]', () => {
     expect(recordedSessions.map((session) => types(play(testAdapter(), session)))).toEqual([
       ['session.started', 'run.started', 'tool.requested', 'tool.completed', 'x.claude-code.session.message_display', 'run.finished', 'session.ended'],
       ['session.started', 'run.started', 'tool.requested', 'tool.failed', 'x.claude-code.session.message_display', 'run.finished', 'session.ended'],
@@ -37,7 +37,7 @@ describe('every recorded payload', () => {
     ]);
   });
 
-  it('counts positions up by one from 0', () => {
+  it('adapter numbers the Events of each recorded session from 0, without gaps', () => {
     for (const session of recordedSessions) {
       expect(play(testAdapter(), session).map(({ seq }) => seq)).toEqual(play(testAdapter(), session).map((_, index) => index));
     }
@@ -48,7 +48,7 @@ describe('restore', () => {
   it.each([
     ['all Events', (events: readonly AepEvent[]): readonly AepEvent[] => events],
     ['those that change the state, and the last', (events: readonly AepEvent[]) => [...events.filter(({ type }) => testAdapter().stateTypes.includes(type)), ...events.slice(-1)]],
-  ])('continues at any point exactly as an adapter that was never stopped, given %s [T-234]', async (_, given) => {
+  ])('a restored adapter continues at any point as if it had never stopped, given %s [T-234]', async (_, given) => {
     for (const session of recordedSessions) {
       const whole = play(testAdapter(), session);
       for (let cut = 0; cut <= session.length; cut += 1) {

@@ -9,7 +9,7 @@ const questions = [
 const call = { tool_name: 'AskUserQuestion', tool_input: { questions }, tool_use_id: 'q1' };
 
 describe('AskUserQuestion', () => {
-  it('is one form with one required open select per question, ids and labels being indexes [T-197, T-198, T-199]', () => {
+  it('AskUserQuestion becomes one form with a required select for each question, and positions as ids and labels [T-197, T-198, T-199]', () => {
     const hook = feeder();
     hook('PreToolUse', call);
     const [request] = hook('PermissionRequest', call);
@@ -25,11 +25,11 @@ describe('AskUserQuestion', () => {
     expect(JSON.stringify(request)).not.toContain('Postgres');
   });
 
-  it('speaks of one question in the singular', () => {
+  it('the prompt for a single question uses the singular', () => {
     expect(data(feeder()('PermissionRequest', { ...call, tool_input: { questions: [questions[0]] } })[0]).prompt).toBe('claude-code asks 1 question');
   });
 
-  it('records answers that are choices and leaves out what people wrote', () => {
+  it('adapter records chosen answers to AskUserQuestion, and leaves out free text', () => {
     const hook = feeder();
     hook('PreToolUse', call);
     hook('PermissionRequest', call);
@@ -38,7 +38,7 @@ describe('AskUserQuestion', () => {
     expect(data(answered)).toEqual({ answer: { values: { '2': ['1', '2'] } }, via: 'oob' });
   });
 
-  it.each([{}, { questions: 'x' }, { questions: [] }, { questions: [null, 5] }])('asks for permission where the input holds no question: %j', (input) => {
+  it.each([{}, { questions: 'x' }, { questions: [] }, { questions: [null, 5] }])('AskUserQuestion becomes a permission request if its input has no question: %j', (input) => {
     expect(data(feeder()('PermissionRequest', { ...call, tool_input: input })[0]).kind).toBe('permission');
   });
 });
@@ -56,7 +56,7 @@ const schema = {
 };
 
 describe('elicitation', () => {
-  it('is a closed form keyed by the properties of the schema [T-195, T-200, T-201, T-202, T-203, T-204]', () => {
+  it('an elicitation becomes a form with a field for each property of its schema [T-195, T-200, T-201, T-202, T-203, T-204]', () => {
     const [request] = feeder()('Elicitation', { elicitation_id: 'e1', message: 'secret', mode: 'form', requested_schema: schema });
     expect([request?.type, request?.subject]).toEqual(['attention.requested', 'e1']);
     expect(data(request)).toEqual({
@@ -73,7 +73,7 @@ describe('elicitation', () => {
     });
   });
 
-  it('settles the pending request, without free text, and says nothing where none is pending [T-195, T-182]', () => {
+  it('the result of an elicitation answers its request without free text, and makes no Event if none is open [T-195, T-182]', () => {
     const hook = feeder();
     expect(hook('ElicitationResult', { elicitation_id: 'e1', action: 'accept' })).toEqual([]);
     const [request] = hook('Elicitation', { elicitation_id: 'e1', requested_schema: schema });
@@ -85,14 +85,14 @@ describe('elicitation', () => {
     expect(hook('ElicitationResult', { elicitation_id: 'e1', action: 'accept', content })).toEqual([]);
   });
 
-  it.each(['decline', 'cancel', undefined])('records no answer for the action %s', (action) => {
+  it.each(['decline', 'cancel', undefined])('an elicitation gets no answer for the action %s', (action) => {
     const hook = feeder();
     hook('Elicitation', { mcp_server_name: 'db', requested_schema: schema });
     const events = hook('ElicitationResult', { mcp_server_name: 'db', action, content: { replicas: 3 } });
     expect(events.map((event) => [event.type, data(event)])).toEqual([['attention.resolved', { resolution: 'dismissed' }]]);
   });
 
-  it('asks for input where a page has to be visited', () => {
+  it('an elicitation with a page to visit becomes a request for input', () => {
     expect(data(feeder()('Elicitation', { elicitation_id: 'e1', mode: 'url', url: 'https://secret' })[0])).toEqual({
       kind: 'input',
       prompt: 'claude-code requests input: e1',

@@ -7,7 +7,7 @@ import { AdapterError } from '@aepkit/emitter/hooks';
 import { adapter as definition } from '../src/index.js';
 import { testAdapter } from './support.js';
 
-it('takes hostile keys as data', () => {
+it('adapter treats hostile keys of an elicitation as data', () => {
   const payload: unknown = JSON.parse('{"session_id":"s","hook_event_name":"Elicitation","requested_schema":{"properties":{"__proto__":{"type":"number"},"constructor":{"enum":["a"]}}}}');
   const adapter = testAdapter();
   expect(adapter.handle(payload)[0]?.json).toContain('"id":"__proto__"');
@@ -16,7 +16,7 @@ it('takes hostile keys as data', () => {
   expect(Object.hasOwn(Object.prototype, 'values')).toBe(false);
 });
 
-it('bounds forms', () => {
+it('adapter limits the size of forms', () => {
   const properties = Object.fromEntries(Array.from({ length: 5000 }, (_, index) => [`k${index}`, { type: 'string' }]));
   const [event] = testAdapter().handle({ session_id: 's', hook_event_name: 'Elicitation', requested_schema: { properties } });
   expect((event?.event.data?.fields as unknown[]).length).toBe(100);
@@ -45,7 +45,7 @@ it('adapter returns valid Events or throws an error with a code for any JSON', (
 it.each<[string, object]>([
   ['names of fields', { requested_schema: { properties: Object.fromEntries(Array.from({ length: 60 }, (_, n) => [`${n}${'x'.repeat(40_000)}`, { type: 'string' }])) } }],
   ['choices', { requested_schema: { properties: Object.fromEntries(Array.from({ length: 100 }, (_, n) => [`f${n}`, { enum: Array.from({ length: 100 }, (__, m) => `${m}${'\u0001'.repeat(500)}`) }])) } }],
-])('raises a request whose form has %s without end, and leaves out what is too much', (_, members) => {
+])('adapter shortens a form with excessive %s, and still makes the request', (_, members) => {
   const adapter = testAdapter();
   const record = adapter.read({ session_id: 's', hook_event_name: 'Elicitation', ...members });
   expect(Buffer.byteLength(JSON.stringify(record))).toBeLessThan(1_048_576);
@@ -54,7 +54,7 @@ it.each<[string, object]>([
   expect((event?.event.data?.fields as unknown[]).length).toBeGreaterThan(0);
 });
 
-it('bounds the record of an answer and of a batch, whatever they name', () => {
+it('adapter limits the size of the record of an answer or a batch', () => {
   const adapter = testAdapter();
   const content = Object.fromEntries(Array.from({ length: 90 }, (_, n) => [`${n}${'x'.repeat(40_000)}`, 1]));
   const tool_calls = Array.from({ length: 1000 }, (_, n) => ({ tool_use_id: `${n}${'\u0001'.repeat(500)}` }));

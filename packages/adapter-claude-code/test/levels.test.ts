@@ -38,7 +38,7 @@ function texts(payload: Record<string, unknown>): string[] {
 }
 
 describe('every hook, recorded and not', () => {
-  it.each(CAPTURES)('creates valid Events with the right capture level at %s [B-185, B-191, T-185]', (ceiling) => {
+  it.each(CAPTURES)('adapter creates valid Events with the right capture level at %s [B-185, B-191, T-185]', (ceiling) => {
     for (const { events } of play(ceiling)) {
       for (const event of events) {
         expect([event.type, validatePayload(event), checkEmission(event)]).toEqual([event.type, [], []]);
@@ -48,11 +48,11 @@ describe('every hook, recorded and not', () => {
     }
   });
 
-  it.each(['none', 'metadata'] as const)('shows no text of the payload at %s, neither in its record nor in its Events [B-186, B-190, E-095]', (ceiling) => {
+  it.each(['none', 'metadata'] as const)('adapter shows no text of the payload at %s, neither in its record nor in its Events [B-186, B-190, E-095]', (ceiling) => {
     for (const { payload, text } of play(ceiling)) for (const content of texts(payload)) expect(text).not.toContain(content);
   });
 
-  it('shows at redacted no text that the pipeline has not seen [B-193]', () => {
+  it('adapter shows at redacted only text that has passed the pipeline [B-193]', () => {
     // Names of members stay (AEP-0003 §9.4), such as the questions that answers are keyed by.
     for (const { payload, events } of play('redacted')) {
       const shown = JSON.stringify(events, (_, value: unknown) => (typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.values(value) : value));
@@ -60,7 +60,7 @@ describe('every hook, recorded and not', () => {
     }
   });
 
-  it('shows at full what the agent did, word by word', () => {
+  it('adapter shows content unchanged at full', () => {
     const text = play('full').map(({ text: json }) => json).join('');
     for (const content of ['touch greeting.txt', 'Say hello using the shell.', 'Exit code 1\\noops', 'Claude needs your permission', '/home/dev/project', 'CONTENT details', 'CONTENT sql', 'CONTENT rows', 'CONTENT output', 'CONTENT title', 'CONTENT written', 'CONTENT note given']) {
       expect(text).toContain(content);
@@ -69,20 +69,20 @@ describe('every hook, recorded and not', () => {
     for (const content of ['.jsonl', 'CONTENT transcript', 'CONTENT reason', 'CONTENT suggestion', 'CONTENT instructions', 'CONTENT any', 'CONTENT type']) expect(text).not.toContain(content);
   });
 
-  it('has the same digests at every level: those of the originals [B-192]', () => {
+  it('Events have the digests of the original content at every level [B-192]', () => {
     const digests = (['metadata', 'redacted', 'full'] as const).map((ceiling) => JSON.stringify(play(ceiling).map(({ events }) => events.map(({ data }) => [data?.args_digest, data?.result_digest]))));
     expect(digests[0]).toContain('"');
     expect(new Set(digests).size).toBe(1);
   });
 
-  it('labels an Event with the level that it needs, not with the ceiling', () => {
+  it('adapter labels an Event with the level that it needs, not with the ceiling', () => {
     const levels = new Map(play('redacted').flatMap(({ events }) => events.map(({ type, capture }) => [type, capture])));
     expect(levels.get('attention.resolved')).toBe('metadata');
     expect(levels.get('session.ended')).toBe('metadata');
     expect(levels.get('tool.requested')).toBe('redacted');
   });
 
-  it('stays at metadata where the pipeline fails', () => {
+  it('an Event stays at metadata if the pipeline fails', () => {
     const broken: Redactor = {
       text: () => {
         throw new Error('broken');
@@ -96,7 +96,7 @@ describe('every hook, recorded and not', () => {
 });
 
 describe('without a setting', () => {
-  it('is at metadata, and requests are redacted so that they can be read [B-185, B-187, T-190]', () => {
+  it('adapter uses metadata by default, and redacted for requests [B-185, B-187, T-190]', () => {
     const adapter = definition.create({ host: 'box', redactor: createRedactor() });
     const events = recorded.flatMap(({ payload }) => adapter.handle(payload)).map(({ event }) => event);
     for (const { type, capture } of events) expect([type, capture]).toEqual([type, type === 'attention.requested' ? 'redacted' : 'metadata']);
@@ -111,7 +111,7 @@ describe('without a setting', () => {
     });
   });
 
-  it('obeys a ceiling that is given for requests too', () => {
+  it('adapter applies a given ceiling to requests, too', () => {
     const adapter = definition.create({ host: 'box', ceiling: 'metadata' });
     const events = recorded.flatMap(({ payload }) => adapter.handle(payload)).map(({ event }) => event);
     expect(new Set(events.map(({ capture }) => capture))).toEqual(new Set(['metadata']));
@@ -144,7 +144,7 @@ describe('at redacted', () => {
     expect(text).not.toContain('hunter2');
   });
 
-  it('shows the words of a form', () => {
+  it('adapter shows the text of a form at redacted', () => {
     const [event] = hook('PermissionRequest', {
       tool_name: 'AskUserQuestion',
       tool_input: { questions: [{ header: 'DB', question: 'Which one?', options: [{ label: 'Postgres', description: 'x' }, { label: 'SQLite' }] }] },
@@ -155,7 +155,7 @@ describe('at redacted', () => {
     });
   });
 
-  it('takes what is written into a field that is named for a credential, whatever it looks like [T-230]', () => {
+  it('redaction removes any value of a field that is named after a credential [T-230]', () => {
     const hook = (name: string, members: Record<string, unknown>): AepEvent[] =>
       adapter.handle({ session_id: 's1', hook_event_name: name, elicitation_id: 'e1', ...members }).map(({ event }) => event);
     const adapter = testAdapter({ ceiling: 'redacted', redactor: createRedactor() });
@@ -164,7 +164,7 @@ describe('at redacted', () => {
     expect(answered?.data).toEqual({ answer: { values: { password: '[REDACTED:secret]', city: 'Oslo, said [REDACTED:pii]' } }, via: 'oob' });
   });
 
-  it('cuts long strings after redaction, and never inside a character', () => {
+  it('adapter cuts long strings after redaction, and never inside a character', () => {
     const long = `${'x'.repeat(65_535)}😀${'y'.repeat(300_000)} ${SECRET}`;
     const [event] = hook('UserPromptSubmit', { prompt: long });
     const prompt = event?.data?.prompt as string;

@@ -7,7 +7,7 @@ import { data, feeder, testAdapter, types } from './support.js';
 const bash = { tool_name: 'Bash', tool_input: { command: 'echo hello' }, tool_use_id: 'toolu_1' };
 
 describe('sessions and runs', () => {
-  it('starts a session with the client and the model', () => {
+  it('adapter starts a session with the client and the model', () => {
     const [event] = feeder()('SessionStart', { source: 'startup', model: 'claude-opus-5-5', cwd: '/home/dev/secret' });
     expect(event).toEqual({
       aep: '0.1',
@@ -23,7 +23,7 @@ describe('sessions and runs', () => {
     });
   });
 
-  it('creates one run per turn, with the id of the prompt [T-192]', () => {
+  it('adapter creates one run per turn, with the id of the prompt [T-192]', () => {
     const hook = feeder();
     const [started] = hook('UserPromptSubmit', { prompt: 'do it', prompt_id: 'p1' });
     const [tool] = hook('PreToolUse', bash);
@@ -33,13 +33,13 @@ describe('sessions and runs', () => {
     expect([finished?.type, finished?.run, finished?.cause, finished?.data]).toEqual(['run.finished', 'p1', started?.id, {}]);
   });
 
-  it('creates a run id if that of the agent is missing or invalid [B-205]', () => {
+  it('adapter creates a run id if that of the agent is missing or invalid [B-205]', () => {
     for (const prompt of [undefined, '', '../p', 'p 1', '-p', 5]) {
       expect(feeder()('UserPromptSubmit', { prompt_id: prompt })[0]?.run).toMatch(/^id-/);
     }
   });
 
-  it('closes the run of an interrupted turn as cancelled before the next one starts [T-021]', () => {
+  it('adapter closes the run of an interrupted turn as cancelled before the next one starts [T-021]', () => {
     const hook = feeder();
     hook('UserPromptSubmit', { prompt_id: 'p1' });
     const events = hook('UserPromptSubmit', { prompt_id: 'p2' });
@@ -49,7 +49,7 @@ describe('sessions and runs', () => {
     ]);
   });
 
-  it('reports a turn that failed as failed, with a class only where the agent gives a word for one [T-021]', () => {
+  it('adapter reports a failed turn, with an error type only if the agent names one [T-021]', () => {
     const hook = feeder();
     hook('UserPromptSubmit', { prompt_id: 'p1' });
     const [failed] = hook('StopFailure', { error: 'rate_limit', error_details: 'secret' });
@@ -58,7 +58,7 @@ describe('sessions and runs', () => {
     expect(hook('StopFailure', { error: 'Something went wrong: /home/dev' })[0]?.data).toEqual({ reason: 'error', error: {} });
   });
 
-  it('emits no second terminal for a repeated end hook [T-235]', () => {
+  it('adapter emits no second end for a repeated end hook [T-235]', () => {
     const hook = feeder();
     hook('UserPromptSubmit', { prompt_id: 'p1' });
     expect(types(hook('Stop', { prompt_id: 'p1' }))).toEqual(['run.finished']);
@@ -70,7 +70,7 @@ describe('sessions and runs', () => {
     expect(types(hook('SessionEnd'))).toEqual(['x.claude-code.session.ended']);
   });
 
-  it('ends the open run and closes what is pending before the session ends', () => {
+  it('adapter ends the open run and closes what is pending before the session ends', () => {
     const hook = feeder();
     hook('UserPromptSubmit', { prompt_id: 'p1' });
     hook('PreToolUse', bash);
@@ -80,7 +80,7 @@ describe('sessions and runs', () => {
     expect([data(events[0]), data(events[3])]).toEqual([{ resolution: 'dismissed' }, { reason: 'normal' }]);
   });
 
-  it('reports a compaction once, when it is done [T-128]', () => {
+  it('adapter reports a compaction once, when it is done [T-128]', () => {
     const hook = feeder();
     expect(hook('PreCompact', { trigger: 'auto' })).toEqual([]);
     expect(hook('PostCompact', { trigger: 'auto', compact_summary: 'secret' })[0]).toMatchObject({ type: 'session.compacted', data: { trigger: 'auto' } });
@@ -88,7 +88,7 @@ describe('sessions and runs', () => {
 });
 
 describe('tools', () => {
-  it('pairs the ends of a call by its id and names the tool as subject [T-191]', () => {
+  it('adapter pairs the ends of a call by its id and names the tool as subject [T-191]', () => {
     const hook = feeder();
     const [a] = hook('PreToolUse', { ...bash, tool_use_id: 'a' });
     const [b] = hook('PreToolUse', { ...bash, tool_use_id: 'b' });
@@ -103,7 +103,7 @@ describe('tools', () => {
     expect(endA).toMatchObject({ type: 'tool.failed', severity: 'warning', data: { tool: { name: 'Bash', call_id: 'a' }, error: {} } });
   });
 
-  it('pairs calls without an id by name and input', () => {
+  it('adapter pairs calls without an id by name and input', () => {
     const hook = feeder();
     const [a] = hook('PreToolUse', { tool_name: 'Bash', tool_input: { n: 1 } });
     const [b] = hook('PreToolUse', { tool_name: 'Bash', tool_input: { n: 2 } });
@@ -111,7 +111,7 @@ describe('tools', () => {
     expect(hook('PostToolUse', { tool_name: 'Bash', tool_input: { n: 2 } })[0]?.cause).toBe(b?.id);
   });
 
-  it('states digests of the whole input and response, which do not depend on the ceiling of others [B-192]', () => {
+  it('a tool call has the digests of its whole input and response [B-192]', () => {
     const input = { command: 'cat /etc/passwd', nested: { z: 1, a: [true, null] } };
     for (const ceilings of [{}, { session: 'none' as const }]) {
       const hook = feeder(testAdapter({ ceilings }));
@@ -122,11 +122,11 @@ describe('tools', () => {
     }
   });
 
-  it('tells an interruption from a failure', () => {
+  it('adapter distinguishes an interrupted call from a failed one', () => {
     expect(feeder()('PostToolUseFailure', { ...bash, is_interrupt: true })[0]?.data).toMatchObject({ error: { type: 'interrupted' } });
   });
 
-  it('reports what policy blocked as denied [T-194]', () => {
+  it('adapter reports a call that a policy has blocked as denied [T-194]', () => {
     const hook = feeder();
     const [asked] = hook('PreToolUse', bash);
     const [denied] = hook('PermissionDenied', { ...bash, reason: 'secret' });
@@ -135,7 +135,7 @@ describe('tools', () => {
 });
 
 describe('permission', () => {
-  it('asks with a synthesised prompt, at notice, and says that it only watches [T-193, B-189, T-125, T-018]', () => {
+  it('a permission request has a generated prompt and the severity notice, and is answered in the terminal [T-193, B-189, T-125, T-018]', () => {
     const hook = feeder();
     const [tool] = hook('PreToolUse', bash);
     const [request] = hook('PermissionRequest', { ...bash, tool_use_id: undefined, permission_suggestions: [{ secret: 1 }] });
@@ -156,7 +156,7 @@ describe('permission', () => {
     });
   });
 
-  it('reads the end of a call as the answer to the request about it [T-118]', () => {
+  it('the end of a call answers the request about it [T-118]', () => {
     const hook = feeder();
     hook('PreToolUse', bash);
     const [request] = hook('PermissionRequest', { ...bash, tool_use_id: undefined });
@@ -174,7 +174,7 @@ describe('permission', () => {
     ['the round of calls ends', 'PostToolBatch', { tool_calls: [{ tool_use_id: 'toolu_1', tool_response: 'refused' }] }],
     ['the next prompt comes', 'UserPromptSubmit', {}],
     ['the session ends', 'SessionEnd', {}],
-  ])('dismisses an unanswered request when %s, without a tool.denied [T-020]', (_, name, members) => {
+  ])('adapter dismisses an unanswered request when %s, without a tool.denied [T-020]', (_, name, members) => {
     const hook = feeder();
     hook('PreToolUse', bash);
     const [request] = hook('PermissionRequest', bash);
@@ -183,7 +183,7 @@ describe('permission', () => {
     expect(types(events)).not.toContain('tool.denied');
   });
 
-  it('keeps quiet about a notification that repeats a request, and lets it stand for a missing one', () => {
+  it('a notification becomes a request only if that request is not open yet', () => {
     const hook = feeder();
     const [alone] = hook('Notification', { notification_type: 'permission_prompt', message: 'secret' });
     expect(alone).toMatchObject({ type: 'attention.requested', data: { prompt: 'claude-code requests permission' } });
@@ -202,7 +202,7 @@ describe('notifications', () => {
     expect(events.map(({ event }) => event.type)).toEqual(expected);
   });
 
-  it('splits by subtype into a call for attention and a status [T-196]', () => {
+  it('a notification becomes a request or a status, depending on its type [T-196]', () => {
     const hook = feeder();
     const [idle] = hook('Notification', { notification_type: 'idle_prompt', message: 'secret' });
     expect(idle).toMatchObject({ type: 'attention.requested', subject: 'idle_prompt', data: { kind: 'input', prompt: 'claude-code requests input: idle_prompt' } });
@@ -211,7 +211,7 @@ describe('notifications', () => {
     expect(hook('Notification', { message: 'secret' })[0]).toMatchObject({ type: 'progress.status', data: {} });
   });
 
-  it('takes the next prompt as the answer to a call for input', () => {
+  it('adapter takes the next prompt as the answer to a call for input', () => {
     const hook = feeder();
     const [idle] = hook('Notification', { notification_type: 'idle_prompt' });
     const events = hook('UserPromptSubmit', { prompt: 'secret' });
@@ -221,7 +221,7 @@ describe('notifications', () => {
 });
 
 describe('subagents, tasks and the rest', () => {
-  it('maps what has a core type', () => {
+  it('adapter uses a core type for each remaining hook that has one', () => {
     const hook = feeder();
     expect(hook('SubagentStart', { agent_id: 'a1', agent_type: 'Explore' })[0]).toMatchObject({ type: 'delegation.subagent.started', subject: 'a1', data: { agent_type: 'Explore' } });
     expect(hook('SubagentStop', { agent_id: 'a1', last_assistant_message: 'secret' })[0]).toMatchObject({ type: 'delegation.subagent.stopped', subject: 'a1', data: {} });
@@ -229,7 +229,7 @@ describe('subagents, tasks and the rest', () => {
     expect(hook('TaskCompleted', { task_id: 't1' })[0]).toMatchObject({ type: 'progress.task.completed', data: { task: { id: 't1' }, status: 'completed' } });
   });
 
-  it('speaks of an idle teammate without a session', () => {
+  it('an idle teammate becomes an Event without a session', () => {
     const [event] = feeder()('TeammateIdle', { teammate_name: 'x' });
     expect(event).toMatchObject({ type: 'agent.idle', source: 'aep://box/agent/claude-code', data: { reason: 'awaiting_input' } });
     expect([event?.session, event?.seq, event?.run]).toEqual([undefined, undefined, undefined]);
@@ -241,12 +241,12 @@ describe('subagents, tasks and the rest', () => {
     ['MCPServer.Start', 'm_c_p_server__start'],
     ['some-hook', 'some_hook'],
     ['Ünïcode', '_n_code'],
-  ])('turns the unknown hook %s into a vendor type with empty data [T-188, E-065]', (name, token) => {
+  ])('adapter turns the unknown hook %s into a vendor type with empty data [T-188, E-065]', (name, token) => {
     const [event] = feeder()(name, { anything: 'secret' });
     expect([event?.type, event?.data]).toEqual([`x.claude-code.session.${token}`, {}]);
   });
 
-  it('maps the display of a message to no core type [T-238]', () => {
+  it('adapter maps the display of a message to no core type [T-238]', () => {
     expect(adapter.hooks).not.toContain('MessageDisplay');
     expect(feeder()('MessageDisplay', { delta: 'secret' })[0]?.type).toBe('x.claude-code.session.message_display');
   });

@@ -12,13 +12,13 @@ const path = (name: string): string => fileURLToPath(new URL(name, import.meta.u
 const read = (name: string): string => readFileSync(path(name), 'utf8');
 
 describe('README', () => {
-  it('starts with the program that runs here', () => {
+  it('README starts with the program that runs here', () => {
     expect(read('../README.md')).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/adapter-claude-code'").trim());
     const [event] = onHook('{"session_id":"s","hook_event_name":"SessionStart","source":"startup"}');
     expect(parseEvent(event ?? '').event.type).toBe('session.started');
   });
 
-  it('names every hook that has a mapping, says where it deviates, and stays short [T-187]', () => {
+  it('README names every mapped hook and each deviation, and stays short [T-187]', () => {
     for (const name of api.adapter.hooks) expect(read('../README.md')).toContain(`\`${name}\``);
     expect(read('../README.md')).toContain('## Deviations');
     expect(read('../README.md').length).toBeLessThan(8192);

@@ -20,18 +20,18 @@ const questions = {
 const elicitation = { session_id: 's', hook_event_name: 'Elicitation', mcp_server_name: 'demo', mode: 'form', message: 'Where?', requested_schema: { type: 'object', properties: { region: { type: 'string', enum: ['eu', 'us'] }, count: { type: 'integer' } } } };
 
 describe('a question of Claude Code', () => {
-  it('can be answered while the terminal shows it, and one of an MCP server before that', () => {
+  it('a hook can answer a question while the terminal shows it, and a question of an MCP server before that', () => {
     for (const payload of [...asking, questions]) expect(adapter.question(payload)).toBe('meanwhile');
     expect(adapter.question(elicitation)).toBe('afterwards');
     for (const { hook, payload } of recorded) if (hook !== 'PermissionRequest') expect(adapter.question(payload)).toBeUndefined();
     expect(adapter.question({ ...elicitation, mode: 'url' })).toBeUndefined();
   });
 
-  it('may reach the terminal only after the hook if a helper asks', () => {
+  it('the question of a helper may reach the terminal only after the hook', () => {
     expect(adapter.question({ ...(asking[0] as object), agent_id: 'a1' })).toBe('either');
   });
 
-  it('says that it is answered through control only while its hook waits [T-125]', () => {
+  it('a question of Claude Code says that it is answered through control only while its hook waits [T-125]', () => {
     const claude = testAdapter();
     const dataOf = (payload: unknown, held: boolean) => claude.handle(payload, { held, expiresAt: Date.UTC(2026, 0, 1) })[0]?.event.data;
     expect(dataOf(asking[0], true)).toMatchObject({ respond_via: ['control'], options: [{ id: 'allow' }, { id: 'deny' }] });

@@ -18,7 +18,7 @@ it('adapter leaves text out of members for identifiers', () => {
   expect(JSON.stringify(told)).not.toContain(text);
 });
 
-it('accepts any input of a tool, and adds only a digest if it is not an object', () => {
+it('adapter accepts any input of a tool, and adds only a digest if it is not an object', () => {
   for (const tool_input of [null, 'text', 5, true, ['a'], {}, JSON.parse('{"__proto__":{"command":"x"},"constructor":1}')] as unknown[]) {
     for (const ceiling of LEVELS) {
       const events = feeder(testAdapter({ ceiling }));
@@ -27,7 +27,7 @@ it('accepts any input of a tool, and adds only a digest if it is not an object',
   }
 });
 
-it('answers all that was asked about a call when it ends', () => {
+it('the end of a call answers all requests about it', () => {
   const hook = feeder();
   const tool = { turn_id: 't', tool_name: 'Bash', tool_input: { command: 'curl' } };
   hook('UserPromptSubmit', { turn_id: 't' });
@@ -39,7 +39,7 @@ it('answers all that was asked about a call when it ends', () => {
   expect(hook('Stop', { turn_id: 't' })).toHaveLength(1);
 });
 
-it('ends only the turn that a late hook names', () => {
+it('adapter ends only the turn that a late hook names', () => {
   const hook = feeder();
   hook('UserPromptSubmit', { turn_id: 'a' });
   hook('UserPromptSubmit', { turn_id: 'b' });

@@ -10,7 +10,7 @@ const bash = { ...turn, tool_name: 'Bash', tool_use_id: 'call_1', tool_input: { 
 const asked = { ...turn, tool_name: 'Bash', tool_input: { command: 'ls', description: 'May I look?' } };
 
 describe('a session', () => {
-  it('begins with its client, trigger and model, and ends once [T-207, T-235]', () => {
+  it('a session begins with its client, trigger and model, and ends once [T-207, T-235]', () => {
     const hook = feeder();
     const [started] = hook('SessionStart', { source: 'startup', model: 'mock-model', cwd: '/home/dev/project', transcript_path: '/x' });
     expect(started).toMatchObject({ type: 'session.started', session: 's1', seq: 0, agent: 'codex', source: 'aep://box/agent/codex/session/s1', capture: 'metadata' });
@@ -20,7 +20,7 @@ describe('a session', () => {
     expect(hook('SessionEnd', { reason: 'other' })).toEqual([]);
   });
 
-  it('closes everything that is open before its end', () => {
+  it('a session closes everything that is open before its end', () => {
     const hook = feeder();
     hook('UserPromptSubmit', turn);
     hook('PreToolUse', bash);
@@ -32,14 +32,14 @@ describe('a session', () => {
 });
 
 describe('a turn', () => {
-  it('is a run of the same name [T-206, T-208, T-209]', () => {
+  it('a turn becomes a run of the same name [T-206, T-208, T-209]', () => {
     const hook = feeder();
     const [started] = hook('UserPromptSubmit', { ...turn, prompt: 'secret' });
     expect(started).toMatchObject({ type: 'run.started', run: 'turn-1', data: { trigger: 'user' } });
     expect(hook('Stop', { ...turn, last_assistant_message: 'secret' })).toMatchObject([{ type: 'run.finished', run: 'turn-1', cause: started?.id, data: {} }]);
   });
 
-  it('ends once, however often its end comes [T-235]', () => {
+  it('a turn ends once, even if its end is reported again [T-235]', () => {
     const hook = feeder();
     hook('UserPromptSubmit', turn);
     expect(hook('Stop', turn)).toHaveLength(1);
@@ -47,7 +47,7 @@ describe('a turn', () => {
     expect(hook('Interrupt', turn)).toEqual([]);
   });
 
-  it('is cancelled by the one who interrupts it, and what it asks is withdrawn', () => {
+  it('an interruption cancels the turn and dismisses its requests', () => {
     const hook = feeder();
     const [started] = hook('UserPromptSubmit', turn);
     hook('PreToolUse', bash);
@@ -78,7 +78,7 @@ describe('a turn', () => {
     expect(hook('Stop', turn)).toMatchObject([{ type: 'run.finished', run: 'turn-1' }]);
   });
 
-  it('closes what nobody answered when it ends: a call that was refused has no hook', () => {
+  it('the end of a turn closes unanswered requests, because a denied call has no hook', () => {
     const hook = feeder();
     hook('UserPromptSubmit', turn);
     hook('PreToolUse', bash);
@@ -90,13 +90,13 @@ describe('a turn', () => {
 });
 
 describe('a call of a tool', () => {
-  it('begins with the digest of its input [T-189, T-191, T-210]', () => {
+  it('a tool call begins with the digest of its input [T-189, T-191, T-210]', () => {
     const [requested] = feeder()('PreToolUse', bash);
     expect(requested).toMatchObject({ type: 'tool.requested', subject: 'Bash', run: 'turn-1' });
     expect(data(requested)).toEqual({ tool: { name: 'Bash', call_id: 'call_1' }, args_digest: digest({ command: 'ls' }) });
   });
 
-  it('ends completed, whatever came out, and does not claim success [T-211]', () => {
+  it('a tool call ends as completed with any output, and does not claim success [T-211]', () => {
     const hook = feeder();
     const [requested] = hook('PreToolUse', bash);
     const [completed] = hook('PostToolUse', { ...bash, tool_response: 'oops\n' });
@@ -111,7 +111,7 @@ describe('a call of a tool', () => {
     [['oops'], 'unknown'],
     [null, 'unknown'],
     [{ isError: 'yes' }, 'unknown'],
-  ])('takes the word of the tool for how it went: %j is %s', (tool_response, status) => {
+  ])('a tool call has the status that its tool reports: %j is %s', (tool_response, status) => {
     expect(data(feeder()('PostToolUse', { ...bash, tool_response }).at(-1)).status).toBe(status);
   });
 
@@ -127,7 +127,7 @@ describe('a call of a tool', () => {
 });
 
 describe('a request for permission', () => {
-  it('asks about the call that has the same input but for the reason, and is answered by its end [T-212]', () => {
+  it('a permission request belongs to the call with the same input, and the end of that call answers it [T-212]', () => {
     const hook = feeder();
     const [other, call] = [hook('PreToolUse', { ...bash, tool_use_id: 'call_0', tool_input: { command: 'rm' } }), hook('PreToolUse', bash)];
     hook('PreToolUse', { ...bash, tool_use_id: 'call_2', tool_input: { command: 'cp' } });
@@ -143,7 +143,7 @@ describe('a request for permission', () => {
     expect(data(events[0])).toEqual({ answer: { option: 'allow' }, via: 'oob' });
   });
 
-  it('says everything at its own ceiling, which is higher [T-190, T-212, B-188]', () => {
+  it('a permission request shows its whole prompt, because its ceiling is higher [T-190, T-212, B-188]', () => {
     const [request] = feeder()('PermissionRequest', asked);
     expect(request?.capture).toBe('redacted');
     expect(data(request)).toEqual({
@@ -164,17 +164,17 @@ describe('a request for permission', () => {
     [{ command: '', description: '' }, 'Permission requested: Bash'],
     [{ command: ['ls'], description: 5 }, 'Permission requested: Bash'],
     [null, 'Permission requested: Bash'],
-  ])('leaves out of its prompt what there is not: %j', (tool_input, prompt) => {
+  ])('a permission request leaves missing parts out of its prompt: %j', (tool_input, prompt) => {
     expect(data(feeder()('PermissionRequest', { ...asked, tool_input })[0]).prompt).toBe(prompt);
   });
 
-  it('has a prompt of structural facts and labels that are ids at metadata [B-189, T-212]', () => {
+  it('a permission request has a generated prompt at metadata, and ids as labels [B-189, T-212]', () => {
     const [request] = feeder(testAdapter({ ceiling: 'metadata' }))('PermissionRequest', asked);
     expect(request?.capture).toBe('metadata');
     expect(data(request)).toMatchObject({ prompt: 'codex requests permission: Bash', options: [{ id: 'allow', label: 'allow' }, { id: 'deny', label: 'deny' }] });
   });
 
-  it('keeps apart a description that is part of the input', () => {
+  it('a permission request distinguishes a description in the input from a reason', () => {
     const hook = feeder();
     const tool_input = { title: 'x', description: 'y' };
     const [call] = hook('PreToolUse', { ...bash, tool_name: 'mcp__issues__create', tool_input });
@@ -185,12 +185,12 @@ describe('a request for permission', () => {
 describe('a permission that is held', () => {
   const payload = { session_id: 's1', hook_event_name: 'PermissionRequest', ...asked };
 
-  it('can be answered over control [T-212]', () => {
+  it('a pending approval can be answered over control [T-212]', () => {
     const [request] = testAdapter().handle(payload, { held: true, expiresAt: Date.UTC(2026, 0, 1, 0, 1) });
     expect(data(request?.event)).toMatchObject({ respond_via: ['control'], expires_at: '2026-01-01T00:01:00.000Z' });
   });
 
-  it('is the only call that can', () => {
+  it('only a permission prompt can become a pending approval', () => {
     expect(adapter.question(payload)).toBe('afterwards');
     for (const hook_event_name of adapter.hooks) {
       if (hook_event_name !== 'PermissionRequest') expect(adapter.question({ ...payload, hook_event_name })).toBeUndefined();
@@ -232,20 +232,20 @@ describe('what comes of a permission that is held', () => {
     mint('s1', { type: 'attention.resolved', subject: request.id, cause: request.id, data: { resolution: 'answered' } });
   };
 
-  it('granted over control, is answered once', () => {
+  it('a pending approval that is allowed over control is answered once', () => {
     const { events, hook } = held(answer('allow'));
     expect(types(hook('PostToolUse', { ...bash, tool_response: '' }))).toEqual(['tool.completed']);
     expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual(['run.finished', 'session.ended']);
     expect(expectValid(events)).toEqual([]);
   });
 
-  it('refused over control, leaves a call without an end and no denial, which is for policies [T-020]', () => {
+  it('a pending approval that is denied over control leaves its call without an end or a tool.denied [T-020]', () => {
     const { events, hook } = held(answer('deny'));
     expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual(['x.codex.tool.unfinished', 'run.finished', 'session.ended']);
     expect(expectValid(events)).toEqual([]);
   });
 
-  it('not answered in time, is closed, and what the agent asks itself is not told twice', () => {
+  it('an expired approval is closed, and the prompt in the terminal is not reported again', () => {
     const { events, hook } = held((request, mint) => void mint('s1', { type: 'attention.timeout', subject: request.id, cause: request.id, data: { after_ms: 1000 } }));
     expect(types(hook('PostToolUse', { ...bash, tool_response: '' }))).toEqual(['tool.completed']);
     expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual(['run.finished', 'session.ended']);
@@ -254,7 +254,7 @@ describe('what comes of a permission that is held', () => {
 });
 
 describe('subagents, compaction and the rest', () => {
-  it('maps what has a core type [T-213, T-214]', () => {
+  it('adapter uses a core type for each remaining hook that has one [T-213, T-214]', () => {
     const hook = feeder();
     const child = { turn_id: 'child-turn', agent_id: 'thread-2', agent_type: 'worker' };
     expect(hook('SubagentStart', child)).toMatchObject([{ type: 'delegation.subagent.started', subject: 'thread-2', data: { agent_type: 'worker' } }]);
@@ -267,12 +267,12 @@ describe('subagents, compaction and the rest', () => {
     ['StopFailure', 'stop_failure'],
     ['PreModelSwitch', 'pre_model_switch'],
     ['notify', 'notify'],
-  ])('turns the unknown hook %s into a vendor type with empty data [T-188]', (name, token) => {
+  ])('adapter turns the unknown hook %s into a vendor type with empty data [T-188]', (name, token) => {
     const [event] = feeder()(name, { anything: 'secret' });
     expect([event?.type, event?.data]).toEqual([`x.codex.session.${token}`, {}]);
   });
 
-  it('rejects a payload of the notify program', () => {
+  it('adapter rejects a payload of the notify program', () => {
     const notification = { type: 'agent-turn-complete', 'thread-id': 't', 'turn-id': 'u', 'input-messages': ['secret'], 'last-assistant-message': 'secret' };
     expect(() => testAdapter().handle(notification)).toThrow(expect.objectContaining({ code: 'invalid-payload', path: '$.session_id' }));
   });

@@ -27,7 +27,7 @@ const STORIES: readonly (readonly [string, readonly string[]])[] = [
 ];
 
 describe.each(LEVELS)('the recorded sessions at %s', (ceiling) => {
-  it.each(STORIES.map(([name, story], index) => [name, story, index] as const))('tell of %s from start to end, with nothing to complain of', (_, story, index) => {
+  it.each(STORIES.map(([name, story], index) => [name, story, index] as const))('the recorded session of %s gives valid Events from start to end', (_, story, index) => {
     const tested = testAdapter({ ceiling });
     const events = (sessions[index] ?? []).flatMap(({ payload }) => tested.handle(payload)).map(({ event }) => event);
     expect(types(events)).toEqual(story);
@@ -35,7 +35,7 @@ describe.each(LEVELS)('the recorded sessions at %s', (ceiling) => {
     if (ceiling !== 'none') expect(warnings).toEqual([]);
   });
 
-  it('hold nothing above it, and no Event claims more than it shows [B-185, B-186, B-204, E-095]', () => {
+  it('recorded sessions have no content above the ceiling, and no Event claims a higher level than it has [B-185, B-186, B-204, E-095]', () => {
     for (const { hook, payload } of recorded) {
       if (hook === 'notify') continue;
       const record = testAdapter({ ceiling }).read(payload);
@@ -52,7 +52,7 @@ describe.each(LEVELS)('the recorded sessions at %s', (ceiling) => {
   });
 });
 
-it('tells at the default ceilings the words of a request and no others [B-188, T-190]', () => {
+it('Events at the default ceilings have no content except the text of requests [B-188, T-190]', () => {
   for (const { hook, payload } of recorded) {
     if (hook === 'notify') continue;
     for (const { event, json } of testAdapter().handle(payload)) {

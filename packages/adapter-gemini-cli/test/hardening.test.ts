@@ -18,7 +18,7 @@ it('adapter leaves text out of members for identifiers', () => {
   expect(JSON.stringify(told)).not.toContain(text);
 });
 
-it('accepts any input and response of a tool, and adds only a digest if it is not an object', () => {
+it('adapter accepts any input and response of a tool, and adds only a digest if it is not an object', () => {
   for (const value of [null, 'text', 5, true, ['a'], {}, JSON.parse('{"__proto__":{"error":"x"},"constructor":1,"error":null}')] as unknown[]) {
     for (const ceiling of LEVELS) {
       const events = feeder(testAdapter({ ceiling }));
@@ -27,7 +27,7 @@ it('accepts any input and response of a tool, and adds only a digest if it is no
   }
 });
 
-it('reads the report of a command in linear time', () => {
+it('adapter reads the report of a command in linear time', () => {
   for (const text of ['Exit Code: 1\n'.repeat(200_000), '\n'.repeat(2_000_000), 'Background PIDs: '.repeat(100_000), `Command was cancelled ${' '.repeat(2_000_000)}`]) {
     const [event] = feeder()('AfterTool', { tool_name: 'run_shell_command', tool_response: { llmContent: text } });
     expect(event?.type).toBe('tool.completed');

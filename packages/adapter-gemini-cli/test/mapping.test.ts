@@ -8,25 +8,25 @@ const shell = { tool_name: 'run_shell_command', tool_input: { command: 'ls', des
 const report = (...lines: readonly string[]): { llmContent: string } => ({ llmContent: ['<untrusted_context>', 'Output: oops', ...lines, 'Process Group PGID: 105', '</untrusted_context>'].join('\n') });
 
 describe('a session', () => {
-  it('begins with its client and trigger [T-217]', () => {
+  it('a session begins with its client and trigger [T-217]', () => {
     const [started] = feeder()('SessionStart', { source: 'startup', cwd: '/home/dev/project', timestamp: '2026-11-30T06:53:17.905Z' });
     expect(started).toMatchObject({ type: 'session.started', session: 's1', seq: 0, agent: 'gemini-cli', source: 'aep://box/agent/gemini-cli/session/s1', capture: 'metadata' });
     expect(data(started)).toEqual({ client: { name: 'gemini-cli' }, trigger: 'startup' });
   });
 
-  it.each(['exit', 'clear', 'logout', 'prompt_input_exit', 'other', 5, undefined])('ends normally, whatever the agent says (%s), and once, however often it does [T-218, T-235]', (reason) => {
+  it.each(['exit', 'clear', 'logout', 'prompt_input_exit', 'other', 5, undefined])('a session ends normally for any reason (%s), and only once [T-218, T-235]', (reason) => {
     const hook = feeder();
     hook('SessionStart');
     expect(hook('SessionEnd', { reason })).toMatchObject([{ type: 'session.ended', data: { reason: 'normal' } }]);
     for (let again = 0; again < 4; again += 1) expect(hook('SessionEnd', { reason })).toEqual([]);
   });
 
-  it('may be heard of before it begins', () => {
+  it('adapter accepts hook calls of a session before its start', () => {
     const hook = feeder();
     expect(types([...hook('BeforeAgent'), ...hook('SessionStart', { source: 'startup' }), ...hook('AfterAgent')])).toEqual(['run.started', 'session.started', 'run.finished']);
   });
 
-  it('ends what is open', () => {
+  it('the end of a session closes everything that is open', () => {
     const hook = feeder();
     const [started] = hook('BeforeAgent');
     const [requested] = hook('BeforeTool', shell);
@@ -41,7 +41,7 @@ describe('a session', () => {
 });
 
 describe('a turn', () => {
-  it('is a run with a name of ours, from one hook to the other, without the answer [T-216, T-219]', () => {
+  it('a turn becomes a run with a generated name, from BeforeAgent to AfterAgent, without the answer [T-216, T-219]', () => {
     const hook = feeder();
     const [started] = hook('BeforeAgent', { prompt: 'secret' });
     expect(started).toMatchObject({ type: 'run.started', data: { trigger: 'user' } });
@@ -64,13 +64,13 @@ describe('a turn', () => {
 });
 
 describe('a call of a tool', () => {
-  it('has no id, and the digest of its input [T-189, T-191, T-220]', () => {
+  it('a tool call has the digest of its input, but no id [T-189, T-191, T-220]', () => {
     const [requested] = feeder()('BeforeTool', shell);
     expect(requested).toMatchObject({ type: 'tool.requested', subject: 'run_shell_command' });
     expect(data(requested)).toEqual({ tool: { name: 'run_shell_command' }, args_digest: digest(shell.tool_input) });
   });
 
-  it('ends completed with the digest of the response, whatever shape that has [T-221]', () => {
+  it('a tool call completes with the digest of its response, whatever form that has [T-221]', () => {
     const grid = { llmContent: report().llmContent, returnDisplay: [[{ text: 'secret', bold: false, fg: '' }]] };
     for (const tool_response of [report(), grid, 'text', ['a'], null, { error: null }, { error: false }, { error: '' }]) {
       const hook = feeder();
@@ -88,7 +88,7 @@ describe('a call of a tool', () => {
     ['secret', {}],
     [{}, {}],
     [true, {}],
-  ])('fails where the response has an error: %j [T-221]', (error, told) => {
+  ])('a tool call fails if its response has an error: %j [T-221]', (error, told) => {
     const hook = feeder();
     const [requested] = hook('BeforeTool', shell);
     const [failed] = hook('AfterTool', { ...shell, tool_response: { llmContent: 'secret', error } });
@@ -113,7 +113,7 @@ describe('a call of a tool', () => {
     ['of 0', report('Exit Code: 0')],
     ['of a text that is far too long', { llmContent: `Exit Code: 1\n${'Process Group PGID: 1\n'.repeat(500)}` }],
     ['that is no text', { llmContent: [{ text: 'Exit Code: 1' }] }],
-  ])('is not judged by an exit code %s', (_, tool_response) => {
+  ])('adapter ignores an exit code %s', (_, tool_response) => {
     expect(data(feeder()('AfterTool', { ...shell, tool_response })[0])).not.toHaveProperty('status');
   });
 
@@ -121,7 +121,7 @@ describe('a call of a tool', () => {
     expect(data(feeder()('AfterTool', { tool_name: 'read_file', tool_response: report('Exit Code: 1') })[0])).not.toHaveProperty('status');
   });
 
-  it('is found by its tool, its input and the order [T-220]', () => {
+  it('adapter finds a call by its tool, its input and the order of calls [T-220]', () => {
     const hook = feeder();
     hook('BeforeAgent');
     const other = { ...shell, tool_input: { command: 'cat' } };
@@ -145,7 +145,7 @@ describe('hooks of the model', () => {
     ['BeforeModel', 'before_model', undefined],
     ['BeforeToolSelection', 'before_tool_selection', undefined],
     ['AfterModel', 'after_model', 'debug'],
-  ])('%s stays with the vendor and tells the model and nothing that was said [T-222, T-223]', (name, token, severity) => {
+  ])('%s becomes a vendor Event with the name of the model and without content [T-222, T-223]', (name, token, severity) => {
     const llm_request = { model: 'gemini-2.5-flash', messages: [{ role: 'user', content: 'secret' }] };
     const hook = feeder(testAdapter({ ceiling: 'full' }));
     const [event] = hook(name, { llm_request, llm_response: { text: 'secret' } });
@@ -165,7 +165,7 @@ describe('hooks of the model', () => {
 });
 
 describe('a notification', () => {
-  it('is a request about the call that was reported last, and ends with it', () => {
+  it('a permission notification becomes a request about the latest call, and ends with that call', () => {
     const hook = feeder(testAdapter({ ceiling: 'redacted' }));
     hook('BeforeAgent');
     const [call] = hook('BeforeTool', shell);
@@ -182,7 +182,7 @@ describe('a notification', () => {
     expect(feeder()('Notification', { notification_type: 'a sentence of words' })[0]).not.toHaveProperty('subject');
   });
 
-  it('can be held no more than any other hook', () => {
+  it('a notification cannot become a pending approval', () => {
     for (const hook_event_name of [...adapter.hooks, 'Unknown']) expect(adapter.question({ session_id: 's', hook_event_name, tool_name: 't' })).toBeUndefined();
     expect(() => adapter.reply({ session_id: 's', hook_event_name: 'BeforeTool', tool_name: 't' }, { behavior: 'allow' })).toThrow(expect.objectContaining({ code: 'invalid-payload' }));
   });
@@ -192,7 +192,7 @@ describe('the rest', () => {
   it.each([
     ['AfterToolSelection', 'after_tool_selection'],
     ['some-hook', 'some_hook'],
-  ])('has a vendor type and empty data: %s [T-188]', (name, token) => {
+  ])('an unknown hook gets a vendor type and empty data: %s [T-188]', (name, token) => {
     const [event] = feeder()(name, { anything: 'secret' });
     expect([event?.type, event?.data]).toEqual([`x.gemini-cli.session.${token}`, {}]);
   });
@@ -206,7 +206,7 @@ describe('the rest', () => {
     ['1', '2026-01-01T00:00:00.000Z'],
     [1, '2026-01-01T00:00:00.000Z'],
     [undefined, '2026-01-01T00:00:00.000Z'],
-  ])('has the time of the call, where %s is one', (timestamp, time) => {
+  ])('an Event has the time of its hook call if %s is a valid time', (timestamp, time) => {
     expect(feeder()('SessionStart', { timestamp })[0]?.time).toBe(time);
   });
 });

@@ -19,7 +19,7 @@ const STORIES: readonly (readonly [string, readonly string[]])[] = [
 ];
 
 describe.each(LEVELS)('the recorded sessions at %s', (ceiling) => {
-  it.each(STORIES.map(([name, story], index) => [name, story, index] as const))('tell of %s from start to end, with nothing to complain of', (_, story, index) => {
+  it.each(STORIES.map(([name, story], index) => [name, story, index] as const))('the recorded session of %s gives valid Events from start to end', (_, story, index) => {
     const tested = testAdapter({ ceiling });
     const events = (sessions[index] ?? []).flatMap(({ payload }) => tested.handle(payload)).map(({ event }) => event);
     expect(types(events)).toEqual(story);
@@ -29,7 +29,7 @@ describe.each(LEVELS)('the recorded sessions at %s', (ceiling) => {
     expect(events.map(({ time }) => time)).toEqual(events.map(({ time }) => time).toSorted());
   });
 
-  it('hold nothing above it, and no Event claims more than it shows [B-185, B-186, B-204, E-095]', () => {
+  it('recorded sessions have no content above the ceiling, and no Event claims a higher level than it has [B-185, B-186, B-204, E-095]', () => {
     for (const { hook, payload } of recorded) {
       const record = testAdapter({ ceiling }).read(payload);
       const wires = testAdapter({ ceiling }).place(record);
@@ -44,7 +44,7 @@ describe.each(LEVELS)('the recorded sessions at %s', (ceiling) => {
   });
 });
 
-it('say of the command that failed that it did, and of no other', () => {
+it('recorded sessions mark only the failed command as failed', () => {
   const statuses = sessions.map((calls) => {
     const tested = testAdapter();
     return calls.flatMap(({ payload }) => tested.handle(payload)).filter(({ event }) => event.type === 'tool.completed').map(({ event }) => event.data?.status);
@@ -58,7 +58,7 @@ it('Events at the default capture levels have no content except questions to a p
   }
 });
 
-it('shows a grid of styled cells as it is at full and through the pipeline at redacted', () => {
+it('adapter shows a grid of styled cells unchanged at full, and redacts it at redacted', () => {
   const payload = { session_id: 's', hook_event_name: 'AfterTool', tool_name: 'run_shell_command', tool_input: {}, tool_response: { llmContent: 'x', returnDisplay: [[{ text: '/home/dev/a', bold: false, fg: '' }]] } };
   expect(testAdapter({ ceiling: 'full' }).handle(payload)[0]?.event.data?.result).toEqual(payload.tool_response);
   expect(testAdapter({ ceiling: 'redacted' }).handle(payload)[0]?.event.data?.result_redacted).toEqual({ llmContent: 'x', returnDisplay: [[{ text: '~/a', bold: false, fg: '' }]] });

@@ -135,7 +135,7 @@ describe('a valid answer', () => {
     expect(fixture.events().find(({ type }) => type === 'attention.answered')?.data).toEqual({ answer, via: 'control', by: 'human' });
   });
 
-  it('beside an option keeps its text, and is not mapped by it [T-113]', async () => {
+  it('an answer with an option keeps its text, and the text does not change the option [T-113]', async () => {
     const fixture = await target(settling(), { ceiling: 'full' });
     await fixture.deliver(respond(fixture, fixture.session.emit('attention.requested', { data: PERMISSION }), { option: 'deny', text: 'allow' }));
     expect(fixture.events().find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { option: 'deny', text: 'allow' } });

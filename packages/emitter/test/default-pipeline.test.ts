@@ -96,7 +96,7 @@ describe('an open tool call', () => {
     expect((await events()).map(({ type }) => type).filter((type) => type.startsWith('x.'))).toHaveLength(2);
   });
 
-  it('without an id is ended by what names it in its cause', async () => {
+  it('a tool call without an id ends with the Event that names it as its cause', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     const cause = emitAny(session, 'tool.requested', { data: { tool: { name: 'Read' } } });

@@ -181,7 +181,7 @@ describe('a request', () => {
   });
 });
 
-it('makes a valid stream of any hooks in any order', () => {
+it('adapter makes a valid stream of any hooks in any order', () => {
   const hooks = ['Start', 'Prompt', 'Tool', 'Ask', 'Hint', 'Idle', 'ToolDone', 'ToolFailed', 'ToolDenied', 'Round', 'Done', 'Failed', 'Stopped', 'End', 'Agent', 'Two', 'Nothing', 'Unlisted'];
   let seed = 7;
   const random = (n: number): number => (seed = (seed * 48_271) % 2_147_483_647) % n;

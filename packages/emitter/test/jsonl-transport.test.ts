@@ -38,7 +38,7 @@ describe('jsonlTransport', () => {
     expect(parseEvent((await output.setEncoding('utf8').toArray()).join('').trim()).event.type).toBe('progress.status');
   });
 
-  it('what cannot be written waits until it can', async () => {
+  it('jsonlTransport keeps Events waiting until it can write them', async () => {
     await using dir = await tempDir();
     await mkdir(dir.file('log.jsonl'));
     const { emitter } = collect({ transport: jsonlTransport({ path: dir.file('log.jsonl') }), retryBaseMs: 1, retryMaxMs: 1 });

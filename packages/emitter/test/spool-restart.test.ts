@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 
 import { bundle, faults } from './support.js';
 
-it('what was flushed to a spool survives kill -9, and goes out in order when the endpoint is back', { timeout: 300_000 }, async () => {
+it('Events that were flushed to a spool survive kill -9, and are sent in order when the endpoint is back', { timeout: 300_000 }, async () => {
   await using dir = await tempDir();
   const script = await bundle('spool-program.mjs', dir.path);
   const kept = new Map<string, number>();

@@ -32,7 +32,7 @@ describe('spoolTransport', () => {
     expect(inner.closed).toBe(true);
   });
 
-  it('what is not delivered waits on the disk, and order holds while it goes out and new ones come', async () => {
+  it('undelivered Events wait on the disk, and stay in order while new ones arrive', async () => {
     await using dir = await tempDir();
     const { inner, transport, send } = await spooled(dir.file('spool'), { maxBatchEvents: 3 });
     inner.fail(true);
@@ -72,7 +72,7 @@ describe('spoolTransport', () => {
     await transport.close();
   });
 
-  it('what an earlier process left goes out first', async () => {
+  it('spool sends the Events of an earlier process first', async () => {
     await using dir = await tempDir();
     const first = await spooled(dir.file('spool'));
     first.inner.fail(true);
@@ -86,7 +86,7 @@ describe('spoolTransport', () => {
     await second.transport.close();
   });
 
-  it('a part that was taken does not go to the disk', async () => {
+  it('spool does not store the accepted part of a batch', async () => {
     await using dir = await tempDir();
     const { inner, transport, send } = await spooled(dir.file('spool'));
     inner.fail(new TransportError('half', { retryable: true, accepted: 2 }));
@@ -123,7 +123,7 @@ describe('spoolTransport', () => {
     expect(taken).toEqual([0, 2, 0, 2, 3]);
   });
 
-  it('a transport that hangs is not waited for, and comes no second time while it hangs', async () => {
+  it('spool neither waits for a transport that hangs nor calls it again meanwhile', async () => {
     await using dir = await tempDir();
     let calls = 0;
     let release: (() => void) | undefined;

@@ -103,7 +103,7 @@ describe('webSocketTransport', () => {
     expect(await client.roster()).toEqual([{ session: session.name, agent: 'agent', instance: 'host/1', control: { accepts: ['control.pause'], ack_window_ms: 10_000 }, emits: ['progress'] }]);
   });
 
-  it('what waits while there is no endpoint goes out when there is one, in order and once', async () => {
+  it('queued Events are sent once and in order when the endpoint becomes available', async () => {
     const held = buffer();
     const first = await start(0, held);
     const { emitter, failures, losses } = emitting(first.url);
@@ -240,7 +240,7 @@ describe('commands over WebSocket', () => {
     await expect.poll(async () => client.command(pause(session.name, 'c3'))).toMatchObject({ type: 'refused', code: 'no-route' });
   });
 
-  it('find their target after the endpoint was started again, though nothing new was emitted', async () => {
+  it('commands reach their session after a restart of the endpoint, even without a new Event', async () => {
     const held = buffer();
     const first = await start(0, held);
     const { session, decided } = await controlled(first.url);
