@@ -77,6 +77,8 @@ export function startDeletion(db: Database, sessions: readonly number[], erase: 
 export function* finishDeletion(db: Database, path: string): Generator<void, void, void> {
   for (const { session } of db.all<{ session: number }>('SELECT session FROM deleted WHERE erased = 0')) {
     while (db.transaction('write', () => deleteEvents(db, session)) > 0) yield;
+    // An earlier version may have derived rows during its deletion.
+    clearDerived(db, session);
     db.run('UPDATE deleted SET erased = 1 WHERE session = ?', session);
   }
   if (stateOf(db).erase === 0) return;
