@@ -48,9 +48,12 @@ export function endpointOf(given: string | undefined): Endpoint {
   return { url: url.origin + url.pathname.replace(/\/?$/, '/'), token: AEP_TOKEN || undefined };
 }
 
+/** Returns whether a token is from `aep token create`. Any other value of `AEP_TOKEN` may be a setting of the collector in the same environment. */
+export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(token);
+
 /**
- * Returns the address of the collector and the token to use there. That is the one of `--token-file`, then the key of the owner for this user's own
- * collector, then `AEP_TOKEN`. The key of the owner is only sent to the address in its file.
+ * Returns the address of the collector and the token to use there. The first of these counts: `--token-file`, a created token in `AEP_TOKEN`,
+ * the key of the owner, any other `AEP_TOKEN`. The key of the owner is only sent to the address in its file.
  */
 export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<Endpoint> {
   const endpoint = endpointOf(url);
@@ -62,8 +65,10 @@ export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<E
   const isNamed = url !== undefined || Boolean(process.env.AEP_URL) || Boolean(process.env.AEP_PORT);
   const owner = await readOwnerToken(ownerTokenFile(usersCollector().data), isNamed ? { url: endpoint.url } : {});
   if (owner === undefined) return endpoint;
+  // A script with a read-only token must not get the rights of the owner.
+  const token = isCreatedToken(endpoint.token) ? endpoint.token : owner.token;
   // A certificate may be for the name that was given.
-  return { url: isNamed && owner.url.startsWith('https:') ? endpoint.url : new URL(owner.url).href, token: owner.token };
+  return { url: isNamed && owner.url.startsWith('https:') ? endpoint.url : new URL(owner.url).href, token };
 }
 
 async function readToken(path: string): Promise<string> {

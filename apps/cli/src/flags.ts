@@ -7,11 +7,11 @@ import { CliError, EXIT, type FlagsOf } from './command.js';
 /** Flag that selects a collector. */
 export const URL_FLAG = ['--url <url>', 'URL of the collector (default: AEP_URL, or your own collector)'] as const;
 /** Flag that selects a token. */
-export const TOKEN_FLAG = ['--token-file <file>', 'File with a token that has the scope control (default: the key of your own collector, or AEP_TOKEN)'] as const;
+export const TOKEN_FLAG = ['--token-file <file>', 'File with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)'] as const;
 /** Flag that selects a data folder. */
 export const DATA_FLAG = ['--data <folder>', 'Data folder (default: the one of your collector)'] as const;
 /** Flags that select a period. */
-export const SINCE_FLAG = ['--since <time>', 'Only this time and later: 2026-01-31T08:00:00Z, 2026-01-31, or how long ago, such as 2h or 7d', pastTime] as const;
+export const SINCE_FLAG = ['--since <time>', 'Only this time and later: 2026-01-31T08:00:00Z, 2026-01-31, today, yesterday, or how long ago, such as 2h or 7d', pastTime] as const;
 /** See {@link SINCE_FLAG}. */
 export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
 
@@ -28,7 +28,7 @@ export const whole = atLeast(0);
 
 const UNITS_MS: Readonly<Record<string, number | undefined>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
 
-/** Parses the value of a flag: an RFC 3339 time, a date (from midnight, local time), or how long ago. Returns milliseconds since 1970. */
+/** Parses the value of a flag: an RFC 3339 time, a day (from midnight, local time), or how long ago. Returns milliseconds since 1970. */
 export function pastTime(text: string): number {
   return Math.max(0, timeOf(text, -1));
 }
@@ -44,9 +44,10 @@ function timeOf(text: string, direction: -1 | 1): number {
   const [, count, unit = ''] = /^(\d{1,9})(\w)$/.exec(text) ?? [];
   const unitMs = UNITS_MS[unit];
   if (unitMs !== undefined) return Date.now() + direction * Number(count) * unitMs;
+  if (text === 'today' || text === 'yesterday') return new Date(Date.now()).setHours(text === 'today' ? 0 : -24, 0, 0, 0);
   if (isRfc3339(text)) return timeMs(text);
   if (isRfc3339(`${text}T00:00:00Z`)) return Date.parse(`${text}T00:00:00`);
-  throw new InvalidArgumentError('Use a time such as 2026-01-31T08:00:00Z or 2026-01-31, or a duration: 90s, 30m, 2h, 7d.');
+  throw new InvalidArgumentError('Use a time such as 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 30m, 2h, 7d.');
 }
 
 /** Creates a command with the flags that filter Events. */

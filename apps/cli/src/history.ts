@@ -7,7 +7,7 @@ import type { Session, SessionList, UplinkState } from '@aepkit/console/schemas'
 import { own } from '@aepkit/envelope/internal';
 
 import { CliError, EXIT } from './command.js';
-import { type EndpointFlags, findEndpoint, usersCollector } from './endpoint.js';
+import { type EndpointFlags, findEndpoint, isCreatedToken, usersCollector } from './endpoint.js';
 import { fetchJson, NotReachedError, type Query, responseError, withQuery } from './request.js';
 import { say } from './terminal.js';
 
@@ -80,7 +80,7 @@ export class HistoryClient {
       return answer;
     } catch (error) {
       const { data, store } = usersCollector();
-      const isOwn = store === undefined && (this.#flags.url ?? process.env.AEP_URL ?? '') === '';
+      const isOwn = store === undefined && !isCreatedToken(endpoint.token) && (this.#flags.url ?? process.env.AEP_URL ?? '') === '';
       if (!(error instanceof NotReachedError && isOwn && existsSync(historyFile(data)))) throw error;
       if (!this.isOffline) say(NO_COLLECTOR);
       this.isOffline = true;

@@ -107,7 +107,7 @@ describe('aep export', () => {
     const file = await aep.run(['export', home.file('photos', 'summer', 'sea.jpg'), '--url', url]);
     const name = await aep.run(['export', home.file('all.jsonl'), '--url', url]);
     const both = await aep.run(['export', '-', '--url', url, '--data', data.path]);
-    const time = await aep.run(['export', '-', '--since', 'yesterday']);
+    const time = await aep.run(['export', '-', '--since', 'recently']);
     expect([file.code, name.code, both.code, time.code]).toEqual([2, 2, 2, 2]);
     const here = aep.start(['export', '.', '--url', url], undefined, home.file('empty'));
     expect(await here.exit).toMatchObject({ code: 2, stderr: expect.stringContaining('you are in it') as string });

@@ -35,6 +35,14 @@ it('a created token works immediately, is stored as a hash, and loses its stream
   await expect(stream.text()).rejects.toThrow();
 });
 
+it('aep has only the rights of a created token in AEP_TOKEN, although it finds the key of the owner', async () => {
+  const options = { env: { ...env, AEP_TOKEN: await create('script --scope observe') } };
+  expect(await aep.run(['sessions'], options)).toMatchObject({ code: 0 });
+  expect((await aep.run(['keys'], options)).stderr).toContain('403');
+  await run('revoke script');
+  expect((await aep.run(['sessions'], options)).stderr).toContain('401');
+});
+
 it.each([
   ['create admin --scope emit', 'aep token revoke admin'],
   ['create old --scope emit --expires 2020-01-01', 'in the future'],

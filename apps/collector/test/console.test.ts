@@ -52,7 +52,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
     await prompt('Too early');
     await page.getByText('The first call is here').waitFor();
-    await page.getByRole('button', { name: 'Keep it like this' }).click();
+    await page.getByRole('button', { name: 'Confirm this choice' }).click();
     await page.getByText('Until you choose').waitFor({ state: 'detached' });
     await prompt('Say hello');
     await page.getByText('Say hello').waitFor();

@@ -25,7 +25,7 @@ export const demoCommand = new Command('demo')
   .addOption(new Option('--scenario <name>', 'Recording to play').choices([...SCENARIOS, 'all']).default('all'))
   .option('--pace <ms>', 'Time between hook calls in milliseconds', whole, 300)
   .option('--accepts', 'Play an agent that asks questions and obeys commands instead, to try aep inbox, respond, cancel, pause and resume')
-  .option('--token-file <file>', 'With --accepts: file with a token that has the scope control (default: the key of your own collector, or AEP_TOKEN)')
+  .option('--token-file <file>', 'With --accepts: file with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)')
   .option(...URL_FLAG)
   .addHelpText('after', '\nExamples: aep demo --scenario approved --pace 1000\n          aep demo --accepts');
 demoCommand.action((flags) => (flags.accepts === true ? demoAccepts(flags) : demo(flags)));

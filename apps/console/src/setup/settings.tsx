@@ -39,7 +39,7 @@ export function Keep({ choice, save }: SettingProps<'capture'>): VNode {
           </Option>
         ))}
       </div>
-      {!isChosen && <p class="wrap"><button class="btn main" onClick={() => keep(shown)}>Keep it like this</button><span class="quiet">Until you choose, aepkit keeps names and numbers only.</span></p>}
+      {!isChosen && <p class="wrap"><button class="btn main" onClick={() => keep(shown)}>Confirm this choice</button><span class="quiet">Until you choose, aepkit keeps names and numbers only.</span></p>}
       {!LEVELS.some(({ value }) => value === shown) && <p class="note">Your settings say <code>capture = "{visible(shown)}"</code>.</p>}
       {alert}
     </Step>
