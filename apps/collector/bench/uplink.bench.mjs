@@ -32,7 +32,9 @@ async function start(name, flags = {}) {
 }
 
 const eventOf = (session, seq, more) => buildWire({ id: `${session}-${seq}`, session, seq, capture: 'redacted', data: { tool: { name: 'Bash' }, args_redacted: { command: 'private' } }, ...more });
-const post = (url, type, body) => fetch(url, { method: 'POST', body, headers: { 'aep-version': '0.1', 'content-type': type } });
+/** The many uplinks can block this process for so long that a collector closes an idle connection unnoticed. */
+const request = (url, init) => fetch(url, init).catch(() => sleep(100).then(() => fetch(url, init)));
+const post = (url, type, body) => request(url, { method: 'POST', body, headers: { 'aep-version': '0.1', 'content-type': type } });
 
 async function read(name, map) {
   const stored = openData(join(folder, name));
@@ -52,7 +54,7 @@ const flood = (async () => {
     await sleep(20);
   } while (kills < KILLS);
 })();
-const waiting = async () => (await (await fetch(`${laptop.url}/api/uplink`)).json()).uplink;
+const waiting = async () => (await (await request(`${laptop.url}/api/uplink`)).json()).uplink;
 for (; kills < KILLS; kills += 1) {
   while ((await waiting()).error !== null) await sleep(100);
   await sleep(300 + Math.random() * 500);
@@ -100,7 +102,7 @@ do {
     times.push(performance.now() - begin);
     await sleep(50);
   }
-  const metrics = await (await fetch(`${centre.url}/metrics`)).text();
+  const metrics = await (await request(`${centre.url}/metrics`)).text();
   memory = Math.max(memory, Number(/^process_resident_memory_bytes (\d+)/m.exec(metrics)[1]));
 } while (senders.some(({ state }) => state.waiting > 0));
 while ((await waiting()).waiting > 0) await sleep(100);
