@@ -122,7 +122,7 @@ export class Access {
   }
 
   #tokenOf(request: RequestInfo, routeTakesQuery: boolean): string {
-    // O-80: the header counts, even if its token is invalid.
+    // The header counts, even if its token is invalid.
     const header = headerOf(request, 'authorization');
     if (header !== undefined) {
       const token = parseBearer(header);

@@ -94,7 +94,7 @@ export function endpointRoutes({ access, check, problem, readError, onError }: E
     return json({ status: 'ok' }, 200);
   });
   route(SOCKET_PATH, ['GET'], 'open', () => {
-    // Without an Upgrade header (O-11). HTTP/2 forbids it, and a client behind a proxy would lose the response.
+    // Without an Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose the response.
     throw httpError('upgrade-required', 'a WebSocket is served here');
   });
   return { app, route };

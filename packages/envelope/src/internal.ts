@@ -13,7 +13,7 @@ export { isPlain } from './json-issue.js';
 export { elementsOf, formatPath, isObject, memberPath, own, ownString } from './json.js';
 export { isCapture, isSeverity } from './levels.js';
 export { parseStored } from './parse-event.js';
-export { lowestPositions } from './position.js';
+export { isNextPosition, lowestPositions } from './position.js';
 export { timeMs } from './time.js';
 
 export type { BoundedMapOptions } from './internal/bounded-map.js';

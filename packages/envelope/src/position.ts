@@ -34,6 +34,11 @@ export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   return 0;
 }
 
+/** Whether a position directly follows another one, so that no Event can be between them. */
+export function isNextPosition(position: SeqPosition, previous: SeqPosition): boolean {
+  return position.epoch === previous.epoch && position.seq === previous.seq + 1;
+}
+
 /** Returns the lowest position of each session. If a consumer names a session twice, the lower position is safe: it can repeat Events, but loses none. */
 export function lowestPositions(positions: readonly Position[]): Map<string, Position> {
   const lowest = new Map<string, Position>();

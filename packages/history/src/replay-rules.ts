@@ -58,7 +58,7 @@ export function highest(...rows: readonly Landmark[]): RowPosition {
   return { epoch, seq, offset };
 }
 
-/** Ends a session of which nothing is stored. There is no earliest position to name, so the hub reports the gap with its next Event (O-42). */
+/** Ends a session of which nothing is stored. There is no earliest position to name, so the hub reports the gap with its next Event. */
 export function endOfUnknown(session: string, { epoch, seq }: SeqPosition, deleted: SeqPosition | undefined): Replayed {
   const after = { epoch, seq };
   const isCertain = comparePositions(after, deleted ?? after) < 0;

@@ -1,5 +1,5 @@
 import { type AepEvent, comparePositions, positionOf } from '@aepkit/envelope';
-import type { SeqPosition } from '@aepkit/envelope/internal';
+import { isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
 
 import type { Delivery } from './contracts.js';
 import type { Exhausted } from './event-log.js';
@@ -93,5 +93,5 @@ function isEarlier(known: SeqPosition | undefined, other: SeqPosition | undefine
 function isMissing({ type }: AepEvent, { epoch, seq }: SeqPosition, after: SeqPosition): boolean {
   if (type === 'session.started' || (epoch === 0 && seq === 0)) return false;
   if (comparePositions({ epoch, seq }, after) <= 0) return false;
-  return !(epoch === after.epoch && seq === after.seq + 1);
+  return !isNextPosition({ epoch, seq }, after);
 }

@@ -1,4 +1,4 @@
-/** Names of credentials (AEP-0003 §9.4a, O-85), as the source of an expression. They also count at the end of a longer name. */
+/** Names of credentials (AEP-0003 §9.4a), as the source of an expression. They also count at the end of a longer name. */
 export const CREDENTIAL: string = [
   'passw(?:or)?d|pass(?:phrase|code|wort)|kennwort|contrase[ñn]a|senha|mot de passe|пароль|密码|密碼|パスワード',
   'secret(?:[-_]?id)?|token|credential|mnemonic|(?:seed|recovery|secret)[-_ ]?(?:phrase|code)|securestring',

@@ -1,5 +1,5 @@
 import { type AepEvent, comparePositions, sessionKey } from '@aepkit/envelope';
-import { BoundedMap, type SeqPosition } from '@aepkit/envelope/internal';
+import { BoundedMap, isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
 
 import { detached, EVICTED_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
@@ -56,7 +56,7 @@ export class SessionBuffer {
   hasGapAfter(position: SeqPosition): boolean {
     if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;
     const { first } = this.events;
-    return !this.#startKnown && first !== undefined && comparePositions(position, first) < 0 && !(position.epoch === first.epoch && position.seq + 1 === first.seq);
+    return !this.#startKnown && first !== undefined && comparePositions(position, first) < 0 && !isNextPosition(first, position);
   }
 }
 

@@ -1,5 +1,5 @@
 import { captureOf, captureRank, comparePositions, dedupeKey, type Position, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, lowestPositions, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
+import { BoundedMap, isNextPosition, lowestPositions, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
 
 import type { ResumeMode } from './resume-plan.js';
 
@@ -209,7 +209,7 @@ export class Memory {
     // A replay is sorted, so an Event before its end is live.
     track.passed = order > 0 || (order < 0 && before === 'end');
     if (before !== 'end' && order <= 0) track.touched = order === 0 ? 'end' : 'yes';
-    const follows = position.epoch === resumed.epoch && position.seq === resumed.seq + 1;
+    const follows = isNextPosition(position, resumed);
     if (order <= 0 || before !== 'no' || follows || this.#resume !== 'all') return undefined;
     return { source: track.source, session: track.session, after: resumed, earliest: { epoch: position.epoch, seq: position.seq } };
   }

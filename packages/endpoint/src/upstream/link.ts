@@ -34,7 +34,7 @@ export interface LinkOptions extends Pick<OpenUpstreamOptions, 'positions' | 'ma
 
 /**
  * Reads all Events of an upstream until it is closed: those that the upstream has stored, then new ones. After a break it reconnects and
- * continues. Events that the upstream has dropped meanwhile count as evicted here (O-98).
+ * continues. Events that the upstream has dropped meanwhile count as evicted here.
  */
 export class Link {
   readonly url: string;

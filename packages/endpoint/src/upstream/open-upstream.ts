@@ -62,7 +62,7 @@ export interface OpenUpstreamOptions {
 
 /**
  * Opens the stream of an upstream: its WebSocket if it has one, else SSE. It brings all stored Events, then new ones, and redelivered ones again
- * (AEP-0003 §5). This endpoint is a consumer there, because an emitter would claim the sessions of other agents (O-54).
+ * (AEP-0003 §5). This endpoint is a consumer there, because an emitter would claim the sessions of other agents.
  */
 export function openUpstream({ endpoints }: Discovery, { token, id, positions, maxSessions }: OpenUpstreamOptions): UpstreamStream {
   const common = defined({ ...RETRY_MS, maxSessions, token });

@@ -8,7 +8,7 @@ const USER = raw`[^\s/\\:"'${'`'}<>|*?,;()[\]{}!#$&=%]`;
 const SECOND = raw`(?: [A-Z]${USER}{0,48}(?=[\\/]))?`;
 const FOLDER = raw`${USER}{1,128}${SECOND}(?<!\.)`;
 
-/** Home folders (AEP-0003 §9.4c, O-89). */
+/** Home folders (AEP-0003 §9.4c). */
 export const HOMES: readonly Rule[] = [
   {
     finds: 'home folders of Linux and macOS',
