@@ -10,7 +10,11 @@ import { causeOf, type Endpoint, notReached } from './endpoint.js';
 /** Maximum size of an answer in bytes. The largest is a page of an export with an Event of the maximum size. */
 const MAX_ANSWER_BYTES = 83_886_080;
 
-const ADVICE: Readonly<Record<number, string>> = { 400: '. Check your arguments and flags with --help', 401: '. Set AEP_TOKEN to a token of this collector' };
+const ADVICE: Readonly<Record<number, string>> = {
+  400: '. Check your arguments and flags with --help',
+  401: '. Set AEP_TOKEN to a token of this collector',
+  403: '. If AEP_TOKEN is set, check its scopes, or unset it to use your own key',
+};
 
 /** Parameters of a URL. Undefined ones are left out. */
 export type Query = Readonly<Record<string, string | number | undefined>>;

@@ -98,7 +98,7 @@ const collector = {
     env: 'AEP_CAPTURE',
     values: ['default', 'none', 'metadata', 'redacted', 'full'],
     default: 'default',
-    help: 'How much of a hook call is stored. `metadata` is names and numbers, `redacted` is text without secrets. `default` is `metadata`, with readable permission prompts and folder names.',
+    help: 'How much of a hook call is stored. `redacted` is text without secrets. `default` is names and numbers, with readable permission prompts and folder names. `metadata` leaves those out, too.',
   },
   'capture-category': { type: 'list', env: 'AEP_CAPTURE_CATEGORY', default: [], help: 'Other capture levels for some categories of Events, such as `tool=redacted,attention=metadata`.' },
   'redact-env': { type: 'list', env: 'AEP_REDACT_ENV', default: [], help: 'Names of environment variables with secret values. `redacted` removes these values.' },

@@ -33,7 +33,7 @@ async function setup(): Promise<void> {
 
   const wasReadable = origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
   const levels = { 1: 'Readable prompts, commands and answers (recommended)', 2: 'Names and numbers only' };
-  const isReadable = (await choose('What should aepkit store? Keys, tokens and passwords are always removed.', levels, wasReadable ? '1' : '2')) === '1';
+  const isReadable = (await choose('What should aepkit store? It removes the keys, tokens and passwords that it recognises.', levels, wasReadable ? '1' : '2')) === '1';
   if (isReadable || wasReadable) await saveSettings(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
 
   const autostart = (await choose('Should your agents start aepkit in the background if it does not run?', YES_OR_NO, values.autostart ? 'y' : 'n')) === 'y';

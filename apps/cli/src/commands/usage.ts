@@ -11,7 +11,7 @@ import { column, oneLine, paint, print, shortId, stringWidth } from '../terminal
 export const usageCommand = new Command('usage')
   .description('Show how many tokens your agents used, and what they cost.')
   .addOption(new Option('--by <group>', 'Print one line for each of these. A project is a folder').choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn']).default('day'))
-  .option('--since <time>', 'First day, or how long ago. 7d is today and the six days before (default: 7d)', firstDay)
+  .option('--since <time>', 'First day: a date, today, yesterday, or 7d for today and the six days before (default: 7d)', firstDay)
   .option(...UNTIL_FLAG)
   .option('--agent <name>', 'Only this agent, such as claude-code')
   .option('--folder <path>', 'Only sessions in exactly this folder')
