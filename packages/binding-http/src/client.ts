@@ -1,8 +1,8 @@
 export { discover } from './discover.js';
-export { DiscoverError, HttpEmitError } from './errors.js';
+export { DiscoverError, HttpEmitError } from './client-errors.js';
 export { HttpEmitter } from './http-emitter.js';
 
 export type { DiscoveredEndpoints, DiscoverOptions, Discovery } from './discover.js';
 export type { FetchLike } from '@aepkit/envelope/internal';
 export type { HttpEmitterOptions, HttpRetry, Receipt, SendOptions } from './http-emitter.js';
-export type { DiscoverErrorCode, HttpEmitErrorCode, HttpEmitErrorDetails } from './errors.js';
+export type { DiscoverErrorCode, HttpEmitErrorCode, HttpEmitErrorDetails } from './client-errors.js';

@@ -1,7 +1,7 @@
 import { type JsonObject, parseJson } from '@aepkit/envelope';
 import { bearer, defined, endpointUrl, type FetchLike, ignoreErrors, isObject, own, resolveLimits, responseText, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 
-import { DiscoverError } from './errors.js';
+import { DiscoverError } from './client-errors.js';
 
 /** Default limits of {@link discover}. */
 const LIMITS = {

@@ -1,12 +1,12 @@
 import type { Access } from '@aepkit/access';
 import { isSupportedVersion } from '@aepkit/envelope';
-import { defined, ignoreErrors, resolveLimits, RouteError } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors, resolveLimits, type RouteError } from '@aepkit/envelope/internal';
 import { type Hub, HubError } from '@aepkit/hub';
 import { Hono } from 'hono';
 
-import { type BodyReaderOptions, resolveBodyOptions, viewReader, type WithBody } from './read-body.js';
+import { type BodyReaderOptions, resolveBodyOptions, createWithBody, type WithBody } from './read-body.js';
 import { readEvents } from './read-events.js';
-import { errorResponse, type HttpRejection, rejectionOf } from './rejections.js';
+import { errorResponse, type HttpRejection, rejection, rejectionOf } from './http-statuses.js';
 import { bodyShape, corsHeaders, preflightHeaders, requestView, type RequestView } from './request.js';
 
 /** Default limits of Events. */
@@ -63,7 +63,7 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
  * Creates the routes of the HTTP POST binding (AEP-0003 §3.2, §3.4): `POST /events`, `GET /events` and `GET /.well-known/aep`. Mount them with
  * `app.route('/', httpBinding(…))`. If you use a prefix, set the full paths in `endpoints`.
  *
- * A POST is checked for host and origin, authentication, version, content type, size, content and the right to emit, in this order. It is accepted as a
+ * A POST is checked for host and origin, the scope `emit`, version, content type, size, content and the restrictions of its token, in this order. It is accepted as a
  * whole or not at all. Throws RangeError or TypeError for invalid options.
  *
  * @example
@@ -73,7 +73,7 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
  */
 export function httpBinding(options: HttpBindingOptions): Hono {
   const resolved = resolveOptions(options);
-  const settings = { ...resolved, withBody: viewReader(resolved) };
+  const settings = { ...resolved, withBody: createWithBody(resolved) };
   // Use one handler per path, because Hono then does not create a chain.
   const app = new Hono();
   app.all('/events', (c) => answer(requestView(c), 'events', settings));
@@ -101,7 +101,7 @@ async function answer(request: RequestView, route: HttpRejection['route'], setti
     access.checkOrigin(info);
     if (method === 'OPTIONS' && origin !== undefined) return new Response(null, { status: 204, headers: preflightHeaders(origin) });
     const allow = route === 'events' ? 'GET, HEAD, POST' : 'GET, HEAD';
-    throw new RouteError(405, 'method-not-allowed', `the methods here are ${allow}`, { allow });
+    throw rejection('method-not-allowed', `the methods here are ${allow}`, {}, { allow });
   } catch (thrown) {
     const error = rejectionOf(thrown);
     ignoreErrors(() => onRejection({ route: method === 'GET' || method === 'HEAD' ? 'discovery' : route, ...error.describe(thrown) }));
@@ -131,5 +131,5 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
 function unsupportedVersion(given: string | undefined, versions: readonly string[]): RouteError {
   // Leave out the Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose the response.
   const detail = given === undefined ? 'the header AEP-Version is missing' : 'AEP-Version is not a supported version';
-  return new RouteError(426, 'unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, {}, { versions });
+  return rejection('unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, { versions });
 }

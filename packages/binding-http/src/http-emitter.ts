@@ -1,7 +1,7 @@
 import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, utf8Length, withDeadline, within } from '@aepkit/envelope/internal';
 
-import { HttpEmitError, type HttpEmitErrorCode } from './errors.js';
+import { HttpEmitError, type HttpEmitErrorCode } from './client-errors.js';
 
 /** Default limits of {@link HttpEmitter}. */
 const LIMITS = {

@@ -4,9 +4,10 @@ import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate as inflateDeflate, type Zlib } from 'node:zlib';
 
-import { after, resolveLimits, RouteError, serial, systemTimers } from '@aepkit/envelope/internal';
+import { after, resolveLimits, type RouteError, serial, systemTimers } from '@aepkit/envelope/internal';
 import type { Context } from 'hono';
 
+import { rejection } from './http-statuses.js';
 import { type Coding, contentCoding, requestView, type RequestView } from './request.js';
 
 /** Default limits of request bodies. */
@@ -48,7 +49,7 @@ export interface BodyReader {
  */
 export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
   const settings = resolveBodyOptions(options);
-  const withBody = viewReader(settings);
+  const withBody = createWithBody(settings);
   return { take: (c, use) => withBody(requestView(c), settings.maxBodyBytes, use) };
 }
 
@@ -56,7 +57,7 @@ export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
 export type WithBody = <T>(request: RequestView, maxBytes: number, use: (body: Buffer) => T | Promise<T>) => Promise<T>;
 
 /** Creates a {@link WithBody} whose calls share one byte budget. */
-export function viewReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs }: Required<BodyReaderOptions>): WithBody {
+export function createWithBody({ maxPendingBytes, bodyTimeoutMs: timeoutMs }: Required<BodyReaderOptions>): WithBody {
   let pendingBytes = 0;
   // A body counts only after it was decompressed, so decompress one at a time. That also keeps a core for the event loop.
   const oneAtATime = serial();
@@ -106,8 +107,8 @@ export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, reserve 
       else if (reserve(chunk.length)) chunks.push(chunk);
       else stop(overloaded());
     };
-    const onClose = (): void => stop(new RouteError(400, 'invalid-event', 'the body is incomplete', {}, { code: 'body-aborted' }));
-    const cancel = after(systemTimers, timeoutMs, () => stop(new RouteError(408, 'timeout', `the body took longer than ${timeoutMs} ms`, {}, { code: 'body-timeout' })));
+    const onClose = (): void => stop(rejection('invalid-event', 'the body is incomplete', { code: 'body-aborted' }));
+    const cancel = after(systemTimers, timeoutMs, () => stop(rejection('timeout', `the body took longer than ${timeoutMs} ms`, { code: 'body-timeout' })));
     // The listener for errors stays, because a late reset needs one.
     incoming.on('data', onData).on('end', stop).on('close', onClose).on('error', onClose);
     if (incoming.destroyed) onClose();
@@ -129,17 +130,17 @@ export async function inflate(bytes: Uint8Array, coding: Coding, { maxBytes, res
     if (error instanceof RangeError) throw tooLarge(maxBytes, 'inflated');
   })) as { readonly buffer: Buffer; readonly engine: Zlib } | undefined;
   // zlib ignores data after the end. Events in there would be lost although the response is 202.
-  if (result?.engine.bytesWritten !== bytes.length) throw new RouteError(400, 'invalid-event', `the body is not valid ${coding}`, {}, { code: 'invalid-encoding' });
+  if (result?.engine.bytesWritten !== bytes.length) throw rejection('invalid-event', `the body is not valid ${coding}`, { code: 'invalid-encoding' });
   if (!reserve(result.buffer.length)) throw overloaded();
   return result.buffer;
 }
 
 /** The body is too large. */
 function tooLarge(maxBytes: number, what: 'sent' | 'inflated'): RouteError {
-  return new RouteError(413, 'too-large', `the body is larger than ${String(maxBytes)} bytes${what === 'inflated' ? ' when inflated' : ''}`, {}, { code: 'body-too-large' });
+  return rejection('too-large', `the body is larger than ${String(maxBytes)} bytes${what === 'inflated' ? ' when inflated' : ''}`, { code: 'body-too-large' });
 }
 
 /** There is no room for another body now. */
 function overloaded(): RouteError {
-  return new RouteError(503, 'overloaded', 'too many bodies are being read', {}, { code: 'bodies-pending' });
+  return rejection('overloaded', 'too many bodies are being read', { code: 'bodies-pending' });
 }

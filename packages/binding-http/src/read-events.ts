@@ -2,9 +2,9 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { DEFAULT_MAX_BYTES, parseEvent, type ParseOptions, type WireEvent } from '@aepkit/envelope';
-import { RouteError } from '@aepkit/envelope/internal';
+import type { RouteError } from '@aepkit/envelope/internal';
 
-import { type EventLocation, rejectionOf } from './rejections.js';
+import { type EventLocation, rejection, rejectionOf } from './http-statuses.js';
 import type { BodyShape } from './request.js';
 
 /** Limits of the Events in one body. */
@@ -70,11 +70,11 @@ function findLines(bytes: Buffer, bounds: EventBounds): Line[] {
     if (end - start > bounds.maxEventBytes) throw lineTooLong({ index: found.length, line }, bounds);
     if (!isBlank(bytes, start, end)) found.push({ start, end, line });
     if (found.length > bounds.maxLines || line - found.length > bounds.maxLines) {
-      throw new RouteError(413, 'too-large', `the batch has more than ${String(bounds.maxLines)} lines`, {}, { code: 'too-many-lines' });
+      throw rejection('too-large', `the batch has more than ${String(bounds.maxLines)} lines`, { code: 'too-many-lines' });
     }
     start = end + 1;
   }
-  if (found.length === 0) throw new RouteError(400, 'invalid-event', 'the batch contains no Event', {}, { code: 'empty-batch' });
+  if (found.length === 0) throw rejection('invalid-event', 'the batch contains no Event', { code: 'empty-batch' });
   return found;
 }
 
@@ -87,5 +87,5 @@ function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
 }
 
 function lineTooLong(location: EventLocation, bounds: EventBounds): RouteError {
-  return new RouteError(413, 'too-large', `the line is longer than ${String(bounds.maxEventBytes)} bytes`, {}, { code: 'too-large', ...location });
+  return rejection('too-large', `the line is longer than ${String(bounds.maxEventBytes)} bytes`, { code: 'too-large', ...location });
 }

@@ -2,8 +2,10 @@
 import type { IncomingMessage } from 'node:http';
 
 import { type RequestInfo, requestInfo } from '@aepkit/access';
-import { RouteError } from '@aepkit/envelope/internal';
+import type { RouteError } from '@aepkit/envelope/internal';
 import type { Context } from 'hono';
+
+import { rejection } from './http-statuses.js';
 
 /** A request as this package uses it. */
 export interface RequestView {
@@ -60,7 +62,7 @@ function shapeWithParameters(header: string): BodyShape {
 }
 
 function unsupported(detail: string): RouteError {
-  return new RouteError(415, 'unsupported-media-type', detail, { accept: [...SHAPES.keys()].join(', ') });
+  return rejection('unsupported-media-type', detail, {}, { accept: [...SHAPES.keys()].join(', ') });
 }
 
 /** A compression of request bodies that the binding accepts. */
@@ -74,7 +76,7 @@ export function contentCoding(header: string | null | undefined): Coding | undef
   if (coding === '' || coding === 'identity') return undefined;
   if (coding === 'gzip' || coding === 'deflate' || coding === 'br') return coding;
   if (coding === 'x-gzip') return 'gzip';
-  throw new RouteError(415, 'unsupported-content-encoding', `Content-Encoding is not one of ${CODINGS}`, { 'accept-encoding': CODINGS });
+  throw rejection('unsupported-content-encoding', `Content-Encoding is not one of ${CODINGS}`, {}, { 'accept-encoding': CODINGS });
 }
 
 /** Returns the headers of a response to a page of an allowed origin. Credentials are not allowed, because tokens are sent in headers. */

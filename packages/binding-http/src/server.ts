@@ -4,4 +4,4 @@ export { httpBinding } from './http-binding.js';
 
 export type { BodyReader, BodyReaderOptions } from './read-body.js';
 export type { HttpBindingOptions, HttpEndpoints } from './http-binding.js';
-export type { HttpRejection } from './rejections.js';
+export type { HttpRejection } from './http-statuses.js';

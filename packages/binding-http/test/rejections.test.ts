@@ -3,7 +3,7 @@ import { ENVELOPE_ERROR_CODES, EnvelopeError } from '@aepkit/envelope';
 import { HubError, type HubErrorCode } from '@aepkit/hub';
 import { describe, expect, it } from 'vitest';
 
-import { rejectionOf } from '../src/rejections.js';
+import { rejectionOf } from '../src/http-statuses.js';
 
 describe('rejectionOf', () => {
   it.each(ENVELOPE_ERROR_CODES.map((code) => [code, code === 'too-large' ? 413 : 400] as const))('rejectionOf answers the envelope code %s with %i', (code, status) => {

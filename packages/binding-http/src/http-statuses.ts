@@ -1,3 +1,4 @@
+// Error responses of `POST /events`. To add one, add a row to STATUSES and throw `rejection(code, message)`.
 import type { IncomingMessage } from 'node:http';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
@@ -6,7 +7,29 @@ import { EnvelopeError } from '@aepkit/envelope';
 import { type RejectedRequest, RouteError, systemTimers, within } from '@aepkit/envelope/internal';
 import { HubError } from '@aepkit/hub';
 
-import type { RequestView } from './request.js';
+/** HTTP status of each error of this binding. Errors of hub, access and envelope bring their own (AEP-0003 §3.2). */
+const STATUSES = {
+  'invalid-event': 400,
+  'method-not-allowed': 405,
+  timeout: 408,
+  'too-large': 413,
+  'unsupported-media-type': 415,
+  'unsupported-content-encoding': 415,
+  'unsupported-version': 426,
+  'internal-error': 500,
+  overloaded: 503,
+} as const;
+
+/** Returns an error with the status of its code. The client sees the message, the members and the headers. */
+export function rejection(code: keyof typeof STATUSES, message: string, members?: RouteError['members'], headers?: RouteError['headers']): RouteError {
+  return new RouteError(STATUSES[code], code, message, headers, members);
+}
+
+/** The parts of a request that decide how its error response ends. */
+interface RejectedView {
+  readonly incoming: IncomingMessage | undefined;
+  readonly header: (name: string) => string | undefined;
+}
 
 /** Information about a rejected request. Contains no token and no content. */
 export interface HttpRejection extends RejectedRequest {
@@ -36,7 +59,7 @@ export function rejectionOf(error: unknown, location?: EventLocation): RouteErro
     const headers = wwwAuthenticate === undefined ? {} : { 'www-authenticate': wwwAuthenticate };
     return new RouteError(status, status === 401 ? 'unauthorized' : code === 'insufficient-scope' ? 'forbidden' : code, message, headers, { code });
   }
-  return new RouteError(500, 'internal-error', 'the request could not be handled');
+  return rejection('internal-error', 'the request could not be handled');
 }
 
 /** How much of a rejected body is read, and for how long. */
@@ -47,7 +70,7 @@ const LINGER_MS = 3_000;
  * Returns an error response. If the body of the request may still arrive, the whole response is sent immediately. But the connection closes
  * only after the rest of the body was read, up to a limit. If it closed on unread data, the system of the client would drop the response.
  */
-export async function errorResponse({ incoming, header }: RequestView, error: RouteError, cors: Record<string, string> | undefined): Promise<Response> {
+export async function errorResponse({ incoming, header }: RejectedView, error: RouteError, cors: Record<string, string> | undefined): Promise<Response> {
   const { status, members: { index, line, path, code, versions } } = error;
   const text = JSON.stringify({ error: error.code, detail: error.message, index, line, path, code, versions });
   const headers = { 'content-type': 'application/json', ...error.headers, ...(status === 503 ? { 'retry-after': '1' } : {}), ...cors };
