@@ -108,7 +108,7 @@ class Project {
     const session = this.#session(name);
     if (session === undefined) return;
     if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
-    // An event of a later version may come for each word, or contain a secret.
+    // Report an unknown type once, and without its data. It may come for each word, or contain a secret.
     else if (!IGNORED.test(type) && this.#isNew(`${name} ${type}`)) session.calls.report(type);
   }
 
@@ -127,7 +127,7 @@ class Project {
     this.#sessions.clear();
   }
 
-  /** Returns a session that has had a prompt, ready to report what happens now. */
+  /** Returns a session that has had a prompt. Helpers share `calls` with their parent, so this also sets the time and the helper for the next report. */
   #session(name: string | undefined): Session | undefined {
     const session = this.#sessions.get(name ?? '');
     session?.calls.at(this.#host.now(), session.helper);

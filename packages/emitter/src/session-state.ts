@@ -138,6 +138,7 @@ export class SessionState {
     else if (type === 'tool.requested') this.calls.set(id, callOf(event));
     else if (TOOL_ENDS.has(type)) this.#endCall(cause, callIdOf(event));
     else if (type.startsWith('x.') && type.endsWith(`.${UNFINISHED}`)) this.#markCall(cause);
+    // The real labels of the options stay in memory only. The epoch store gets the result of `requestOf`, which has no content.
     else if (type === 'attention.requested') this.addRequest({ ...requestOf(event), ...defined({ options: choicesOf(event.data) }) }, event);
     else if (type === 'attention.answered' && request !== undefined) request.answer = id;
     else if (REQUEST_ENDS.has(type)) this.openRequests.delete(subject);
@@ -162,7 +163,7 @@ export class SessionState {
     return kind.start === 'run.started' ? { units: this.runs, key: id } : { units: this.#otherUnits, key: `${kind.start} ${id}` };
   }
 
-  /** The cause names the call, unless the two have different call ids. */
+  /** Finds the call by `cause`. A program may name another Event there, so the call id decides if the two disagree. */
   #endCall(cause: string, callId: string | undefined): void {
     const started = this.calls.get(cause);
     const isCause = callId === undefined || (started !== undefined && (started.callId ?? callId) === callId);
@@ -170,6 +171,7 @@ export class SessionState {
     if (call !== undefined) this.calls.delete(call.id);
   }
 
+  /** Marks a call as unfinished. Above the limit it is dropped, too: the owner of the session marks each `overdueCall`, which bounds `calls`. */
   #markCall(id: string): void {
     const call = this.calls.get(id);
     if (call !== undefined) call.unfinished = true;

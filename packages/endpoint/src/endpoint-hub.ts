@@ -65,7 +65,7 @@ export class EndpointHub extends Hub {
       id: chain.id,
       role,
       ...(commands === undefined ? {} : { commands }),
-      // Stated only if commands can be routed (AEP-0004 §7).
+      // Commands need authentication. `accepts` is empty because the endpoint only routes them, and executes none (AEP-0004 §7).
       ...(authenticates ? { control: { accepts: [] } } : {}),
       experimental: (): JsonObject => stateChain(chain),
       maxConnections: values['max-connections'],
@@ -105,7 +105,7 @@ export class EndpointHub extends Hub {
   override ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     try {
       const { problem } = this.#parts.watermarks;
-      // Links retry after `overloaded`, so they would never end.
+      // A link to an upstream retries after `overloaded`. During a shutdown it must get `closing`, or it would never stop.
       if (problem !== undefined) throw new HubError(this.state === 'stopping' ? 'closing' : 'overloaded', problem);
       this.#parts.access.rates.countEvents(events.length, from);
       const started = performance.now();

@@ -24,6 +24,7 @@ const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
 
 /** Returns whether all Events up to an offset are derived. */
 export function isDerived(db: Database, part: Derived, upTo: number): boolean {
+  // The offsets up to which these two tables are filled.
   const { activities, texts } = stateOf(db);
   return activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined;
 }
@@ -87,6 +88,7 @@ class Step {
       clearDerived(this.#db, session);
       stored.activity = emptyActivity(stored.activity.source, stored.activity.session);
     }
+    // The `+` keeps SQLite from searching by offset instead of by position.
     const sql = `SELECT json FROM events WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq, id) > (?, ?, ?) AND +offset <= ?
       ORDER BY epoch, seq, id LIMIT ${PAGE_EVENTS}`;
     const rows = this.#db.all<{ json: string }>(sql, session, ...(stored.activity.last ?? [0, 0, '']), this.#state.activities);
@@ -100,7 +102,7 @@ class Step {
     return true;
   }
 
-  /** Adds new Events to the index of words. */
+  /** Adds new Events to the index of words. Its key is `recency`: the hour and the offset of an Event in one unique number. */
   indexTexts(upTo: number): boolean {
     if (this.#state.texts >= upTo) return false;
     let end = Math.min(upTo, this.#state.texts + PAGE_EVENTS);

@@ -93,6 +93,7 @@ export function memoryLog(buffer: ReplayBuffer): EventLog {
     const answers: (() => void)[] = [];
     for (const batch of group) {
       try {
+        // `admit` throws only for a value that is not an Event. The hub has rejected such a batch before.
         const admitted = batch.events.map((wire) => buffer.admit(wire));
         for (const wire of batch.events) events.push(wire);
         for (const admission of admitted) admissions.push(admission);

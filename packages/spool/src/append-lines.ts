@@ -13,7 +13,10 @@ const ENTRY_LINES = 1000;
  * whole groups or none, and no append waits for another.
  *
  * The place is one after the highest existing one. An append that ended before this one started is in the folder or has been delivered. Appends at
- * the same time may get the same number. Any order is right for those.
+ * the same time may get the same number. Any order is right for those. Each of them counts the free space alone, so together they can
+ * exceed `maxBytes`.
+ *
+ * @param label becomes a part of the file names, so that `Spool.linesByLabel` can count without reading
  */
 export async function appendLines(folder: Folder, lines: readonly SpoolLine[], label: string): Promise<AppendOutcome> {
   const { maxBytes, maxLineBytes, fsync } = folder.options;
@@ -57,6 +60,7 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], l
 function* groupsOf(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
   for (let start = 0; start < lines.length; ) {
     const next = lines.slice(start, start + ENTRY_LINES);
+    // A line of the other kind never fits, so it ends the group.
     const sizeOf = (line: SpoolLine): number => (Boolean(line.expendable) === Boolean(next[0]?.expendable) ? bytesOf(line) : Infinity);
     const count = Math.max(1, firstThatFit(next, ENTRY_BYTES, sizeOf).length);
     yield next.slice(0, count);

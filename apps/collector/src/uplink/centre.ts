@@ -99,7 +99,7 @@ export class Centre {
       if (status === expected) return answer;
       const said = typeof answer.detail === 'string' ? answer.detail : response.statusText;
       const detail = (token === undefined ? said : said.replaceAll(token, '[token]')).slice(0, MAX_DETAIL_CHARS);
-      // Without an index, the body was damaged in transit.
+      // The centre names an invalid Event by its index. Any other 400 is about the request, so the same Events are tried again.
       const code = status === 413 || (status === 400 && answer.index !== undefined) ? 'events-rejected' : 'request-rejected';
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
       throw new CentreError(code, `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`, retryAfterMs);
