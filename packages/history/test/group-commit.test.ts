@@ -50,7 +50,7 @@ describe('groups', () => {
 
   it('a group never splits a batch, and ends at 1,000 Events unless one batch has more', async () => {
     const { commits, writer } = setUp();
-    const groups = [[1], [256], [600, 400], [1], [1001], [500], [501, 1]];
+    const groups = [[1], [750], [600, 400], [1], [1001], [500], [501, 1]];
     for (const size of groups.flat()) void commits.append(Array<WireEvent>(size).fill(at(0)));
     for (const _ of groups) await writer.answer();
     expect(writer.groups).toEqual(groups);
@@ -59,12 +59,12 @@ describe('groups', () => {
   it('the next group is prepared during a commit if it is large enough', async () => {
     const { commits, writer } = setUp();
     const answers: number[] = [];
-    for (const [index, size] of [1, 200, 55, 300, 1].entries()) void commits.append(batch(size)).then(() => answers.push(index), () => undefined);
-    expect(writer.groups).toEqual([[1], [200, 55, 300]]);
-    for (let count = 0; count < 300; count += 1) void commits.append(batch(1));
+    for (const [index, size] of [1, 700, 49, 200, 1].entries()) void commits.append(batch(size)).then(() => answers.push(index), () => undefined);
+    expect(writer.groups).toEqual([[1], [700, 49, 200]]);
+    for (let count = 0; count < 800; count += 1) void commits.append(batch(1));
     expect(writer.groups).toHaveLength(2);
     await writer.answer(new HistoryError('unavailable', 'disk full'));
-    expect(writer.groups.map((group) => group.length)).toEqual([1, 3, 301]);
+    expect(writer.groups.map((group) => group.length)).toEqual([1, 3, 801]);
     await writer.answer();
     await turn();
     expect(answers).toEqual([1, 2, 3]);
