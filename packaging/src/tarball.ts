@@ -43,7 +43,7 @@ export function dependenciesOf(folder: string, found: Map<string, Dependency> = 
 
 /** Matches imports as the compiler writes them: statements at the start of a line, and calls anywhere. `aep` also uses `resolveUrl` and `load`. */
 const STATEMENTS = /^(?:import|export)\b(?:[^'"`;]*?\bfrom)?\s*(['"])([^'"\n]+)\1/gm;
-const CALLS = /\b(?:import|require|require\.resolve|import\.meta\.resolve|resolveUrl|load)\(\s*(['"])([^'"\n]+)\1/g;
+const CALLS = /\b(?:import|require|require\.resolve|import\.meta\.resolve|resolveUrl|load)\(\s*(['"])([^'"\s]+)\1/g;
 const REFERENCES = /^\/\/\/\s*<reference\s+types=(['"])([^'"\n]+)\1/gm;
 
 /** Returns every package that code or declarations in a folder import, with one of the importing files. */
