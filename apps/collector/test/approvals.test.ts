@@ -7,7 +7,7 @@ import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import { type EventLog, Hub, HubError, type PeerConnection, type Sink } from '@aepkit/hub';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
-import { buildWire, tempDir, turn } from '@aepkit/testkit';
+import { buildWire, tempDir, tick } from '@aepkit/testkit';
 import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
@@ -150,7 +150,7 @@ function codeOf(error: unknown): string {
 }
 
 async function settle(): Promise<void> {
-  for (let i = 0; i < 20; i++) await lastCommit.then(turn, turn);
+  for (let i = 0; i < 20; i++) await lastCommit.then(tick, tick);
 }
 
 const types = (events: readonly AepEvent[]): string[] => events.map(({ type }) => type);

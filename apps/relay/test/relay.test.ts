@@ -2,7 +2,7 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 
 import { connectSocket } from '@aepkit/binding-ws/client';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { buildSession, buildWire, tempDir, turn } from '@aepkit/testkit';
+import { buildSession, buildWire, tempDir, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { runRelay, startRelay } from '../src/index.js';
@@ -100,7 +100,7 @@ describe('relay', () => {
     expect([handed, refused]).toEqual([[], ['ambiguous c1']]);
     await two.close();
     // The roster shows when the claim has ended.
-    while ((await sender.roster()).length > 1) await turn();
+    while ((await sender.roster()).length > 1) await tick();
     await sender.command(cancel('c1'));
     await one.send(buildSession(1, { first: 2 }));
     expect([handed, refused]).toEqual([['one c1'], ['ambiguous c1']]);

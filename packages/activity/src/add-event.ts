@@ -3,7 +3,7 @@ import { timeMs } from '@aepkit/envelope/internal';
 
 import { type Change, emptyActivity, type SessionActivity } from './activity.js';
 import { endCall, failCall, giveUpCalls, startCall } from './calls.js';
-import { type Step, textOf } from './payload.js';
+import { type Step, stringAt } from './payload.js';
 import { endRequest, settleRequest, startRequest } from './requests.js';
 import { continueTurn, endTurn, giveUpTurns, startTurn, turnOf } from './turns.js';
 import { addUsage } from './usage.js';
@@ -68,7 +68,7 @@ const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|
 /** Effect of each type of Event. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
-  ['session.branch', ({ activity, data }) => (activity.branch = textOf(data, 'branch') ?? activity.branch)],
+  ['session.branch', ({ activity, data }) => (activity.branch = stringAt(data, 'branch') ?? activity.branch)],
   ['session.ended', endSession],
   ['run.started', startRun],
   ['run.finished', finishRun],
@@ -149,8 +149,8 @@ function correctEnd(step: Step): void {
 function startSession(step: Step): void {
   const { activity, data } = step;
   resume(step);
-  activity.folder = textOf(data, 'cwd') ?? activity.folder;
-  activity.label = textOf(data, 'label') ?? activity.label;
-  activity.model = textOf(data, 'gen_ai.request.model') ?? activity.model;
-  activity.parent = textOf(data, 'parent', 'session') ?? activity.parent;
+  activity.folder = stringAt(data, 'cwd') ?? activity.folder;
+  activity.label = stringAt(data, 'label') ?? activity.label;
+  activity.model = stringAt(data, 'gen_ai.request.model') ?? activity.model;
+  activity.parent = stringAt(data, 'parent', 'session') ?? activity.parent;
 }

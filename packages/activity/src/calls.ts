@@ -2,7 +2,7 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { changedLines, exitCodeOf } from './call-results.js';
-import { memberOf, numberOf, type Step, textOf } from './payload.js';
+import { memberAt, numberAt, type Step, stringAt } from './payload.js';
 import { turnOf } from './turns.js';
 import type { Call } from './rows.js';
 
@@ -28,14 +28,14 @@ export function startCall(step: Step): void {
 /** `tool.completed`, `tool.failed`, `tool.denied`, `x.*.tool.unfinished` */
 export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' | 'unfinished'): void {
   const { activity, event, data, time } = step;
-  const id = textOf(data, 'tool', 'call_id');
+  const id = stringAt(data, 'tool', 'call_id');
   const known =
     activity.openCalls.findLast(({ startEvent }) => startEvent === event.cause) ??
     (id === null ? undefined : activity.openCalls.findLast(({ callId }) => callId === id));
-  const duration = numberOf(data, 'duration_ms');
+  const duration = numberAt(data, 'duration_ms');
   const call = known ?? addCall(step, time - (duration ?? 0));
   step.changed({ kind: 'call', row: call });
-  const status = textOf(data, 'status') ?? '';
+  const status = stringAt(data, 'status') ?? '';
   call.outcome = outcome === 'completed' && /^(?:error|fail)/.test(status) ? 'failed' : outcome;
   // Its end may still come: an agent can only assume that there is none.
   if (outcome === 'unfinished') return;
@@ -43,9 +43,9 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
   call.endedAt = time;
   call.endEvent = event.id;
   call.ms = duration ?? (known === undefined ? null : Math.max(0, time - call.startedAt));
-  call.resultDigest = textOf(data, 'result_digest');
-  call.error = textOf(data, 'error', 'message') ?? textOf(data, 'error', 'type');
-  const result = memberOf(data, 'result') ?? memberOf(data, 'result_redacted');
+  call.resultDigest = stringAt(data, 'result_digest');
+  call.error = stringAt(data, 'error', 'message') ?? stringAt(data, 'error', 'type');
+  const result = memberAt(data, 'result') ?? memberAt(data, 'result_redacted');
   if (call.outcome === 'failed') call.exitCode = exitCodeOf(result, call.error);
   if (call.linesAdded === null) Object.assign(call, changedLines(result));
   const input = activity.recentInputs.find(([digest]) => digest === call.inputDigest);
@@ -64,9 +64,9 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
 
 /** `x.*.tool.status`: a transcript says that a call has failed, which the hooks of the agent cannot. */
 export function failCall({ activity, data, changed }: Step): void {
-  const id = textOf(data, 'tool', 'call_id');
+  const id = stringAt(data, 'tool', 'call_id');
   const found = activity.unclearCalls.find(([callId]) => callId === id);
-  if (found === undefined || textOf(data, 'status') !== 'error') return;
+  if (found === undefined || stringAt(data, 'status') !== 'error') return;
   activity.unclearCalls = activity.unclearCalls.filter((call) => call !== found);
   const [, number, inTurn] = found;
   activity.failedCalls += 1;
@@ -90,16 +90,16 @@ function addCall(step: Step, startedAt: number): Call {
   const { activity, event, data } = step;
   const turn = turnOf(step);
   activity.calls += 1;
-  const inputDigest = textOf(data, 'args_digest');
+  const inputDigest = stringAt(data, 'args_digest');
   const [, sameInputAs, timesSeen] = inputDigest === null ? [null, null, 1] : noteInput(activity.recentInputs, inputDigest, activity.calls);
-  const input = memberOf(data, 'args') ?? memberOf(data, 'args_redacted');
+  const input = memberAt(data, 'args') ?? memberAt(data, 'args_redacted');
   const call: Call = {
     number: activity.calls,
     turn: turn?.number ?? null,
-    tool: textOf(data, 'tool', 'name') ?? event.subject ?? '',
+    tool: stringAt(data, 'tool', 'name') ?? event.subject ?? '',
     text: describeInput(input),
-    helper: textOf(data, 'subagent'),
-    callId: textOf(data, 'tool', 'call_id'),
+    helper: stringAt(data, 'subagent'),
+    callId: stringAt(data, 'tool', 'call_id'),
     startedAt,
     endedAt: null,
     ms: null,
@@ -137,12 +137,12 @@ function noteInput(inputs: Input[], digest: string, call: number): Input {
 
 /** Returns the member of an input that says most: a command, a file, a query. */
 function describeInput(input: JsonValue | undefined): string | null {
-  if (typeof input === 'string') return textOf(input);
+  if (typeof input === 'string') return stringAt(input);
   for (const name of DESCRIPTIVE_MEMBERS) {
-    const value = memberOf(input, name);
+    const value = memberAt(input, name);
     // A list has the words of one command, or several commands, files or questions.
-    const parts = Array.isArray(value) ? (value as readonly JsonValue[]).flatMap((part) => textOf(part) ?? textOf(part, 'path') ?? textOf(part, 'question') ?? []) : undefined;
-    const text = textOf(parts?.join(name.endsWith('s') ? '; ' : ' ') ?? value);
+    const parts = Array.isArray(value) ? (value as readonly JsonValue[]).flatMap((part) => stringAt(part) ?? stringAt(part, 'path') ?? stringAt(part, 'question') ?? []) : undefined;
+    const text = stringAt(parts?.join(name.endsWith('s') ? '; ' : ' ') ?? value);
     if (text !== null) return text;
   }
   return null;

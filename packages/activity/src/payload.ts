@@ -16,20 +16,20 @@ export interface Step {
 }
 
 /** Returns the member at a path. Any emitter may send any form. */
-export function memberOf(data: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
+export function memberAt(data: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
   return path.reduce(own, data);
 }
 
 /** Returns the string at a path, or null. An empty string says nothing. */
-export function textOf(data: JsonValue | undefined, ...path: readonly string[]): string | null {
-  const value = memberOf(data, ...path);
+export function stringAt(data: JsonValue | undefined, ...path: readonly string[]): string | null {
+  const value = memberAt(data, ...path);
   if (typeof value !== 'string' || value === '') return null;
   // A cut must not leave half a character.
   return value.length > MAX_TEXT_LENGTH ? value.slice(0, MAX_TEXT_LENGTH).replace(/[\uD800-\uDBFF]$/, '') : value;
 }
 
 /** Returns the number at a path if it is 0 or more, or null. */
-export function numberOf(data: JsonValue | undefined, ...path: readonly string[]): number | null {
-  const value = memberOf(data, ...path);
+export function numberAt(data: JsonValue | undefined, ...path: readonly string[]): number | null {
+  const value = memberAt(data, ...path);
   return typeof value === 'number' && value >= 0 && Number.isFinite(value) ? value : null;
 }

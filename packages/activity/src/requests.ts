@@ -1,7 +1,7 @@
 // Keeps track of the questions of an agent to a person. Most functions handle the types of Event that their comment names.
 import { timeMs } from '@aepkit/envelope/internal';
 
-import { memberOf, type Step, textOf } from './payload.js';
+import { memberAt, type Step, stringAt } from './payload.js';
 import { turnOf } from './turns.js';
 import type { Request } from './rows.js';
 
@@ -11,14 +11,14 @@ const MAX_OPEN_REQUESTS = 50;
 export function startRequest(step: Step): void {
   const { activity, event, data, time } = step;
   activity.requests += 1;
-  const via = memberOf(data, 'respond_via');
-  const expires = textOf(data, 'expires_at');
-  const prompt = textOf(data, 'prompt');
+  const via = memberAt(data, 'respond_via');
+  const expires = stringAt(data, 'expires_at');
+  const prompt = stringAt(data, 'prompt');
   const request: Request = {
     number: activity.requests,
     turn: turnOf(step)?.number ?? null,
     event: event.id,
-    kind: textOf(data, 'kind') ?? 'other',
+    kind: stringAt(data, 'kind') ?? 'other',
     tool: event.subject ?? null,
     text: prompt === null ? null : readPermission(prompt).what,
     respondVia: Array.isArray(via) && via.includes('control') ? 'control' : 'terminal',
@@ -53,13 +53,13 @@ export function endRequest(step: Step): void {
   const request = activity.openRequests.find((open) => open.event === event.subject || open.event === event.cause);
   if (request === undefined) return;
   if (event.type === 'attention.answered') {
-    request.answer = textOf(data, 'answer', 'option') ?? textOf(data, 'answer', 'text');
-    request.answeredBy = textOf(data, 'by');
-    request.answeredVia = textOf(data, 'via');
+    request.answer = stringAt(data, 'answer', 'option') ?? stringAt(data, 'answer', 'text');
+    request.answeredBy = stringAt(data, 'by');
+    request.answeredVia = stringAt(data, 'via');
     settleRequest(step, request, 'answered');
   } else if (event.type === 'attention.timeout') settleRequest(step, request, 'expired');
   else {
-    const resolution = textOf(data, 'resolution');
+    const resolution = stringAt(data, 'resolution');
     settleRequest(step, request, resolution === 'answered' || resolution === 'auto' ? resolution : 'dismissed');
   }
 }

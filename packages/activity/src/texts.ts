@@ -1,6 +1,6 @@
 import type { AepEvent, JsonValue } from '@aepkit/envelope';
 
-import { memberOf } from './payload.js';
+import { memberAt } from './payload.js';
 
 /** Origin of a string in an Event. `path` is the input of a tool that works on one file, and `command` that of any other tool. */
 export type TextPlace = 'prompt' | 'command' | 'path' | 'output' | 'answer' | 'error' | 'question';
@@ -36,9 +36,9 @@ export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
   const [place, ...paths] = MEMBERS[type] ?? [];
   for (const path of paths) {
     const parts: string[] = [];
-    collect(memberOf(data, ...path), parts);
+    collect(memberAt(data, ...path), parts);
     if (place === undefined || parts.length === 0) continue;
-    const isFile = place === 'command' && FILE_MEMBERS.some((name) => memberOf(data, ...path, name) !== undefined);
+    const isFile = place === 'command' && FILE_MEMBERS.some((name) => memberAt(data, ...path, name) !== undefined);
     // macOS writes accents in file names as separate characters.
     return { place: isFile ? 'path' : place, text: shorten(parts.join(' ')).replace(/[\s\0]+/g, ' ').normalize() };
   }

@@ -1,5 +1,5 @@
 // Keeps track of turns. Most functions handle the types of Event that their comment names.
-import { numberOf, type Step, textOf } from './payload.js';
+import { numberAt, type Step, stringAt } from './payload.js';
 import { NO_TOKENS, type Turn } from './rows.js';
 
 const MAX_RECENT_TURNS = 4;
@@ -16,7 +16,7 @@ export function startTurn(step: Step): void {
   const turn = known ?? addTurn(step, time);
   turn.outcome = 'working';
   turn.endedAt = null;
-  turn.prompt = textOf(data, 'prompt') ?? turn.prompt;
+  turn.prompt = stringAt(data, 'prompt') ?? turn.prompt;
   turn.startEvent ??= event.id;
   step.changed({ kind: 'turn', row: turn });
 }
@@ -34,13 +34,13 @@ export function continueTurn(step: Step): void {
 /** `run.finished`, `run.failed`, `run.cancelled`. Returns the turn, unless it had ended before. */
 export function endTurn(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): Turn | undefined {
   const { event, data, time } = step;
-  const turn = turnOf(step) ?? addTurn(step, time - (numberOf(data, 'duration_ms') ?? 0));
+  const turn = turnOf(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
   if (turn.endEvent !== null) return undefined;
   turn.outcome = outcome;
   turn.endedAt = time;
   turn.endEvent = event.id;
-  turn.answer = textOf(data, 'summary');
-  turn.error = outcome === 'failed' ? (textOf(data, 'error', 'message') ?? textOf(data, 'reason')) : null;
+  turn.answer = stringAt(data, 'summary');
+  turn.error = outcome === 'failed' ? (stringAt(data, 'error', 'message') ?? stringAt(data, 'reason')) : null;
   step.changed({ kind: 'turn', row: turn });
   return turn;
 }

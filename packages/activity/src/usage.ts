@@ -1,6 +1,6 @@
 import type { JsonValue } from '@aepkit/envelope';
 
-import { memberOf, numberOf, type Step, textOf } from './payload.js';
+import { memberAt, numberAt, type Step, stringAt } from './payload.js';
 import type { Tokens, Usage } from './rows.js';
 import { turnOf } from './turns.js';
 
@@ -11,9 +11,9 @@ const MAX_MODELS = 100;
 export function addUsage(step: Step): void {
   const turn = turnOf(step);
   const { activity, data, time } = step;
-  const models = memberOf(data, 'models');
+  const models = memberAt(data, 'models');
   const parts = Array.isArray(models) ? models.slice(0, MAX_MODELS).map(modelTokens) : [turnTokens(data)];
-  const cost = numberOf(data, 'cost', 'total');
+  const cost = numberAt(data, 'cost', 'total');
   for (const [index, part] of parts.entries()) {
     // The cost is that of the whole report. It must count once, and nobody may add an estimate for the other models.
     const stated = index === 0 ? cost : cost && 0;
@@ -28,7 +28,7 @@ export function addUsage(step: Step): void {
       time,
       model: part.model ?? activity.model,
       cost: stated,
-      currency: stated === null ? null : textOf(data, 'cost', 'currency'),
+      currency: stated === null ? null : stringAt(data, 'cost', 'currency'),
     };
     step.changed({ kind: 'usage', row: usage });
     if (turn === undefined) continue;
@@ -40,7 +40,7 @@ export function addUsage(step: Step): void {
 type Part = Pick<Usage, keyof Tokens | 'model' | 'requests' | 'cacheWrite1hTokens'>;
 
 function turnTokens(data: JsonValue): Part {
-  const count = (name: string): number => numberOf(data, `gen_ai.usage.${name}`) ?? 0;
+  const count = (name: string): number => numberAt(data, `gen_ai.usage.${name}`) ?? 0;
   return {
     model: null,
     requests: null,
@@ -53,10 +53,10 @@ function turnTokens(data: JsonValue): Part {
 }
 
 function modelTokens(data: JsonValue): Part {
-  const count = (name: string): number => numberOf(data, name) ?? 0;
+  const count = (name: string): number => numberAt(data, name) ?? 0;
   return {
-    model: textOf(data, 'model'),
-    requests: numberOf(data, 'requests'),
+    model: stringAt(data, 'model'),
+    requests: numberAt(data, 'requests'),
     cacheWrite1hTokens: count('cache_write_1h'),
     inputTokens: count('input'),
     outputTokens: count('output'),

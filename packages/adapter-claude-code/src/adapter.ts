@@ -3,19 +3,19 @@ import {
   commonHooks,
   type Decision,
   defineAdapter,
-  firstText,
+  firstString,
   formAnswers,
   type HookCall,
   type HookEvent,
   hookOutput,
   objects,
+  ownString,
   permissionOutput,
   permissionRequest,
   questionAnswers,
   questionFields,
   questionReplies,
   schemaFields,
-  textOf,
   type ToolCall,
 } from '@aepkit/emitter/hooks';
 
@@ -44,7 +44,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       tool: toolOf(call),
       data: { error: { type: call.flag('is_interrupt') ? 'interrupted' : undefined, message: call.text('error') }, duration_ms: call.count('duration_ms') },
     }),
-    PostToolBatch: (call) => ({ endedCalls: objects(call.value('tool_calls')).flatMap((item) => textOf(item, 'tool_use_id') ?? []) }),
+    PostToolBatch: (call) => ({ endedCalls: objects(call.value('tool_calls')).flatMap((item) => ownString(item, 'tool_use_id') ?? []) }),
     PermissionRequest: permission,
     PermissionDenied: (call) => ({ type: 'tool.denied', tool: toolOf(call), data: { by: 'policy' } }),
     Notification: notification,
@@ -97,7 +97,7 @@ function permission(call: HookCall): HookEvent {
   const input = call.object('tool_input') ?? {};
   const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
   if (fields.length > 0) return { type: 'attention.requested', tool, prompt: `${AGENT} asks ${count(fields.length, 'question')}`, data: { kind: 'form', fields } };
-  return permissionRequest(tool, firstText(input, ...SUMMARY_MEMBERS), firstText(input, 'description'));
+  return permissionRequest(tool, firstString(input, ...SUMMARY_MEMBERS), firstString(input, 'description'));
 }
 
 /** Returns the answers of the person, if the tool has asked questions. */

@@ -1,5 +1,5 @@
 // Reads single lines of a Claude Code transcript.
-import { type AnswerTokens, countOf, firstText, messageText, objects, own } from '@aepkit/emitter/hooks';
+import { type AnswerTokens, countOf, firstString, messageText, objects, own } from '@aepkit/emitter/hooks';
 import type { JsonObject } from '@aepkit/envelope';
 
 /** Returns the tokens of an answer. The agent counts input without the cache. */
@@ -8,7 +8,7 @@ export function tokensOf(message: JsonObject): AnswerTokens {
   const cacheRead = countOf(usage, 'cache_read_input_tokens');
   const cacheWrite = countOf(usage, 'cache_creation_input_tokens');
   return {
-    model: firstText(message, 'model'),
+    model: firstString(message, 'model'),
     input: countOf(usage, 'input_tokens') + cacheRead + cacheWrite,
     output: countOf(usage, 'output_tokens'),
     cacheRead,

@@ -1,4 +1,4 @@
-import { branchEvent, firstText, type HookEvent, messageText, objects, textOf, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { branchEvent, firstString, type HookEvent, messageText, objects, ownString, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/envelope/internal';
 
@@ -49,13 +49,13 @@ export class TranscriptSession {
     if (type === 'system') {
       if (subtype === 'turn_duration' || subtype === 'stop_hook_summary') return this.#endTurn();
       if (subtype !== 'compact_boundary' || !this.#isStarted) return [];
-      return [this.#step(`compact ${textOf(line, 'uuid')}`, time, 'PostCompact', { trigger: firstText(line.compactMetadata, 'trigger') })];
+      return [this.#step(`compact ${ownString(line, 'uuid')}`, time, 'PostCompact', { trigger: firstString(line.compactMetadata, 'trigger') })];
     }
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
     if (type === 'assistant') return this.#readAnswer(line, message, time);
     if (type !== 'user') return undefined;
     const results = objects(message.content).filter((block) => block.type === 'tool_result');
-    if (line.isSidechain === true) this.#run = firstText(line, 'promptId') ?? this.#run;
+    if (line.isSidechain === true) this.#run = firstString(line, 'promptId') ?? this.#run;
     if (results.length > 0) return results.flatMap((result) => this.#readResult(result, line, results.length === 1 ? line.toolUseResult : undefined, time));
     return line.isSidechain === true ? [] : this.#readUser(line, uuid, time);
   }
@@ -80,7 +80,7 @@ export class TranscriptSession {
     }
     const steps = this.end();
     this.#isCopy = false;
-    this.#prompt = { ...user, uuid, time, run: firstText(line, 'promptId') ?? uuid, cwd: firstText(line, 'cwd'), branch: firstText(line, 'gitBranch') };
+    this.#prompt = { ...user, uuid, time, run: firstString(line, 'promptId') ?? uuid, cwd: firstString(line, 'cwd'), branch: firstString(line, 'gitBranch') };
     return steps;
   }
 
@@ -117,11 +117,11 @@ export class TranscriptSession {
     if (line.isApiErrorMessage === true) {
       const steps = [...this.#startTurn(''), ...this.#countAnswers()];
       this.#isTurnOpen = false;
-      return [...steps, this.#step(`end ${String(this.#run)}`, time, 'StopFailure', { error: firstText(line, 'error'), error_details: text })];
+      return [...steps, this.#step(`end ${String(this.#run)}`, time, 'StopFailure', { error: firstString(line, 'error'), error_details: text })];
     }
     // The agent itself wrote this.
     if (message.model === '<synthetic>') return [];
-    const steps = [...this.#startTurn(firstText(message, 'model') ?? ''), ...this.#countAnswers(message.id), ...this.#readTokens(message, time), ...this.#useTools(blocks, line, time)];
+    const steps = [...this.#startTurn(firstString(message, 'model') ?? ''), ...this.#countAnswers(message.id), ...this.#readTokens(message, time), ...this.#useTools(blocks, line, time)];
     if (blocks.some(({ type }) => type === 'tool_use')) this.#lastMessage = undefined;
     else if (text !== undefined) this.#lastMessage = { time, text };
     const isLast = typeof message.stop_reason === 'string' && message.stop_reason !== 'tool_use' && message.stop_reason !== 'pause_turn';
@@ -135,7 +135,7 @@ export class TranscriptSession {
   }
 
   #readTokens(message: JsonObject, time: number): readonly TranscriptStep[] {
-    const id = firstText(message, 'id');
+    const id = firstString(message, 'id');
     const tokens = tokensOf(message);
     if (id === undefined || id === this.#counted || tokens.input + tokens.output === 0) return [];
     const step = this.#step(`answer ${id}`, time, 'Answer', {}, usageEvent(AGENT, tokens));
@@ -193,5 +193,5 @@ export class TranscriptSession {
 
 /** Older versions do not name the helper. */
 function helperOf(line: JsonObject): string | undefined {
-  return line.isSidechain === true ? (firstText(line, 'agentId') ?? 'helper') : undefined;
+  return line.isSidechain === true ? (firstString(line, 'agentId') ?? 'helper') : undefined;
 }

@@ -1,4 +1,4 @@
-import { firstText, type HelperFiles, parsePayload, textOf, timeOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep } from '@aepkit/emitter/hooks';
+import { firstString, type HelperFiles, ownString, parsePayload, timeOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep } from '@aepkit/emitter/hooks';
 import { BoundedMap, ignoreErrors, isObject } from '@aepkit/envelope/internal';
 
 import { TranscriptSession } from './transcript-session.js';
@@ -36,11 +36,11 @@ class Reader implements TranscriptReader {
   read(text: string): readonly TranscriptStep[] | undefined {
     if (IGNORED.has(KIND.exec(text)?.[1] ?? '')) return [];
     const line = ignoreErrors(() => parsePayload(text));
-    if (IGNORED.has(textOf(line, 'type') ?? '')) return [];
-    const id = firstText(line, 'sessionId');
+    if (IGNORED.has(ownString(line, 'type') ?? '')) return [];
+    const id = firstString(line, 'sessionId');
     const time = timeOf(line);
     if (!isObject(line) || id === undefined || !(time >= 0)) return undefined;
-    this.version = textOf(line, 'version') ?? this.version;
+    this.version = ownString(line, 'version') ?? this.version;
     const session = this.#sessions.get(id) ?? new TranscriptSession(id);
     this.#sessions.set(id, session);
     return session.read(line, time);

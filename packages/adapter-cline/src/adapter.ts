@@ -1,4 +1,4 @@
-import { type AdapterDefinition, commonSpec, commonTool, defineAdapter, textOf } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonSpec, commonTool, defineAdapter, ownString } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
 
@@ -13,7 +13,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     Question: (call) => ({
       type: 'attention.requested',
       tool: commonTool(call),
-      data: { kind: 'input', prompt: textOf(call.object('tool_input'), 'question') },
+      data: { kind: 'input', prompt: ownString(call.object('tool_input'), 'question') },
     }),
   },
 });

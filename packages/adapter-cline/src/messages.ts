@@ -1,20 +1,20 @@
 // Reads the messages of Cline, both for the plugin and for transcripts.
-import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+import { countOf, messageText, objects, own, ownString, type SessionCalls } from '@aepkit/emitter/hooks';
 
 // The plugin and the transcript have the same messages, but other names for the members of their parts.
 
 /** Returns what a person has typed. Undefined for results of tools, and for reminders that Cline adds. */
 export function promptOf(message: unknown): string | undefined {
-  const text = textOf(message, 'role') === 'user' ? messageText(own(message, 'content')) : undefined;
-  if (text?.startsWith('[SYSTEM]') === true || textOf(own(message, 'metadata'), 'displayRole') === 'system') return undefined;
+  const text = ownString(message, 'role') === 'user' ? messageText(own(message, 'content')) : undefined;
+  if (text?.startsWith('[SYSTEM]') === true || ownString(own(message, 'metadata'), 'displayRole') === 'system') return undefined;
   return text?.replace(/^<user_input[^>]*>|<\/user_input>$/g, '');
 }
 
 /** Reports the tokens and tool calls of an answer of the model. */
 export function readAnswer(calls: SessionCalls, message: unknown): void {
   const metrics = own(message, 'metrics');
-  calls.usage(textOf(message, 'id'), {
-    model: textOf(own(message, 'modelInfo'), 'id'),
+  calls.usage(ownString(message, 'id'), {
+    model: ownString(own(message, 'modelInfo'), 'id'),
     input: countOf(metrics, 'inputTokens'),
     output: countOf(metrics, 'outputTokens') + countOf(metrics, 'reasoningTokenCount'),
     cacheRead: countOf(metrics, 'cacheReadTokens'),
@@ -23,21 +23,21 @@ export function readAnswer(calls: SessionCalls, message: unknown): void {
   const parts = objects(own(message, 'content'));
   calls.answered(messageText(parts));
   for (const part of parts.filter(({ type }) => type === 'tool-call' || type === 'tool_use')) {
-    const id = textOf(part, 'toolCallId') ?? textOf(part, 'id');
-    const name = textOf(part, 'toolName') ?? textOf(part, 'name');
+    const id = ownString(part, 'toolCallId') ?? ownString(part, 'id');
+    const name = ownString(part, 'toolName') ?? ownString(part, 'name');
     calls.startCall(id, name, part.input);
     if (name === 'ask_question') calls.reportCall(id, 'Question');
     // Without a person, this tool ends the turn.
-    if (name === 'submit_and_exit') calls.answered(textOf(part.input, 'summary'));
+    if (name === 'submit_and_exit') calls.answered(ownString(part.input, 'summary'));
   }
 }
 
 /** Reports the results of tools in a message. */
 export function readResults(calls: SessionCalls, message: unknown): void {
   for (const part of objects(own(message, 'content'))) {
-    const id = textOf(part, 'toolCallId') ?? textOf(part, 'tool_use_id');
+    const id = ownString(part, 'toolCallId') ?? ownString(part, 'tool_use_id');
     const output = part.output ?? part.content;
-    const error = (part.isError ?? part.is_error) === true ? (textOf(output, 'error') ?? messageText(output) ?? '') : failureIn(output);
+    const error = (part.isError ?? part.is_error) === true ? (ownString(output, 'error') ?? messageText(output) ?? '') : failureIn(output);
     if (id === undefined) continue;
     if (error === undefined) calls.endCall(id, 'completed', messageText(objects(output).map(({ result }) => ({ text: result }))) ?? output);
     else if (error === 'Command failed: Command was aborted') calls.endCall(id, 'unfinished');

@@ -1,4 +1,4 @@
-import { countOf, objects, own, type PluginHost, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+import { countOf, objects, own, ownString, type PluginHost, type SessionCalls } from '@aepkit/emitter/hooks';
 
 import { promptOf, readAnswer, readResults } from './messages.js';
 
@@ -25,7 +25,7 @@ export function createPlugin(host: PluginHost): Plugin {
       if (!session.isStarted) calls.at(host.now()).report('SessionStart', { cwd });
       session.isStarted = true;
       const snapshot = own(context, 'snapshot');
-      const helper = textOf(snapshot, 'parentAgentId') === undefined ? undefined : textOf(snapshot, 'agentId');
+      const helper = ownString(snapshot, 'parentAgentId') === undefined ? undefined : ownString(snapshot, 'agentId');
       for (const message of latestMessages(context)) readResults(calls.at(countOf(message, 'createdAt'), helper), message);
       calls.at(host.now(), helper);
       if (helper !== undefined && helperHook !== undefined) calls.report(helperHook);
@@ -38,8 +38,8 @@ export function createPlugin(host: PluginHost): Plugin {
     name: 'aepkit',
     manifest: { capabilities: ['hooks'] },
     setup: host.guard((_, context) => {
-      const id = textOf(own(context, 'session'), 'sessionId');
-      const cwd = textOf(context, 'cwd') ?? textOf(own(context, 'workspaceInfo'), 'rootPath');
+      const id = ownString(own(context, 'session'), 'sessionId');
+      const cwd = ownString(context, 'cwd') ?? ownString(own(context, 'workspaceInfo'), 'rootPath');
       if (id !== undefined) session = { calls: host.session(id), cwd, isStarted: false };
     }),
     hooks: {
@@ -58,15 +58,15 @@ function latestMessages(context: unknown): readonly unknown[] {
 
 function startRun(calls: SessionCalls, context: unknown): void {
   const message = latestMessages(context).findLast((each) => promptOf(each) !== undefined);
-  const id = textOf(message, 'id') ?? textOf(own(context, 'snapshot'), 'runId');
+  const id = ownString(message, 'id') ?? ownString(own(context, 'snapshot'), 'runId');
   if (id !== undefined) calls.startTurn(id, promptOf(message));
 }
 
 function endRun(calls: SessionCalls, context: unknown): void {
   const result = own(context, 'result');
-  const status = textOf(result, 'status');
-  if (status === 'completed') calls.answered(textOf(result, 'outputText')?.replace(/^Submission recorded \(\w+\): /, ''));
-  else if (status === 'failed') calls.failed(textOf(own(context, 'snapshot'), 'lastError'));
+  const status = ownString(result, 'status');
+  if (status === 'completed') calls.answered(ownString(result, 'outputText')?.replace(/^Submission recorded \(\w+\): /, ''));
+  else if (status === 'failed') calls.failed(ownString(own(context, 'snapshot'), 'lastError'));
   else calls.unfinished();
   calls.endTurn();
 }

@@ -3,10 +3,10 @@ import {
   messageText,
   objects,
   own,
+  ownString,
   type SessionCalls,
   type SessionHeader,
   sessionReader,
-  textOf,
   timeOf,
   type TranscriptFormat,
 } from '@aepkit/emitter/hooks';
@@ -26,34 +26,34 @@ export const transcript: TranscriptFormat = {
 /** Returns the description, and then all messages in the order of their times. */
 function linesOfFolder(documents: readonly unknown[]): readonly unknown[] {
   const messages = documents.flatMap((document) => {
-    const helper = textOf(own(document, 'origin'), 'subagent');
+    const helper = ownString(own(document, 'origin'), 'subagent');
     return objects(own(document, 'messages')).map((message) => ({ ...message, helper }));
   });
-  const description = documents.find((document) => textOf(document, 'started_at') !== undefined);
+  const description = documents.find((document) => ownString(document, 'started_at') !== undefined);
   return messages.length === 0 ? [] : [description ?? {}, ...messages.sort((a, b) => countOf(a, 'ts') - countOf(b, 'ts'))];
 }
 
 function headerOf(line: JsonValue): SessionHeader {
   return {
-    session: textOf(line, 'session_id'),
+    session: ownString(line, 'session_id'),
     time: timeOf(line, 'started_at'),
-    cwd: textOf(line, 'cwd'),
-    model: textOf(line, 'model'),
-    version: textOf(own(own(line, 'metadata'), 'sessionHistoryOrigin'), 'version'),
+    cwd: ownString(line, 'cwd'),
+    model: ownString(line, 'model'),
+    version: ownString(own(own(line, 'metadata'), 'sessionHistoryOrigin'), 'version'),
   };
 }
 
 function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHeader): boolean {
-  const id = textOf(message, 'id');
+  const id = ownString(message, 'id');
   const time = countOf(message, 'ts');
-  if (id === undefined) return textOf(message, 'session_id') !== undefined;
+  if (id === undefined) return ownString(message, 'session_id') !== undefined;
   // Messages from before the session are copies from another one.
   if (time < header.time) return true;
-  calls.at(time, textOf(message, 'helper'));
+  calls.at(time, ownString(message, 'helper'));
   readResults(calls, message);
   const prompt = promptOf(message);
   if (prompt !== undefined) calls.startTurn(id, prompt);
-  else if (textOf(own(message, 'metadata'), 'displayRole') === 'error') calls.failed(messageText(own(message, 'content')));
-  else if (textOf(message, 'role') === 'assistant') readAnswer(calls, message);
+  else if (ownString(own(message, 'metadata'), 'displayRole') === 'error') calls.failed(messageText(own(message, 'content')));
+  else if (ownString(message, 'role') === 'assistant') readAnswer(calls, message);
   return true;
 }

@@ -1,4 +1,4 @@
-import { type AdapterDefinition, commonHooks, defineAdapter, firstText, type HookCall, type HookEvent, permissionOutput, permissionRequest, type ToolCall } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonHooks, defineAdapter, firstString, type HookCall, type HookEvent, permissionOutput, permissionRequest, type ToolCall } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
 
@@ -48,7 +48,7 @@ function permission(call: HookCall): HookEvent {
   const { command, description, ...others } = call.object('tool_input') ?? {};
   // For other tools, `description` is a real part of the input.
   const isReason = typeof command === 'string' && description !== undefined && Object.keys(others).length === 0;
-  return permissionRequest(isReason ? { ...tool, input: { command } } : tool, firstText(tool.input, 'command'), firstText(tool.input, 'description'));
+  return permissionRequest(isReason ? { ...tool, input: { command } } : tool, firstString(tool.input, 'command'), firstString(tool.input, 'description'));
 }
 
 /** Codex does not report how a call ended: the output of a failed command looks like any other. Without a status it would count as a success (AEP-0002 §8). */

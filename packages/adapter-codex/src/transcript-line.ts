@@ -1,5 +1,5 @@
 // Reads tool calls and tokens from single lines of a Codex transcript.
-import { countOf, own, textOf } from '@aepkit/emitter/hooks';
+import { countOf, own, ownString } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { ignoreErrors } from '@aepkit/envelope/internal';
 
@@ -20,14 +20,14 @@ const SHELLS = new Set(['exec_command', 'shell_command', 'shell', 'local_shell',
 
 /** Returns the call that an item of the conversation starts. Undefined for other items. */
 export function callIn(item: JsonValue | undefined): ToolUse | undefined {
-  const type = textOf(item, 'type');
+  const type = ownString(item, 'type');
   if (type === 'local_shell_call') return { name: 'Bash', input: { command: commandOf(own(own(item, 'action'), 'command')) } };
-  const name = textOf(item, 'name');
+  const name = ownString(item, 'name');
   if (name === undefined || (type !== 'function_call' && type !== 'custom_tool_call')) return undefined;
   const input = type === 'function_call' ? parseArguments(own(item, 'arguments')) : (own(item, 'input') ?? null);
   if (SHELLS.has(name)) return { name: 'Bash', input: { command: commandOf(own(input, 'cmd') ?? own(input, 'command')) } };
   if (name === 'apply_patch') return { name, input: { command: own(input, 'input') ?? input } };
-  const server = textOf(item, 'namespace');
+  const server = ownString(item, 'namespace');
   return { name: server?.startsWith('mcp__') === true && !name.startsWith('mcp__') ? `${server.replace(/_+$/, '')}__${name}` : name, input };
 }
 
@@ -40,7 +40,7 @@ function commandOf(command: JsonValue | undefined): string {
 
 /** Returns how a call ended, from the item that later versions write when it is done. */
 export function outcomeOfItem(item: JsonValue | undefined): CallOutcome {
-  const [status, duration] = [textOf(item, 'status'), own(item, 'duration')];
+  const [status, duration] = [ownString(item, 'status'), own(item, 'duration')];
   const [seconds, nanos] = [own(duration, 'secs'), own(duration, 'nanos')];
   return {
     ...(status === 'failed' ? { status: 'error' } : status === 'completed' ? { status: 'success' } : status === 'declined' ? { status } : {}),
@@ -55,7 +55,7 @@ const EXIT_REPORT = /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited wit
 export function outcomeOfOutput(output: JsonValue): CallOutcome {
   const success = own(output, 'success');
   if (typeof success === 'boolean') return { status: success ? 'success' : 'error' };
-  const text = typeof output === 'string' ? output : (textOf(output, 'content') ?? '');
+  const text = typeof output === 'string' ? output : (ownString(output, 'content') ?? '');
   const code = EXIT_REPORT.exec(text)?.[1] ?? own(own(text.startsWith('{"output":') ? parseArguments(text) : undefined, 'metadata'), 'exit_code');
   return { status: code === undefined ? 'unknown' : Number(code) === 0 ? 'success' : 'error' };
 }

@@ -1,4 +1,4 @@
-import { branchEvent, type HelperFiles, type HookEvent, objects, own, parsePayload, textOf, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { branchEvent, type HelperFiles, type HookEvent, objects, own, ownString, parsePayload, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/envelope/internal';
 
@@ -57,11 +57,11 @@ class Reader implements TranscriptReader {
 
   read(text: string): readonly TranscriptStep[] | undefined {
     const line = ignoreErrors(() => parsePayload(text));
-    const [type, payload, time] = [textOf(line, 'type'), own(line, 'payload'), timeOf(line)];
+    const [type, payload, time] = [ownString(line, 'type'), own(line, 'payload'), timeOf(line)];
     if (type === undefined || !(time >= 0)) return undefined;
     if (type === 'session_meta') return this.#openSession(payload, time);
     if (this.#session === '') return undefined;
-    if (time < this.#endOfCopy.time) this.#findEndOfCopy(textOf(payload, 'turn_id') ?? '');
+    if (time < this.#endOfCopy.time) this.#findEndOfCopy(ownString(payload, 'turn_id') ?? '');
     const ordinal = own(line, 'ordinal');
     const isCopy = time < this.#endOfCopy.time || (typeof ordinal === 'number' && ordinal < this.#endOfCopy.ordinal);
     const steps = this.#steps(type, payload, time);
@@ -87,17 +87,17 @@ class Reader implements TranscriptReader {
 
   /** The first line counts. Copied histories have the line of the other session as well. */
   #openSession(meta: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
-    const id = textOf(meta, 'id');
+    const id = ownString(meta, 'id');
     if (id === undefined) return undefined;
-    this.version = textOf(meta, 'cli_version') ?? this.version;
+    this.version = ownString(meta, 'cli_version') ?? this.version;
     if (this.#session !== '') {
       if (id !== (this.#helper ?? this.#session) && this.#endOfCopy.ordinal === 0) this.#endOfCopy = { ordinal: 0, time: time + COPY_MS };
       return [];
     }
-    this.#session = textOf(meta, 'session_id') ?? id;
+    this.#session = ownString(meta, 'session_id') ?? id;
     this.#helper = this.#session === id ? undefined : id;
-    this.#cwd = textOf(meta, 'cwd');
-    this.#branch = textOf(own(meta, 'git'), 'branch');
+    this.#cwd = ownString(meta, 'cwd');
+    this.#branch = ownString(own(meta, 'git'), 'branch');
     this.#startedAt = time;
     const ordinal = own(meta, 'subagent_history_start_ordinal');
     if (typeof ordinal === 'number') this.#endOfCopy = { ordinal, time: 0 };
@@ -117,9 +117,9 @@ class Reader implements TranscriptReader {
   /** Returns undefined for a line of an unknown form. */
   #steps(type: string, payload: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
     // A line of the type `event_msg` has the type that matters in its payload.
-    switch (type === 'event_msg' ? textOf(payload, 'type') : type) {
+    switch (type === 'event_msg' ? ownString(payload, 'type') : type) {
       case 'turn_context':
-        this.#model = textOf(payload, 'model') ?? this.#model;
+        this.#model = ownString(payload, 'model') ?? this.#model;
         return [];
       case 'response_item':
         return this.#readToolItem(payload, time);
@@ -131,9 +131,9 @@ class Reader implements TranscriptReader {
       case 'turn_started':
         return this.#startTurn(payload);
       case 'user_message':
-        return this.#readPrompt(textOf(payload, 'message'), time);
+        return this.#readPrompt(ownString(payload, 'message'), time);
       case 'agent_message':
-        return this.#rememberMessage(textOf(payload, 'message'), time);
+        return this.#rememberMessage(ownString(payload, 'message'), time);
       case 'item_completed':
         return this.#itemCompleted(own(payload, 'item'), time);
       case 'token_count':
@@ -149,12 +149,12 @@ class Reader implements TranscriptReader {
   }
 
   #itemCompleted(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    const type = textOf(item, 'type');
-    const text = objects(own(item, 'content')).map((part) => textOf(part, 'text') ?? '').join('\n');
+    const type = ownString(item, 'type');
+    const text = objects(own(item, 'content')).map((part) => ownString(part, 'text') ?? '').join('\n');
     if (type === 'UserMessage') return this.#readPrompt(text, time);
     if (type === 'AgentMessage') return this.#rememberMessage(text, time);
     for (const helper of [own(item, 'receiver_thread_ids')].flat()) if (typeof helper === 'string') this.#helpers.set(helper, true);
-    const call = this.#calls.get(textOf(item, 'id') ?? '');
+    const call = this.#calls.get(ownString(item, 'id') ?? '');
     if (call !== undefined) call.ended = outcomeOfItem(item);
     return [];
   }
@@ -162,7 +162,7 @@ class Reader implements TranscriptReader {
   #startTurn(event: JsonValue | undefined): readonly TranscriptStep[] {
     const steps = this.end();
     // The calls of a helper belong to the turn that waits for it.
-    const run = (this.#helper === undefined ? undefined : textOf(event, 'root_turn_id')) ?? textOf(event, 'turn_id');
+    const run = (this.#helper === undefined ? undefined : ownString(event, 'root_turn_id')) ?? ownString(event, 'turn_id');
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
     if (this.#isNamed) this.#run = run;
     return steps;
@@ -187,8 +187,8 @@ class Reader implements TranscriptReader {
   }
 
   #finishTurn(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    const message = textOf(own(event, 'error'), 'message');
-    const steps = this.#endTurn(time, 'Stop', endOf(textOf(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
+    const message = ownString(own(event, 'error'), 'message');
+    const steps = this.#endTurn(time, 'Stop', endOf(ownString(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
     if (message === undefined || steps.length === 0) return steps;
     // No hook tells that a turn has failed. By now, the turn may have another end.
     const failure: HookEvent = { type: `x.${AGENT}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
@@ -203,7 +203,7 @@ class Reader implements TranscriptReader {
   }
 
   #readToolItem(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    const id = textOf(item, 'call_id');
+    const id = ownString(item, 'call_id');
     if (id === undefined) return [];
     const call = callIn(item);
     if (call !== undefined) {
@@ -232,7 +232,7 @@ class Reader implements TranscriptReader {
     const tokens = tokensIn(own(record, 'usage'));
     if (tokens === undefined) return undefined;
     this.#total = tokensIn(own(record, 'thread_token_usage')) ?? this.#total;
-    return [this.#usage(tokens, time, textOf(record, 'response_id'))];
+    return [this.#usage(tokens, time, ownString(record, 'response_id'))];
   }
 
   /** Older versions repeat the totals, with each answer and at other times. */

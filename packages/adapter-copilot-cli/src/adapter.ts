@@ -1,4 +1,4 @@
-import { type AdapterDefinition, commonHooks, commonSpec, commonTool, defineAdapter, type HookCall, type HookEvent, textOf } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonHooks, commonSpec, commonTool, defineAdapter, type HookCall, type HookEvent, ownString } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
 import { commandError } from './tools.js';
@@ -22,7 +22,7 @@ export const adapter: AdapterDefinition = defineAdapter({
 
 function toolEnd(call: HookCall): HookEvent {
   const tool = commonTool(call);
-  const result = textOf(call.object('tool_result'), 'text_result_for_llm');
+  const result = ownString(call.object('tool_result'), 'text_result_for_llm');
   const message = commandError(result);
   return message === undefined ? { type: 'tool.completed', tool, data: { result } } : { type: 'tool.failed', tool, data: { error: { message } } };
 }

@@ -1,4 +1,4 @@
-import { countOf, objects, own, type SessionCalls, type SessionHeader, sessionReader, textOf, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import { countOf, objects, own, ownString, type SessionCalls, type SessionHeader, sessionReader, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './agent.js';
@@ -15,56 +15,56 @@ export const transcript: TranscriptFormat = {
 function headerOf(line: JsonValue): SessionHeader {
   const data = own(line, 'data');
   return {
-    session: textOf(data, 'sessionId'),
+    session: ownString(data, 'sessionId'),
     time: timeOf(data, 'startTime'),
-    cwd: textOf(own(data, 'context'), 'cwd'),
-    model: textOf(data, 'selectedModel'),
-    version: textOf(data, 'copilotVersion'),
+    cwd: ownString(own(data, 'context'), 'cwd'),
+    model: ownString(data, 'selectedModel'),
+    version: ownString(data, 'copilotVersion'),
   };
 }
 
 function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
-  const id = textOf(line, 'id');
+  const id = ownString(line, 'id');
   const time = timeOf(line);
   if (id === undefined || Number.isNaN(time)) return false;
   // Lines from before the session are copies from another one.
   if (time < header.time) return true;
-  const type = textOf(line, 'type') ?? '';
-  if (Object.hasOwn(READERS, type)) READERS[type]?.(calls.at(time, textOf(line, 'agentId')), own(line, 'data'), id);
+  const type = ownString(line, 'type') ?? '';
+  if (Object.hasOwn(READERS, type)) READERS[type]?.(calls.at(time, ownString(line, 'agentId')), own(line, 'data'), id);
   return true;
 }
 
 /** Reports what a line means, by its type. */
 const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: string) => void>> = {
-  'user.message': (calls, data, id) => calls.steer(id, textOf(data, 'content')),
+  'user.message': (calls, data, id) => calls.steer(id, ownString(data, 'content')),
   'assistant.message'(calls, data) {
-    if (objects(own(data, 'toolRequests')).length === 0) calls.answered(textOf(data, 'content'));
+    if (objects(own(data, 'toolRequests')).length === 0) calls.answered(ownString(data, 'content'));
   },
   'hook.start'(calls, data) {
-    if (textOf(data, 'hookType') === 'agentStop' && own(own(data, 'input'), 'agentId') === undefined) calls.endTurn();
+    if (ownString(data, 'hookType') === 'agentStop' && own(own(data, 'input'), 'agentId') === undefined) calls.endTurn();
   },
   abort(calls) {
     calls.unfinished();
     calls.endTurn();
   },
   'session.error'(calls, data) {
-    calls.failed(textOf(data, 'message'), textOf(data, 'errorType'));
+    calls.failed(ownString(data, 'message'), ownString(data, 'errorType'));
     calls.endTurn();
   },
-  'tool.execution_start': (calls, data) => calls.startCall(textOf(data, 'toolCallId'), toolNameInHooks(textOf(data, 'toolName')), own(data, 'arguments')),
+  'tool.execution_start': (calls, data) => calls.startCall(ownString(data, 'toolCallId'), toolNameInHooks(ownString(data, 'toolName')), own(data, 'arguments')),
   'permission.completed'(calls, data) {
-    const call = textOf(data, 'toolCallId');
-    if (textOf(own(data, 'result'), 'kind')?.startsWith('approved') === true) calls.reportCall(call, 'PermissionReply', { allowed: true });
+    const call = ownString(data, 'toolCallId');
+    if (ownString(own(data, 'result'), 'kind')?.startsWith('approved') === true) calls.reportCall(call, 'PermissionReply', { allowed: true });
     else calls.endCall(call, 'denied');
   },
   'tool.execution_complete'(calls, data) {
-    const result = textOf(own(data, 'result'), 'content');
-    const error = own(data, 'success') === false ? (textOf(own(data, 'error'), 'message') ?? '') : commandError(result);
-    calls.endCall(textOf(data, 'toolCallId'), error === undefined ? 'completed' : 'failed', error ?? result);
+    const result = ownString(own(data, 'result'), 'content');
+    const error = own(data, 'success') === false ? (ownString(own(data, 'error'), 'message') ?? '') : commandError(result);
+    calls.endCall(ownString(data, 'toolCallId'), error === undefined ? 'completed' : 'failed', error ?? result);
   },
   'session.usage_record'(calls, data, id) {
     const usage = own(data, 'usage');
     const count = (kind: string): number => countOf(usage, `${kind}Tokens`);
-    calls.usage(id, { model: textOf(usage, 'model'), input: count('input'), output: count('output'), cacheRead: count('cacheRead'), cacheWrite: count('cacheWrite') });
+    calls.usage(id, { model: ownString(usage, 'model'), input: count('input'), output: count('output'), cacheRead: count('cacheRead'), cacheWrite: count('cacheWrite') });
   },
 };

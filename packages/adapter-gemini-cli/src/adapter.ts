@@ -1,4 +1,4 @@
-import { type AdapterDefinition, defineAdapter, firstText, type HookCall, type HookEvent, isToken, own, permissionPrompt, type ToolCall } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, defineAdapter, firstString, type HookCall, type HookEvent, isToken, own, permissionPrompt, type ToolCall } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
 
@@ -39,7 +39,7 @@ function toolOf(call: HookCall): ToolCall {
 /** The agent asks in its terminal. The hook can neither grant nor deny. */
 function permission(call: HookCall): HookEvent {
   const details = call.object('details');
-  const prompt = permissionPrompt(firstText(details, 'title') ?? 'a tool', firstText(details, 'command', 'filePath', 'toolName'));
+  const prompt = permissionPrompt(firstString(details, 'title') ?? 'a tool', firstString(details, 'command', 'filePath', 'toolName'));
   return { type: 'attention.requested', data: { kind: 'permission', prompt } };
 }
 
@@ -54,7 +54,7 @@ function toolEnded(call: HookCall): HookEvent {
     return { type: 'tool.completed', tool, data: { result: call.value('tool_response'), status: shellStatus(tool.name, llmContent) } };
   }
   const type = own(error, 'type');
-  const message = typeof error === 'string' ? error : firstText(error, 'message');
+  const message = typeof error === 'string' ? error : firstString(error, 'message');
   return { type: 'tool.failed', tool, data: { error: { type: isToken(type) ? type : undefined, message } } };
 }
 

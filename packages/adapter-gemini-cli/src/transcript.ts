@@ -1,4 +1,4 @@
-import { countOf, type HelperFiles, type HookEvent, messageText, objects, own, parsePayload, textOf, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { countOf, type HelperFiles, type HookEvent, messageText, objects, own, ownString, parsePayload, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/envelope/internal';
 
@@ -80,7 +80,7 @@ class Reader implements TranscriptReader {
   }
 
   #readHeader(header: JsonValue, session: string): readonly TranscriptStep[] {
-    this.#isHelper = textOf(header, 'kind') === 'subagent';
+    this.#isHelper = ownString(header, 'kind') === 'subagent';
     this.#session = this.#isHelper ? this.#parent : session;
     this.#startedAt = timeOf(header, 'startTime') || 0;
     return [];
@@ -88,7 +88,7 @@ class Reader implements TranscriptReader {
 
   /** Returns undefined for a record of an unknown form. */
   #readRecord(record: JsonValue): readonly TranscriptStep[] | undefined {
-    const [id, type, time] = [textOf(record, 'id'), textOf(record, 'type'), timeOf(record)];
+    const [id, type, time] = [ownString(record, 'id'), ownString(record, 'type'), timeOf(record)];
     if (id === undefined || !(time >= 0)) return undefined;
     if (type === 'gemini') return this.#readAnswer(record, id, time);
     if (type === 'user') return this.#readUser(record, id, time);
@@ -118,7 +118,7 @@ class Reader implements TranscriptReader {
     const known = this.#records.get(id);
     if (known !== 'counted' && tokens !== undefined && tokens !== null) {
       const count = (name: string): number => countOf(tokens, name);
-      const usage = { model: textOf(record, 'model'), input: count('input') + count('tool'), output: count('output') + count('thoughts'), cacheRead: count('cached') };
+      const usage = { model: ownString(record, 'model'), input: count('input') + count('tool'), output: count('output') + count('thoughts'), cacheRead: count('cached') };
       if (usage.input + usage.output > 0) steps.push(this.#step(`answer ${id}`, time, 'Answer', {}, usageEvent(AGENT, usage)));
       this.#records.set(id, 'counted');
     } else if (known === undefined) this.#records.set(id, 'seen');
@@ -132,7 +132,7 @@ class Reader implements TranscriptReader {
   }
 
   #readCall(call: JsonValue, time: number): readonly TranscriptStep[] {
-    const [id, name, status] = [textOf(call, 'id'), textOf(call, 'name'), textOf(call, 'status')];
+    const [id, name, status] = [ownString(call, 'id'), ownString(call, 'name'), ownString(call, 'status')];
     if (id === undefined || name === undefined || this.#calls.has(id)) return [];
     this.#calls.set(id, true);
     this.#lastMessage = undefined;
@@ -142,7 +142,7 @@ class Reader implements TranscriptReader {
     if (status === 'cancelled') return [start];
     const [result] = [own(call, 'result')].flat();
     const response = own(own(result, 'functionResponse'), 'response');
-    const error = status === 'error' ? { error: { message: textOf(response, 'error') ?? '' } } : {};
+    const error = status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
     const endedAt = timeOf(call) || time;
     return [start, this.#step(`result ${id}`, endedAt, 'AfterTool', { ...tool, tool_response: { llmContent: own(response, 'output') ?? null, ...error } })];
   }

@@ -7,9 +7,9 @@ import {
   type HookCall,
   objects,
   own,
+  ownString,
   permissionRequest,
   questionFields,
-  textOf,
 } from '@aepkit/emitter/hooks';
 import type { JsonObject } from '@aepkit/envelope';
 
@@ -28,7 +28,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       type: 'attention.requested',
       tool: commonTool(call),
       prompt: `${AGENT} asks a question`,
-      data: { kind: 'form', prompt: textOf(questionsOf(call)[0], 'question'), fields: questionFields({ questions: questionsOf(call) }) },
+      data: { kind: 'form', prompt: ownString(questionsOf(call)[0], 'question'), fields: questionFields({ questions: questionsOf(call) }) },
     }),
   },
   questions: {
@@ -49,7 +49,7 @@ function replyToQuestion(call: HookCall, { values }: Decision): string | undefin
   if (values === undefined) return undefined;
   const answers = questionsOf(call).map(({ options }, index) => {
     const chosen = [own(values, String(index + 1)) ?? []].flat();
-    return chosen.map((answer) => textOf(objects(options)[Number(answer) - 1], 'label') ?? answer);
+    return chosen.map((answer) => ownString(objects(options)[Number(answer) - 1], 'label') ?? answer);
   });
   return reply(call, { answers });
 }

@@ -1,5 +1,5 @@
 // Reads the messages of OpenCode, both for the plugin and for transcripts.
-import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+import { countOf, messageText, objects, own, ownString, type SessionCalls } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 const REJECTED = /^(?:Error: )?The user (?:rejected permission|dismissed this question)/;
@@ -12,11 +12,11 @@ export function textIn(parts: unknown): string | undefined {
 
 /** Reports the end of a tool call, if its part has one. */
 export function endTool(calls: SessionCalls, part: unknown): void {
-  const id = textOf(part, 'callID');
+  const id = ownString(part, 'callID');
   const state = own(part, 'state');
-  const status = textOf(state, 'status');
+  const status = ownString(state, 'status');
   if (status !== 'completed' && status !== 'error') return;
-  const text = textOf(state, 'error') ?? textOf(state, 'output') ?? '';
+  const text = ownString(state, 'error') ?? ownString(state, 'output') ?? '';
   // A command that has failed is `completed`. It has no exit code if it was stopped.
   const exit = own(own(state, 'metadata'), 'exit');
   if (status === 'completed' && (exit === undefined || exit === 0)) calls.endCall(id, 'completed', text);
@@ -32,17 +32,17 @@ export function endAnswer(calls: SessionCalls, info: unknown, text: string | und
   const cacheWrite = countOf(own(tokens, 'cache'), 'write');
   const input = countOf(tokens, 'input') + cacheRead + cacheWrite;
   const output = countOf(tokens, 'output') + countOf(tokens, 'reasoning');
-  calls.usage(textOf(info, 'id'), { model: textOf(info, 'modelID'), input, output, cacheRead, cacheWrite });
+  calls.usage(ownString(info, 'id'), { model: ownString(info, 'modelID'), input, output, cacheRead, cacheWrite });
   const error = own(info, 'error');
   if (error !== undefined) noteError(calls, error);
-  else if (textOf(info, 'finish') === 'tool-calls') calls.unfinished();
+  else if (ownString(info, 'finish') === 'tool-calls') calls.unfinished();
   // A summary is what remains of a compacted session, and no answer.
   else if (own(info, 'summary') !== true) calls.answered(text);
 }
 
 /** Notes an error of OpenCode. An interruption is one of them. */
 export function noteError(calls: SessionCalls, error: JsonValue | undefined): void {
-  const name = textOf(error, 'name');
+  const name = ownString(error, 'name');
   if (name === 'MessageAbortedError') calls.unfinished();
-  else calls.failed(textOf(own(error, 'data'), 'message'), name);
+  else calls.failed(ownString(own(error, 'data'), 'message'), name);
 }

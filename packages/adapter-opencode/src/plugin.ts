@@ -1,4 +1,4 @@
-import { countOf, own, type PluginHost, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+import { countOf, own, ownString, type PluginHost, type SessionCalls } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/envelope/internal';
 
@@ -65,7 +65,7 @@ class Project {
     'message.part.updated': (session, data) => this.#part(session, own(data, 'part')),
     'message.updated': (session, data) => this.#message(session, own(data, 'info')),
     'permission.asked': ({ calls }, data) => this.#askPermission(calls, data),
-    'permission.replied': ({ calls }, data) => this.#answered(calls, data, textOf(data, 'reply') !== 'reject'),
+    'permission.replied': ({ calls }, data) => this.#answered(calls, data, ownString(data, 'reply') !== 'reject'),
     'question.asked': ({ calls }, data) => this.#ask(calls, data, 'question', { questions: own(data, 'questions') }),
     'question.replied': ({ calls }, data) => this.#answered(calls, data, true),
     'question.rejected': ({ calls }, data) => this.#answered(calls, data, false),
@@ -80,31 +80,31 @@ class Project {
   }
 
   prompt(message: unknown, parts: unknown): void {
-    const id = textOf(message, 'id');
-    const name = textOf(message, 'sessionID');
+    const id = ownString(message, 'id');
+    const name = ownString(message, 'sessionID');
     if (id === undefined || name === undefined) return;
     // No event says that a session is resumed.
-    const { calls, helper } = this.#session(name) ?? this.#start(name, textOf(own(message, 'model'), 'modelID'));
-    if (helper !== undefined) calls.report('SubagentStart', { agent_type: textOf(message, 'agent') });
+    const { calls, helper } = this.#session(name) ?? this.#start(name, ownString(own(message, 'model'), 'modelID'));
+    if (helper !== undefined) calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
     else if (calls.isWorking) this.#queued.set(id, textIn(parts) ?? '');
     else calls.startTurn(id, textIn(parts));
   }
 
   startTool(call: unknown, input: JsonValue | undefined): void {
-    const [session, tool] = [textOf(call, 'sessionID'), textOf(call, 'tool')];
-    this.#session(session)?.calls.startCall(textOf(call, 'callID'), tool, input);
+    const [session, tool] = [ownString(call, 'sessionID'), ownString(call, 'tool')];
+    this.#session(session)?.calls.startCall(ownString(call, 'callID'), tool, input);
     // The agent continues a helper, which another process may have started.
-    if (tool === 'task') this.#addHelper(textOf(input, 'task_id'), session);
+    if (tool === 'task') this.#addHelper(ownString(input, 'task_id'), session);
   }
 
   event(event: unknown): void {
-    const type = textOf(event, 'type') ?? '';
+    const type = ownString(event, 'type') ?? '';
     const data = own(event, 'properties');
     const item = own(data, 'part') ?? own(data, 'info');
-    if (type === 'session.created') this.#addHelper(textOf(item, 'id'), textOf(item, 'parentID'));
+    if (type === 'session.created') this.#addHelper(ownString(item, 'id'), ownString(item, 'parentID'));
     // Older versions do not call `dispose`.
     if (type === 'server.instance.disposed') this.end();
-    const name = textOf(data, 'sessionID') ?? textOf(item, 'sessionID');
+    const name = ownString(data, 'sessionID') ?? ownString(item, 'sessionID');
     const session = this.#session(name);
     if (session === undefined) return;
     if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
@@ -114,7 +114,7 @@ class Project {
 
   /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
   reply(reply: JsonValue): unknown {
-    const request = this.#requests.get(textOf(reply, 'request') ?? '');
+    const request = this.#requests.get(ownString(reply, 'request') ?? '');
     return request && this.#input.client._client.post({ url: request.url, body: own(reply, 'body') });
   }
 
@@ -147,42 +147,42 @@ class Project {
   }
 
   #part(session: Session, part: unknown): void {
-    if (textOf(part, 'type') === 'tool') endTool(session.calls, part);
+    if (ownString(part, 'type') === 'tool') endTool(session.calls, part);
     // The parts of a prompt have no time.
     else if (own(part, 'time') !== undefined) session.text = textIn([part]) ?? session.text;
   }
 
   #message(session: Session, info: unknown): void {
-    if (textOf(info, 'role') !== 'assistant') return;
-    const turn = textOf(info, 'parentID') ?? '';
+    if (ownString(info, 'role') !== 'assistant') return;
+    const turn = ownString(info, 'parentID') ?? '';
     if (this.#queued.has(turn)) {
       session.calls.steer(turn, this.#queued.get(turn));
       this.#queued.delete(turn);
     }
-    if (countOf(own(info, 'time'), 'completed') === 0 || !this.#isNew(textOf(info, 'id') ?? '')) return;
+    if (countOf(own(info, 'time'), 'completed') === 0 || !this.#isNew(ownString(info, 'id') ?? '')) return;
     endAnswer(session.calls, info, session.text);
     session.text = undefined;
   }
 
   #askPermission(calls: SessionCalls, data: unknown): void {
-    const command = textOf(own(data, 'metadata'), 'command');
+    const command = ownString(own(data, 'metadata'), 'command');
     const patterns = [own(data, 'patterns')].flat().filter((pattern) => typeof pattern === 'string');
-    const permission = textOf(data, 'permission');
+    const permission = ownString(data, 'permission');
     const why = permission === 'bash' ? undefined : permission?.replaceAll('_', ' ');
     this.#ask(calls, data, 'permission', { what: command ?? patterns.join('\n'), why });
   }
 
   #ask(calls: SessionCalls, data: unknown, kind: 'permission' | 'question', members: Record<string, JsonValue | undefined>): void {
-    const id = textOf(data, 'id');
+    const id = ownString(data, 'id');
     if (id === undefined) return;
     const url = `/${kind}/${encodeURIComponent(id)}/reply`;
-    const request = { url, call: textOf(own(data, 'tool'), 'callID'), name: textOf(data, 'permission') ?? kind };
+    const request = { url, call: ownString(own(data, 'tool'), 'callID'), name: ownString(data, 'permission') ?? kind };
     this.#requests.set(id, request);
     reportRequest(calls, request, kind === 'permission' ? 'PermissionRequest' : 'Question', { request_id: id, ...members });
   }
 
   #answered(calls: SessionCalls, data: unknown, allowed: boolean): void {
-    const id = textOf(data, 'requestID') ?? '';
+    const id = ownString(data, 'requestID') ?? '';
     const request = this.#requests.get(id);
     this.#requests.delete(id);
     if (request !== undefined) reportRequest(calls, request, 'PermissionReply', { allowed });

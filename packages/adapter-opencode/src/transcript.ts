@@ -1,4 +1,4 @@
-import { countOf, objects, own, type SessionCalls, type SessionHeader, sessionReader, textOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import { countOf, objects, own, ownString, type SessionCalls, type SessionHeader, sessionReader, type TranscriptFormat } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './agent.js';
@@ -35,27 +35,27 @@ export const transcript: TranscriptFormat = {
 function headerOf(line: JsonValue): SessionHeader {
   const info = own(line, 'info');
   return {
-    session: textOf(line, 'session'),
+    session: ownString(line, 'session'),
     time: countOf(own(info, 'time'), 'created'),
-    cwd: textOf(line, 'cwd'),
-    model: textOf(own(info, 'model'), 'modelID'),
-    version: textOf(line, 'version'),
+    cwd: ownString(line, 'cwd'),
+    model: ownString(own(info, 'model'), 'modelID'),
+    version: ownString(line, 'version'),
   };
 }
 
 function readMessage(calls: SessionCalls, line: JsonValue): boolean {
   const info = own(line, 'info');
-  const id = textOf(info, 'id');
+  const id = ownString(info, 'id');
   if (id === undefined) return false;
   const parts = objects(own(line, 'parts'));
   const text = textIn(parts);
-  const at = (item: unknown, name: string): SessionCalls => calls.at(countOf(own(item, 'time'), name), textOf(line, 'helper'));
-  if (textOf(info, 'role') === 'user') {
+  const at = (item: unknown, name: string): SessionCalls => calls.at(countOf(own(item, 'time'), name), ownString(line, 'helper'));
+  if (ownString(info, 'role') === 'user') {
     if (text !== undefined) at(info, 'created').startTurn(id, text);
     return true;
   }
   for (const part of parts.filter(({ type }) => type === 'tool')) {
-    at(part.state, 'start').startCall(textOf(part, 'callID'), textOf(part, 'tool'), own(part.state, 'input'));
+    at(part.state, 'start').startCall(ownString(part, 'callID'), ownString(part, 'tool'), own(part.state, 'input'));
     endTool(at(part.state, 'end'), part);
   }
   if (countOf(own(info, 'time'), 'completed') > 0) endAnswer(at(info, 'completed'), info, text);

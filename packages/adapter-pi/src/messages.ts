@@ -1,16 +1,16 @@
 // Reads the messages of pi, both for the plugin and for transcripts.
-import { countOf, messageText, objects, own, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+import { countOf, messageText, objects, own, ownString, type SessionCalls } from '@aepkit/emitter/hooks';
 
 /** Reports a complete message. Its time serves as its id, because the extension and the transcript share no other one. */
 export function readMessage(calls: SessionCalls, message: unknown): void {
   const id = String(countOf(message, 'timestamp'));
   const text = messageText(own(message, 'content'));
-  const role = textOf(message, 'role');
+  const role = ownString(message, 'role');
   if (role === 'user') calls.steer(id, text);
   if (role === 'assistant') readAnswer(calls, message, id, text);
   if (role === 'toolResult') {
     const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
-    calls.endCall(textOf(message, 'toolCallId'), own(message, 'isError') === true ? failure : 'completed', text);
+    calls.endCall(ownString(message, 'toolCallId'), own(message, 'isError') === true ? failure : 'completed', text);
   }
 }
 
@@ -21,15 +21,15 @@ function readAnswer(calls: SessionCalls, message: unknown, id: string, text: str
   const cacheRead = countOf(usage, 'cacheRead');
   const cacheWrite = countOf(usage, 'cacheWrite');
   const input = countOf(usage, 'input') + cacheRead + cacheWrite;
-  calls.usage(id, { model: textOf(message, 'model'), input, output: countOf(usage, 'output'), cacheRead, cacheWrite });
+  calls.usage(id, { model: ownString(message, 'model'), input, output: countOf(usage, 'output'), cacheRead, cacheWrite });
 
-  const reason = textOf(message, 'stopReason');
+  const reason = ownString(message, 'stopReason');
   const tools = objects(own(message, 'content')).filter(({ type }) => type === 'toolCall');
-  if (reason === 'error') calls.failed(textOf(message, 'errorMessage'));
+  if (reason === 'error') calls.failed(ownString(message, 'errorMessage'));
   else if (reason === 'aborted') calls.unfinished();
   else if (tools.length === 0) calls.answered(text);
   else {
-    for (const tool of tools) calls.startCall(textOf(tool, 'id'), textOf(tool, 'name'), tool.arguments);
+    for (const tool of tools) calls.startCall(ownString(tool, 'id'), ownString(tool, 'name'), tool.arguments);
     return;
   }
   calls.endTurn();

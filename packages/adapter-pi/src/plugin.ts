@@ -1,4 +1,4 @@
-import { own, type PluginHost, type SessionCalls, textOf } from '@aepkit/emitter/hooks';
+import { own, ownString, type PluginHost, type SessionCalls } from '@aepkit/emitter/hooks';
 
 import { readMessage } from './messages.js';
 
@@ -41,7 +41,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     on('session_compact', () => current()?.report('PostCompact'));
 
     on('session_shutdown', (event) => {
-      if (textOf(event, 'reason') !== 'reload') current()?.report('SessionEnd');
+      if (ownString(event, 'reason') !== 'reload') current()?.report('SessionEnd');
       return host.flush();
     });
   });

@@ -1,4 +1,4 @@
-import { own, type SessionCalls, type SessionHeader, sessionReader, textOf, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import { own, ownString, type SessionCalls, type SessionHeader, sessionReader, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './agent.js';
@@ -12,11 +12,11 @@ export const transcript: TranscriptFormat = {
 };
 
 function headerOf(line: JsonValue): SessionHeader {
-  return { session: textOf(line, 'type') === 'session' ? textOf(line, 'id') : undefined, time: timeOf(line), cwd: textOf(line, 'cwd') };
+  return { session: ownString(line, 'type') === 'session' ? ownString(line, 'id') : undefined, time: timeOf(line), cwd: ownString(line, 'cwd') };
 }
 
 function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
-  const type = textOf(line, 'type');
+  const type = ownString(line, 'type');
   const time = timeOf(line);
   if (type === undefined || Number.isNaN(time)) return false;
   // A fork starts with copies, which are older than it.

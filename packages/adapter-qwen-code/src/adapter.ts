@@ -4,15 +4,15 @@ import {
   commonSpec,
   commonTool,
   defineAdapter,
-  firstText,
+  firstString,
   type HookCall,
   type HookEvent,
   objects,
+  ownString,
   permissionAnswer,
   permissionOutput,
   permissionRequest,
   questionFields,
-  textOf,
 } from '@aepkit/emitter/hooks';
 
 import { AGENT } from './agent.js';
@@ -59,16 +59,16 @@ function request(call: HookCall): HookEvent {
   const input = call.object('tool_input');
   const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
   if (fields.length > 0) {
-    const prompt = textOf(objects(input?.questions)[0], 'question');
+    const prompt = ownString(objects(input?.questions)[0], 'question');
     return { type: 'attention.requested', tool, prompt: `${AGENT} asks a question`, data: { kind: 'form', prompt, fields } };
   }
-  return permissionRequest(tool, firstText(input, ...SUMMARY_MEMBERS), textOf(input, 'description'));
+  return permissionRequest(tool, firstString(input, ...SUMMARY_MEMBERS), ownString(input, 'description'));
 }
 
 function deniedCalls(call: HookCall): readonly HookEvent[] {
   return objects(call.value('tool_calls'))
-    .filter((item) => textOf(item.tool_response, 'execution_status') === 'not_started')
-    .map((item) => permissionAnswer({ name: textOf(item, 'tool_name') ?? 'unknown', input: item.tool_input ?? null }, 'deny'));
+    .filter((item) => ownString(item.tool_response, 'execution_status') === 'not_started')
+    .map((item) => permissionAnswer({ name: ownString(item, 'tool_name') ?? 'unknown', input: item.tool_input ?? null }, 'deny'));
 }
 
 function notification(call: HookCall): HookEvent | undefined {

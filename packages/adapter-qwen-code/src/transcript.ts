@@ -3,10 +3,10 @@ import {
   messageText,
   objects,
   own,
+  ownString,
   type SessionCalls,
   type SessionHeader,
   sessionReader,
-  textOf,
   timeOf,
   type TranscriptFormat,
 } from '@aepkit/emitter/hooks';
@@ -22,26 +22,26 @@ export const transcript: TranscriptFormat = {
 };
 
 function headerOf(line: JsonValue): SessionHeader {
-  return { session: textOf(line, 'sessionId'), time: timeOf(line), cwd: textOf(line, 'cwd'), version: textOf(line, 'version') };
+  return { session: ownString(line, 'sessionId'), time: timeOf(line), cwd: ownString(line, 'cwd'), version: ownString(line, 'version') };
 }
 
 function readLine(calls: SessionCalls, line: JsonValue): boolean {
-  const id = textOf(line, 'uuid');
+  const id = ownString(line, 'uuid');
   if (id === undefined) return false;
   if (own(line, 'forkedFrom') !== undefined) return true;
   const parts = objects(own(own(line, 'message'), 'parts'));
   calls.at(timeOf(line));
-  switch (textOf(line, 'type')) {
+  switch (ownString(line, 'type')) {
     case 'user':
       calls.startTurn(id, messageText(parts));
       return true;
     case 'assistant':
       calls.answered(messageText(parts));
-      for (const { functionCall: call } of parts) calls.startCall(textOf(call, 'id'), textOf(call, 'name'), own(call, 'args'));
+      for (const { functionCall: call } of parts) calls.startCall(ownString(call, 'id'), ownString(call, 'name'), own(call, 'args'));
       if (parts.every(({ functionCall }) => functionCall === undefined)) calls.endTurn();
       return true;
     case 'tool_result':
-      for (const { functionResponse } of parts) readResult(calls, functionResponse, textOf(own(line, 'toolCallResult'), 'status'));
+      for (const { functionResponse } of parts) readResult(calls, functionResponse, ownString(own(line, 'toolCallResult'), 'status'));
       return true;
     case 'system':
       readRequest(calls, id, own(own(line, 'systemPayload'), 'uiEvent'));
@@ -52,9 +52,9 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
 }
 
 function readResult(calls: SessionCalls, result: unknown, status: string | undefined): void {
-  const id = textOf(result, 'id');
+  const id = ownString(result, 'id');
   const response = own(result, 'response');
-  const error = textOf(response, 'error');
+  const error = ownString(response, 'error');
   if (status === 'cancelled') calls.endCall(id, 'unfinished');
   else if (error === undefined) calls.endCall(id, 'completed', { llmContent: own(response, 'output') ?? null });
   else calls.endCall(id, 'failed', error);
@@ -62,11 +62,11 @@ function readResult(calls: SessionCalls, result: unknown, status: string | undef
 
 /** The agent notes each request to a model, also those of helpers. */
 function readRequest(calls: SessionCalls, id: string, request: unknown): void {
-  const name = textOf(request, 'event.name');
-  if (name === 'qwen-code.api_error') calls.failed(textOf(request, 'error_message'), textOf(request, 'error_type'));
+  const name = ownString(request, 'event.name');
+  if (name === 'qwen-code.api_error') calls.failed(ownString(request, 'error_message'), ownString(request, 'error_type'));
   if (name !== 'qwen-code.api_response') return;
   const input = countOf(request, 'input_token_count');
   // Providers differ in whether the output includes thoughts. The total always does.
   const output = Math.max(countOf(request, 'output_token_count'), countOf(request, 'total_token_count') - input);
-  calls.usage(id, { model: textOf(request, 'model'), input, output, cacheRead: countOf(request, 'cached_content_token_count') });
+  calls.usage(id, { model: ownString(request, 'model'), input, output, cacheRead: countOf(request, 'cached_content_token_count') });
 }

@@ -1,4 +1,4 @@
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
@@ -125,7 +125,7 @@ describe('discover', () => {
     expect((await late).code).toBe('network');
     const caller = new AbortController();
     const left = failure(discover('http://h/events', { fetch, signal: caller.signal }));
-    await turn();
+    await tick();
     caller.abort('enough');
     expect(await left).toMatchObject({ code: 'aborted', cause: 'enough' });
     expect(clock.pending()).toBe(0);

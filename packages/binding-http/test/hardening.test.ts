@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 
 import { systemTimers } from '@aepkit/envelope/internal';
-import { buildWire, rawClient, type RawClient, turn } from '@aepkit/testkit';
+import { buildWire, rawClient, type RawClient, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
@@ -9,7 +9,7 @@ import { endpoint, type Endpoint, head, lines, parseAnswer, post, TOKEN, WITH_TO
 
 /** Waits for ticks until a condition is true. */
 async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await turn();
+  while (!condition()) await tick();
 }
 
 function answers(client: RawClient): (string | undefined)[] {
@@ -129,7 +129,7 @@ describe('a body in pieces', () => {
       const client = await rawClient(at.port);
       client.write(head(at.port, { 'content-type': 'application/x-ndjson', [form]: form === 'content-length' ? body.length : 'chunked' }));
       client.write(form === 'content-length' ? body.subarray(0, -1) : chunk(body));
-      await turn();
+      await tick();
       client.destroy();
       const seen = at.refusals.length;
       await until(() => at.refusals.length > seen);
@@ -166,7 +166,7 @@ describe('a body that is too large', () => {
     expect(JSON.parse(parseAnswer(input).body)).toMatchObject({ error: 'too-large', code: 'body-too-large' });
     // The rest of the body is read, up to a limit.
     client.write(Buffer.alloc(1_000_000, 0x20));
-    await turn();
+    await tick();
     expect(client.socket.destroyed).toBe(false);
     client.write(Buffer.alloc(67_000_000, 0x20));
     expect(await client.closed()).toBe(input);

@@ -1,4 +1,4 @@
-import { buildEvent, buildWire, turn } from '@aepkit/testkit';
+import { buildEvent, buildWire, tick } from '@aepkit/testkit';
 import { fakeClock, type FakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
@@ -292,7 +292,7 @@ describe('HttpEmitter', () => {
     const onItsWay = setup(['hang']);
     const controller = new AbortController();
     const failed = failure(onItsWay.emitter.send(buildWire(), { signal: controller.signal }));
-    await turn();
+    await tick();
     controller.abort('enough');
     expect(await failed).toMatchObject({ code: 'aborted', cause: 'enough', attempts: 1 });
     expect(onItsWay.clock.pending()).toBe(0);
@@ -300,7 +300,7 @@ describe('HttpEmitter', () => {
     const inPause = setup([says(503)]);
     const second = new AbortController();
     const paused = failure(inPause.emitter.send(buildWire(), { signal: second.signal }));
-    await turn();
+    await tick();
     second.abort();
     expect(await paused).toMatchObject({ code: 'aborted', attempts: 1 });
     expect(inPause.clock.pending()).toBe(0);
@@ -311,10 +311,10 @@ describe('HttpEmitter', () => {
     const third = new AbortController();
     const waiting = failure(queued.emitter.send(buildWire(), { signal: third.signal }));
     const behind = queued.emitter.send(buildWire());
-    await turn();
+    await tick();
     third.abort();
     expect(await waiting).toMatchObject({ code: 'aborted', attempts: 0 });
-    await turn();
+    await tick();
     expect(queued.seen).toHaveLength(1);
     ahead.abort();
     await first;

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import type { IncomingMessage } from 'node:http';
 
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
@@ -53,7 +53,7 @@ describe('readIncoming', () => {
       const body = readIncoming(source, bounds());
       for (const chunk of chunks) {
         source.write(chunk);
-        await turn();
+        await tick();
       }
       source.end();
       expect(await body).toEqual(Buffer.concat(chunks));
@@ -88,7 +88,7 @@ describe('readIncoming', () => {
     const clock = fakeClock();
     const slow = incoming();
     const body = readIncoming(slow, bounds({ timeoutMs: 1_000 }));
-    await turn();
+    await tick();
     slow.write(text);
     await clock.advance(999);
     slow.write(text);
@@ -96,7 +96,7 @@ describe('readIncoming', () => {
     expect(await body).toMatchObject({ status: 408, error: 'timeout' });
     const quick = incoming();
     const other = readIncoming(quick, bounds({ timeoutMs: 1_000 }));
-    await turn();
+    await tick();
     expect(clock.pending()).toBe(1);
     quick.end();
     await other;
@@ -106,7 +106,7 @@ describe('readIncoming', () => {
   it('readIncoming needs no timer without a limit', async () => {
     const clock = fakeClock();
     void readIncoming(incoming(), bounds());
-    await turn();
+    await tick();
     expect(clock.pending()).toBe(0);
   });
 
@@ -114,7 +114,7 @@ describe('readIncoming', () => {
     const source = incoming();
     const body = readIncoming(source, bounds());
     source.write(text);
-    await turn();
+    await tick();
     source.destroy(new Error('ECONNRESET'));
     expect(await body).toMatchObject({ code: 'body-aborted' });
     expect(await readIncoming(source, bounds())).toMatchObject({ code: 'body-aborted' });

@@ -1,4 +1,4 @@
-import { buildEvent, buildWire, turn } from '@aepkit/testkit';
+import { buildEvent, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { type EventBounds, readEvents } from '../src/read-events.js';
@@ -132,13 +132,13 @@ describe('readEvents of a batch', () => {
     const events = Array.from({ length: 3_000 }, () => buildWire({ data: { text: 'x'.repeat(400) } }).json);
     const reading = read(events.join('\n'), 'batch');
     let ticks = 1;
-    while ((await Promise.race([reading, turn()])) === undefined) ticks += 1;
+    while ((await Promise.race([reading, tick()])) === undefined) ticks += 1;
     expect([ticks, await reading]).toEqual([3, events]);
     expect(await read([...events, '[]', a].join('\n'), 'batch')).toMatchObject({ status: 400, index: 3_000, line: 3_001 });
   });
 
   it('readEvents reads a small batch within one tick', async () => {
-    expect(await Promise.race([turn(), read(`${a}\n`, 'batch')])).toEqual([a]);
+    expect(await Promise.race([tick(), read(`${a}\n`, 'batch')])).toEqual([a]);
   });
 });
 

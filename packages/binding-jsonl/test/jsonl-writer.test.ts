@@ -2,7 +2,7 @@ import { appendFileSync, chmodSync, existsSync, mkdirSync, readdirSync, readFile
 import { dirname } from 'node:path';
 
 import type { AepEvent } from '@aepkit/envelope';
-import { buildSession, buildWire, tempDir, turn } from '@aepkit/testkit';
+import { buildSession, buildWire, tempDir, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
@@ -304,7 +304,7 @@ describe('writer and rotation', () => {
       faults.fail.rename = 'ENOENT';
       expect(await writer.rotate()).toBeUndefined();
       const next = writer.append(buildWire({ id: 'b' }));
-      await turn();
+      await tick();
       renameSync(path, `${path}.1`);
       delete faults.fail.rename;
       await next;

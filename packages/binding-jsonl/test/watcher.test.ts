@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 
-import { tempDir, turn } from '@aepkit/testkit';
+import { tempDir, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it } from 'vitest';
 
@@ -29,7 +29,7 @@ it('watcher notices changes of the log, of rotated files and of unnamed files, b
     expect((await test.changes.next()).value).toBe('change');
   }
   test.watches[0]!.report('change', 'b');
-  expect(await Promise.race([test.changes.next(), turn()])).toBeUndefined();
+  expect(await Promise.race([test.changes.next(), tick()])).toBeUndefined();
 });
 
 it('watcher reports a failed folder once, watches it again if it was replaced, and stops at the end', async () => {

@@ -30,7 +30,7 @@ async function collect(options: SseConsumerOptions, enough: (items: readonly Sse
 }
 
 const eventsOf = (items: readonly SseItem[]): WireEvent[] => items.flatMap((item) => (item.type === 'event' ? item.event : []));
-const turn = (): Promise<void> => new Promise(setImmediate);
+const tick = (): Promise<void> => new Promise(setImmediate);
 
 describe('a session name', () => {
   const names: [string, string][] = [
@@ -167,7 +167,7 @@ describe('a reader that stops reading', () => {
     for (let first = 0; first < 6_000; first += 100) {
       await emit(...batchAt(first));
       most = Math.max(most, hub.stats().queuedBytes);
-      await turn();
+      await tick();
     }
     expect(most).toBeLessThan(2 * 256 * 1024);
     client.resume();
@@ -194,7 +194,7 @@ describe('a reader that stops reading', () => {
     const client = await get('/stream?from=all&live=0');
     await client.until(/: stream\n\n/);
     client.stall();
-    for (let turns = 0; turns < 200; turns += 1) await turn();
+    for (let ticks = 0; ticks < 200; ticks += 1) await tick();
     expect(client.socket.bytesRead).toBeLessThan(10_000_000);
     expect(hub.stats().connections).toBe(1);
     client.resume();
@@ -227,7 +227,7 @@ describe('a reader that stops reading', () => {
     client.stall();
     for (let first = 0; first < 2_000; first += 100) await emit(...batchAt(first));
     client.destroy();
-    while (hub.stats().connections > 0) await turn();
+    while (hub.stats().connections > 0) await tick();
     expect(hub.stats().queuedBytes).toBe(0);
   });
 });
@@ -300,7 +300,7 @@ describe('hostile requests', () => {
     const [, status] = await client.until(/^HTTP\/1.1 (\d+) [^]*\r\n\r\n/);
     expect(['200', '400']).toContain(status);
     client.destroy();
-    while (hub.stats().connections > 0) await turn();
+    while (hub.stats().connections > 0) await tick();
   });
 });
 

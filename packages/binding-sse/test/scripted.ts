@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 
 import { SseConsumer, type SseConsumerOptions, type SseItem } from '../src/client.js';
@@ -117,5 +117,5 @@ export function scripted(options: Partial<SseConsumerOptions> = {}, handler?: (i
 
 /** Waits until nothing runs any more. */
 export async function settle(): Promise<void> {
-  for (let turns = 0; turns < 4; turns += 1) await turn();
+  for (let ticks = 0; ticks < 4; ticks += 1) await tick();
 }

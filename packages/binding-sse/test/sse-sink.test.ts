@@ -1,5 +1,5 @@
 import type { DeliveryBatch, Encoder } from '@aepkit/hub';
-import { buildWire, turn } from '@aepkit/testkit';
+import { buildWire, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
@@ -93,9 +93,9 @@ function setUp(options: { readonly tellsCallbacks?: boolean; readonly heartbeatM
   /** Waits until the head and the first comments were sent. */
   const start = async (...comments: string[]): Promise<void> => {
     begin(...comments);
-    await turn();
+    await tick();
     response.drain();
-    await turn();
+    await tick();
     response.state.sent = '';
   };
   return { clock, response, sink, begin, start, disconnects: () => disconnects };
@@ -113,7 +113,7 @@ const settled = async (promise: Promise<void>): Promise<boolean> => {
   void promise.then(() => {
     done = true;
   });
-  for (let turns = 0; turns < 5; turns += 1) await Promise.resolve();
+  for (let ticks = 0; ticks < 5; ticks += 1) await Promise.resolve();
   return done;
 };
 
@@ -121,7 +121,7 @@ describe('SseSink', () => {
   it('SseSink sends the head and the first comments immediately [B-220]', async () => {
     const { response, begin } = setUp();
     begin('stream', 'last-event-id-ignored');
-    await turn();
+    await tick();
     expect(response.state.sent).toBe(': stream\n\n: last-event-id-ignored\n\n');
     expect(response.shouldKeepAlive).toBe(false);
   });
@@ -209,7 +209,7 @@ describe('SseSink', () => {
     const { clock, response, sink, start } = setUp();
     await start();
     sink.close(reason);
-    await turn();
+    await tick();
     expect(response.state.sent).toBe(`: ${text}\n\n`);
     expect(response.state.ended).toBe(true);
     response.drain();
@@ -297,10 +297,10 @@ describe('SseSink', () => {
     const batches = [1, 2, 3, 4].map((size) => batchOf(size));
     sink.write(batches[0]!);
     sink.write(batches[1]!);
-    await turn();
+    await tick();
     for (let drains = 0; drains < 4; drains += 1) {
       response.drain();
-      await turn();
+      await tick();
       if (drains === 1) sink.write(batches[2]!);
     }
     sink.write(batches[3]!);
@@ -312,7 +312,7 @@ describe('SseSink', () => {
     begin('stream');
     sink.close('replay-done');
     for (let drains = 0; drains < 4; drains += 1) {
-      await turn();
+      await tick();
       response.drain();
     }
     expect(response.state.sent).toBe(': stream\n\n: replay-done\n\n');
@@ -349,7 +349,7 @@ describe('ResponseWriter', () => {
     expect(writer.buffered).toBe(1);
     await reader.read();
     const read = reader.read();
-    await turn();
+    await tick();
     expect(calls).toContain('sent');
     await reader.cancel();
     expect(await read).toMatchObject({ done: true });

@@ -2,7 +2,7 @@ import { buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { scripted, takeAll, turn } from './scripted-socket.js';
+import { scripted, takeAll, tick } from './scripted-socket.js';
 
 const emitter = { role: 'both' as const, identity: { agent: 'a1' } };
 
@@ -45,7 +45,7 @@ describe('client of a hostile endpoint', () => {
             greet();
           } else if (socket.isOpen) socket.say(each);
         }
-        await turn();
+        await tick();
         expect(sockets.length).toBeLessThanOrEqual(4 * (1 + messages.length));
         expect(client.stats().queuedBytes).toBeLessThanOrEqual(5_000);
         for (const subscription of subscriptions) subscription.close();

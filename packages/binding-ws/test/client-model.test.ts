@@ -1,4 +1,4 @@
-import { buildWire, turn } from '@aepkit/testkit';
+import { buildWire, tick } from '@aepkit/testkit';
 import type { WireEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -71,12 +71,12 @@ it('subscriptions receive each Event once and in order, whatever breaks', async 
           over.add(socket);
           socket.end();
         } else await clock.advance(10);
-        await turn();
+        await tick();
       }
       for (let round = 0; round < 6; round += 1) {
         await clock.advance(10);
         for (const socket of alive()) endpoint.run(socket, Infinity, pick);
-        await turn();
+        await tick();
       }
       for (const [index, { sessions = SESSIONS }] of kinds.entries()) {
         const ids = read[index]!.ids();

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type * as client from '../src/client.js';
 import * as node from '../src/client-node.js';
 import type { SocketItem } from '../src/client.js';
-import { collect, scripted, ScriptedSocket, turn } from './scripted-socket.js';
+import { collect, scripted, ScriptedSocket, tick } from './scripted-socket.js';
 
 const TOKEN = 'secret-token-0123456789';
 
@@ -87,7 +87,7 @@ describe('a token', () => {
       socket.error({ message: url, error: { code: url } });
       socket.end();
     }
-    await turn();
+    await tick();
     await failing;
     const items: SocketItem[] = read.items;
     expect(items).toMatchObject([
@@ -105,7 +105,7 @@ describe('a token', () => {
     };
     const { client: open } = scripted({ token: TOKEN, webSocket: Throwing as unknown as client.WebSocketConstructor, onStatus: (status) => void told.push(status) });
     const read = collect(open.subscribe());
-    await turn();
+    await tick();
     expect(JSON.stringify([told, read.items])).not.toContain(TOKEN);
     expect(told).toMatchObject([{ type: 'closed', reason: 'no-answer' }]);
     await open.close();

@@ -1,6 +1,6 @@
 import { createRouter } from '@aepkit/control';
 import { wireEvent } from '@aepkit/envelope';
-import { buildSession, buildWire, clientFrame, turn } from '@aepkit/testkit';
+import { buildSession, buildWire, clientFrame, tick } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 
@@ -96,7 +96,7 @@ describe('random and mutated bytes', () => {
         const raw = await server.raw();
         raw.write(clientFrame(JSON.stringify(BOTH)));
         raw.write(Buffer.concat(parts));
-        await turn();
+        await tick();
         raw.end();
         await raw.closed();
         const t = ++round;
@@ -106,7 +106,7 @@ describe('random and mutated bytes', () => {
       }),
       runs(40),
     );
-    while (server.binding.connections > 1) await turn();
+    while (server.binding.connections > 1) await tick();
     expect(incidents).toEqual([]);
     expect(server.hub.stats()).toMatchObject({ connections: 1, subscriptions: 0 });
   }, Math.max(20_000, LONG_MS * 2));

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { createRouter } from '@aepkit/control';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildSession, buildWire, clientFrame, turn } from '@aepkit/testkit';
+import { buildSession, buildWire, clientFrame, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 
@@ -13,7 +13,7 @@ afterEach(closeAll);
 
 /** Waits until the condition is true. */
 async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await turn();
+  while (!holds()) await tick();
 }
 
 const hello = clientFrame(JSON.stringify(BOTH));
@@ -32,7 +32,7 @@ describe('peer that does not read', () => {
     let most = 0;
     for (let round = 0; round < 15; round++) {
       await server.emit(...session);
-      await turn();
+      await tick();
       most = Math.max(most, server.hub.stats().queuedBytes);
     }
     return { server, heap: most, ended };
@@ -64,7 +64,7 @@ describe('peer that does not read', () => {
     while (raw.socket.writableLength < 1_000_000 && taken < 100_000_000) {
       raw.write(ping);
       taken += ping.length;
-      await turn();
+      await tick();
     }
     expect(taken).toBeLessThan(100_000_000);
     expect(server.binding.connections).toBe(1);
@@ -179,7 +179,7 @@ describe('a message in parts', () => {
     raw.socket.setNoDelay(true);
     for (const byte of Buffer.concat([hello, clientFrame('{"type":"ping","t":"é"}')])) {
       raw.write(new Uint8Array([byte]));
-      await turn();
+      await tick();
     }
     await raw.until(/"pong"/);
   });
@@ -265,9 +265,9 @@ describe('a flood', () => {
       append: (batch) => {
         const before = last;
         random = (random * 48_271) % 2_147_483_647;
-        const turns = random % 4;
+        const ticks = random % 4;
         const kept = before.then(async () => {
-          for (let i = 0; i < turns; i++) await turn();
+          for (let i = 0; i < ticks; i++) await tick();
           return log.append(batch);
         });
         last = kept.then(() => undefined);
@@ -279,7 +279,7 @@ describe('a flood', () => {
     peer.say({ type: 'subscribe', id: 's' });
     for (const [i, { json }] of buildSession(100).entries()) {
       peer.say(json, { type: 'ping', t: i }, { type: 'subscribe', id: `s${String(i)}`, filter: null });
-      if (i % 7 === 0) await turn();
+      if (i % 7 === 0) await tick();
     }
     await peer.until(({ id, type }) => type === 'error' && id === 's99');
     const answers = peer.said.flatMap(({ type, t, id }) => (type === 'pong' ? [`pong ${String(t)}`] : type === 'error' ? [`error ${String(id)}`] : []));

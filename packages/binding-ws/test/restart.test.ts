@@ -1,4 +1,4 @@
-import { buildWire, cuttingProxy, launchNode, type Launched, tempDir, turn } from '@aepkit/testkit';
+import { buildWire, cuttingProxy, launchNode, type Launched, tempDir, tick } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import * as browser from '../src/client.js';
@@ -135,7 +135,7 @@ describe('connection that is cut repeatedly', () => {
     for (let first = 0; first < 1_000; first += 100) {
       await emitter.send(Array.from({ length: 100 }, (_, index) => buildWire({ session: 'q', source: 'x:q', id: `q-${String(first + index)}`, seq: first + index, severity: 'notice', data: { text } })));
     }
-    await turn();
+    await tick();
     for (const each of [consumer, native]) expect(each.stats().events).toBeLessThan(150);
     for (const subscription of asleep) {
       const ids: string[] = [];

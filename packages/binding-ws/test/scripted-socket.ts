@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { fakeClock, type FakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 
 import { connectSocket, type SocketClient, type SocketClientOptions, type SocketItem, type SocketSubscription, type WebSocketLike, type WebSocketSettings } from '../src/client.js';
@@ -147,4 +147,4 @@ export function takeAll(socket: ScriptedSocket): void {
 }
 const takenIds = new WeakMap<ScriptedSocket, string[]>();
 
-export { turn };
+export { tick };

@@ -2,7 +2,7 @@ import { buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { scripted, turn } from './scripted-socket.js';
+import { scripted, tick } from './scripted-socket.js';
 
 const emitter = { role: 'both' as const, identity: { agent: 'a1', instance: 'i' } };
 const event = (seq: number, extra: object = {}) => buildWire({ seq, id: `e${String(seq)}`, ...extra });
@@ -15,7 +15,7 @@ async function settled(promise: Promise<unknown>): Promise<boolean> {
     () => (done = true),
     () => (done = true),
   );
-  await turn();
+  await tick();
   return done;
 }
 
@@ -181,12 +181,12 @@ describe('send', () => {
             await clock.advance(100);
             socket().greet();
           }
-          await turn();
+          await tick();
           for (const { ids, done } of calls) expect(done).toBe(ids.every((id) => kept.includes(id)));
         }
         for (let rounds = 0; rounds < 100 && calls.some(({ done }) => !done); rounds += 1) {
           keep(1);
-          await turn();
+          await tick();
         }
         expect(kept).toEqual(Array.from({ length: seq }, (_, index) => `e${String(index)}`));
         expect(calls.every(({ done }) => done)).toBe(true);

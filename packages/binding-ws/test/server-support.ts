@@ -6,7 +6,7 @@ import { Access, type AccessOptions, type Principal, type Scope } from '@aepkit/
 import type { WireEvent } from '@aepkit/envelope';
 import { Hub, type HubOptions, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
-import { rawClient, type RawClient, turn, upgradeRequest } from '@aepkit/testkit';
+import { rawClient, type RawClient, tick, upgradeRequest } from '@aepkit/testkit';
 import { fakeClock, type FakeClock } from '@aepkit/testkit/fake-clock';
 import { type ClientOptions, WebSocket } from 'ws';
 
@@ -37,8 +37,8 @@ export function principal(...scopes: readonly Scope[]): Principal {
 }
 
 /** Waits until queued callbacks have run. */
-export async function settle(turns = 4): Promise<void> {
-  for (let i = 0; i < turns; i++) await turn();
+export async function settle(ticks = 4): Promise<void> {
+  for (let i = 0; i < ticks; i++) await tick();
 }
 
 /** Returns the payloads of server frames. Throws unless each is a complete text frame without mask. */

@@ -2,7 +2,7 @@ import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import type { SocketStatus } from '../src/client.js';
-import { collect, scripted, takeAll, turn } from './scripted-socket.js';
+import { collect, scripted, takeAll, tick } from './scripted-socket.js';
 
 const peer = { role: 'both' as const, identity: { agent: 'a1' } };
 
@@ -44,7 +44,7 @@ describe('opening of a connection', () => {
     socket().say(message);
     expect(socket().sent.at(-1)).toMatchObject({ type: 'error', code: 'hello-required' });
     expect(socket().closedWith).toBe(1002);
-    await turn();
+    await tick();
     expect(read.items).toEqual([{ type: 'closed', reason: 'protocol', detail: 'The first message of the endpoint is not a hello.', retryInMs: 250 }]);
     await clock.advance(250);
     expect(read.ids()).toEqual([]);
@@ -151,7 +151,7 @@ describe('open connection', () => {
     const read = collect(client.subscribe());
     socket().greet();
     socket().binary();
-    await turn();
+    await tick();
     expect(socket().closedWith).toBe(1003);
     expect(read.items).toMatchObject([{ type: 'closed', reason: 'protocol' }]);
     await client.close();
@@ -163,7 +163,7 @@ describe('open connection', () => {
     socket().greet();
     takeAll(socket());
     socket().say({ type: 'replayed', sub: 'events' }, { type: 'hello2' }, s1(0));
-    await turn();
+    await tick();
     expect(read.ids()).toEqual(['s1-0']);
     expect(socket().frames('error')).toEqual([]);
     await client.close();
@@ -175,7 +175,7 @@ describe('open connection', () => {
     socket().greet();
     takeAll(socket());
     socket().say('{"type":"tool.requested","type":"tool.requested"}', 'no JSON', s1(0));
-    await turn();
+    await tick();
     expect(read.items.map((item) => (item.type === 'invalid' ? item.code : item.type))).toEqual(['open', 'invalid-event', 'invalid-message', 'event']);
     expect(client.stats().invalid).toBe(2);
     await client.close();
@@ -234,7 +234,7 @@ describe('open connection', () => {
       takeAll(socket());
       if (i === 3) socket().say(s1(0));
       socket().end();
-      await turn();
+      await tick();
       const closed = read.items.at(-1);
       if (closed?.type === 'closed') waits.push(closed.retryInMs!);
       await clock.advance(waits.at(-1)!);
@@ -258,7 +258,7 @@ describe('a subscription', () => {
     expect(socket().frames('subscribe')).toEqual([{ type: 'subscribe', id: 'events', from: [{ session: 's1', epoch: 0, seq: 1 }], filter: { session: ['s1'] } }]);
     takeAll(socket());
     socket().say(s1(2));
-    await turn();
+    await tick();
     expect(read.types()).toEqual(['open', 'event', 'event', 'closed', 'open', 'event']);
     await client.close();
   });
@@ -276,7 +276,7 @@ describe('a subscription', () => {
     takeAll(socket());
     const other = buildWire({ session: 's2', source: 'aep://test/agent/a1/session/s2', seq: 0, id: 's1-5' });
     socket().say(s1(4), s1(5), s1(6), other);
-    await turn();
+    await tick();
     expect(read.ids()).toEqual(['s1-5', 's1-6', 's1-5']);
     await client.close();
   });
@@ -295,7 +295,7 @@ describe('a subscription', () => {
       expect(socket().frames('subscribe').at(-1)).toEqual({ type: 'subscribe', id: 'events', from: [{ session: 's1', epoch: 0, seq: 5 }] });
       socket().say({ type: 'subscribed', id: 'events' });
     }
-    await turn();
+    await tick();
     expect(socket().frames('subscribe')).toHaveLength(1);
     expect(read.items.slice(2).map((item) => (item.type === 'gap' ? item.reason : item.type))).toEqual(['closed', 'open', 'not-listed', 'closed', 'open', 'not-listed']);
     await client.close();
@@ -331,7 +331,7 @@ describe('a subscription', () => {
     const read = collect(client.subscribe({ sessions: ['s1'], from: [{ session: 's1', epoch: 0, seq: 3 }] }));
     socket().greet();
     socket().say({ type: 'subscribed', id: 'events' }, { type: 'replay-exhausted', sub: 'events', session: 's1', earliest: { epoch: 0, seq: 9 } }, s1(9));
-    await turn();
+    await tick();
     expect(read.items.slice(1, 3)).toEqual([
       { type: 'exhausted', session: 's1', epoch: 0, seq: 9 },
       { type: 'gap', reason: 'exhausted', session: 's1', after: { epoch: 0, seq: 3 }, earliest: { epoch: 0, seq: 9 } },
@@ -345,7 +345,7 @@ describe('a subscription', () => {
     socket().greet();
     takeAll(socket());
     socket().say(s1(3), s1(9), s1(5), s1(9), buildWire({ seq: 0, epoch: 1, id: 'next' }), s1(6));
-    await turn();
+    await tick();
     expect(read.ids()).toEqual(['s1-3', 's1-9', 's1-5', 'next', 's1-6']);
     expect(read.types()).not.toContain('gap');
     socket().end();
@@ -361,7 +361,7 @@ describe('a subscription', () => {
     socket().greet();
     takeAll(socket());
     socket().say(s1(1, { capture: 'metadata' }), s1(1, { capture: 'metadata' }), s1(1, { capture: 'full' }), s1(1, { capture: 'redacted' }));
-    await turn();
+    await tick();
     expect(read.items.flatMap((item) => (item.type === 'event' ? [[item.event.event.capture, item.replaces]] : []))).toEqual([
       ['metadata', false],
       ['full', true],
@@ -381,7 +381,7 @@ describe('a subscription', () => {
     socket().greet();
     takeAll(socket());
     socket().say(s1(0), s1(1), s1(2), s1(1));
-    await turn();
+    await tick();
     expect(read.items.flatMap((item) => (item.type === 'event' ? [[item.event.event.id, item.redelivered ?? false]] : []))).toEqual([
       ['s1-0', false],
       ['s1-1', false],
@@ -442,7 +442,7 @@ it('each subscription has its own connection and position', async () => {
   expect(sockets[2]!.frames('subscribe')).toMatchObject([{ from: [{ session: 's1', epoch: 0, seq: 3 }] }]);
   takeAll(sockets[2]!);
   sockets[2]!.say(s1(10), s1(11));
-  await turn();
+  await tick();
   expect([all.ids(), tools.ids()]).toEqual([['s1-3', 's1-10', 's1-11'], ['s1-11', 's1-12']]);
   await client.close();
 });
@@ -504,13 +504,13 @@ describe('stored positions', () => {
     const store = { load: () => [], save: (changed: unknown) => void saved.push(changed) };
     const { client, socket } = scripted();
     const subscription = client.subscribe({ sessions: ['s1'], positions: store });
-    await turn();
+    await tick();
     socket().greet();
     takeAll(socket());
     socket().say(s1(0), s1(1), s1(2));
     const iterator = subscription[Symbol.asyncIterator]();
     for (let i = 0; i < 3; i += 1) await iterator.next();
-    await turn();
+    await tick();
     expect(saved).toEqual([[{ source: 'aep://test/agent/a1/session/s1', session: 's1', epoch: 0, seq: 0 }]]);
     expect(subscription.positions()).toMatchObject([{ seq: 0 }]);
     await iterator.return();
@@ -521,7 +521,7 @@ describe('stored positions', () => {
     const store = { load: () => Promise.resolve([{ source: 'x:1', session: 's1', epoch: 2, seq: 7 }]), save: () => undefined };
     const { client, socket } = scripted();
     client.subscribe({ sessions: ['s1'], positions: store, from: 'all' });
-    await turn();
+    await tick();
     socket().greet();
     expect(socket().frames('subscribe')).toMatchObject([{ from: [{ session: 's1', epoch: 2, seq: 7 }] }]);
     await client.close();
@@ -532,15 +532,15 @@ describe('stored positions', () => {
     const store = { load: () => [], save: () => undefined, [part]: broken };
     const { client, socket } = scripted();
     const subscription = client.subscribe({ positions: store });
-    const failing = expect(subscription.run(() => turn())).rejects.toMatchObject({ code: 'store-failed', cause: new Error('disk') });
-    await turn();
+    const failing = expect(subscription.run(() => tick())).rejects.toMatchObject({ code: 'store-failed', cause: new Error('disk') });
+    await tick();
     if (part === 'save') {
       socket().greet();
       takeAll(socket());
       socket().say(s1(0), s1(1));
-      await turn();
-      await turn();
-      await turn();
+      await tick();
+      await tick();
+      await tick();
       socket().say(s1(2), s1(3));
     }
     await failing;

@@ -1,6 +1,6 @@
 import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
-import { buildWire, turn } from '@aepkit/testkit';
+import { buildWire, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -190,7 +190,7 @@ describe('a second delivery', () => {
     expect([1, 2, 3].map(() => target.inbox.receive(command))).toEqual(['pending', 'pending', 'pending']);
     expect([target.sent, target.clock.pending()]).toEqual([[], 1]);
     decision.resolve({ type: 'accepted' });
-    await turn();
+    await tick();
     expect(target.sent).toHaveLength(1);
     expect([asked, target.clock.pending()]).toEqual([1, 0]);
   });
@@ -232,7 +232,7 @@ describe('a decision that is confirmed when the ack is made', () => {
       const accepted = { type: 'accepted', confirm, execute: () => { executed++; } } as const;
       const target = testTarget({ decide: () => (later ? Promise.resolve(accepted) : accepted) });
       target.inbox.receive(commandOf({ id: 'c1' }));
-      await turn();
+      await tick();
       expect(acks(target.sent)).toEqual([[type, 'c1', reason]]);
       expect(executed).toBe(type === 'control.accepted' ? 1 : 0);
       expect(target.incidents.map((incident) => incident.type)).toEqual(reason === 'busy' ? ['decide-failed'] : []);
@@ -252,7 +252,7 @@ describe('the window', () => {
     await target.clock.advance(1);
     expect(acks(target.sent)).toEqual([['control.rejected', command.event.id, 'busy']]);
     decision.resolve({ type: 'accepted', execute: () => { executed++; } });
-    await turn();
+    await tick();
     target.inbox.receive(command);
     expect([target.sent.length, executed]).toEqual([2, 0]);
     expect(target.sent[0]?.json).toBe(target.sent[1]?.json);
@@ -326,7 +326,7 @@ describe('memory', () => {
     target.inbox.forget(command);
     expect(target.inbox.receive(command)).toBe('pending');
     decision.resolve({ type: 'accepted' });
-    await turn();
+    await tick();
     expect(target.sent).toHaveLength(1);
   });
 
@@ -336,7 +336,7 @@ describe('memory', () => {
     target.inbox.receive(commandOf());
     target.inbox.close();
     decision.resolve({ type: 'accepted' });
-    await turn();
+    await tick();
     expect([target.sent, target.clock.pending(), target.inbox.receive(commandOf())]).toEqual([[], 0, 'closed']);
   });
 });
@@ -350,7 +350,7 @@ describe('failures', () => {
   ])('inbox answers busy if a decision %s', async (_, decide) => {
     const target = testTarget({ decide: decide });
     target.inbox.receive(commandOf());
-    await turn();
+    await tick();
     expect(acks(target.sent).map(([, , reason]) => reason)).toEqual(['busy']);
     expect(target.incidents.map(({ type }) => type)).toEqual(['decide-failed']);
   });
@@ -377,7 +377,7 @@ describe('failures', () => {
     const target = testTarget({ emit: (ack) => (broken ? (fail as () => Promise<void>)() : void sent.push(ack)) });
     const command = commandOf();
     target.inbox.receive(command);
-    await turn();
+    await tick();
     broken = false;
     expect(target.inbox.receive(command)).toBe('repeated');
     expect([sent.length, target.executed.length]).toEqual([1, 1]);
@@ -387,7 +387,7 @@ describe('failures', () => {
   it('inbox reports errors of execute', async () => {
     const target = testTarget({ decide: () => ({ type: 'accepted', execute: () => Promise.reject(new Error('boom')) }) });
     target.inbox.receive(commandOf({ id: 'c1' }));
-    await turn();
+    await tick();
     expect(target.incidents).toEqual([{ type: 'execute-failed', command: 'c1', error: new Error('boom') }]);
   });
 });
@@ -453,7 +453,7 @@ describe('whatever is delivered, in any order, how often ever', () => {
             target.inbox.receive(known.wire);
           } else if (each.do === 'decide') {
             open[each.at]?.(each.yes ? { type: 'accepted' } : { type: 'rejected', reason: 'refused' });
-            await turn();
+            await tick();
           } else {
             await target.clock.advance(each.ms);
           }

@@ -1,6 +1,6 @@
 import { type AepEvent, parseEvent } from '@aepkit/envelope';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
-import { buildEvent, turn } from '@aepkit/testkit';
+import { buildEvent, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
@@ -26,7 +26,7 @@ function ack(cause: string, overrides: Record<string, unknown> = {}): AepEvent {
 async function now(outcome: Promise<CommandOutcome>): Promise<CommandOutcome | undefined> {
   let found: CommandOutcome | undefined;
   void outcome.then((value) => (found = value));
-  await turn();
+  await tick();
   return found;
 }
 

@@ -2,7 +2,7 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { type Commands, type EventLog, memoryLog, type PeerConnection } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { it } from 'vitest';
 
 import { createRouter, type RouterOptions } from '../src/index.js';
@@ -18,7 +18,7 @@ export interface Topology {
 export const topology = {
   isShared: false,
   start(options: RouterOptions): Promise<Topology> {
-    return Promise.resolve({ replicas: [{ log: memoryLog(new ReplayBuffer({ perSession: 100 })), commands: createRouter(options) }], settle: turn });
+    return Promise.resolve({ replicas: [{ log: memoryLog(new ReplayBuffer({ perSession: 100 })), commands: createRouter(options) }], settle: tick });
   },
 };
 

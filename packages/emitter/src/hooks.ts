@@ -7,7 +7,7 @@ export { parsePayload } from './hooks/parse-payload.js';
 export { callKey, isCallKey } from './hooks/call-key.js';
 export { formAnswers, questionAnswers, questionFields, questionReplies, schemaFields } from './hooks/forms.js';
 export { branchEvent, transcriptStep, usageEvent } from './hooks/transcript.js';
-export { countOf, firstText, messageText, objects, own, textOf, timeOf } from './members.js';
+export { countOf, firstString, messageText, objects, own, ownString, timeOf } from './members.js';
 export { commonHooks, commonSpec, commonTool, hookOutput, permissionAnswer, permissionOutput, permissionPrompt, permissionRequest } from './hooks/common-hooks.js';
 export { SessionCalls } from './hooks/session-calls.js';
 export { sessionReader } from './hooks/session-reader.js';

@@ -1,8 +1,8 @@
 // Reads members of untrusted JSON. An "own" member is not inherited. A missing or invalid member never causes an error.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { isObject, own, ownString as textOf } from '@aepkit/envelope/internal';
+import { isObject, own, ownString } from '@aepkit/envelope/internal';
 
-export { isObject, own, textOf };
+export { isObject, own, ownString };
 
 /** Returns the objects of a list, at most `max` of them. */
 export function objects(value: unknown, max?: number): readonly JsonObject[] {
@@ -18,16 +18,16 @@ export function countOf(value: unknown, name: string): number {
 /** Returns the text of a message, which is a string or a list of parts. Thoughts, images and tool calls are left out. */
 export function messageText(content: unknown): string | undefined {
   const parts = objects(content).filter((part) => (part.type ?? 'text') === 'text' && part.thought !== true);
-  const text = typeof content === 'string' ? content : parts.flatMap((part) => textOf(part, 'text') ?? []).join('\n');
+  const text = typeof content === 'string' ? content : parts.flatMap((part) => ownString(part, 'text') ?? []).join('\n');
   return text === '' ? undefined : text;
 }
 
 /** Returns the first of these own members that is a string and not empty. */
-export function firstText(value: unknown, ...names: readonly string[]): string | undefined {
-  return names.map((name) => textOf(value, name)).find((text) => text !== undefined && text !== '');
+export function firstString(value: unknown, ...names: readonly string[]): string | undefined {
+  return names.map((name) => ownString(value, name)).find((text) => text !== undefined && text !== '');
 }
 
 /** Returns the time in an own member, in milliseconds since 1970. NaN if it has none. */
 export function timeOf(value: unknown, name = 'timestamp'): number {
-  return Date.parse(textOf(value, name) ?? '');
+  return Date.parse(ownString(value, name) ?? '');
 }

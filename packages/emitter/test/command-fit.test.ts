@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import { tempDir, turn } from '@aepkit/testkit';
+import { tempDir, tick } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 
@@ -240,7 +240,7 @@ describe('two answers to one request', () => {
     await fixture.deliver(respond(fixture, subject, { option: 'allow' }, 'c1'));
     await fixture.deliver(respond(fixture, subject, { option: 'deny' }, 'c2'));
     reject(new Error('half way'));
-    await turn();
+    await tick();
     await fixture.deliver(respond(fixture, subject, { option: 'deny' }, 'c3'));
     expect(results(fixture)).toEqual(['control.accepted', 'busy', 'control.accepted']);
     expect(fixture.issues).toEqual([{ type: 'command', error: new Error('half way') }]);

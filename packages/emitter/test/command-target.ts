@@ -1,5 +1,5 @@
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { buildWire, turn } from '@aepkit/testkit';
+import { buildWire, tick } from '@aepkit/testkit';
 
 import { createEmitter, memoryTransport, type CommandHandler, type Emitter, type EmitterOptions, type Session, type EmitterIssue, type TransportPeer } from '../src/index.js';
 
@@ -29,7 +29,7 @@ export async function target(onCommand: CommandHandler, options: Partial<Emitter
     buildWire({ type: 'control.pause', seq: undefined, data: undefined, agent: 'human', source: 'x:human', session: session.name, id: 'c1', ...overrides });
   const deliver = async (...commands: readonly WireEvent[]): Promise<void> => {
     for (const each of commands) peer!.onCommand!(each);
-    await turn();
+    await tick();
     await emitter.flush();
   };
   return { emitter, session, peer: peer!, issues, command, deliver, wires: memory.events, events: () => memory.events.map(({ event }) => event) };

@@ -1,4 +1,4 @@
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
@@ -180,7 +180,7 @@ describe('emitter', () => {
     await deliver(command({ id: 'slow' }), command({ id: 'throws' }), command({ id: 'rejects' }), command({ id: 'nothing' }));
     await clock.advance(8_000);
     resolve({ type: 'accepted', execute });
-    await turn();
+    await tick();
     await emitter.flush();
     expect(new Map(acks(events()).map(({ cause, data }) => [cause, data?.reason]))).toEqual(new Map([['throws', 'busy'], ['nothing', 'busy'], ['rejects', 'busy'], ['slow', 'busy']]));
     expect(execute).not.toHaveBeenCalled();

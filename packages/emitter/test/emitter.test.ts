@@ -1,5 +1,5 @@
 import { severityOf } from '@aepkit/envelope';
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { createEmitter, DROPS_ATTRIBUTE, type EmitterOptions, type Loss, memoryTransport } from '../src/index.js';
@@ -98,7 +98,7 @@ describe('a full queue', () => {
     emit('notice');
     emit('notice');
     emit('notice');
-    await turn();
+    await tick();
     expect(losses).toMatchObject([{ reason: 'queue-full', count: 3, events: [{ id: ids.debug }, { id: ids.debug2 }, { id: ids.info }] }]);
     expect(emitter.stats()).toMatchObject({ queued: 6, emitted: 9, lost: { 'queue-full': 3 }, lostBySeverity: { debug: 2, info: 1, notice: 0 } });
     transport.fail(undefined);
@@ -111,7 +111,7 @@ describe('a full queue', () => {
     transport.fail(true);
     const [session, other] = [await emitter.session(), await emitter.session()];
     for (let count = 0; count < 10; count += 1) session.emit('progress.status');
-    await turn();
+    await tick();
     transport.fail(undefined);
     await emitter.flush();
     for (const from of [session, session, other]) {
@@ -132,7 +132,7 @@ describe('a full queue', () => {
     session.emit('control.accepted', { cause: 'c1' });
     const lost = session.emit('attention.requested', { data: request });
     const ack = session.emit('control.rejected', { cause: 'c2', data: { reason: 'busy' } });
-    await turn();
+    await tick();
     expect(losses).toMatchObject([{ reason: 'queue-full', count: 2, events: [{ id: lost, severity: 'notice' }, { id: ack, severity: 'info' }] }]);
     transport.fail(undefined);
     await emitter.flush();

@@ -1,6 +1,6 @@
 import { type AepEvent, captureOf, captureRank, epochOf, parseEvent, type Severity, severityOf, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -32,7 +32,7 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
   let failing: 'later' | 'half' | 'never' | 'one' | undefined;
   const transport = {
     async send(batch: readonly WireEvent[]): Promise<void> {
-      await turn();
+      await tick();
       if (failing === 'later') throw new Error('down');
       if (failing === 'half') {
         arrived.push(...batch.slice(0, batch.length >> 1));
@@ -55,8 +55,8 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
     const state = { over: false };
     void promise.then(() => { state.over = true; });
     while (!state.over) {
-      await turn();
-      await turn();
+      await tick();
+      await tick();
       await clock.advance(1);
     }
     return promise;

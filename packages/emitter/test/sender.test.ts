@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
@@ -60,12 +60,12 @@ describe('batches', () => {
     const transport = memoryTransport();
     const { emit } = await emitterOn(transport, { maxBatchEvents: 2 });
     emit('a', 'b', 'c', 'd', 'e');
-    await turn();
+    await tick();
     expect(transport.batches).toEqual([2, 2]);
     const small = memoryTransport();
     const bytes = await emitterOn(small, { maxBatchBytes: 600 });
     bytes.emit('a', 'b', 'c', 'd');
-    await turn();
+    await tick();
     expect(small.batches.length).toBeGreaterThan(1);
     expect(phases(small.events)).toEqual(['a', 'b', 'c', 'd'].slice(0, small.events.length));
   });
@@ -75,7 +75,7 @@ describe('batches', () => {
     const { emit } = await emitterOn(transport, { batchDelayMs: 0 });
     emit('a', 'b');
     expect(transport.events).toEqual([]);
-    await turn();
+    await tick();
     expect(transport.batches).toEqual([2]);
   });
 });

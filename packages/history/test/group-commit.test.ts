@@ -32,8 +32,8 @@ function batch(size: number): WireEvent[] {
   return Array.from({ length: size }, (_, seq) => at(seq));
 }
 
-/** Everything that was asked to run in this turn of the event loop has run. */
-function turn(): Promise<void> {
+/** Everything that was asked to run in this tick has run. */
+function tick(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
@@ -66,7 +66,7 @@ describe('groups', () => {
     await writer.answer(new HistoryError('unavailable', 'disk full'));
     expect(writer.groups.map((group) => group.length)).toEqual([1, 3, 801]);
     await writer.answer();
-    await turn();
+    await tick();
     expect(answers).toEqual([1, 2, 3]);
     await writer.answer();
     await commits.drained();
@@ -87,7 +87,7 @@ describe('groups', () => {
   });
 });
 
-describe('one turn of the event loop', () => {
+describe('one tick', () => {
   it('a commit moves the offset, calls the listeners in order, and then settles the appends [B-216]', async () => {
     const { commits, writer } = setUp();
     const log: string[] = [];
@@ -110,7 +110,7 @@ describe('one turn of the event loop', () => {
     commits.listeners.delete(second);
     log.length = 0;
     await writer.answer([['duplicate', 'late'], ['unbuffered']]);
-    await turn();
+    await tick();
     expect(log).toEqual(['first 4 at 4', 'append 1: duplicate,late', 'append 2: unbuffered']);
     expect(seen.map(({ events }) => events)).toEqual([one, [...two, ...three]]);
     expect(seen[1]?.admissions).toEqual(['duplicate', 'late', 'unbuffered']);
@@ -144,7 +144,7 @@ describe('one turn of the event loop', () => {
     const appended = commits.append(batch(1));
     await writer.answer();
     expect(await appended).toEqual(['admitted']);
-    await turn();
+    await tick();
     for (const other of others) process.on('uncaughtException', other);
     expect(heard).toEqual([1]);
     expect(faults).toEqual([new Error('listener')]);
@@ -200,7 +200,7 @@ it('drained resolves when every append is answered', async () => {
   void commits.append(batch(1));
   const done = commits.drained().then(() => (drained = true));
   await writer.answer();
-  await turn();
+  await tick();
   expect(drained).toBe(false);
   await writer.answer();
   await done;

@@ -1,5 +1,5 @@
 import { type DeliveryBatch, Hub, type Ingress, type Sink } from '@aepkit/hub';
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 import { at, large, testStore } from './support.js';
 
@@ -49,7 +49,7 @@ it('a consumer moves from replay to live Events without a gap or a duplicate dur
     }
   }
   await Promise.all(answers);
-  while (sinks.some(({ sink }) => sink.seqs.at(-1) !== 10 * BATCHES - 1)) await turn();
+  while (sinks.some(({ sink }) => sink.seqs.at(-1) !== 10 * BATCHES - 1)) await tick();
   await hub.close();
   expect(sinks).toHaveLength(20);
   for (const { sink, behind } of sinks) {

@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { buildSession, buildWire, turn } from '@aepkit/testkit';
+import { buildSession, buildWire, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
@@ -525,7 +525,7 @@ describe('a replay', () => {
     const sink = new TestSink();
     consumer(endpoint, sink, { from: 'all', live: false, filter: { value: { agent: 'nobody' } } });
     let ticks = 0;
-    for (; sink.closing === undefined; ticks++) await turn();
+    for (; sink.closing === undefined; ticks++) await tick();
     expect(sink.events).toEqual([]);
     expect(ticks).toBeGreaterThan(5);
   });

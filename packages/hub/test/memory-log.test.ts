@@ -1,5 +1,5 @@
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildSession, buildWire, turn } from '@aepkit/testkit';
+import { buildSession, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 import { type CommittedBatch, Hub, memoryLog, type Replayed, type ReplayFrom } from '../src/index.js';
 import { EVERYTHING, POST, settle, TestSink } from './support.js';
@@ -42,7 +42,7 @@ describe('a log in memory', () => {
       void Promise.resolve().then(() => order.push('microtask'));
     });
     await log.append([buildWire()]).then(() => order.push('answer'));
-    await turn();
+    await tick();
     expect(order.slice(0, 3).sort()).toEqual(['answer', 'listener', 'microtask']);
     expect(order[0]).toBe('listener');
   });

@@ -1,6 +1,6 @@
 import type { Principal, Scope } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import type {
   Admission,
   CloseReason,
@@ -26,8 +26,8 @@ export const EVERYTHING: Principal = principal('emit', 'observe', 'control');
 export const POST: Ingress = { principal: EVERYTHING, via: 'post' };
 
 /** Waits a few ticks, until nothing that is queued runs any more. */
-export async function settle(turns = 6): Promise<void> {
-  for (let i = 0; i < turns; i++) await turn();
+export async function settle(ticks = 6): Promise<void> {
+  for (let i = 0; i < ticks; i++) await tick();
 }
 
 export const textEncoder: Encoder = (event) => new TextEncoder().encode(`${event.json}\n`);
@@ -192,7 +192,7 @@ export class TestLog implements EventLog {
 
   async *replay(from: ReplayFrom, upTo: LogOffset, hint?: ReplayHint): AsyncGenerator<readonly Replayed[]> {
     this.replays.push({ from, upTo, hint });
-    await turn();
+    await tick();
     if (this.failReplay !== undefined) throw this.failReplay;
     let chunk: Replayed[] = [];
     for (const step of this.#steps(from, upTo)) {
@@ -200,7 +200,7 @@ export class TestLog implements EventLog {
       if (chunk.length < this.chunk) continue;
       yield chunk;
       chunk = [];
-      await turn();
+      await tick();
     }
     if (chunk.length > 0) yield chunk;
   }

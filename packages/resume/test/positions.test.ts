@@ -1,4 +1,4 @@
-import { buildWire, turn } from '@aepkit/testkit';
+import { buildWire, tick } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import type { SavedPosition } from '../src/index.js';
@@ -14,7 +14,7 @@ function setup(stored: unknown = [], maxSessions = 10) {
   const save = (changed: readonly SavedPosition[]) =>
     new Promise<void>((resolve, reject) => void calls.push({ changed, end: (error) => (error === undefined ? resolve() : reject(error)) }));
   const positions = new ProcessedPositions({ maxSessions, positions: { load: () => stored as SavedPosition[], save } }, failed);
-  return { positions, calls, saves: () => turn().then(() => calls.map(({ changed }) => changed)) };
+  return { positions, calls, saves: () => tick().then(() => calls.map(({ changed }) => changed)) };
 }
 
 it('positions only move forward, and each change is saved once [B-169]', async () => {
@@ -25,7 +25,7 @@ it('positions only move forward, and each change is saved once [B-169]', async (
   for (const seq of [5, 4]) positions.processed(at('s', seq));
   positions.processed(buildWire({ type: 'control.cancel', seq: undefined }));
   expect(positions.list()).toEqual([saved('s', 5)]);
-  await turn();
+  await tick();
   calls[0]!.end();
   expect(await saves()).toEqual([[saved('s', 5)]]);
 });
@@ -40,13 +40,13 @@ it('the session that changed longest ago is dropped, even if it was not saved ye
 it('positions are saved one call at a time, and flush waits for the last one', async () => {
   const { positions, calls, saves } = setup();
   for (const session of ['a', 'b']) positions.processed(at(session, 1));
-  await turn();
+  await tick();
   for (const seq of [2, 3]) positions.processed(at('a', seq));
   expect(await saves()).toEqual([[saved('a', 1), saved('b', 1)]]);
   const flushed = positions.flush().then(() => true);
   calls[0]!.end();
   expect((await saves())[1]).toEqual([saved('a', 3)]);
-  expect(await Promise.race([flushed, turn()])).toBeUndefined();
+  expect(await Promise.race([flushed, tick()])).toBeUndefined();
   calls[1]!.end();
   await flushed;
 });
@@ -55,7 +55,7 @@ it('an error of the store is thrown by flush and by the next Event', async () =>
   const { positions, calls } = setup();
   const error = { message: 'Positions could not be saved.', cause: new Error('disk full') };
   positions.processed(at('a', 1));
-  await turn();
+  await tick();
   calls[0]!.end(error.cause);
   await expect(positions.flush()).rejects.toMatchObject(error);
   expect(() => positions.processed(at('a', 2))).toThrow(expect.objectContaining(error));

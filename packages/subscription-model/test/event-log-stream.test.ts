@@ -1,7 +1,7 @@
 import type { EventLog } from '@aepkit/hub';
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildEvent, buildSession, buildWire, turn } from '@aepkit/testkit';
+import { buildEvent, buildSession, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 
 import { eventLogStream, messageOfEvent, parseMessage, SubscriptionConsumer, SubscriptionProducer, type ConsumerItem, type EventLogLike, type ProducerConnection } from '../src/index.js';
@@ -22,7 +22,7 @@ function jumpy(step = 10): EventLogLike & { add(...ids: string[]): void; listene
       return () => void listeners.delete(listener);
     },
     async *replay(from, upTo) {
-      await turn();
+      await tick();
       for (const { offset: at, id } of held) if (at > from.offset && at <= upTo) yield [{ type: 'event', event: buildWire({ id }) }, { type: 'session-end' }];
     },
     add(...ids) {
@@ -54,7 +54,7 @@ describe('the stream of an event log', () => {
     for (const [at, { delivery }] of live.entries()) {
       const two = peer().open();
       two.say('subscription.requested', { types: 'tool.*', from_cursor: delivery?.cursor });
-      while (!two.all.some(({ type }) => type === 'event.replayed')) await turn();
+      while (!two.all.some(({ type }) => type === 'event.replayed')) await tick();
       expect(events(two.all)).toEqual(live.slice(at + 1).map(({ id }) => id));
       two.connection.close();
     }
@@ -77,11 +77,11 @@ describe('the stream of an event log', () => {
     one.say('subscription.requested', { types: 'tool.*' });
     for (let round = 0; round < 40; round += 1) {
       write(1 + (round % 5));
-      await turn();
+      await tick();
     }
     await last;
     const wanted = next - 250;
-    while (events(one.all).length < wanted) await turn();
+    while (events(one.all).length < wanted) await tick();
     const ids = events(one.all);
     expect(new Set(ids).size).toBe(ids.length);
     expect(ids).toHaveLength(wanted);
@@ -107,7 +107,7 @@ describe('the stream of an event log', () => {
     // A new process does not know any offsets.
     const again = rig({ stream: eventLogStream(log, { id: 'log' }) }).peer().open();
     again.say('subscription.requested', { types: '*', from_cursor: 'log:1010+2' });
-    while (!again.all.some(({ type }) => type === 'event.replayed')) await turn();
+    while (!again.all.some(({ type }) => type === 'event.replayed')) await tick();
     const replayed = again.all.filter(({ delivery }) => delivery !== undefined);
     expect(seen(replayed)).toEqual(['e-3', 'e-4']);
     expect(replayed.map(({ delivery }) => delivery?.sequence)).toEqual([1013, 1014]);
@@ -116,7 +116,7 @@ describe('the stream of an event log', () => {
     // In the old one, a cursor from a replay refers to the nearest offset.
     const two = peer().open();
     two.say('subscription.requested', { types: '*', from_cursor: 'log:1000+0' });
-    while (!two.all.some(({ type }) => type === 'event.replayed')) await turn();
+    while (!two.all.some(({ type }) => type === 'event.replayed')) await tick();
     expect(two.all.flatMap(({ delivery }) => delivery?.cursor ?? [])).toEqual(['log:1000+1', 'log:1010+1', 'log:1010+2', 'log:1010+3', 'log:1020+1', 'log:1030+1']);
   });
 
@@ -126,7 +126,7 @@ describe('the stream of an event log', () => {
     const { peer, producer } = rig({ stream: eventLogStream(log, { id: 'log' }) });
     const one = peer().open();
     one.say('subscription.requested', { types: '*', from_cursor: cursor });
-    for (let at = 0; at < 10; at += 1) await turn();
+    for (let at = 0; at < 10; at += 1) await tick();
     const refused = one.take().at(-1);
     expect(['subscription.rejected', 'subscription.expired']).toContain(refused?.type);
     if (refused?.type === 'subscription.rejected') expect(errorOf(refused).message).toBe('cursor not available');
@@ -140,7 +140,7 @@ describe('the stream of an event log', () => {
     const one = peer().open();
     one.say('subscription.requested', { types: '*', from_cursor: 'log:1+0' });
     one.say('subscription.requested', { types: '*', from_cursor: 'log:2+0' });
-    while (!one.all.some(({ type }) => type === 'event.replayed')) await turn();
+    while (!one.all.some(({ type }) => type === 'event.replayed')) await tick();
     expect(one.all.map(({ type }) => type).filter((type) => type.startsWith('subscription.')).toSorted()).toEqual(['subscription.created', 'subscription.rejected']);
     expect(errorOf(one.all.find(({ type }) => type === 'subscription.rejected')).message).toBe('cursor not available');
     expect(events(one.all)).toHaveLength(3);

@@ -1,4 +1,4 @@
-import { turn } from '@aepkit/testkit';
+import { tick } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
 import { runConsumer, runProducer, SubscriptionConsumer, SubscriptionProducer, type EventStream, type StreamEntry, type TextDuplex } from '../src/index.js';
@@ -76,7 +76,7 @@ describe('a transport that throws', () => {
       drained: () => Promise.reject(new Error('broken')),
       incoming: (async function* () {
         yield JSON.stringify({ aep_version: '0.1', id: 'm1', type: 'session.opened', source: 'a', created_at: '2026-01-01T00:00:00Z', payload: { session_id: 's', version: '0.1' } });
-        while (!state.closed) await turn();
+        while (!state.closed) await tick();
       })(),
       close: () => void (state.closed = true),
     };
@@ -347,7 +347,7 @@ describe('serving a consumer', () => {
       drained: () => Promise.resolve(),
       incoming: (async function* () {
         for (let at = 0; at < 100; at += 1) {
-          await turn();
+          await tick();
           yield 'x';
         }
       })(),

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { openHistory, type History } from '@aepkit/history';
-import { buildSession, turn } from '@aepkit/testkit';
+import { buildSession, tick } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { eventLogStream, type Message } from '../src/index.js';
@@ -22,7 +22,7 @@ afterEach(async () => {
 });
 
 async function settled(peer: Peer): Promise<Message[]> {
-  while (!peer.all.some(({ type }) => type === 'event.replayed' || type === 'subscription.rejected')) await turn();
+  while (!peer.all.some(({ type }) => type === 'event.replayed' || type === 'subscription.rejected')) await tick();
   return peer.take();
 }
 

@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from 'vitest';
 
-import { turn } from './waiting.js';
+import { tick } from './waiting.js';
 
 /** Moves and counts the fake timers of vitest. */
 export interface FakeClock {
@@ -16,7 +16,7 @@ export interface FakeClock {
 export function fakeClock(): FakeClock {
   if (!vi.isFakeTimers()) vi.useFakeTimers({ now: Date.UTC(2026, 0, 1), toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
   onTestFinished(() => void vi.useRealTimers());
-  return { now: () => performance.now(), advance: (ms) => vi.advanceTimersByTimeAsync(ms).then(turn), pending: () => vi.getTimerCount() };
+  return { now: () => performance.now(), advance: (ms) => vi.advanceTimersByTimeAsync(ms).then(tick), pending: () => vi.getTimerCount() };
 }
 
 /** Makes `Math.random` return one value until the end of the test. */

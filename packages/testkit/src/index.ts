@@ -5,7 +5,7 @@ export { clientFrame, ENDPOINT_REQUESTS, ENDPOINT_VARYING, httpRequest, recordAn
 export { copyTranscripts, readRecording, testHost } from './recordings.js';
 export { selfSigned } from './self-signed.js';
 export { cuttingProxy, rawClient } from './sockets.js';
-export { turn, watchLog } from './waiting.js';
+export { tick, watchLog } from './waiting.js';
 
 export type { EventOverrides } from './events.js';
 export type { RecordedCall, TestedAdapter } from './hook-events.js';

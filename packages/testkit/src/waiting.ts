@@ -1,7 +1,7 @@
 import { Wakeup } from '@aepkit/envelope/internal';
 
 /** Lets everything that is already queued run: microtasks, I/O callbacks and immediates of this tick. */
-export function turn(): Promise<void> {
+export function tick(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });

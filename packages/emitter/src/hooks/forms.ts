@@ -1,7 +1,7 @@
 // Turns the questions of agents into the fields of a form, and converts the answers in both directions.
 import { digest, type JsonObject, type JsonValue } from '@aepkit/envelope';
 
-import { isObject, objects, own, textOf } from '../members.js';
+import { isObject, objects, own, ownString } from '../members.js';
 
 /** Maximum number of fields of a form, and of choices of a field. More are left out. */
 export const MAX_FORM_ITEMS = 100;
@@ -20,7 +20,7 @@ export function questionFields(input: JsonObject | undefined): readonly JsonObje
   return objects(own(input, 'questions'), MAX_FORM_ITEMS).map((question, index) => ({
     id: String(index + 1),
     type: 'select',
-    label: [textOf(question, 'header'), textOf(question, 'question')].filter((part) => part !== undefined && part !== '').join(': ') || String(index + 1),
+    label: [ownString(question, 'header'), ownString(question, 'question')].filter((part) => part !== undefined && part !== '').join(': ') || String(index + 1),
     required: true,
     ...(own(question, 'multiSelect') === true ? { multi: true } : {}),
     other: true,
@@ -32,7 +32,7 @@ export function questionFields(input: JsonObject | undefined): readonly JsonObje
 export function questionAnswers(input: JsonObject | undefined, answers: JsonValue | undefined): JsonObject {
   return Object.fromEntries(
     objects(own(input, 'questions'), MAX_FORM_ITEMS).flatMap((question, index) => {
-      const answer = textOf(answers, textOf(question, 'question') ?? '');
+      const answer = ownString(answers, ownString(question, 'question') ?? '');
       return answer === undefined ? [] : [[String(index + 1), answerOf(question, answer)]];
     }),
   );
@@ -52,8 +52,8 @@ export function questionReplies(input: JsonObject | undefined, values: JsonObjec
   return Object.fromEntries(
     objects(own(input, 'questions'), MAX_FORM_ITEMS).flatMap((question, index) => {
       const chosen = [own(values, String(index + 1)) ?? []].flat().filter((answer) => typeof answer === 'string');
-      const labels = chosen.map((answer) => textOf(optionsOf(question)[Number(answer) - 1], 'label') ?? answer);
-      return labels.length === 0 ? [] : [[textOf(question, 'question') ?? '', labels.join(', ')]];
+      const labels = chosen.map((answer) => ownString(optionsOf(question)[Number(answer) - 1], 'label') ?? answer);
+      return labels.length === 0 ? [] : [[ownString(question, 'question') ?? '', labels.join(', ')]];
     }),
   );
 }

@@ -3,7 +3,7 @@ import { defined } from '@aepkit/envelope/internal';
 import { gateData } from '@aepkit/taxonomy';
 
 import { ceilingOf } from '../ceilings.js';
-import { isObject, own, textOf } from '../members.js';
+import { isObject, own, ownString } from '../members.js';
 import { type OpenCall, type OpenRequest, requestOf, RUN_ENDS, TOOL_ENDS, UNFINISHED, unfinishedCall } from '../session-state.js';
 import { idAfter } from './call-key.js';
 import { answersByField } from './forms.js';
@@ -143,7 +143,7 @@ class Linker {
   /** A person has allowed or denied a call in the terminal. At `none` the Event does not say which. */
   #answerPermission(event: RecordedEvent): void {
     const call = this.#callOf(event);
-    const option = textOf(own(event.data, 'answer'), 'option');
+    const option = ownString(own(event.data, 'answer'), 'option');
     const [request] = this.#requestsAbout(event, call);
     if (request !== undefined) this.#settle(request, answerTo(request, option), call?.run);
     if (call === undefined || call.unfinished) return;

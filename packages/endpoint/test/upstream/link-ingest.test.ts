@@ -1,5 +1,5 @@
 import { type Hub, HubError, type Ingress } from '@aepkit/hub';
-import { buildSession, turn } from '@aepkit/testkit';
+import { buildSession, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { LinkIngest } from '../../src/upstream/link-ingest.js';
@@ -25,7 +25,7 @@ describe('what comes over a link', () => {
     const { link, calls, from } = linkTo();
     const events = buildSession(5);
     for (const event of events.slice(0, 3)) await link.add(event);
-    await turn();
+    await tick();
     for (const event of events.slice(3)) await link.add(event);
     await link.flush();
     expect(calls).toEqual([['0', '1', '2'], ['3', '4']]);

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 
-import { buildSession, turn, watchLog } from '@aepkit/testkit';
+import { buildSession, tick, watchLog } from '@aepkit/testkit';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
 import { OwnChain, stateChain } from '../../src/upstream/chain.js';
@@ -52,7 +52,7 @@ it('a link looks for a loop early if many Events arrive again, but not for each 
   vi.mocked(fetch).mockClear();
   for (const [events, checks] of [[10, 0], [200, 1]] as const) {
     give(...redelivered(events));
-    await turn();
+    await tick();
     await vi.advanceTimersByTimeAsync(1000);
     expect(fetch).toHaveBeenCalledTimes(checks);
   }
