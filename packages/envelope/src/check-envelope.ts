@@ -1,7 +1,7 @@
 import { type EnvelopeIssue, issueAt } from './errors.js';
 import { AEP_VERSION, isAgentScoped, isEventType, isForeignEmitter } from './event.js';
 import { CORE_ATTRIBUTES, extensionIssue } from './extensions.js';
-import { isObject, memberPath } from './json.js';
+import { isCount, isObject, memberPath } from './json.js';
 import { isCapture, isSeverity } from './levels.js';
 import { compactLength } from './proof.js';
 import { isRfc3339 } from './time.js';
@@ -10,7 +10,9 @@ const SECTION = 'AEP-0001 §5.1';
 const SCOPE_SECTION = 'AEP-0001 §5.2';
 const TYPE_FORMS = 'neither a core type, {category}.{name} with one of the categories, nor a vendor type, x.{vendor}.{category}.{name}';
 const NOT_EMPTY = 'must be a string that is not empty';
-const TRACEPARENT = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
+/** A W3C trace context: version, trace id, parent id and flags. */
+export const TRACEPARENT: Readonly<RegExp> = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
+/** The usual case of {@link SOURCE}, which is faster to test. */
 const ASCII_SOURCE = /^[A-Za-z][A-Za-z0-9+.-]*:[!-~]*$/;
 /** A scheme, then anything except white space and control characters (AEP-0001 §5.1). */
 const SOURCE = /^[A-Za-z][A-Za-z0-9+.-]*:[^\s\u0000-\u001f\u007f-\u009f]*$/;
@@ -22,10 +24,10 @@ const REQUIRED = BIT.aep | BIT.id | BIT.type | BIT.time | BIT.source | BIT.agent
 /**
  * Checks the envelope rules: attributes, names and scope. Accepts any value. Does not check the content of `data`.
  *
- * Returns the first issue. For a valid Event it returns its `compactLength` (see proof.ts), measured up to `room` levels deep. One pass does both,
- * because every endpoint calls this for every Event.
+ * Returns the first issue. For a valid Event it returns the length of its shortest JSON text, like `compactLength` in proof.ts.
+ * One pass does both, because every endpoint calls this for every Event.
  */
-export function checkEnvelope(event: unknown, room: number): EnvelopeIssue | number {
+export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue | number {
   if (!isObject(event)) return issueAt('not-an-object', '$', 'AEP-0001 §5', 'an Event is a JSON object');
   // Check the version first. An Event of another version has other rules.
   if (event.aep !== AEP_VERSION) return versionIssue(event.aep);
@@ -41,8 +43,12 @@ export function checkEnvelope(event: unknown, room: number): EnvelopeIssue | num
         present |= BIT.aep;
         break;
       case 'id':
-        if (!isName(value)) return invalid(name, NOT_EMPTY);
-        present |= BIT.id;
+      case 'agent':
+      case 'session':
+      case 'run':
+      case 'step':
+        if (!isNonEmptyString(value)) return invalid(name, NOT_EMPTY);
+        present |= BIT[name];
         break;
       case 'type':
         if (typeof value !== 'string' || !isEventType(value)) return issueAt('invalid-type', '$.type', 'AEP-0001 §6', TYPE_FORMS);
@@ -56,25 +62,9 @@ export function checkEnvelope(event: unknown, room: number): EnvelopeIssue | num
         if (typeof value !== 'string' || !isSource(value)) return invalid(name, 'must be a URI with a scheme and without white space');
         present |= BIT.source;
         break;
-      case 'agent':
-        if (!isName(value)) return invalid(name, NOT_EMPTY);
-        present |= BIT.agent;
-        break;
-      case 'session':
-        if (!isName(value)) return invalid(name, NOT_EMPTY);
-        present |= BIT.session;
-        break;
-      case 'run':
-        if (!isName(value)) return invalid(name, NOT_EMPTY);
-        present |= BIT.run;
-        break;
-      case 'step':
-        if (!isName(value)) return invalid(name, NOT_EMPTY);
-        present |= BIT.step;
-        break;
       case 'subject':
       case 'cause':
-        if (!isName(value)) return invalid(name, NOT_EMPTY);
+        if (!isNonEmptyString(value)) return invalid(name, NOT_EMPTY);
         break;
       case 'seq':
         if (!isCount(value)) return countIssue(name, value);
@@ -101,7 +91,7 @@ export function checkEnvelope(event: unknown, room: number): EnvelopeIssue | num
       }
     }
     // Each member adds two quotes, a colon, and a comma or the closing brace.
-    length += name.length + 4 + (typeof value === 'string' ? value.length + 2 : compactLength(value, room - 1));
+    length += name.length + 4 + (typeof value === 'string' ? value.length + 2 : compactLength(value, maxDepth - 1));
   }
   if ((present & REQUIRED) !== REQUIRED) return missing(REQUIRED & ~present, SECTION);
   return scopeIssue(event.type as string, present) ?? length;
@@ -122,14 +112,14 @@ function scopeIssue(type: string, present: number): EnvelopeIssue | undefined {
 }
 
 function missing(bits: number, section: string): EnvelopeIssue {
-  return issueAt('missing-attribute', memberPath(firstOf(bits)), section, 'the attribute is missing');
+  return issueAt('missing-attribute', memberPath(firstAttribute(bits)), section, 'the attribute is missing');
 }
 
 function forbidden(bits: number, detail: string): EnvelopeIssue {
-  return issueAt('forbidden-attribute', memberPath(firstOf(bits)), SCOPE_SECTION, detail);
+  return issueAt('forbidden-attribute', memberPath(firstAttribute(bits)), SCOPE_SECTION, detail);
 }
 
-function firstOf(bits: number): string {
+function firstAttribute(bits: number): string {
   return Object.entries(BIT).find(([, bit]) => (bits & bit) !== 0)?.[0] ?? '';
 }
 
@@ -143,27 +133,23 @@ function invalid(name: string, detail: string): EnvelopeIssue {
   return issueAt('invalid-attribute', memberPath(name), SECTION, detail);
 }
 
-function isName(value: unknown): boolean {
+function isNonEmptyString(value: unknown): boolean {
   return typeof value === 'string' && value !== '';
 }
 
 function countIssue(name: string, attribute: unknown): EnvelopeIssue {
-  const tooLarge = typeof attribute === 'bigint' ? attribute > 0n : Number.isInteger(attribute) && (attribute as number) > 0;
-  if (!tooLarge) return invalid(name, 'must be an integer of at least 0');
+  const isTooLarge = typeof attribute === 'bigint' ? attribute > 0n : Number.isInteger(attribute) && (attribute as number) > 0;
+  if (!isTooLarge) return invalid(name, 'must be an integer of at least 0');
   return issueAt('unsafe-integer', memberPath(name), 'AEP-0001 §7.1', 'must be at most 2^53-1');
 }
 
-/** The last valid source. Events arrive in runs of one source, and this is the longest string to check. */
+/** The last valid source. Consecutive Events often have the same source, and this is the longest string to check. */
 let lastSource = '';
 const MAX_CACHED_SOURCE_LENGTH = 512;
 
-function isSource(text: string): boolean {
-  if (text === lastSource) return text !== '';
-  if (!ASCII_SOURCE.test(text) && !SOURCE.test(text)) return false;
-  if (text.length <= MAX_CACHED_SOURCE_LENGTH) lastSource = text;
+function isSource(source: string): boolean {
+  if (source === lastSource) return source !== '';
+  if (!ASCII_SOURCE.test(source) && !SOURCE.test(source)) return false;
+  if (source.length <= MAX_CACHED_SOURCE_LENGTH) lastSource = source;
   return true;
-}
-
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
 }

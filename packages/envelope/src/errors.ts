@@ -1,4 +1,4 @@
-import { isStatusError } from './internal/errors.js';
+import { CodedError, isStatusError } from './internal/errors.js';
 
 /**
  * Code of an {@link EnvelopeError}.
@@ -63,9 +63,8 @@ export interface EnvelopeIssue {
  * Thrown if an Event or another value cannot be parsed, serialised or digested. `instanceof` also recognises errors of another copy of this
  * package.
  */
-export class EnvelopeError extends Error {
+export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   override readonly name = 'EnvelopeError';
-  readonly code: EnvelopeErrorCode;
   /** HTTP status that answers a request with this Event (AEP-0003 §3.2). */
   readonly status: 400 | 413;
   /** See {@link EnvelopeIssue}. */
@@ -75,8 +74,7 @@ export class EnvelopeError extends Error {
   readonly issue: EnvelopeIssue;
 
   constructor(issue: EnvelopeIssue) {
-    super(issue.message);
-    this.code = issue.code;
+    super(issue.code, issue.message);
     this.status = issue.code === 'too-large' ? 413 : 400;
     this.path = issue.path;
     this.section = issue.section;

@@ -8,8 +8,8 @@ export const AEP_VERSION = '0.1' as const;
 export const SUPPORTED_VERSIONS: readonly string[] = Object.freeze([AEP_VERSION]);
 
 /** Whether this package reads a version, from `aep`, `AEP-Version` or `hello.versions`. */
-export function isSupportedVersion(text: unknown): text is typeof AEP_VERSION {
-  return text === AEP_VERSION;
+export function isSupportedVersion(version: unknown): version is typeof AEP_VERSION {
+  return version === AEP_VERSION;
 }
 
 /** Result of {@link classify}. */
@@ -59,7 +59,7 @@ export interface AepEvent {
   readonly agent: string;
   /** Session of the emitter: any string that is not empty. Unique only within one emitter. */
   readonly session?: string;
-  /** Run in the session. */
+  /** Run in the session: one prompt and all that the agent does for it. */
   readonly run?: string;
   /** Step in the run. */
   readonly step?: string;
@@ -129,19 +129,22 @@ export const CATEGORIES: readonly string[] = Object.freeze([
   'control',
 ]);
 
+/** Code of `x`, the first character of vendor types only. */
 const LOWER_X = 0x78;
-const CORE = new RegExp(`^(?:${CATEGORIES.join('|')})(?:\\.[a-z0-9_]+)+$`);
-const VENDOR = /^x\.[a-z0-9_-]+\.[a-z0-9_]+(?:\.[a-z0-9_]+)+$/;
+/** Grammar of a core type, such as `tool.completed` (AEP-0001 §6). */
+export const CORE_TYPE: Readonly<RegExp> = new RegExp(`^(?:${CATEGORIES.join('|')})(?:\\.[a-z0-9_]+)+$`);
+/** Grammar of a vendor type, such as `x.acme.session.synced` (AEP-0001 §6). */
+export const VENDOR_TYPE: Readonly<RegExp> = /^x\.[a-z0-9_-]+\.[a-z0-9_]+(?:\.[a-z0-9_]+)+$/;
 const VENDOR_COMMAND = /^x\.[a-z0-9_-]+\.control(?:\.[a-z0-9_]+)+$/;
 
 /** Whether a type follows the grammar of AEP-0001 §6. It need not be registered. */
 export function isEventType(type: string): boolean {
-  return type.charCodeAt(0) === LOWER_X ? VENDOR.test(type) : CORE.test(type);
+  return type.charCodeAt(0) === LOWER_X ? VENDOR_TYPE.test(type) : CORE_TYPE.test(type);
 }
 
 /** Whether a type is a valid vendor type, `x.{vendor}.{category}.{rest}` (AEP-0001 §6). */
 export function isVendorType(type: string): boolean {
-  return VENDOR.test(type);
+  return VENDOR_TYPE.test(type);
 }
 
 /** Whether Events of this type belong to an agent, not to a session. They have no `session`, `run`, `step` or `seq` (AEP-0001 §5.2). */
@@ -151,7 +154,7 @@ export function isAgentScoped(type: string): boolean {
 
 /**
  * Whether Events of this type come from another emitter than the owner of the session: commands and `attention.routed`. They have a
- * `session` but no `seq` (AEP-0001 §5.2). The acks `control.accepted` and `control.rejected` come from the owner.
+ * `session` but no `seq` (AEP-0001 §5.2). The acknowledgements `control.accepted` and `control.rejected` come from the owner.
  */
 export function isForeignEmitter(type: string): boolean {
   return type === 'attention.routed' || isCommand(type);

@@ -23,11 +23,10 @@ export const CORE_ATTRIBUTES: readonly string[] = Object.freeze([
 ]);
 
 const NAME = /^[a-z0-9]{1,20}$/;
-const CORE: ReadonlySet<string> = new Set(CORE_ATTRIBUTES);
 
 /** Whether an extension attribute may have this name: `[a-z0-9]{1,20}` and not a core attribute (AEP-0001 §5.4). */
 export function isExtensionName(name: string): boolean {
-  return NAME.test(name) && !CORE.has(name);
+  return NAME.test(name) && !CORE_ATTRIBUTES.includes(name);
 }
 
 /**
@@ -44,7 +43,7 @@ export function isExtensionName(name: string): boolean {
 export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined {
   if (!isObject(extensions)) return issueAt('not-an-object', '$', 'AEP-0001 §5.4', 'extension attributes must be an object');
   for (const [name, value] of Object.entries(extensions)) {
-    if (CORE.has(name)) return issueAt('reserved-name', memberPath(name), 'AEP-0001 §5.4', 'a core attribute has this name');
+    if (CORE_ATTRIBUTES.includes(name)) return issueAt('reserved-name', memberPath(name), 'AEP-0001 §5.4', 'a core attribute has this name');
     const issue = extensionIssue(name, value);
     if (issue !== undefined) return issue;
     if (typeof value === 'string' && !value.isWellFormed()) {

@@ -14,7 +14,6 @@ export { isRfc3339 } from './time.js';
 
 export type { EnvelopeErrorCode, EnvelopeIssue } from './errors.js';
 export type { AepEvent, Classification, EventHead, ExtensionValue, WireEvent } from './event.js';
-export type { IdFactoryOptions } from './id.js';
 export type { ExactJsonObject, ExactJsonValue, JsonObject, JsonValue } from './json.js';
 export type { SourceParts } from './keys.js';
 export type { Capture, Severity } from './levels.js';

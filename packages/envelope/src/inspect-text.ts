@@ -6,7 +6,7 @@ export interface TextFinding {
   readonly path: readonly PathSegment[];
 }
 
-const BACKSLASH = 92;
+const BACKSLASH = 0x5c;
 const NUMBER_TOKEN = /[-+.\deE]+/y;
 
 /**
@@ -43,6 +43,7 @@ export function inspectText(text: string, maxDepth: number, onNumber?: (path: re
       path.pop();
     } else if (char === ',') {
       names = open.at(-1);
+      // In an array, a comma moves the path to the next index.
       if (names === undefined) path.push(Number(path.pop()) + 1);
     } else if (onNumber !== undefined && (char === '-' || (char >= '0' && char <= '9'))) {
       NUMBER_TOKEN.lastIndex = at;
@@ -73,7 +74,7 @@ export function isEscaped(text: string, at: number): boolean {
   return (at - first) % 2 === 1;
 }
 
-/** Returns the index of the quote that ends the string, or the end of the text if there is none. */
+/** Returns the index of the quote that ends the string starting at `from`, or the end of the text if there is none. */
 export function endOfString(text: string, from: number): number {
   let at = text.indexOf('"', from + 1);
   while (at !== -1 && isEscaped(text, at)) at = text.indexOf('"', at + 1);
@@ -91,21 +92,18 @@ export function unsafeIntegers(text: string): { readonly path: readonly PathSegm
   return found;
 }
 
+/** A JSON number: sign, whole part, fraction and exponent. */
 const NUMBER = /^(-?)([0-9]+)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?$/;
 
 /**
- * Returns the exact value of a JSON number if it is an integer, or `undefined` for a fraction. The number must be finite as a double, so
- * the result has at most 309 digits.
+ * Returns the exact value of a JSON number if it is an integer, or `undefined` for a fraction. The number must be finite as a double, and
+ * at least 1 in size. So the result has at most 309 digits.
  */
 function exactInteger(token: string): bigint | undefined {
-  const match = NUMBER.exec(token);
-  if (match === null) return undefined;
-  const [, sign = '', whole = '', fraction = '', exponent = '0'] = match;
+  const [, sign = '', whole = '', fraction = '', exponent = '0'] = NUMBER.exec(token) ?? [];
   const digits = whole + fraction;
-  const kept = whole.length + Number(exponent);
-  const first = digits.search(/[1-9]/);
-  if (first === -1) return 0n;
-  if (kept <= first || /[1-9]/.test(digits.slice(kept))) return undefined;
-  const integer = BigInt(digits.slice(first, kept).padEnd(kept - first, '0'));
-  return sign === '' ? integer : -integer;
+  const decimalPoint = whole.length + Number(exponent);
+  if (/[1-9]/.test(digits.slice(decimalPoint))) return undefined;
+  const firstNonZero = digits.search(/[1-9]/);
+  return BigInt(sign + digits.padEnd(decimalPoint, '0').slice(firstNonZero, decimalPoint));
 }

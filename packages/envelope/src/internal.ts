@@ -1,25 +1,20 @@
 // Small helpers for the packages of this project. This entry may change in any release.
-export { coalesced, Fifo, serial, Wakeup, withDeadline, within } from './internal/async.js';
+export { after, backgroundTimers, coalesced, delay, Fifo, MAX_TIMER_MS, serial, systemTimers, Wakeup, withDeadline, within } from './internal/async.js';
 export { BoundedMap } from './internal/bounded-map.js';
-export { bearer, endpointUrl, isWireEvent } from './internal/client.js';
-export { isStatusError, queryParameters, RouteError } from './internal/errors.js';
+export { backoffMs, bearer, endpointUrl, isWireEvent, parseRetryAfter, responseObject, responseText } from './internal/client.js';
+export { CodedError, isStatusError, queryParameters, RouteError } from './internal/errors.js';
 export { JsonEditor } from './internal/json-editor.js';
 export { LineBuffer } from './internal/line-buffer.js';
 export { checkDuration, checkInteger, checkLimit, resolveLimits } from './internal/options.js';
-export { backoffMs, parseRetryAfter, responseObject, responseText } from './internal/response.js';
-export { after, backgroundTimers, delay, MAX_TIMER_MS, systemTimers } from './internal/timers.js';
-export { defined, ignoreErrors, utf8Length } from './internal/values.js';
+export { deepFreeze, defined, ignoreErrors, utf8Length } from './internal/values.js';
 export { isPlain } from './json-issue.js';
-export { elementsOf, formatPath, isObject, memberPath, own, ownString } from './json.js';
+export { elementsOf, formatPath, isCount, isObject, isPlainObject, memberPath, own, ownString } from './json.js';
 export { isCapture, isSeverity } from './levels.js';
 export { parseStored } from './parse-event.js';
 export { isNextPosition, lowestPositions } from './position.js';
 export { timeMs } from './time.js';
 
-export type { BoundedMapOptions } from './internal/bounded-map.js';
 export type { FetchLike } from './internal/client.js';
 export type { RejectedRequest } from './internal/errors.js';
 export type { BufferedLine } from './internal/line-buffer.js';
-export type { Backoff } from './internal/response.js';
-export type { Timers } from './internal/timers.js';
 export type { SeqPosition } from './position.js';

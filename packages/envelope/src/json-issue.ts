@@ -2,21 +2,24 @@ import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js
 import { formatPath, type PathSegment } from './json.js';
 
 /**
- * Returns the first problem of a value that its text would be rejected for: too many levels, or half of a surrogate pair. `strict` also
- * rejects values without a JSON form, for values built in code. `at` is the path of the value.
+ * Returns the first problem of a value that its text would be rejected for: too many levels, or half of a surrogate pair.
+ *
+ * @param origin `built` for a value that was built in code. Then parts without a JSON form, such as `NaN`, are problems too
+ * @param at path of the value, for the issue
  */
-export function jsonIssue(value: unknown, maxDepth: number, strict = false, at: readonly PathSegment[] = []): EnvelopeIssue | undefined {
-  return isValidJson(value, walkDepth(maxDepth), strict) ? undefined : findIssue(value, maxDepth, strict, at);
+export function jsonIssue(value: unknown, maxDepth: number, origin: 'parsed' | 'built', at: readonly PathSegment[] = []): EnvelopeIssue | undefined {
+  const isBuilt = origin === 'built';
+  return isValidJson(value, walkDepth(maxDepth), isBuilt) ? undefined : findIssue(value, maxDepth, isBuilt, at);
 }
 
 /** The fast check, which builds no path. If it fails, `findIssue` decides. */
-function isValidJson(value: unknown, levelsLeft: number, strict: boolean): boolean {
+function isValidJson(value: unknown, levelsLeft: number, isBuilt: boolean): boolean {
   if (typeof value === 'string') return value.isWellFormed();
-  if (typeof value !== 'object' || value === null) return !strict || isJsonScalar(value);
-  if (levelsLeft <= 0 || (strict && !isPlain(value))) return false;
+  if (typeof value !== 'object' || value === null) return !isBuilt || isJsonScalar(value);
+  if (levelsLeft <= 0 || (isBuilt && !isPlain(value))) return false;
   if (Array.isArray(value)) {
     for (const item of value as readonly unknown[]) {
-      if (!isValidJson(item, levelsLeft - 1, strict)) return false;
+      if (!isValidJson(item, levelsLeft - 1, isBuilt)) return false;
     }
     return true;
   }
@@ -24,43 +27,45 @@ function isValidJson(value: unknown, levelsLeft: number, strict: boolean): boole
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
     if (!name.isWellFormed()) return false;
     const item = (value as Readonly<Record<string, unknown>>)[name];
-    if (item !== undefined && !isValidJson(item, levelsLeft - 1, strict)) return false;
+    if (item !== undefined && !isValidJson(item, levelsLeft - 1, isBuilt)) return false;
   }
   return true;
 }
 
-/** Works without recursion, so no depth can exhaust the stack. A cycle ends at the limit. */
-function findIssue(root: unknown, maxDepth: number, strict: boolean, at: readonly PathSegment[]): EnvelopeIssue | undefined {
+/** Finds the problem and its path. Works without recursion, so no depth can exhaust the stack. */
+function findIssue(root: unknown, maxDepth: number, isBuilt: boolean, at: readonly PathSegment[]): EnvelopeIssue | undefined {
   const path: PathSegment[] = [...at];
-  const levels: { readonly holder: object; readonly members: Iterator<[PathSegment, unknown], undefined> }[] = [];
+  const levels: { readonly container: object; readonly members: Iterator<[PathSegment, unknown], undefined> }[] = [];
   const ancestors = new Set<object>();
   const issueHere = (code: EnvelopeErrorCode, detail: string): EnvelopeIssue => issueAt(code, formatPath(path), 'AEP-0001 §5', detail);
 
   const enter = (value: unknown): EnvelopeIssue | undefined => {
     if (typeof value === 'string') return value.isWellFormed() ? undefined : issueHere('lone-surrogate', 'the string contains half of a surrogate pair');
     if (typeof value !== 'object' || value === null) {
-      return strict && !isJsonScalar(value) ? issueHere('not-json', 'the value has no JSON form') : undefined;
+      return isBuilt && !isJsonScalar(value) ? issueHere('not-json', 'the value has no JSON form') : undefined;
     }
-    if (strict && !isPlain(value)) return issueHere('not-json', 'the value is not plain data');
+    if (isBuilt && !isPlain(value)) return issueHere('not-json', 'the value is not plain data');
     if (ancestors.has(value)) return issueHere('not-json', 'the value contains itself');
     if (levels.length >= maxDepth) return issueHere('too-deep', 'too many levels of arrays and objects');
     ancestors.add(value);
-    levels.push({ holder: value, members: Array.isArray(value) ? value.entries() : Object.entries(value).values() });
+    levels.push({ container: value, members: Array.isArray(value) ? value.entries() : Object.entries(value).values() });
     return undefined;
   };
 
   let issue = enter(root);
   for (let level = levels.at(-1); issue === undefined && level !== undefined; level = levels.at(-1)) {
+    // Go back to the path of this container.
     path.length = at.length + levels.length - 1;
     const member = level.members.next().value;
     if (member === undefined) {
-      ancestors.delete(level.holder);
+      ancestors.delete(level.container);
       levels.pop();
       continue;
     }
     const [segment, item] = member;
     path.push(segment);
     if (typeof segment === 'string' && !segment.isWellFormed()) return issueHere('lone-surrogate', 'the name contains half of a surrogate pair');
+    // JSON.stringify omits an undefined member, but would turn an undefined element into null.
     if (item !== undefined || typeof segment === 'number') issue = enter(item);
   }
   return issue;

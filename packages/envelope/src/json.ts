@@ -19,6 +19,19 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** Whether a value is an object literal, parsed JSON, or an object without a prototype. Other objects can inherit members. */
+export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (!isObject(value)) return false;
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  // Recognise `Object.prototype` by one of its methods, because each realm, such as an iframe, has its own.
+  return prototype === null || Object.hasOwn(prototype, 'isPrototypeOf');
+}
+
+/** Whether a value is a whole number from 0 to 2^53−1. */
+export function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
 /** Returns an own member of a JSON object, or `undefined` for any other value. */
 export function own(value: unknown, name: string): JsonValue | undefined {
   return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
@@ -43,7 +56,7 @@ const MAX_NAME_CHARS = 64;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
 /**
- * Returns a path as text. Names come from the sender. They are shortened, quoted unless they are identifiers, and made well-formed. So a path
+ * Returns a path as a string. Names come from the sender. They are shortened, quoted unless they are identifiers, and made well-formed. So a path
  * never contains a line break or half a character.
  */
 export function formatPath(segments: readonly PathSegment[]): string {

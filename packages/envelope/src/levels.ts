@@ -1,3 +1,5 @@
+// The two ordered scales of an Event: its capture level and its severity.
+
 /** How much content an Event contains, from `none` to `full` (AEP-0001 §8.2). */
 export type Capture = 'none' | 'metadata' | 'redacted' | 'full';
 

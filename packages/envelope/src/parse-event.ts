@@ -4,8 +4,8 @@ import { type AepEvent, isCommand, type WireEvent } from './event.js';
 import { unsafeIntegers } from './inspect-text.js';
 import { jsonIssue, walkDepth } from './json-issue.js';
 import { formatPath } from './json.js';
-import { checkHidden, decodeInput, type ParseOptions, readText, resolveParseLimits } from './parse-json.js';
-import { isCompact, isProven } from './proof.js';
+import { decodeInput, parseNatively, type ParseOptions, rejectHiddenProblems, resolveParseLimits } from './parse-json.js';
+import { isCompact } from './proof.js';
 
 /**
  * Parses one Event from a string or from bytes of UTF-8 (AEP-0001 §5), and keeps its text.
@@ -23,23 +23,24 @@ import { isCompact, isProven } from './proof.js';
 export function parseEvent(input: string | Uint8Array, options?: ParseOptions): WireEvent {
   const limits = resolveParseLimits(options);
   const text = decodeInput(input, limits.maxBytes);
-  const value = readText(text, limits);
+  const value = parseNatively(text, limits.maxDepth);
   const lengthOrIssue = checkEnvelope(value, walkDepth(limits.maxDepth));
+  // The usual case: a valid Event in its shortest form, which cannot hide anything (see proof.ts).
   if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) return { event: value as unknown as AepEvent, json: text };
 
-  // JSON text with two meanings is rejected for that first, whatever else is wrong with one of them.
-  if (typeof lengthOrIssue !== 'number' || !isProven(text, value, limits.maxDepth)) checkHidden(text, limits.maxDepth);
+  // Report a duplicate member before any other issue: with it, the text has two meanings, and the issue concerns only one.
+  rejectHiddenProblems(text, value, limits.maxDepth);
   if (typeof lengthOrIssue !== 'number') throw new EnvelopeError(lengthOrIssue);
   const event = value as unknown as AepEvent;
-  // NaN means that numbers may have been rounded.
-  if (Number.isNaN(lengthOrIssue) && hasRounded(event)) restoreIntegers(event, text);
+  // If a number was rounded, the length is NaN.
+  if (Number.isNaN(lengthOrIssue) && hasRoundedInteger(event)) restoreIntegers(event, text);
   const json = oneLine(text);
   if (json !== text && isCommand(event.type)) return { event, json, received: text };
   return { event, json };
 }
 
 /** Whether a top-level integer was rounded. Only extension attributes can be that large. */
-function hasRounded(event: AepEvent): boolean {
+function hasRoundedInteger(event: AepEvent): boolean {
   return Object.values(event).some((value) => typeof value === 'number' && !Number.isSafeInteger(value));
 }
 
@@ -51,7 +52,7 @@ function restoreIntegers(event: AepEvent, text: string): void {
     if (integer === undefined) {
       throw new EnvelopeError(issueAt('invalid-extension', formatPath(path), 'AEP-0001 §5.4', 'the number must be an integer'));
     }
-    Object.defineProperty(event, name, { value: integer, writable: true, enumerable: true, configurable: true });
+    Object.defineProperty(event, name, { value: integer });
   }
 }
 
@@ -70,11 +71,12 @@ function restoreIntegers(event: AepEvent, text: string): void {
 export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
   const { maxDepth } = resolveParseLimits(options);
   // If the envelope is valid, only `data` can contain values that JSON.stringify changes or rejects.
-  const issue = envelopeIssue(event) ?? (event.data === undefined ? undefined : jsonIssue(event.data, maxDepth - 1, true, ['data']));
+  const issue = envelopeIssue(event) ?? (event.data === undefined ? undefined : jsonIssue(event.data, maxDepth - 1, 'built', ['data']));
   if (issue !== undefined) throw new EnvelopeError(issue);
   return parseEvent(serialise(event), options);
 }
 
+/** Like `JSON.stringify`, but writes a `bigint` attribute with its exact digits. */
 function serialise(event: AepEvent): string {
   const members: string[] = [];
   for (const [name, value] of Object.entries(event)) {
@@ -99,7 +101,7 @@ function serialise(event: AepEvent): string {
  */
 export function validateEvent(value: unknown, options?: { readonly maxDepth?: number }): EnvelopeIssue | undefined {
   const { maxDepth } = resolveParseLimits(options);
-  return jsonIssue(value, maxDepth) ?? envelopeIssue(value);
+  return jsonIssue(value, maxDepth, 'parsed') ?? envelopeIssue(value);
 }
 
 /** Whether a value is a valid Event. `validateEvent` returns the reason if it is not. */
@@ -123,9 +125,9 @@ export function oneLine(text: string): string {
   return trimmed.includes('\n') || trimmed.includes('\r') ? trimmed.replaceAll(/(?<![ \t])[ \t]*[\r\n][ \t\r\n]*/g, '') : trimmed;
 }
 
-/** Parses the text of an Event that was checked before it was stored. The rules may have become stricter since. */
+/** Parses the text of an Event that was valid when it was stored. Does not check it again, because the rules may have become stricter. */
 export function parseStored(json: string): AepEvent {
   const event = JSON.parse(json) as AepEvent;
-  if (hasRounded(event)) restoreIntegers(event, json);
+  if (hasRoundedInteger(event)) restoreIntegers(event, json);
   return event;
 }

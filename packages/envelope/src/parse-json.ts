@@ -3,8 +3,8 @@ import { inspectText, opensDeeperThan, type TextFinding, unsafeIntegers } from '
 import { resolveLimits } from './internal/options.js';
 import { utf8Length } from './internal/values.js';
 import { walkDepth } from './json-issue.js';
-import { type ExactJsonValue, formatPath, type JsonValue, type PathSegment } from './json.js';
-import { compactLength, isCompact, isProven } from './proof.js';
+import { type ExactJsonValue, formatPath, type JsonValue } from './json.js';
+import { compactLength, isCompact, isProvenByCount } from './proof.js';
 
 /** Default of `maxBytes`: 1 MiB of UTF-8. */
 export const DEFAULT_MAX_BYTES: number = 1024 * 1024;
@@ -54,31 +54,36 @@ export function parseJson(input: string | Uint8Array, options?: ParseOptions & {
 export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions): ExactJsonValue {
   const limits = resolveParseLimits(options);
   const text = decodeInput(input, limits.maxBytes);
-  const value = readText(text, limits);
-  // `JSON.parse` hides some problems. Only if neither fast check proves that there are none is the text read token by token.
-  const compact = compactLength(value, walkDepth(limits.maxDepth));
-  if (!isCompact(text, compact) && !isProven(text, value, limits.maxDepth)) checkHidden(text, limits.maxDepth);
-  if (options?.bigints !== true || !MAYBE_UNSAFE.test(text)) return value;
+  const value = parseNatively(text, limits.maxDepth);
+  if (!isCompact(text, compactLength(value, walkDepth(limits.maxDepth)))) rejectHiddenProblems(text, value, limits.maxDepth);
+  return options?.bigints === true && MAYBE_UNSAFE.test(text) ? withExactIntegers(value, text) : value;
+}
+
+/** Replaces the rounded integers in a parsed value by the exact ones from its text. */
+function withExactIntegers(value: JsonValue, text: string): ExactJsonValue {
+  // The value itself may be such an integer, so it needs a container too.
   const root = { value };
   for (const { path, integer } of unsafeIntegers(text)) {
     if (integer === undefined) continue;
-    let holder: object = root;
-    let name: PathSegment = 'value';
-    for (const segment of path) {
-      holder = Reflect.get(holder, name) as object;
-      name = segment;
-    }
+    const steps = ['value', ...path];
+    const name = steps.pop() ?? 'value';
+    const container = steps.reduce<object>((parent, step) => Reflect.get(parent, step) as object, root);
     // Define the member instead of assigning it. Its name may be `__proto__`.
-    Object.defineProperty(holder, name, { value: integer, writable: true, enumerable: true, configurable: true });
+    Object.defineProperty(container, name, { value: integer });
   }
   return root.value;
 }
 
-/** Returns the input as a string. Checks the size of bytes first. */
+/** Returns the input as a string. Throws `too-large` or `invalid-utf8`. */
 export function decodeInput(input: string | Uint8Array, maxBytes: number): string {
-  if (typeof input === 'string') return input;
-  if (input.byteLength > maxBytes) reject('too-large', `more than ${String(maxBytes)} bytes`);
-  return decodeUtf8(input);
+  if (isLargerThan(input, maxBytes)) reject('too-large', `more than ${maxBytes} bytes`);
+  return typeof input === 'string' ? input : decodeUtf8(input);
+}
+
+function isLargerThan(input: string | Uint8Array, maxBytes: number): boolean {
+  if (typeof input !== 'string') return input.byteLength > maxBytes;
+  // A UTF-16 unit needs one to three bytes, so the length alone decides for most strings.
+  return input.length > maxBytes || (input.length * 3 > maxBytes && utf8Length(input) > maxBytes);
 }
 
 const BYTE_ORDER_MARK = 0xfeff;
@@ -89,35 +94,26 @@ const MESSAGES: Readonly<Record<TextFinding['code'], string>> = {
   'lone-surrogate': 'the string contains half of a surrogate pair',
 };
 
-/** Calls `JSON.parse`. Before that, it checks the size and the byte-order mark. */
-export function readText(text: string, limits: Limits): JsonValue {
-  checkSize(text, limits.maxBytes);
+/** Calls `JSON.parse`. Throws `byte-order-mark`, `too-deep` or `invalid-json`. */
+export function parseNatively(text: string, maxDepth: number): JsonValue {
   if (text.charCodeAt(0) === BYTE_ORDER_MARK) reject('byte-order-mark', 'the text starts with a byte-order mark');
   try {
     return JSON.parse(text) as JsonValue;
   } catch {
     // Some engines fail with an error of their own for deep JSON text. The result must not depend on the engine.
-    if (opensDeeperThan(text, limits.maxDepth)) reject('too-deep', MESSAGES['too-deep']);
+    if (opensDeeperThan(text, maxDepth)) reject('too-deep', MESSAGES['too-deep']);
     reject('invalid-json', 'the text is not one JSON value');
   }
 }
 
-/** Reads the whole text, and throws for problems that `JSON.parse` hides: `duplicate-member`, `too-deep`, `lone-surrogate`. */
-export function checkHidden(text: string, maxDepth: number): void {
-  const finding = inspectText(text, maxDepth);
-  if (finding === undefined) return;
-  throw new EnvelopeError(issueAt(finding.code, formatPath(finding.path), 'AEP-0001 §5', MESSAGES[finding.code]));
+/** Throws for problems of a JSON text that `JSON.parse` accepts: `duplicate-member`, `too-deep`, `lone-surrogate`. */
+export function rejectHiddenProblems(text: string, value: JsonValue, maxDepth: number): void {
+  const finding = isProvenByCount(text, value, maxDepth) ? undefined : inspectText(text, maxDepth);
+  if (finding !== undefined) reject(finding.code, MESSAGES[finding.code], formatPath(finding.path));
 }
 
-/** Throws `too-large` if a string has too many bytes. */
-function checkSize(text: string, maxBytes: number): void {
-  // A UTF-16 unit needs one to three bytes.
-  if (text.length * 3 <= maxBytes) return;
-  if (text.length > maxBytes || utf8Length(text) > maxBytes) reject('too-large', `more than ${String(maxBytes)} bytes`);
-}
-
-function reject(code: EnvelopeErrorCode, detail: string): never {
-  throw new EnvelopeError(issueAt(code, '$', 'AEP-0001 §5', detail));
+function reject(code: EnvelopeErrorCode, detail: string, path = '$'): never {
+  throw new EnvelopeError(issueAt(code, path, 'AEP-0001 §5', detail));
 }
 
 let decoder: { decode(bytes: Uint8Array): string } | undefined;
@@ -132,6 +128,6 @@ export function decodeUtf8(bytes: Uint8Array): string {
   try {
     return decoder.decode(bytes);
   } catch {
-    throw new EnvelopeError(issueAt('invalid-utf8', '$', 'AEP-0001 §5', 'the bytes are not UTF-8'));
+    reject('invalid-utf8', 'the bytes are not UTF-8');
   }
 }

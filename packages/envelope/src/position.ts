@@ -23,7 +23,7 @@ export function positionOf(event: AepEvent): Position | undefined {
   const session = Object.hasOwn(event, 'session') ? event.session : undefined;
   const seq = Object.hasOwn(event, 'seq') ? event.seq : undefined;
   if (session === undefined || seq === undefined) return undefined;
-  // JSON has both 0 and -0. As positions they are equal.
+  // Adding 0 turns -0, which JSON allows, into 0.
   return { session, epoch: epochOf(event) + 0, seq: seq + 0 };
 }
 
@@ -55,6 +55,6 @@ export function headOf(wire: WireEvent): EventHead {
   const { event } = wire;
   const session = Object.hasOwn(event, 'session') ? event.session : undefined;
   const seq = Object.hasOwn(event, 'seq') ? event.seq : undefined;
-  // JSON has both 0 and -0. As positions they are equal.
+  // Adding 0 turns -0, which JSON allows, into 0.
   return { type: event.type, source: event.source, session, epoch: epochOf(event) + 0, seq: seq === undefined ? undefined : seq + 0 };
 }

@@ -1,5 +1,5 @@
 // `JSON.parse` silently accepts duplicate members, lone surrogates and any depth. Finding them token by token (inspect-text.ts) is slow.
-// The two fast checks here, `isCompact` and `isProven`, prove for most inputs that there are none.
+// The two fast checks here, `isCompact` and `isProvenByCount`, prove for most inputs that there are none.
 import { isEscaped } from './inspect-text.js';
 import { jsonIssue, walkDepth } from './json-issue.js';
 import type { JsonValue } from './json.js';
@@ -25,9 +25,9 @@ export function isCompact(text: string, compact: number): boolean {
   // JSON has backslashes only in strings, so each one found here starts an escape. The search skips two characters, and with them an
   // escaped backslash.
   for (let at = text.indexOf('\\'); at !== -1; at = text.indexOf('\\', at + 2)) {
-    const isLong = text.charCodeAt(at + 1) === LOWER_U;
-    if (isLong && isSurrogateEscape(text, at)) return false;
-    length -= isLong ? 5 : 1;
+    const isUnicodeEscape = text.charCodeAt(at + 1) === LOWER_U;
+    if (isUnicodeEscape && isSurrogateEscape(text, at)) return false;
+    length -= isUnicodeEscape ? 5 : 1;
   }
   return length === compact && text.isWellFormed();
 }
@@ -44,10 +44,10 @@ function isSurrogateEscape(text: string, at: number): boolean {
  * the number of members in the text and V the number of members in the value. Then C ≥ T ≥ V, and T = V only if no member was dropped. So C = V
  * proves that none was. C is too high if a string starts with a colon. That is rare, and then nothing is proved.
  */
-export function isProven(text: string, value: JsonValue, maxDepth: number): boolean {
+export function isProvenByCount(text: string, value: JsonValue, maxDepth: number): boolean {
   const members = countMembers(value, walkDepth(maxDepth));
   if (countNameEnds(text) !== members || !text.isWellFormed()) return false;
-  return !text.includes('\\') || !SURROGATE_ESCAPE.test(text) || jsonIssue(value, maxDepth) === undefined;
+  return !text.includes('\\') || !SURROGATE_ESCAPE.test(text) || jsonIssue(value, maxDepth, 'parsed') === undefined;
 }
 
 /** Counts places where a name may end: an unescaped quote, optional white space, a colon. */
@@ -62,62 +62,59 @@ function countNameEnds(text: string): number {
 }
 
 /**
- * Returns the length of the shortest JSON text for a value, with each escape counted as one character: without white space, each member
- * once, each number in its shortest form. Returns NaN if that cannot be determined quickly: for more than `room` levels, and for numbers
+ * Returns the length of the shortest JSON text for a value, with each escape counted as one character. It has no white space, each member
+ * once, and each number in its shortest form. Returns NaN if that cannot be determined quickly: for more than `levelsLeft` levels, and for numbers
  * that an exponent might shorten.
  */
-export function compactLength(value: unknown, room: number): number {
+export function compactLength(value: unknown, levelsLeft: number): number {
   if (typeof value === 'string') return value.length + 2;
   if (typeof value === 'number') return numberLength(value);
-  if (typeof value === 'boolean' || value === null) return value === false ? 5 : 4;
-  if (typeof value !== 'object' || room <= 0) return Number.NaN;
-  return Array.isArray(value) ? arrayLength(value, room - 1) : objectLength(value, room - 1);
+  if (typeof value === 'boolean' || value === null) return value === false ? 'false'.length : 'true'.length;
+  if (typeof value !== 'object' || levelsLeft <= 0) return Number.NaN;
+  return Array.isArray(value) ? arrayLength(value, levelsLeft - 1) : objectLength(value, levelsLeft - 1);
 }
 
 /** Like {@link compactLength}, for a number. Returns NaN for an integer beyond ±(2^53−1). Callers rely on that. */
 function numberLength(value: number): number {
   if (value < 0) return 1 + numberLength(-value);
-  if (!Number.isSafeInteger(value)) return fractionLength(value);
-  if (value < 1000) return value < 10 ? 1 : value < 100 ? 2 : 3;
+  if (value > Number.MAX_SAFE_INTEGER) return Number.NaN;
+  // JavaScript writes a fraction with as few digits as possible. From 0.01 on, an exponent saves nothing.
+  if (!Number.isInteger(value)) return value >= 0.01 ? String(value).length : Number.NaN;
   // 1e3 is shorter than 1000, and 12e3 is shorter than 12000. With fewer zeros at the end, an exponent saves nothing.
-  if (value % 1000 === 0) return Number.NaN;
-  let length = 4;
-  for (let bound = 10_000; value >= bound; bound *= 10) length += 1;
-  return length;
+  if (value > 0 && value % 1000 === 0) return Number.NaN;
+  let digits = 1;
+  for (let bound = 10; value >= bound; bound *= 10) digits += 1;
+  return digits;
 }
 
-/** JavaScript writes a number with as few digits as possible. From 0.01 on, an exponent saves nothing. */
-function fractionLength(value: number): number {
-  return value >= 0.01 && !Number.isInteger(value) && value < Infinity ? String(value).length : Number.NaN;
-}
-
-function arrayLength(items: readonly unknown[], room: number): number {
+function arrayLength(items: readonly unknown[], levelsLeft: number): number {
+  // The opening bracket, and a comma or the closing bracket after each item.
   let length = 1 + Math.max(items.length, 1);
-  for (const item of items) length += compactLength(item, room);
+  for (const item of items) length += compactLength(item, levelsLeft);
   return length;
 }
 
-function objectLength(value: object, room: number): number {
+function objectLength(value: object, levelsLeft: number): number {
   let length = 1;
   for (const name in value) {
     // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
     // Two quotes, a colon, and a comma or the closing brace.
-    length += name.length + 4 + compactLength((value as Readonly<Record<string, unknown>>)[name], room);
+    length += name.length + 4 + compactLength((value as Readonly<Record<string, unknown>>)[name], levelsLeft);
   }
-  return length === 1 ? 2 : length;
+  return Math.max(length, '{}'.length);
 }
 
-/** Returns the number of members in a value and everything in it, or NaN if it has more levels than `room`. Counts own properties only. */
-function countMembers(value: unknown, room: number): number {
+/** Returns the number of members in a value and everything in it, or NaN if it has more levels than `levelsLeft`. Counts own properties only. */
+function countMembers(value: unknown, levelsLeft: number): number {
   if (typeof value !== 'object' || value === null) return 0;
-  if (room <= 0) return Number.NaN;
+  if (levelsLeft <= 0) return Number.NaN;
   let count = 0;
-  if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + countMembers(item, room - 1), 0);
+  if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + countMembers(item, levelsLeft - 1), 0);
   for (const name in value) {
     // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
-    count += 1 + countMembers((value as Record<string, unknown>)[name], room - 1);
+    count += 1 + countMembers((value as Record<string, unknown>)[name], levelsLeft - 1);
   }
   return count;
 }

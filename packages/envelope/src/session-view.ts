@@ -1,6 +1,6 @@
 import type { AepEvent } from './event.js';
 import { dedupeKey } from './keys.js';
-import { comparePositions, positionOf } from './position.js';
+import { epochOf, positionOf } from './position.js';
 import { timeMs } from './time.js';
 
 /**
@@ -18,61 +18,47 @@ import { timeMs } from './time.js';
  * ```
  */
 export function sessionView(events: Iterable<AepEvent>): AepEvent[] {
-  const sequenced: AepEvent[] = [];
-  const foreign: AepEvent[] = [];
-  const seen = new Set<string>();
-  for (const event of events) {
-    const key = dedupeKey(event);
-    if (seen.has(key)) continue;
-    seen.add(key);
-    if (positionOf(event) === undefined) foreign.push(event);
-    else sequenced.push(event);
-  }
-  sequenced.sort((a, b) => comparePositions(positionOf(a) ?? START, positionOf(b) ?? START));
-  return foreign.length === 0 ? sequenced : insertForeign(sequenced, foreign);
+  const unique = new Map<string, AepEvent>();
+  for (const event of events) if (!unique.has(dedupeKey(event))) unique.set(dedupeKey(event), event);
+  const { numbered = [], unnumbered = [] } = Object.groupBy(unique.values(), (event) => (positionOf(event) ? 'numbered' : 'unnumbered'));
+  numbered.sort((a, b) => epochOf(a) - epochOf(b) || Number(a.seq) - Number(b.seq));
+  return unnumbered.length === 0 ? numbered : interleave(numbered, unnumbered);
 }
 
-const START = { epoch: 0, seq: 0 };
-
-/** Inserts each foreign Event, which has no position, between the numbered ones. Gap `n` is before the numbered Event `n`. */
-function insertForeign(sequenced: readonly AepEvent[], foreign: readonly AepEvent[]): AepEvent[] {
-  const indexOf = new Map<string, number>();
-  const firstEffect = new Map<string, number>();
-  for (const [index, { id, cause }] of sequenced.entries()) {
-    if (!indexOf.has(id)) indexOf.set(id, index);
-    if (cause !== undefined && !firstEffect.has(cause)) firstEffect.set(cause, index);
+/** Inserts the Events without a position between the numbered ones. Gap `n` is the place before `numbered[n]`. */
+function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent[]): AepEvent[] {
+  /** By the id of an Event: the first gap in which its effects may be. */
+  const gapAfter = new Map<string | undefined, number>();
+  /** By the id of an Event: the gap before its first numbered effect. */
+  const gapBeforeEffects = new Map<string | undefined, number>();
+  for (const [index, { id, cause }] of numbered.entries()) {
+    if (!gapAfter.has(id)) gapAfter.set(id, index + 1);
+    if (!gapBeforeEffects.has(cause)) gapBeforeEffects.set(cause, index);
   }
-  const times = sequenced.map(({ time }) => timeMs(time));
-  const gaps: AepEvent[][] = Array.from({ length: sequenced.length + 1 }, () => []);
-  const gapOf = new Map<string, number>();
-  for (const event of inCausalOrder(foreign)) {
-    const { id, cause } = event;
-    const causeAt = cause === undefined ? undefined : indexOf.get(cause);
-    const lowest = causeAt === undefined ? (cause === undefined ? 0 : (gapOf.get(cause) ?? 0)) : causeAt + 1;
-    const highest = Math.max(lowest, firstEffect.get(id) ?? sequenced.length);
+  const times = numbered.map(({ time }) => timeMs(time));
+  const gaps: AepEvent[][] = Array.from({ length: numbered.length + 1 }, () => []);
+  for (const event of inCausalOrder(unnumbered)) {
+    const lastGap = gapBeforeEffects.get(event.id) ?? numbered.length;
     const time = timeMs(event.time);
-    let gap = lowest;
-    while (gap < highest && (times[gap] ?? Infinity) <= time) gap += 1;
-    gapOf.set(id, gap);
+    let gap = gapAfter.get(event.cause) ?? 0;
+    while (gap < lastGap && (times[gap] ?? Infinity) <= time) gap += 1;
+    if (!gapAfter.has(event.id)) gapAfter.set(event.id, gap);
     gaps[gap]?.push(event);
   }
-  return gaps.flatMap((gap, index) => {
-    const next = sequenced[index];
-    return next === undefined ? gap : [...gap, next];
-  });
+  return gaps.flatMap((gap, index) => gap.concat(numbered[index] ?? []));
 }
 
-/** Sorts by time, then by arrival, but each Event after the foreign Event that is its cause. */
-function inCausalOrder(foreign: readonly AepEvent[]): AepEvent[] {
-  const byTime = foreign.map((event) => ({ event, time: timeMs(event.time) })).sort((a, b) => a.time - b.time);
-  const byId = new Map(byTime.map(({ event }) => [event.id, event]));
+/** Sorts Events by time, then by arrival, but each one after its cause. */
+function inCausalOrder(events: readonly AepEvent[]): AepEvent[] {
+  const byTime = events.toSorted((a, b) => timeMs(a.time) - timeMs(b.time));
+  const byId = new Map<string | undefined, AepEvent>(byTime.map((event) => [event.id, event]));
   const ordered = new Set<AepEvent>();
-  for (const { event } of byTime) {
-    // Causes come first. A chain of causes that forms a loop ends where it started.
-    const chain = new Set<AepEvent>();
-    for (let link: AepEvent | undefined = event; link !== undefined && !ordered.has(link) && !chain.has(link); ) {
-      chain.add(link);
-      link = link.cause === undefined ? undefined : byId.get(link.cause);
+  for (const event of byTime) {
+    // The loop also visits the causes that it adds. Causes that form a circle end it, because the set has each one once.
+    const chain = new Set([event]);
+    for (const link of chain) {
+      const cause = byId.get(link.cause);
+      if (cause !== undefined && !ordered.has(cause)) chain.add(cause);
     }
     for (const link of [...chain].reverse()) ordered.add(link);
   }

@@ -1,33 +1,32 @@
 /** Grammar of RFC 3339 §5.6, with the range of each part. */
-const DATE_TIME =
+export const DATE_TIME: Readonly<RegExp> =
   /^[0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])[Tt](?:[01][0-9]|2[0-3]):[0-5][0-9]:(?:[0-5][0-9]|60)(?:\.[0-9]+)?(?:[Zz]|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])$/;
 const DIGIT_ZERO = 0x30;
-const DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31] as const;
+const DAYS_PER_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31] as const;
 
 /**
  * Whether a string is an RFC 3339 date-time with a time zone and a valid date (AEP-0001 §5.1).
  *
  * Allows lower-case `t` and `z`, any number of fraction digits, and second 60 for leap seconds, but not hour 24.
  */
-export function isRfc3339(text: string): boolean {
-  return DATE_TIME.test(text) && isCalendarDay(text);
-}
-
-function isCalendarDay(text: string): boolean {
-  const day = twoDigits(text, 8);
-  return day <= 28 || day <= daysIn(Number(text.slice(0, 4)), twoDigits(text, 5));
+export function isRfc3339(time: string): boolean {
+  if (!DATE_TIME.test(time)) return false;
+  // The pattern allows 31 days in every month. The string starts with YYYY-MM-DD.
+  const day = twoDigits(time, 8);
+  return day <= 28 || day <= daysIn(Number(time.slice(0, 4)), twoDigits(time, 5));
 }
 
 function daysIn(year: number, month: number): number {
   if (month === 2 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0)) return 29;
-  return DAYS[month - 1] ?? 0;
+  return DAYS_PER_MONTH[month - 1] ?? 0;
 }
 
-function twoDigits(text: string, at: number): number {
-  return (text.charCodeAt(at) - DIGIT_ZERO) * 10 + text.charCodeAt(at + 1) - DIGIT_ZERO;
+function twoDigits(time: string, at: number): number {
+  return (time.charCodeAt(at) - DIGIT_ZERO) * 10 + time.charCodeAt(at + 1) - DIGIT_ZERO;
 }
 
 /** Returns an RFC 3339 date-time in milliseconds since 1970. A leap second counts as the second before it, so that it never sorts after what follows. */
-export function timeMs(text: string): number {
-  return Date.parse(text.startsWith('60', 17) ? `${text.slice(0, 17)}59${text.slice(19)}` : text) || 0;
+export function timeMs(time: string): number {
+  // The seconds start at index 17, after YYYY-MM-DDTHH:MM:. An invalid time gives 0.
+  return Date.parse(time.startsWith('60', 17) ? `${time.slice(0, 17)}59${time.slice(19)}` : time) || 0;
 }

@@ -43,7 +43,6 @@ describe('the root entry', () => {
       out.again = envelope.wireEvent(wire.event).json;
       out.issue = envelope.validateEvent({ aep: '0.1' }).code;
       out.canonical = envelope.canonicalJson({ b: 1, a: 2 });
-      out.id = envelope.createIdFactory({ now: () => 1, random: () => 0 })();
       try { envelope.parseEvent('{"a":1,"a":2}') } catch (error) { out.code = error.code }`,
       context,
     );
@@ -53,7 +52,6 @@ describe('the root entry', () => {
       again: JSON.stringify(full),
       issue: 'missing-attribute',
       canonical: '{"a":2,"b":1}',
-      id: '00000000010000000000000000',
       code: 'duplicate-member',
     });
   });

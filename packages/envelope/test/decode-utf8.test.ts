@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { decodeUtf8, parseEvent, parseJson } from '../src/index.js';
-import { minimal, refusal } from './support.js';
+import { minimal, thrownBy } from './support.js';
 
 const BAD: readonly (readonly [string, readonly number[]])[] = [
   ['a lone continuation byte', [0x80]],
@@ -21,11 +21,11 @@ describe('decodeUtf8', () => {
   });
 
   it.each(BAD)('decodeUtf8 rejects %s, alone and inside a string', (_, bytes) => {
-    expect(refusal(() => decodeUtf8(Uint8Array.from(bytes))).code).toBe('invalid-utf8');
+    expect(thrownBy(() => decodeUtf8(Uint8Array.from(bytes))).code).toBe('invalid-utf8');
     const [head = '', tail = ''] = JSON.stringify({ ...minimal.session, subject: 'HERE' }).split('HERE');
     const message = Uint8Array.from([...Buffer.from(head), ...bytes, ...Buffer.from(tail)]);
-    expect(refusal(() => parseEvent(message)).code).toBe('invalid-utf8');
-    expect(refusal(() => parseJson(message)).code).toBe('invalid-utf8');
+    expect(thrownBy(() => parseEvent(message)).code).toBe('invalid-utf8');
+    expect(thrownBy(() => parseJson(message)).code).toBe('invalid-utf8');
   });
 
   it('decodeUtf8 works again after an error', () => {

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 import { canonicalJson, digest, type JsonValue } from '../src/index.js';
 import { json } from './arbitraries.js';
-import { brief, refusal, runs } from './support.js';
+import { brief, thrownBy, runs } from './support.js';
 
 describe('canonicalJson', () => {
   it.each([
@@ -34,8 +34,8 @@ describe('canonicalJson', () => {
       [{ '\ude00': 1 }, 'lone-surrogate $["\ufffd"]'],
     ];
     for (const [value, outcome] of cases) {
-      expect(brief(refusal(() => canonicalJson(value as JsonValue)))).toBe(outcome);
-      expect(brief(refusal(() => digest(value as JsonValue)))).toBe(outcome);
+      expect(brief(thrownBy(() => canonicalJson(value as JsonValue)))).toBe(outcome);
+      expect(brief(thrownBy(() => digest(value as JsonValue)))).toBe(outcome);
     }
   });
 

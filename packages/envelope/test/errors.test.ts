@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { ENVELOPE_ERROR_CODES, EnvelopeError, parseEvent } from '../src/index.js';
 import { formatPath, memberPath } from '../src/json.js';
-import { minimal, refusal } from './support.js';
+import { minimal, thrownBy } from './support.js';
 
 describe('EnvelopeError', () => {
   it('EnvelopeError has exactly these codes', () => {
@@ -21,14 +21,14 @@ describe('EnvelopeError', () => {
 
   it('the message for an invalid type names both grammars', () => {
     for (const type of ['x.acme.hello', 'hello']) {
-      const { message } = refusal(() => parseEvent(JSON.stringify({ ...minimal.agent, type })));
+      const { message } = thrownBy(() => parseEvent(JSON.stringify({ ...minimal.agent, type })));
       expect(message).toContain(', {category}.{name}');
       expect(message).toContain('x.{vendor}.{category}.{name}');
     }
   });
 
   it('EnvelopeError has code, path, section and issue', () => {
-    const error = refusal(() => parseEvent(JSON.stringify({ ...minimal.agent, seq: 1 })));
+    const error = thrownBy(() => parseEvent(JSON.stringify({ ...minimal.agent, seq: 1 })));
     expect(error).toBeInstanceOf(Error);
     expect(error.name).toBe('EnvelopeError');
     expect(error.issue).toEqual({ code: error.code, path: error.path, section: error.section, message: error.message });

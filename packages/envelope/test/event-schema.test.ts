@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { CORE_ATTRIBUTES, eventSchema, parseEvent, validateEvent } from '../src/index.js';
 import { dateTime, ODD_NAMES, ODD_VALUES, validEvent } from './arbitraries.js';
-import { full, minimal, refusal, runs, without, type Loose } from './support.js';
+import { full, minimal, thrownBy, runs, without, type Loose } from './support.js';
 
 /** RFC 3339 in a second implementation: the calendar comes from `Date`. */
 function isDateTime(text: string): boolean {
@@ -164,7 +164,7 @@ describe('eventSchema and validateEvent', () => {
         const event = set(minimal.session, name, value);
         const issue = validateEvent(event);
         if (issue === undefined) continue;
-        const error = refusal(() => parseEvent(JSON.stringify(event)));
+        const error = thrownBy(() => parseEvent(JSON.stringify(event)));
         expect({ code: error.code, path: error.path }).toEqual({ code: issue.code, path: issue.path });
       }
     }

@@ -6,7 +6,7 @@ import {
   type AepEvent,
 } from '../src/index.js';
 import { validEvent } from './arbitraries.js';
-import { brief, full, minimal, refusal, runs } from './support.js';
+import { brief, full, minimal, thrownBy, runs } from './support.js';
 
 /** Merges the extension attributes of a caller as an emitting library does. */
 function emit(extensions: Record<string, unknown>): string {
@@ -33,7 +33,7 @@ describe('checkExtensions', () => {
     expect(CORE_ATTRIBUTES).toEqual(['aep', 'id', 'type', 'subject', 'time', 'source', 'agent', 'session', 'run', 'step', 'seq', 'epoch', 'cause', 'traceparent', 'severity', 'capture', 'data']);
     for (const name of CORE_ATTRIBUTES) {
       expect(brief(checkExtensions({ [name]: 'x' }))).toBe(`reserved-name $.${name}`);
-      expect(refusal(() => emit({ acmefirst: 1, [name]: (full as Record<string, unknown>)[name] })).code).toBe('reserved-name');
+      expect(thrownBy(() => emit({ acmefirst: 1, [name]: (full as Record<string, unknown>)[name] })).code).toBe('reserved-name');
     }
   });
 
@@ -41,7 +41,7 @@ describe('checkExtensions', () => {
     for (const name of ['', 'a'.repeat(21), 'Acme', 'acme_x', 'acme-x', 'acme.x', 'ä', ' acme', 'acme\n', '__proto__', 'hasOwnProperty']) {
       const extensions = Object.defineProperty({}, name, { value: 'x', enumerable: true });
       expect(checkExtensions(extensions)?.code).toBe('invalid-name');
-      expect(refusal(() => wireEvent(Object.defineProperty({ ...minimal.session }, name, { value: 'x', enumerable: true }))).code).toBe('invalid-name');
+      expect(thrownBy(() => wireEvent(Object.defineProperty({ ...minimal.session }, name, { value: 'x', enumerable: true }))).code).toBe('invalid-name');
     }
     expect(checkExtensions({ ['a'.repeat(20)]: 'x' })).toBeUndefined();
   });
@@ -49,14 +49,14 @@ describe('checkExtensions', () => {
   it('checkExtensions rejects objects, arrays, null and fractions [E-055]', () => {
     for (const value of [{}, [], ['x'], null, 1.5, NaN, Infinity, undefined, () => 1, Symbol('x')]) {
       expect(brief(checkExtensions({ acme: value }))).toBe('invalid-extension $.acme');
-      expect(brief(refusal(() => wireEvent({ ...minimal.session, acme: value } as unknown as AepEvent)))).toBe('invalid-extension $.acme');
+      expect(brief(thrownBy(() => wireEvent({ ...minimal.session, acme: value } as unknown as AepEvent)))).toBe('invalid-extension $.acme');
     }
   });
 
   it('checkExtensions returns an issue if one of several attributes is invalid [E-056]', () => {
     for (const bad of [{ seq: 5 }, { acme_x: 1 }, { acmeobj: {} }]) {
       const extensions = { acmeone: 1, ...bad, acmetwo: 2 };
-      expect(refusal(() => emit(extensions))).toBeInstanceOf(EnvelopeError);
+      expect(thrownBy(() => emit(extensions))).toBeInstanceOf(EnvelopeError);
     }
     expect(emit({ acmeone: 1, acmetwo: 2 })).toContain('"acmeone":1,"acmetwo":2');
   });

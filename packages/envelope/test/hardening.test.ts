@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 
 import { EnvelopeError, parseEvent, parseJson, validateEvent, wireEvent, type AepEvent } from '../src/index.js';
 import { oneLine } from '../src/parse-event.js';
-import { full, minimal, refusal, without } from './support.js';
+import { full, minimal, thrownBy, without } from './support.js';
 
 const head = JSON.stringify(minimal.session).slice(0, -1);
 const event = (data: string): string => `${head},"data":${data}}`;
@@ -106,7 +106,7 @@ describe('hostile texts', () => {
 
   it('parseEvent rejects 20,000 levels as too deep, never with an error of the engine', () => {
     for (const text of [nested(20_000, '[', ']'), nested(20_000, '{"a":[', ']}'), event(`{"a":${nested(20_000, '[', ']')}}`), '['.repeat(20_000), '[{"a":'.repeat(20_000)]) {
-      for (const work of [() => parseEvent(text), () => parseJson(text), () => parseEvent(new TextEncoder().encode(text))]) expect(refusal(work).code).toBe('too-deep');
+      for (const work of [() => parseEvent(text), () => parseJson(text), () => parseEvent(new TextEncoder().encode(text))]) expect(thrownBy(work).code).toBe('too-deep');
     }
   });
 
@@ -119,7 +119,7 @@ describe('hostile texts', () => {
   it('parseEvent limits the length of its error message', () => {
     for (const name of ['n'.repeat(100_000), '\\u0000'.repeat(10_000), '😀'.repeat(10_000), '\\ud800'.repeat(10_000)]) {
       for (const text of [`${head},"${name}":1}`, event(`{"${name}":1,"${name}":1}`), event(`{"a":{"${name}":{"${name}":["\\ud800"]}}}`)]) {
-        const error = refusal(() => parseEvent(text));
+        const error = thrownBy(() => parseEvent(text));
         expect(error.message.length).toBeLessThan(600);
         expect(error.message.isWellFormed()).toBe(true);
         expect(error.message).not.toMatch(/[\r\n]/);
@@ -139,7 +139,7 @@ describe('hostile values', () => {
     for (const levels of [64, 300, 100_000]) {
       const value = { ...minimal.session, data: deep(levels) } as unknown as AepEvent;
       expect(validateEvent(value)?.code).toBe('too-deep');
-      expect(refusal(() => wireEvent(value)).code).toBe('too-deep');
+      expect(thrownBy(() => wireEvent(value)).code).toBe('too-deep');
     }
     expect(validateEvent({ ...minimal.session, data: deep(100_000) }, { maxDepth: Infinity })).toBeUndefined();
   });
@@ -165,9 +165,9 @@ describe('hostile values', () => {
       const broken = JSON.stringify(without(full, name));
       Object.defineProperty(Object.prototype, name, { value: (full as unknown as Record<string, unknown>)[name], enumerable: true, configurable: true, writable: true });
       try {
-        expect(refusal(() => parseEvent(broken))).toMatchObject({ code: 'missing-attribute', path: `$.${name}` });
+        expect(thrownBy(() => parseEvent(broken))).toMatchObject({ code: 'missing-attribute', path: `$.${name}` });
         expect(validateEvent(JSON.parse(broken))).toMatchObject({ code: 'missing-attribute', path: `$.${name}` });
-        expect(refusal(() => wireEvent(JSON.parse(broken) as AepEvent)).path).toBe(`$.${name}`);
+        expect(thrownBy(() => wireEvent(JSON.parse(broken) as AepEvent)).path).toBe(`$.${name}`);
         expect(parseEvent(JSON.stringify(full)).json).toBe(JSON.stringify(full));
       } finally {
         Reflect.deleteProperty(Object.prototype, name);

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { createId, createIdFactory } from '../src/index.js';
 
@@ -23,43 +23,31 @@ describe('createId', () => {
 });
 
 describe('createIdFactory', () => {
-  it('createIdFactory uses the given clock and randomness', () => {
-    let now = 0;
-    const id = createIdFactory({ now: () => now, random: () => 0 });
-    expect(id()).toBe('00000000000000000000000000');
-    expect(id()).toBe('00000000000000000000000001');
-    now = 32;
-    expect(id()).toBe('00000000100000000000000000');
-    expect(createIdFactory({ now: () => 5, random: () => 0.5 })()).toBe(`0000000005${'G'.repeat(16)}`);
-    expect(createIdFactory({ now: () => 5.9, random: () => 0.999 })()).toBe(`0000000005${'Z'.repeat(16)}`);
+  it('createIdFactory works with a clock that is at 0', () => {
+    using _clock = vi.spyOn(Date, 'now').mockReturnValue(0);
+    expect(createIdFactory()()).toMatch(ULID);
+  });
+
+  it('factories return different ids for the same time', () => {
+    expect(new Set(Array.from({ length: 1000 }, () => createIdFactory()(5.9))).size).toBe(1000);
   });
 
   it('createIdFactory returns ascending ids after the clock was set back', () => {
-    let now = 1000;
-    const id = createIdFactory({ now: () => now });
-    const first = id();
-    now = 10;
-    const second = id();
+    const id = createIdFactory();
+    const first = id(1000);
+    const second = id(10);
     const third = id(5);
     expect(first < second && second < third).toBe(true);
     expect(second.slice(0, 10)).toBe(first.slice(0, 10));
   });
 
-  it('createIdFactory continues when the random part has reached its maximum', () => {
-    const id = createIdFactory({ now: () => 7, random: () => 0.999 });
-    const first = id();
-    const second = id();
-    expect(first).toBe(`0000000007${'Z'.repeat(16)}`);
-    expect(second).toBe(`0000000008${'Z'.repeat(16)}`);
-  });
-
   it('createIdFactory rejects a time that does not fit into a ULID', () => {
     for (const time of [-1, NaN, Infinity, 2 ** 48]) expect(() => createIdFactory()(time)).toThrow(RangeError);
-    expect(createIdFactory({ random: () => 0 })(2 ** 48 - 1)).toBe('7ZZZZZZZZZ0000000000000000');
+    expect(createIdFactory()(2 ** 48 - 1)).toMatch(/^7ZZZZZZZZZ/);
   });
 
   it('factories do not affect each other', () => {
-    const options = { now: () => 1, random: () => 0.25 };
-    expect(createIdFactory(options)()).toBe(createIdFactory(options)());
+    createIdFactory()(1000);
+    expect(createIdFactory()(32)).toMatch(/^0000000010/);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { DEFAULT_MAX_BYTES, DEFAULT_MAX_DEPTH, parseEvent, parseJson, validateEvent, wireEvent } from '../src/index.js';
-import { minimal, refusal } from './support.js';
+import { minimal, thrownBy } from './support.js';
 
 const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels);
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -15,14 +15,14 @@ describe('limits', () => {
 
   it('parseEvent accepts the last allowed level and rejects the next', () => {
     for (const levels of [1, 63, 64]) expect(parseJson(nested(levels))).toEqual(JSON.parse(nested(levels)));
-    for (const levels of [65, 66, 300]) expect(refusal(() => parseJson(nested(levels))).code).toBe('too-deep');
+    for (const levels of [65, 66, 300]) expect(thrownBy(() => parseJson(nested(levels))).code).toBe('too-deep');
     for (const limit of [1, 2, 255, 256, 257, 400]) {
       expect(parseJson(nested(limit), { maxDepth: limit })).toEqual(JSON.parse(nested(limit)));
-      expect(refusal(() => parseJson(nested(limit + 1), { maxDepth: limit })).code).toBe('too-deep');
+      expect(thrownBy(() => parseJson(nested(limit + 1), { maxDepth: limit })).code).toBe('too-deep');
     }
     const inData = (levels: number): string => event(`${'{"a":'.repeat(levels)}1${'}'.repeat(levels)}`);
     expect(parseEvent(inData(63)).json).toBe(inData(63));
-    expect(refusal(() => parseEvent(inData(64))).code).toBe('too-deep');
+    expect(thrownBy(() => parseEvent(inData(64))).code).toBe('too-deep');
   });
 
   it('parseEvent counts bytes of UTF-8, for strings and for bytes', () => {
@@ -32,21 +32,21 @@ describe('limits', () => {
       for (const input of [text, bytes(text)]) {
         expect(parseJson(input, { maxBytes: size })).toBe(JSON.parse(text));
         expect(parseJson(input, { maxBytes: size + 1 })).toBe(JSON.parse(text));
-        expect(refusal(() => parseJson(input, { maxBytes: size - 1 })).code).toBe('too-large');
+        expect(thrownBy(() => parseJson(input, { maxBytes: size - 1 })).code).toBe('too-large');
       }
     }
   });
 
   it('parseEvent counts white space around the object', () => {
     const text = JSON.stringify(minimal.session);
-    expect(refusal(() => parseEvent(`${text}\n`, { maxBytes: text.length })).code).toBe('too-large');
+    expect(thrownBy(() => parseEvent(`${text}\n`, { maxBytes: text.length })).code).toBe('too-large');
   });
 
   it('parseEvent applies its limits by default', () => {
     const filled = (size: number): string => event(`{"x":"${'a'.repeat(size - event('{"x":""}').length)}"}`);
     expect(parseEvent(filled(DEFAULT_MAX_BYTES)).event.id).toBe('e1');
-    expect(refusal(() => parseEvent(filled(DEFAULT_MAX_BYTES + 1)))).toMatchObject({ code: 'too-large', path: '$' });
-    expect(refusal(() => parseEvent(bytes(filled(DEFAULT_MAX_BYTES + 1)))).code).toBe('too-large');
+    expect(thrownBy(() => parseEvent(filled(DEFAULT_MAX_BYTES + 1)))).toMatchObject({ code: 'too-large', path: '$' });
+    expect(thrownBy(() => parseEvent(bytes(filled(DEFAULT_MAX_BYTES + 1)))).code).toBe('too-large');
   });
 
   it('parseEvent has no limits with Infinity', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { parseEvent, positionOf, wireEvent, type EnvelopeErrorCode } from '../src/index.js';
-import { full, minimal, refusal } from './support.js';
+import { full, minimal, thrownBy } from './support.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = JSON.stringify(full);
@@ -20,7 +20,7 @@ describe('parseEvent', () => {
     const invalid = text.replace('"seq":1', '"seq":-1');
     for (const carried of [(line: string) => line, utf8, (line: string) => `${line}\n`, (line: string) => `${line}\r\n`, (line: string) => utf8(` ${line} `)]) {
       expect(parseEvent(carried(text))).toEqual({ event: full, json: text });
-      expect(refusal(() => parseEvent(carried(invalid)))).toMatchObject({ code: 'invalid-attribute', path: '$.seq' });
+      expect(thrownBy(() => parseEvent(carried(invalid)))).toMatchObject({ code: 'invalid-attribute', path: '$.seq' });
     }
   });
 
@@ -90,15 +90,15 @@ describe('parseEvent', () => {
   });
 
   it('parseEvent rejects an extension number that is a fraction, even if its double is an integer', () => {
-    expect(refusal(() => parseEvent(withMembers('"acmebig":9007199254740993.5')))).toMatchObject({ code: 'invalid-extension', path: '$.acmebig' });
-    expect(refusal(() => parseEvent(withMembers('"acmebig":1e999')))).toMatchObject({ code: 'invalid-extension', path: '$.acmebig' });
+    expect(thrownBy(() => parseEvent(withMembers('"acmebig":9007199254740993.5')))).toMatchObject({ code: 'invalid-extension', path: '$.acmebig' });
+    expect(thrownBy(() => parseEvent(withMembers('"acmebig":1e999')))).toMatchObject({ code: 'invalid-extension', path: '$.acmebig' });
   });
 
   it('parseEvent rejects seq and epoch beyond 2^53-1, and names them', () => {
     for (const name of ['seq', 'epoch']) {
       for (const digits of ['9007199254740992', '9007199254740993', '1e16', '1e300']) {
         const received = JSON.stringify({ ...minimal.session, epoch: 1 }).replace(new RegExp(`"${name}":1`), `"${name}":${digits}`);
-        expect(refusal(() => parseEvent(received))).toMatchObject({ code: 'unsafe-integer', path: `$.${name}` });
+        expect(thrownBy(() => parseEvent(received))).toMatchObject({ code: 'unsafe-integer', path: `$.${name}` });
       }
     }
     expect(parseEvent(text.replace('"seq":1', '"seq":9007199254740991')).event.seq).toBe(Number.MAX_SAFE_INTEGER);
@@ -115,7 +115,7 @@ describe('parseEvent', () => {
   it('parseEvent rejects negative, fractional, boolean and string values of seq and epoch [E-023]', () => {
     for (const name of ['seq', 'epoch']) {
       for (const value of [-1, 1.5, true, '1', [1]]) {
-        const error = refusal(() => parseEvent(JSON.stringify({ ...minimal.session, [name]: value })));
+        const error = thrownBy(() => parseEvent(JSON.stringify({ ...minimal.session, [name]: value })));
         expect(error).toMatchObject({ code: 'invalid-attribute', path: `$.${name}` });
       }
     }
@@ -141,7 +141,7 @@ describe('parseEvent', () => {
       ['"data":{"x":{"y":1},"x":{"y":1}}', '$.data.x'],
     ];
     for (const [members, path] of cases) {
-      const error = refusal(() => parseEvent(withMembers(members)));
+      const error = thrownBy(() => parseEvent(withMembers(members)));
       expect({ members, code: error.code, path: error.path }).toEqual({ members, code: 'duplicate-member', path });
     }
   });
@@ -152,8 +152,8 @@ describe('parseEvent', () => {
   });
 
   it('parseEvent reports a duplicate member before other problems', () => {
-    expect(refusal(() => parseEvent(withMembers('"severity":"loud","severity":"info"')))).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
-    expect(refusal(() => parseEvent(withMembers('"severity":"info","severity":"loud"')))).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
+    expect(thrownBy(() => parseEvent(withMembers('"severity":"loud","severity":"info"')))).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
+    expect(thrownBy(() => parseEvent(withMembers('"severity":"info","severity":"loud"')))).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
   });
 
   it('parseEvent rejects lone surrogates in names and values, raw or escaped', () => {
@@ -171,7 +171,7 @@ describe('parseEvent', () => {
       ['"acmenote":"\\ud83d"', '$.acmenote'],
     ];
     for (const [members, path] of cases) {
-      const error = refusal(() => parseEvent(withMembers(members)));
+      const error = thrownBy(() => parseEvent(withMembers(members)));
       expect({ members, code: error.code, path: error.path }).toEqual({ members, code: 'lone-surrogate', path });
     }
   });
@@ -187,14 +187,14 @@ describe('parseEvent', () => {
     expect(Object.getPrototypeOf(event.data)).toBe(Object.prototype);
     expect(event.data).not.toHaveProperty('polluted');
     expect(json).toContain('"__proto__":{"polluted":true}');
-    expect(refusal(() => parseEvent(withMembers('"__proto__":{"session":"s"}')))).toMatchObject({ code: 'invalid-name', path: '$.__proto__' });
+    expect(thrownBy(() => parseEvent(withMembers('"__proto__":{"session":"s"}')))).toMatchObject({ code: 'invalid-name', path: '$.__proto__' });
   });
 
   it('parseEvent rejects a byte-order mark with its own code', () => {
     for (const input of [`\ufeff${text}`, utf8(`\ufeff${text}`), '\ufeff', '\ufeff[']) {
-      expect(refusal(() => parseEvent(input))).toMatchObject({ code: 'byte-order-mark', path: '$', section: 'AEP-0001 §5' });
+      expect(thrownBy(() => parseEvent(input))).toMatchObject({ code: 'byte-order-mark', path: '$', section: 'AEP-0001 §5' });
     }
-    expect(refusal(() => parseEvent(` \ufeff${text}`)).code).toBe('invalid-json');
+    expect(thrownBy(() => parseEvent(` \ufeff${text}`)).code).toBe('invalid-json');
     expect(parseEvent(text.replace('"Bash"', '"\ufeffBash"')).event.subject).toBe('\ufeffBash');
   });
 
@@ -215,14 +215,14 @@ describe('parseEvent', () => {
       [`[${text}]`, 'not-an-object'],
       ['{}', 'missing-attribute'],
     ];
-    for (const [input, code] of cases) expect({ input, code: refusal(() => parseEvent(input)).code }).toEqual({ input, code });
+    for (const [input, code] of cases) expect({ input, code: thrownBy(() => parseEvent(input)).code }).toEqual({ input, code });
   });
 
   it('parseEvent names the place of a problem, but no value', () => {
-    const error = refusal(() => parseEvent(JSON.stringify({ ...minimal.session, severity: 'top-secret' })));
+    const error = thrownBy(() => parseEvent(JSON.stringify({ ...minimal.session, severity: 'top-secret' })));
     expect(error.message).toBe('$.severity: must be one of the six severities (AEP-0001 §5.1)');
-    expect(refusal(() => parseEvent('{"token":"hunter2"')).message).not.toContain('hunter2');
-    expect(refusal(() => parseEvent('{"token":"hunter2"')).cause).toBeUndefined();
+    expect(thrownBy(() => parseEvent('{"token":"hunter2"')).message).not.toContain('hunter2');
+    expect(thrownBy(() => parseEvent('{"token":"hunter2"')).cause).toBeUndefined();
   });
 
   it('parseEvent returns output of wireEvent unchanged', () => {

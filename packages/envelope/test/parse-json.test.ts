@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 import { parseJson } from '../src/index.js';
 import { json } from './arbitraries.js';
-import { refusal, runs } from './support.js';
+import { thrownBy, runs } from './support.js';
 
 describe('parseJson', () => {
   it('parseJson returns the same as JSON.parse', () => {
@@ -26,8 +26,8 @@ describe('parseJson', () => {
       ['\ufeff1', 'byte-order-mark'],
       ['{a:1}', 'invalid-json'],
     ] as const) {
-      expect(refusal(() => parseJson(text)).code).toBe(code);
-      expect(refusal(() => parseJson(text, { bigints: true })).code).toBe(code);
+      expect(thrownBy(() => parseJson(text)).code).toBe(code);
+      expect(thrownBy(() => parseJson(text, { bigints: true })).code).toBe(code);
     }
   });
 

@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { inspectText } from '../src/inspect-text.js';
-import { compactLength, isCompact, isProven } from '../src/proof.js';
+import { compactLength, isCompact, isProvenByCount } from '../src/proof.js';
 import { parseJson, type JsonValue } from '../src/index.js';
-import { refusal, runs } from './support.js';
+import { thrownBy, runs } from './support.js';
 
 /** A JSON text, and whether it has duplicate members or lone surrogates. */
 interface Written {
@@ -62,7 +62,7 @@ describe('the cheap proofs', () => {
   const check = ({ text, twice, broken }: Written): { byLength: boolean; byCount: boolean } => {
     const value = JSON.parse(text) as JsonValue;
     const byLength = isCompact(text, compactLength(value, 64));
-    const byCount = isProven(text, value, 64);
+    const byCount = isProvenByCount(text, value, 64);
     if (twice || broken) expect({ text, byLength, byCount }).toEqual({ text, byLength: false, byCount: false });
     const code = inspectText(text, 64)?.code;
     if (twice && broken) expect(['duplicate-member', 'lone-surrogate']).toContain(code);
@@ -99,7 +99,7 @@ describe('the cheap proofs', () => {
   it('parseJson gives the same result with the fast checks as without', () => {
     fc.assert(
       fc.property(written, ({ text, twice, broken }) => {
-        if (twice || broken) expect(['duplicate-member', 'lone-surrogate']).toContain(refusal(() => parseJson(text)).code);
+        if (twice || broken) expect(['duplicate-member', 'lone-surrogate']).toContain(thrownBy(() => parseJson(text)).code);
         else expect(parseJson(text)).toEqual(JSON.parse(text));
       }),
       runs(1000),
@@ -110,7 +110,7 @@ describe('the cheap proofs', () => {
     for (const value of [{ a: 1, b: [1, 22, 333, 4444, 55555, 1700000000001], c: { d: 'text "quoted"\n', e: null, f: true, g: false } }, { x: -12, y: 0.25, z: 1234.5 }, {}, { a: [], b: {} }]) {
       const text = JSON.stringify(value);
       expect(isCompact(text, compactLength(value, 64))).toBe(true);
-      expect(isProven(text, value, 64)).toBe(true);
+      expect(isProvenByCount(text, value, 64)).toBe(true);
     }
   });
 
@@ -128,7 +128,7 @@ describe('the cheap proofs', () => {
     }
   });
 
-  it('isProven ignores quotes and colons inside strings, unless a string starts with a colon', () => {
+  it('isProvenByCount ignores quotes and colons inside strings, unless a string starts with a colon', () => {
     for (const [text, proven] of [
       ['{ "a": "{\\"b\\":1,\\"c\\" : [\\":\\"]}" }', true],
       ['{ "a": "x\\\\" , "b" : 1 }', true],
@@ -136,7 +136,7 @@ describe('the cheap proofs', () => {
       ['{ "a": ":x" }', false],
       ['{ "a": " :x" }', false],
     ] as const) {
-      expect(isProven(text, JSON.parse(text) as JsonValue, 64), text).toBe(proven);
+      expect(isProvenByCount(text, JSON.parse(text) as JsonValue, 64), text).toBe(proven);
       expect(inspectText(text, 64)).toBeUndefined();
     }
   });
@@ -165,8 +165,8 @@ describe('the cheap proofs', () => {
       for (const text of ['{"a":1,"a":1}', '{"a":1,"x":1,"x":1}', '{"a":{"b":1,"b":1}}', '{"x":1,"x":1}']) {
         const value = JSON.parse(text) as JsonValue;
         expect(isCompact(text, compactLength(value, 64))).toBe(false);
-        expect(isProven(text, value, 64)).toBe(false);
-        expect(refusal(() => parseJson(text)).code).toBe('duplicate-member');
+        expect(isProvenByCount(text, value, 64)).toBe(false);
+        expect(thrownBy(() => parseJson(text)).code).toBe('duplicate-member');
       }
     } finally {
       Reflect.deleteProperty(Object.prototype, 'x');

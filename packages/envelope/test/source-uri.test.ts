@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { sourceUri, validateEvent } from '../src/index.js';
-import { brief, minimal, refusal, runs } from './support.js';
+import { brief, minimal, thrownBy, runs } from './support.js';
 
 /** The characters of RFC 3986. `%` only before two hex digits. */
 const RFC3986 = /^aep:\/\/(?:[A-Za-z0-9._~!$&'()*+,;=-]|%[0-9A-F]{2})+\/agent\/(?:[A-Za-z0-9._~!$&'()*+,;=:@-]|%[0-9A-F]{2})+(?:\/session\/(?:[A-Za-z0-9._~!$&'()*+,;=:@-]|%[0-9A-F]{2})+)?$/;
@@ -31,8 +31,8 @@ describe('sourceUri', () => {
 
   it('sourceUri rejects an empty part and lone surrogates', () => {
     for (const parts of [{ host: '', agent: 'a' }, { host: 'h', agent: '' }, { host: 'h', agent: 'a', session: '' }]) {
-      expect(brief(refusal(() => sourceUri(parts)))).toBe('invalid-attribute $.source');
+      expect(brief(thrownBy(() => sourceUri(parts)))).toBe('invalid-attribute $.source');
     }
-    expect(brief(refusal(() => sourceUri({ host: 'h', agent: 'a', session: '\ud83d' })))).toBe('lone-surrogate $.source');
+    expect(brief(thrownBy(() => sourceUri({ host: 'h', agent: 'a', session: '\ud83d' })))).toBe('lone-surrogate $.source');
   });
 });

@@ -35,7 +35,7 @@ export const full: AepEvent = {
 };
 
 /** Returns the EnvelopeError that a function throws. */
-export function refusal(work: () => unknown): EnvelopeError {
+export function thrownBy(work: () => unknown): EnvelopeError {
   try {
     work();
   } catch (error) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { isEvent, parseEvent, validateEvent, type AepEvent } from '../src/index.js';
-import { brief, full, minimal, refusal, without } from './support.js';
+import { brief, full, minimal, thrownBy, without } from './support.js';
 
 const CONTEXT = ['aep', 'id', 'type', 'subject', 'time', 'source', 'agent', 'session', 'run', 'step', 'seq', 'epoch', 'cause', 'traceparent', 'severity', 'capture', 'data'];
 
@@ -10,7 +10,7 @@ function verdict(event: object): string {
   const issue = brief(validateEvent(event));
   expect(isEvent(event)).toBe(issue === 'valid');
   if (issue === 'valid') parseEvent(JSON.stringify(event));
-  else expect(brief(refusal(() => parseEvent(JSON.stringify(event))))).toBe(issue);
+  else expect(brief(thrownBy(() => parseEvent(JSON.stringify(event))))).toBe(issue);
   return issue;
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 import { createId, parseEvent, wireEvent, type AepEvent } from '../src/index.js';
 import { ODD_NAMES, ODD_VALUES, validEvent } from './arbitraries.js';
-import { brief, full, minimal, refusal, runs, without, type Loose } from './support.js';
+import { brief, full, minimal, thrownBy, runs, without, type Loose } from './support.js';
 
 const emit = (event: object): string => {
   try {
@@ -171,10 +171,10 @@ describe('wireEvent', () => {
   it('wireEvent rejects Events above the limits, as a receiver does', () => {
     const nested = { ...full, data: { a: { b: { c: 1 } } } };
     expect(wireEvent(nested, { maxDepth: 4 }).event).toEqual(nested);
-    expect(brief(refusal(() => wireEvent(nested, { maxDepth: 3 })))).toBe('too-deep $.data.a.b');
+    expect(brief(thrownBy(() => wireEvent(nested, { maxDepth: 3 })))).toBe('too-deep $.data.a.b');
     const { json } = wireEvent(full);
     expect(wireEvent(full, { maxBytes: json.length }).json).toBe(json);
-    expect(refusal(() => wireEvent(full, { maxBytes: json.length - 1 })).code).toBe('too-large');
+    expect(thrownBy(() => wireEvent(full, { maxBytes: json.length - 1 })).code).toBe('too-large');
   });
 
   it('wireEvent returns a copy that later changes of the argument do not affect', () => {

@@ -3,13 +3,13 @@ import { createIdFactory } from '@aepkit/envelope';
 
 export function makeTexts(count, sessions) {
   let now = Date.UTC(2026, 0, 1);
-  const createId = createIdFactory({ now: () => now });
+  const createId = createIdFactory();
   return Array.from({ length: count }, (_, index) => {
     now += 3;
     const session = index % sessions;
     return JSON.stringify({
       aep: '0.1',
-      id: createId(),
+      id: createId(now),
       type: 'tool.completed',
       time: new Date(now).toISOString(),
       source: `aep://host${session % 10}/agent/claude-code/session/sess-${session}`,

@@ -1,4 +1,4 @@
-import { after, type Timers } from './timers.js';
+// Helpers for tasks that wait: queues, order, deadlines and timers.
 
 /** A first-in, first-out queue. Unlike that of a long array, its `shift` takes constant time on average. */
 export class Fifo<T> {
@@ -89,4 +89,50 @@ export async function withDeadline<T>(timers: Timers, ms: number, signal: AbortS
     cancel();
     signal?.removeEventListener('abort', abort);
   }
+}
+
+/** Longest delay of a timer, in milliseconds: 24.8 days. A timer with a longer delay fires immediately. */
+export const MAX_TIMER_MS = 2_147_483_647;
+
+/** A kind of timers: {@link systemTimers} or {@link backgroundTimers}. */
+export interface Timers {
+  setTimeout(callback: () => void, ms: number): unknown;
+}
+
+/** The timers of the platform. */
+export const systemTimers: Timers = {
+  setTimeout: (callback, ms) => setTimeout(callback, ms),
+};
+
+/** The timers of the platform, without keeping a Node process alive. */
+export const backgroundTimers: Timers = {
+  setTimeout(callback, ms) {
+    const timer = setTimeout(callback, ms) as number | { readonly unref?: () => void };
+    // Browsers return a number.
+    if (typeof timer === 'object') timer.unref?.();
+    return timer;
+  },
+};
+
+/** Calls back after a delay, or never if it exceeds {@link MAX_TIMER_MS}. Returns a function that cancels. */
+export function after(timers: Timers, ms: number, callback: () => void): () => void {
+  if (ms > MAX_TIMER_MS) return () => undefined;
+  const timer = timers.setTimeout(callback, ms);
+  return () => clearTimeout(timer as number);
+}
+
+/** Waits for `ms` milliseconds. Returns false if the signal was aborted first. */
+export function delay(timers: Timers, ms: number, signal?: AbortSignal): Promise<boolean> {
+  if (signal?.aborted === true) return Promise.resolve(false);
+  return new Promise((resolve) => {
+    const abort = (): void => {
+      cancel();
+      resolve(false);
+    };
+    const cancel = after(timers, ms, () => {
+      signal?.removeEventListener('abort', abort);
+      resolve(true);
+    });
+    signal?.addEventListener('abort', abort, { once: true });
+  });
 }

@@ -61,7 +61,7 @@ export class BoundedMap<V> {
   /** Returns a value and makes its entry the newest. */
   touch(key: string): V | undefined {
     const entry = this.#newest?.key === key ? this.#newest : this.#entries.get(key);
-    if (entry !== undefined) this.#renew(entry);
+    if (entry !== undefined) this.#makeNewest(entry);
     return entry?.value;
   }
 
@@ -72,7 +72,8 @@ export class BoundedMap<V> {
       this.#totalSize += size - known.size;
       known.value = value;
       known.size = size;
-      this.#renew(known);
+      this.#makeNewest(known);
+      // The value may have grown.
       this.#makeRoom(0, 0);
       return true;
     }
@@ -87,7 +88,9 @@ export class BoundedMap<V> {
   delete(key: string): boolean {
     const entry = this.#entries.get(key);
     if (entry === undefined) return false;
-    this.#remove(entry);
+    this.#entries.delete(key);
+    this.#totalSize -= entry.size;
+    this.#unlink(entry);
     return true;
   }
 
@@ -107,6 +110,7 @@ export class BoundedMap<V> {
     for (let entry = this.#oldest; entry !== undefined; entry = entry.newer) yield entry.value;
   }
 
+  /** Evicts until a number of further entries with this total size fits. Returns whether it does. */
   #makeRoom(entries: number, size: number): boolean {
     const { maxSize = Infinity, canEvict, onEvict } = this.#options;
     if (size > maxSize || entries > this.#maxEntries) return false;
@@ -114,20 +118,14 @@ export class BoundedMap<V> {
       const oldest = this.#oldest;
       // Without a new entry, the newest one is what `set` has just replaced.
       if (oldest === undefined || (entries === 0 && oldest === this.#newest) || canEvict?.(oldest.value) === false) return false;
-      this.#remove(oldest);
+      this.delete(oldest.key);
       this.#evicted += 1;
       onEvict?.(oldest.value, oldest.key);
     }
     return true;
   }
 
-  #remove(entry: Entry<V>): void {
-    this.#entries.delete(entry.key);
-    this.#totalSize -= entry.size;
-    this.#unlink(entry);
-  }
-
-  #renew(entry: Entry<V>): void {
+  #makeNewest(entry: Entry<V>): void {
     if (entry === this.#newest) return;
     this.#unlink(entry);
     this.#append(entry);

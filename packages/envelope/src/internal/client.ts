@@ -1,4 +1,7 @@
+// Helpers for HTTP clients: URLs, tokens, responses within a size limit, and the delay before a retry.
 import type { AepEvent, WireEvent } from '../event.js';
+import { isObject } from '../json.js';
+import { ignoreErrors } from './values.js';
 
 /** The part of `fetch` that clients use. */
 export type FetchLike = (url: string, init: RequestInit) => Promise<Response>;
@@ -22,4 +25,54 @@ export function bearer(token: string | undefined): Record<string, string> {
   if (token === undefined) return {};
   if (!/^[\x21-\x7e]+$/.test(token)) throw new TypeError('token must be visible ASCII characters, without spaces');
   return { authorization: `Bearer ${token}` };
+}
+
+/** Returns the body of a response as text, or undefined if it is longer than this many bytes. */
+export async function responseText(response: Response, maxBytes: number): Promise<string | undefined> {
+  if (response.body === null) return '';
+  const reader = (response.body as ReadableStream<Uint8Array>).getReader();
+  const decoder = new TextDecoder();
+  let text = '';
+  let size = 0;
+  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+    size += read.value.length;
+    if (size > maxBytes) {
+      await reader.cancel();
+      return undefined;
+    }
+    text += decoder.decode(read.value, { stream: true });
+  }
+  return text + decoder.decode();
+}
+
+const MAX_ERROR_BYTES = 65_536;
+
+/** Returns the JSON object in the body of an error response. Without one that can be read, returns an empty object. */
+export async function responseObject(response: Response): Promise<Readonly<Record<string, unknown>>> {
+  const body = await responseText(response, MAX_ERROR_BYTES).catch(() => undefined);
+  const value = ignoreErrors((): unknown => JSON.parse(body ?? ''));
+  return isObject(value) ? value : {};
+}
+
+/**
+ * Returns the delay before a retry, in milliseconds: a random time in the upper half of a span that doubles with each failure. So clients
+ * that failed together do not retry together.
+ *
+ * @param failures failures in a row before this one, from 0
+ */
+export function backoffMs(failures: number, { minMs, maxMs }: { readonly minMs: number; readonly maxMs: number }): number {
+  // Limit the exponent, so that the power stays finite.
+  const span = Math.min(maxMs, minMs * 2 ** Math.min(failures, 52));
+  return Math.round((span / 2) * (1 + Math.random()));
+}
+
+const HTTP_DATE = /^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]{0,6}, .{1,40} GMT$/;
+
+/** Returns the delay that a `Retry-After` header asks for, in milliseconds, or undefined if it is neither seconds nor a date. */
+export function parseRetryAfter(header: string | null): number | undefined {
+  const value = header?.trim() ?? '';
+  if (/^\d{1,12}$/.test(value)) return Number(value) * 1_000;
+  // `Date.parse` alone accepts much more than the header allows.
+  const date = HTTP_DATE.test(value) ? Date.parse(value) : Number.NaN;
+  return Number.isNaN(date) ? undefined : Math.max(0, date - Date.now());
 }

@@ -1,3 +1,16 @@
+import { ignoreErrors } from './values.js';
+
+/** Base class of our errors. Programs compare `code`, never the message. */
+export class CodedError<Code extends string> extends Error {
+  readonly code: Code;
+
+  constructor(code: Code, message: string, options?: ErrorOptions) {
+    // `{ cause: undefined }` would create a member that shows up in logs.
+    super(message, options?.cause === undefined ? undefined : options);
+    this.code = code;
+  }
+}
+
 /**
  * Whether a value is an error with this name and an HTTP status. For `instanceof` of our error classes: an app may have two copies of a
  * package, so it compares no classes.
@@ -18,21 +31,18 @@ export interface RejectedRequest<Code extends string = string> {
   readonly cause?: unknown;
 }
 
-/** Thrown to answer a request with an error response. The client sees the message. */
-export class RouteError<Code extends string = string> extends Error {
+/** Thrown to answer a request with an error response. The client sees the message, and the code as the member `error`. */
+export class RouteError<Code extends string = string> extends CodedError<Code> {
   override readonly name = 'RouteError';
   /** HTTP status of the response. */
   readonly status: number;
-  /** The `error` member of the response. */
-  readonly code: Code;
   readonly headers: Readonly<Record<string, string>>;
   /** Further members of the response. */
   readonly members: Readonly<Record<string, unknown>>;
 
   constructor(status: number, code: Code, message: string, headers: Readonly<Record<string, string>> = {}, members: Readonly<Record<string, unknown>> = {}) {
-    super(message);
+    super(code, message);
     this.status = status;
-    this.code = code;
     this.headers = headers;
     this.members = members;
   }
@@ -41,7 +51,7 @@ export class RouteError<Code extends string = string> extends Error {
     return isStatusError(value, 'RouteError');
   }
 
-  /** Returns the information for `onRejection`. `cause` is what was thrown. */
+  /** Returns the information that bindings pass to their `onRejection` callback. `cause` is what was thrown. */
   describe(cause: unknown): RejectedRequest<Code> {
     const { status, code: error, members } = this;
     return { status, error, ...(typeof members.code === 'string' ? { code: members.code } : {}), ...(status >= 500 ? { cause } : {}) };
@@ -55,22 +65,18 @@ export class RouteError<Code extends string = string> extends Error {
 export function queryParameters<Name extends string>(url: string, names: readonly Name[], code: string): ReadonlyMap<Name, string> {
   const values = new Map<Name, string>();
   for (const pair of /\?([^#]*)/.exec(url)?.[1]?.split('&') ?? []) {
-    const [given = '', ...value] = pair.split('=');
+    const [given = '', ...valueParts] = pair.split('=');
     const decoded = decode(given);
     const name = names.find((each) => each === decoded);
     if (name === undefined) continue;
-    if (values.has(name)) throw new RouteError(400, code, `The parameter ${name} is given more than once.`);
-    const text = decode(value.join('='));
-    if (text === undefined) throw new RouteError(400, code, `The parameter ${name} is not percent-encoded UTF-8.`);
-    values.set(name, text);
+    if (values.has(name)) throw new RouteError(400, code, `the parameter ${name} must be given only once`);
+    const value = decode(valueParts.join('='));
+    if (value === undefined) throw new RouteError(400, code, `the parameter ${name} must be percent-encoded UTF-8`);
+    values.set(name, value);
   }
   return values;
 }
 
-function decode(text: string): string | undefined {
-  try {
-    return decodeURIComponent(text.replaceAll('+', ' '));
-  } catch {
-    return undefined;
-  }
+function decode(encoded: string): string | undefined {
+  return ignoreErrors(() => decodeURIComponent(encoded.replaceAll('+', ' ')));
 }

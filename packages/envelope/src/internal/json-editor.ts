@@ -3,6 +3,7 @@ import { endOfString } from '../inspect-text.js';
 const SPACE = 0x20;
 const QUOTE = 0x22;
 const COMMA = 0x2c;
+/** A number, `true`, `false` or `null`. */
 const SCALAR = /[-+.\w]+/y;
 
 /**
@@ -13,6 +14,7 @@ const SCALAR = /[-+.\w]+/y;
 export class JsonEditor {
   readonly #text: string;
   readonly #hasEscapes: boolean;
+  /** Index of the next character to read. */
   #at = 0;
   #output = '';
   /** The text up to here has been copied to the output, or left out. */
@@ -47,7 +49,8 @@ export class JsonEditor {
       // A removed value takes the comma before it along, or the one after it if it is the first.
       if (!isKept) this.#splice(hasKept ? start - 1 : start, !hasKept && hasMore ? this.#at + 1 : this.#at, '');
       hasKept ||= isKept;
-      if (hasMore) start = this.#at += 1;
+      if (hasMore) this.#at += 1;
+      start = this.#at;
     }
     this.#expect(close);
   }

@@ -1,4 +1,4 @@
-import { MAX_TIMER_MS } from './timers.js';
+import { MAX_TIMER_MS } from './async.js';
 
 /** Returns a limit. Throws RangeError unless it is a whole number of at least `least`, or `Infinity` for "no limit". */
 export function checkLimit(name: string, value: number, least = 1): number {

@@ -15,8 +15,11 @@ export function ignoreErrors<T>(call: () => T): T | undefined {
   }
 }
 
-/** Digits of a ULID: Crockford's base 32. */
-export const ULID_ALPHABET = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
+/** Freezes a value and everything in it. Uses recursion, so the depth of the value must be limited. */
+export function deepFreeze<T>(value: T): T {
+  if (typeof value === 'object' && value !== null) Object.values(value).forEach(deepFreeze);
+  return Object.freeze(value);
+}
 
 /** Returns the length of a well-formed string in UTF-8, in bytes. */
 export function utf8Length(text: string): number {
@@ -25,7 +28,7 @@ export function utf8Length(text: string): number {
   let bytes = text.length;
   for (let index = 0; index < text.length; index += 1) {
     const unit = text.charCodeAt(index);
-    // Each half of a surrogate pair counts for two of its four bytes.
+    // One byte per unit is counted already. Units below 0x800 and halves of surrogate pairs need two bytes, all others three.
     if (unit >= 0x80) bytes += unit < 0x800 || (unit >= 0xd800 && unit <= 0xdfff) ? 1 : 2;
   }
   return bytes;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { after, backgroundTimers, backoffMs, checkDuration, checkInteger, checkLimit, delay, MAX_TIMER_MS, parseRetryAfter, resolveLimits, systemTimers, type Timers, utf8Length } from '../../src/internal.js';
+import { after, backgroundTimers, backoffMs, checkDuration, checkInteger, checkLimit, delay, MAX_TIMER_MS, parseRetryAfter, resolveLimits, systemTimers, utf8Length } from '../../src/internal.js';
 
 describe('numeric options', () => {
   it('checkLimit and checkInteger accept whole numbers, and Infinity if the limit can be turned off', () => {
@@ -34,15 +34,7 @@ describe('numeric options', () => {
 });
 
 describe('timers', () => {
-  /** Runs callbacks when told. */
-  const manual = (): Timers & { readonly pending: Map<number, () => void> } => {
-    const pending = new Map<number, () => void>();
-    return {
-      pending,
-      setTimeout: (callback, ms) => (pending.set(ms, callback), ms),
-      clearTimeout: (timer) => void pending.delete(timer as number),
-    };
-  };
+  afterEach(() => void vi.useRealTimers());
 
   it('after calls back once, unless it is cancelled', async () => {
     for (const timers of [systemTimers, backgroundTimers]) {
@@ -56,23 +48,23 @@ describe('timers', () => {
   });
 
   it('after never calls back if the delay is too long for a timer', () => {
-    const timers = manual();
-    after(timers, MAX_TIMER_MS + 1, () => undefined)();
-    after(timers, Infinity, () => undefined)();
-    expect(timers.pending.size).toBe(0);
+    vi.useFakeTimers();
+    after(systemTimers, MAX_TIMER_MS + 1, () => undefined);
+    after(systemTimers, Infinity, () => undefined);
+    expect(vi.getTimerCount()).toBe(0);
   });
 
   it('delay waits until the time has passed or the signal is aborted', async () => {
-    const timers = manual();
-    const over = delay(timers, 5, new AbortController().signal);
-    timers.pending.get(5)?.();
+    vi.useFakeTimers();
+    const over = delay(systemTimers, 5, new AbortController().signal);
+    vi.advanceTimersByTime(5);
     expect(await over).toBe(true);
 
     const controller = new AbortController();
-    const aborted = delay(timers, 7, controller.signal);
+    const aborted = delay(systemTimers, 7, controller.signal);
     controller.abort();
-    expect([await aborted, await delay(timers, 9, controller.signal)]).toEqual([false, false]);
-    expect([timers.pending.has(7), timers.pending.has(9)]).toEqual([false, false]);
+    expect([await aborted, await delay(systemTimers, 9, controller.signal)]).toEqual([false, false]);
+    expect(vi.getTimerCount()).toBe(0);
   });
 });
 

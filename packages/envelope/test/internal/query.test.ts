@@ -17,10 +17,10 @@ describe('queryParameters', () => {
   });
 
   it('queryParameters throws if a parameter occurs twice', () => {
-    for (const query of ['?from=1&from=1', '?from=1&x=2&%66rom=1']) expect(() => read(query)).toThrow('The parameter from is given more than once.');
+    for (const query of ['?from=1&from=1', '?from=1&x=2&%66rom=1']) expect(() => read(query)).toThrow('the parameter from must be given only once');
   });
 
   it.each(['%FF', '%', '%zz', '%C3', '%ED%A0%80'])('queryParameters throws for %s, which is not valid percent-encoding', (value) => {
-    expect(() => read(`?access_token=${value}`)).toThrow(expect.objectContaining({ status: 400, code: 'invalid-filter', message: 'The parameter access_token is not percent-encoded UTF-8.' }) as Error);
+    expect(() => read(`?access_token=${value}`)).toThrow(expect.objectContaining({ status: 400, code: 'invalid-filter', message: 'the parameter access_token must be percent-encoded UTF-8' }) as Error);
   });
 });
