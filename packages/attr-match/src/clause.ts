@@ -1,5 +1,5 @@
 // A clause is one member of a filter, such as `"agent": ["a", "b"]`. This file has its types, and tests it against an Event.
-import type { AepEvent, Severity } from '@aepkit/envelope';
+import { type AepEvent, DEFAULT_CAPTURE, DEFAULT_EPOCH, DEFAULT_SEVERITY, type Severity } from '@aepkit/envelope';
 
 /** A string, an integer or a boolean. Integers beyond ±(2^53−1) are bigints. */
 export type FilterScalar = string | number | bigint | boolean;
@@ -29,16 +29,15 @@ export function canonicalScalar(value: unknown): FilterScalar | undefined {
 }
 
 /** Returns the JSON type of a scalar. */
-export function scalarKind(scalar: FilterScalar): 'string' | 'number' | 'boolean' {
-  const kind = typeof scalar;
-  return kind === 'bigint' ? 'number' : (kind as 'string' | 'number' | 'boolean');
+export function scalarKind(scalar: FilterScalar): string {
+  return typeof scalar === 'bigint' ? 'number' : typeof scalar;
 }
 
 /** Default values of absent attributes (AEP-0003 §6.2.5). */
 export const ATTRIBUTE_DEFAULTS: ReadonlyMap<string, FilterScalar> = new Map<string, FilterScalar>([
-  ['severity', 'info'],
-  ['capture', 'metadata'],
-  ['epoch', 0],
+  ['severity', DEFAULT_SEVERITY],
+  ['capture', DEFAULT_CAPTURE],
+  ['epoch', DEFAULT_EPOCH],
 ]);
 
 /**
@@ -53,7 +52,7 @@ export function attributeValue(event: AepEvent, key: string): FilterScalar | und
 /** One compiled member of a filter. A severity comparison is stored as the set of levels within its bounds. */
 export interface Clause {
   readonly key: string;
-  /** The predicate in normal form. */
+  /** The value of the member in normal form: sorted, without duplicates, a single value without an array. */
   readonly predicate: FilterPredicate;
   /** The values that match. */
   readonly values: ReadonlySet<FilterScalar>;
@@ -80,16 +79,17 @@ export function clauseTest(key: string, values: ReadonlySet<FilterScalar>, prefi
 }
 
 function typeTest(values: ReadonlySet<FilterScalar>, prefixes: readonly string[]): EventTest {
-  const heads = prefixes.map((prefix) => `${prefix}.`);
+  const starts = prefixes.map((prefix) => `${prefix}.`);
   return (event) => {
     const type = attributeValue(event, 'type');
-    return typeof type === 'string' && (values.has(type) || heads.some((head) => type.startsWith(head)));
+    return typeof type === 'string' && (values.has(type) || starts.some((start) => type.startsWith(start)));
   };
 }
 
 /** Returns a test that is true if every clause matches, also if there is none. */
 export function everyClause(clauses: readonly Clause[]): EventTest {
   const tests = clauses.map((clause) => clause.test);
+  // Most filters have one or two clauses, and are faster without the loop.
   const [first = () => true, second] = tests;
   if (second === undefined) return first;
   return tests.length === 2 ? (event) => first(event) && second(event) : (event) => tests.every((test) => test(event));

@@ -1,10 +1,10 @@
 // Validates a filter and compiles it into clauses, one for each of its members.
-import { CORE_ATTRIBUTES, EnvelopeError, isExtensionName, parseJson, SEVERITIES, type Severity } from '@aepkit/envelope';
-import { isObject, isSeverity, memberPath, resolveLimits, utf8Length } from '@aepkit/envelope/internal';
+import { CORE_ATTRIBUTES, EnvelopeError, isExtensionName, parseJson, SEVERITIES, type Severity, severityRank } from '@aepkit/envelope';
+import { defined, isPlainObject, isSeverity, memberPath, resolveLimits, utf8Length } from '@aepkit/envelope/internal';
 
 import { canonicalScalar, type Clause, clauseTest, type FilterScalar, scalarKind, type SeverityRange } from './clause.js';
 import { FilterError, type FilterErrorCode } from './errors.js';
-import { compareText, type Filter, filterOf } from './filter.js';
+import { createFilter, type Filter } from './filter.js';
 
 /** Limits of a filter. `Infinity` turns one off. */
 export interface FilterLimits {
@@ -36,16 +36,17 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
  */
 export function compileFilter(value: unknown, limits: FilterLimits = {}): Filter {
   const budget = { ...resolveLimits(limits, DEFAULT_LIMITS), bytes: 0, values: 0 };
+  // Inherited members would be dropped silently, and the filter would match more than it should.
   if (!isPlainObject(value)) reject('not-an-object', '$', 'a filter must be a plain JSON object');
   const keys = Reflect.ownKeys(value);
   if (keys.length > budget.maxKeys) reject('too-many-keys', '$', `more than ${budget.maxKeys} keys`);
-  return filterOf(keys.map((key) => compileMember(key, value, budget)));
+  return createFilter(keys.map((key) => compileMember(key, value, budget)));
 }
 
 function compileMember(key: string | symbol, filter: Record<string, unknown>, budget: Budget): Clause {
   if (typeof key === 'symbol') reject('invalid-key', '$', 'a symbol cannot be the name of an attribute');
   const path = memberPath(key);
-  countText(budget, key, path);
+  countBytes(budget, key, path);
   if (NOT_FILTERABLE.has(key)) reject('not-filterable', path, 'this core attribute is not filterable');
   if (!CORE_ATTRIBUTES.includes(key) && !isExtensionName(key)) reject('invalid-key', path, 'neither a filterable core attribute nor a valid extension name');
   return compilePredicate(key, filter[key], path, budget);
@@ -57,8 +58,8 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
     if (length === 0) reject('empty-inclusion', path, 'the array must not be empty');
     countValues(budget, length, path);
     // A hole in a sparse array is not an element, even if the prototype of arrays has one.
-    return listClause(key, Array.from({ length }, (_, i) =>
-      readScalar(key, Object.hasOwn(predicate, i) ? predicate[i] : undefined, `${path}[${i}]`, budget, 'inside an array')));
+    const elements = Array.from({ length }, (_, index): unknown => (Object.hasOwn(predicate, index) ? predicate[index] : undefined));
+    return listClause(key, elements.map((element, index) => readScalar(key, element, `${path}[${index}]`, budget)));
   }
   if (isPlainObject(predicate)) {
     if (key !== 'severity') reject(misplacedObjectCode(predicate), path, 'only severity can have a comparison');
@@ -68,17 +69,17 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
   return listClause(key, [readScalar(key, predicate, path, budget)]);
 }
 
-function readScalar(key: string, value: unknown, path: string, budget: Budget, where = 'here'): FilterScalar {
-  if (isPlainObject(value)) reject(misplacedObjectCode(value), path, `an object is not allowed ${where}`);
+function readScalar(key: string, value: unknown, path: string, budget: Budget): FilterScalar {
+  if (isPlainObject(value)) reject(misplacedObjectCode(value), path, 'an object is not allowed inside an array');
   const scalar = canonicalScalar(value);
   if (scalar === undefined) reject('invalid-predicate', path, 'must be a string, an integer or a boolean');
   if (typeof value === 'number' && !Number.isSafeInteger(value)) {
     // This number may have been rounded. Two different integers must not match because of that (AEP-0003 §6.2.2).
     reject('inexact-integer', path, 'pass an integer beyond ±(2^53−1) as text or as a bigint');
   }
-  if (typeof scalar === 'bigint') countText(budget, scalar.toString(), path);
+  if (typeof scalar === 'bigint') countBytes(budget, scalar.toString(), path);
   if (typeof scalar === 'string') {
-    countText(budget, scalar, path);
+    countBytes(budget, scalar, path);
     if (!scalar.isWellFormed()) reject('invalid-predicate', path, 'contains a lone surrogate');
     if (scalar.includes('*') && key !== 'type') reject('pattern-not-allowed', path, 'only type can have a pattern');
     if (scalar.includes('*') && patternPrefix(scalar) === undefined) {
@@ -88,8 +89,8 @@ function readScalar(key: string, value: unknown, path: string, budget: Budget, w
   return scalar;
 }
 
-function listClause(key: string, read: readonly FilterScalar[]): Clause {
-  const scalars = [...new Set(read)].sort(compareScalars);
+function listClause(key: string, given: readonly FilterScalar[]): Clause {
+  const scalars = [...new Set(given)].sort(compareScalars);
   const prefixOf = (scalar: FilterScalar): string | undefined => patternPrefix(String(scalar));
   const prefixes = scalars.flatMap((scalar) => prefixOf(scalar) ?? []);
   const values = new Set(scalars.filter((scalar) => prefixOf(scalar) === undefined));
@@ -99,33 +100,30 @@ function listClause(key: string, read: readonly FilterScalar[]): Clause {
 }
 
 function rangeClause(range: Record<string, unknown>, path: string): Clause {
+  // Without a prototype, a polluted Object.prototype cannot add a bound.
   const bounds = Object.create(null) as { gte?: Severity; lte?: Severity };
   const operators = Reflect.ownKeys(range);
   for (const operator of operators) {
-    if (operator !== 'gte' && operator !== 'lte') {
-      const at = typeof operator === 'symbol' ? path : memberPath(operator, path);
-      reject('invalid-comparison', at, 'the operators are gte and lte');
-    }
+    const at = typeof operator === 'symbol' ? path : memberPath(operator, path);
+    if (operator !== 'gte' && operator !== 'lte') reject('invalid-comparison', at, 'the operators are gte and lte');
     const level = range[operator];
-    if (!isSeverity(level)) reject('invalid-comparison', `${path}.${operator}`, 'unknown severity');
+    if (!isSeverity(level)) reject('invalid-comparison', at, 'unknown severity');
     bounds[operator] = level;
   }
   if (operators.length === 0) reject('invalid-comparison', path, 'a comparison needs gte, lte or both');
   const { gte, lte } = bounds;
-  const normal: SeverityRange = Object.assign(Object.create(null) as SeverityRange, gte && { gte }, lte && { lte });
-  const low = gte === undefined ? 0 : SEVERITIES.indexOf(gte);
-  const high = lte === undefined ? SEVERITIES.length : SEVERITIES.indexOf(lte) + 1;
-  const values = new Set(SEVERITIES.slice(low, high));
+  const normal: SeverityRange = Object.assign(Object.create(null) as SeverityRange, defined({ gte, lte }));
+  const values = new Set(SEVERITIES.slice(severityRank(gte ?? 'debug'), severityRank(lte ?? 'critical') + 1));
   return { key: 'severity', predicate: Object.freeze(normal), values, prefixes: [], test: clauseTest('severity', values, []) };
 }
 
-/** Limits on the size of one filter, counted while it is read. */
+/** The limits of one filter, and how much of them it has used so far. */
 interface Budget extends Required<FilterLimits> {
   bytes: number;
   values: number;
 }
 
-function countText(budget: Budget, text: string, path: string): void {
+function countBytes(budget: Budget, text: string, path: string): void {
   // A UTF-16 unit needs at least one byte of UTF-8. So a string with too many units need not be read.
   budget.bytes += text.length > budget.maxTextBytes ? text.length : utf8Length(text);
   if (budget.bytes > budget.maxTextBytes) reject('too-large', path, `more than ${budget.maxTextBytes} bytes`);
@@ -136,19 +134,14 @@ function countValues(budget: Budget, count: number, path: string): void {
   if (budget.values > budget.maxValues) reject('too-many-values', path, `more than ${budget.maxValues} values`);
 }
 
-function isPlainObject(value: unknown): value is Record<string, unknown> {
-  if (!isObject(value)) return false;
-  // Inherited members would be dropped silently, and the filter would match more than it should.
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
+/** Sorts different scalars by their JSON type, then by value. */
+function compareScalars(a: FilterScalar, b: FilterScalar): number {
+  const isBefore = scalarKind(a) === scalarKind(b) ? a < b : scalarKind(a) < scalarKind(b);
+  return isBefore ? -1 : 1;
 }
 
 function misplacedObjectCode(value: object): FilterErrorCode {
   return Object.hasOwn(value, 'gte') || Object.hasOwn(value, 'lte') ? 'comparison-not-allowed' : 'invalid-predicate';
-}
-
-function compareScalars(a: FilterScalar, b: FilterScalar): number {
-  return compareText(scalarKind(a), scalarKind(b)) || (a < b ? -1 : 1);
 }
 
 function reject(code: FilterErrorCode, path: string, detail: string): never {

@@ -1,3 +1,5 @@
+import { CodedError } from '@aepkit/envelope/internal';
+
 /**
  * Code of a {@link FilterError}. Answers to subscribers use `invalid-filter` for all except the three limits (AEP-0003 §6.1, §6.5).
  *
@@ -35,17 +37,15 @@ export type FilterErrorCode =
 const LIMIT_CODES: ReadonlySet<FilterErrorCode> = new Set<FilterErrorCode>(['too-large', 'too-many-keys', 'too-many-values']);
 
 /** Thrown for an invalid filter. It is rejected as a whole (AEP-0003 §6.1). */
-export class FilterError extends Error {
+export class FilterError extends CodedError<FilterErrorCode> {
   override readonly name = 'FilterError';
-  readonly code: FilterErrorCode;
   /** Place of the problem, such as `$.severity.gte` or `$.agent[1]`. `$` is the filter itself. */
   readonly path: string;
   /** Code for the answer to the subscriber (AEP-0003 §6.5). */
   readonly wireCode: 'invalid-filter' | 'limit-exceeded';
 
   constructor(code: FilterErrorCode, path: string, detail: string, options?: ErrorOptions) {
-    super(`${path}: ${detail}`, options);
-    this.code = code;
+    super(code, `${path}: ${detail}`, options);
     this.path = path;
     this.wireCode = LIMIT_CODES.has(code) ? 'limit-exceeded' : 'invalid-filter';
   }

@@ -4,7 +4,7 @@ import { ATTRIBUTE_DEFAULTS, attributeValue, type Clause, everyClause, type Filt
 
 /** A compiled `attr-match` filter (AEP-0003 §6). Immutable. Create it with `compileFilter` or `parseFilter`. */
 export interface Filter {
-  /** Whether the Event matches. Uses the capture level of the Event as received, not that of a ceiling. */
+  /** Whether the Event matches. Uses the capture level of the Event as received, not the level to which it is lowered for a consumer. */
   matches(event: AepEvent): boolean;
   /** Returns the same result, with a reason for each member. */
   explain(event: AepEvent): Explanation;
@@ -18,21 +18,23 @@ export interface Filter {
   toJSON(): unknown;
 }
 
+/** The clauses of each filter. They are not part of its public form, but the index needs them. */
 const compiled = new WeakMap<Filter, readonly Clause[]>();
 
 /** Creates a filter from checked clauses. */
-export function filterOf(unordered: readonly Clause[]): Filter {
-  const clauses = unordered.toSorted((a, b) => compareText(a.key, b.key));
+export function createFilter(unordered: readonly Clause[]): Filter {
+  const clauses = unordered.toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const source = Object.create(null) as Record<string, FilterPredicate>;
   for (const clause of clauses) source[clause.key] = clause.predicate;
-  const pinned = clauses.find((clause) => clause.key === 'session');
+  const sessionClause = clauses.find((clause) => clause.key === 'session');
+  const matches = everyClause(clauses);
   const filter: Filter = Object.freeze({
-    matches: everyClause(clauses),
-    explain: (event: AepEvent) => explainClauses(clauses, event),
-    sessions: pinned === undefined ? undefined : new Set([...pinned.values].filter((value) => typeof value === 'string')),
+    matches,
+    explain: (event: AepEvent) => ({ matches: matches(event), clauses: clauses.map((clause) => explainClause(clause, event)) }),
+    sessions: sessionClause === undefined ? undefined : new Set([...sessionClause.values].filter((value) => typeof value === 'string')),
     source: Object.freeze(source),
-    text: sourceText(source),
-    toJSON: () => jsonOf(source),
+    text: stringifyFilter(source),
+    toJSON: () => Object.fromEntries(clauses.map(({ key, predicate }) => [key, withRawIntegers(predicate)])),
   });
   compiled.set(filter, clauses);
   return filter;
@@ -41,32 +43,23 @@ export function filterOf(unordered: readonly Clause[]): Filter {
 /** Returns the clauses of a filter. Throws a `TypeError` for objects that this module did not create. */
 export function clausesOf(filter: Filter): readonly Clause[] {
   const clauses = compiled.get(filter);
-  if (clauses === undefined) throw new TypeError('the filter was not created by compileFilter or parseFilter');
+  if (clauses === undefined) throw new TypeError('create the filter with compileFilter or parseFilter');
   return clauses;
 }
 
-/** Compares by code unit, so the order is the same everywhere. */
-export function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
-}
-
-function sourceText(source: FilterSource): string {
-  const members = Object.entries(source).map(([key, predicate]) => `${JSON.stringify(key)}:${predicateText(predicate)}`);
+function stringifyFilter(source: FilterSource): string {
+  const members = Object.entries(source).map(([key, predicate]) => `${JSON.stringify(key)}:${stringifyPredicate(predicate)}`);
   return `{${members.join(',')}}`;
 }
 
-function predicateText(predicate: FilterPredicate): string {
-  if (isList(predicate)) return `[${predicate.map(predicateText).join(',')}]`;
+function stringifyPredicate(predicate: FilterPredicate): string {
+  if (isList(predicate)) return `[${predicate.map(stringifyPredicate).join(',')}]`;
   return typeof predicate === 'bigint' ? predicate.toString() : JSON.stringify(predicate);
 }
 
-function jsonOf(source: FilterSource): unknown {
-  return Object.fromEntries(
-    Object.entries(source).map(([key, value]) => [key, isList(value) ? value.map(rawInteger) : rawInteger(value)]),
-  );
-}
-
-function rawInteger(value: FilterPredicate): unknown {
+/** Wraps bigints, so that `JSON.stringify` writes their digits. */
+function withRawIntegers(value: FilterPredicate): unknown {
+  if (isList(value)) return value.map(withRawIntegers);
   const { rawJSON } = JSON as { rawJSON?: (text: string) => unknown };
   return typeof value === 'bigint' && rawJSON !== undefined ? rawJSON(value.toString()) : value;
 }
@@ -113,12 +106,6 @@ export interface Explanation {
   readonly clauses: readonly ClauseExplanation[];
 }
 
-/** Tests every clause, also after one has failed. */
-function explainClauses(clauses: readonly Clause[], event: AepEvent): Explanation {
-  const explained = clauses.map((clause) => explainClause(clause, event));
-  return { matches: explained.every((clause) => clause.matches), clauses: explained };
-}
-
 function explainClause(clause: Clause, event: AepEvent): ClauseExplanation {
   const { key, predicate: expected } = clause;
   const actual = attributeValue(event, key);
@@ -128,9 +115,9 @@ function explainClause(clause: Clause, event: AepEvent): ClauseExplanation {
 }
 
 function reasonOf(clause: Clause, matches: boolean, actual: FilterScalar | undefined): ClauseReason {
-  const ranged = typeof clause.predicate === 'object' && !Array.isArray(clause.predicate);
+  const isRange = typeof clause.predicate === 'object' && !Array.isArray(clause.predicate);
   if (actual === undefined) return 'absent';
-  if (ranged) return matches ? 'in-range' : 'out-of-range';
+  if (isRange) return matches ? 'in-range' : 'out-of-range';
   if (matches) return clause.values.has(actual) ? 'equal' : 'pattern';
   const kinds = new Set([...clause.values, ...clause.prefixes].map(scalarKind));
   return kinds.has(scalarKind(actual)) ? 'different-value' : 'different-type';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FilterError, compileFilter, type FilterErrorCode } from '../src/index.js';
 import { event } from './event.js';
 
-function refusal(filter: unknown): { code: FilterErrorCode; path: string } | undefined {
+function thrownBy(filter: unknown): { code: FilterErrorCode; path: string } | undefined {
   try {
     compileFilter(filter);
   } catch (error) {
@@ -26,7 +26,7 @@ describe('compileFilter', () => {
     ['a pattern', { type: ['a.*', 'b*'] }, 'invalid-pattern', '$.type[1]'],
     ['a core attribute', { data: { a: 1 } }, 'not-filterable', '$.data'],
   ])('compileFilter names the place of the problem: %s', (_, filter, code, path) => {
-    expect(refusal(filter)).toEqual({ code, path });
+    expect(thrownBy(filter)).toEqual({ code, path });
   });
 
   it.each<[string, unknown]>([
@@ -39,13 +39,13 @@ describe('compileFilter', () => {
     ['no number', NaN],
     ['a boxed string', new String('a')],
   ])('compileFilter rejects %s as a predicate, an element and a filter', (_, value) => {
-    expect(refusal({ agent: value })?.code).toBe('invalid-predicate');
-    expect(refusal({ agent: ['a', value] })?.code).toBe('invalid-predicate');
-    expect(refusal(value)?.code).toBe('not-an-object');
+    expect(thrownBy({ agent: value })?.code).toBe('invalid-predicate');
+    expect(thrownBy({ agent: ['a', value] })?.code).toBe('invalid-predicate');
+    expect(thrownBy(value)?.code).toBe('not-an-object');
   });
 
   it('compileFilter rejects a hole in an array, even if the prototype of arrays has an element there', () => {
-    expect(refusal({ agent: ['a', , 'b'] })).toEqual({ code: 'invalid-predicate', path: '$.agent[1]' });
+    expect(thrownBy({ agent: ['a', , 'b'] })).toEqual({ code: 'invalid-predicate', path: '$.agent[1]' });
   });
 
   it('compileFilter reads 1.0 and 1e0 as the integer 1, and -0 as 0', () => {
@@ -62,9 +62,9 @@ describe('compileFilter', () => {
     expect(filter.matches(event({ acmecount: 9007199254740992n }))).toBe(false);
     expect(filter.matches(event({ acmecount: 2 ** 53 }))).toBe(false);
     expect(compileFilter({ acmecount: 9007199254740992n }).matches(event({ acmecount: 2 ** 53 }))).toBe(true);
-    expect(refusal(JSON.parse('{"acmecount":9007199254740993}'))).toEqual({ code: 'inexact-integer', path: '$.acmecount' });
-    expect(refusal({ acmecount: 2 ** 53 - 1 })).toBeUndefined();
-    expect(refusal({ acmecount: 2 ** 53 })?.code).toBe('inexact-integer');
+    expect(thrownBy(JSON.parse('{"acmecount":9007199254740993}'))).toEqual({ code: 'inexact-integer', path: '$.acmecount' });
+    expect(thrownBy({ acmecount: 2 ** 53 - 1 })).toBeUndefined();
+    expect(thrownBy({ acmecount: 2 ** 53 })?.code).toBe('inexact-integer');
   });
 
   it('compileFilter treats a small bigint like the same number', () => {
@@ -83,7 +83,7 @@ describe('compileFilter', () => {
     for (const filter of [{ acmeregion: 'eu' }, { step: 's1' }, { severity: 'error' }]) {
       expect(compileFilter(filter).matches(given)).toBe(false);
     }
-    expect(refusal({ 'data.step': 's1' })?.code).toBe('invalid-key');
+    expect(thrownBy({ 'data.step': 's1' })?.code).toBe('invalid-key');
   });
 
   it('a filter compares JSON type and value, for every pair of scalars [B-121]', () => {

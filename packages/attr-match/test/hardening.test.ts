@@ -49,6 +49,7 @@ describe('names of the language as keys', () => {
   it('compileFilter rejects inherited members instead of ignoring them', () => {
     expect(codeOf(() => compileFilter({ __proto__: { agent: 'a' } }))).toBe('not-an-object');
     expect(codeOf(() => compileFilter(Object.create({ agent: 'a' })))).toBe('not-an-object');
+    expect(codeOf(() => compileFilter(Object.create(compileFilter({ agent: 'a' }).source)))).toBe('not-an-object');
     expect(codeOf(() => compileFilter({ severity: Object.create({ gte: 'error' }) as unknown }))).toBe('invalid-predicate');
     expect(compileFilter(Object.assign(Object.create(null) as object, { agent: 'a' })).matches(event())).toBe(true);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { FilterError, parseFilter } from '../src/index.js';
 import { event } from './event.js';
 
-function refusal(text: string): FilterError {
+function thrownBy(text: string): FilterError {
   try {
     parseFilter(text);
   } catch (error) {
@@ -20,7 +20,7 @@ describe('parseFilter', () => {
   it.each(['', ' ', '{', '{"agent":"a"', "{'agent':'a'}", '{"agent":"a",}', '{"agent":"a"} x', '{agent:"a"}', 'undefined', '{"agent":NaN}', '{"epoch":01}', '{"agent":"\t"}'])(
     'parseFilter rejects %j as JSON',
     (text) => {
-      expect(refusal(text)).toMatchObject({ code: 'invalid-json', path: '$', wireCode: 'invalid-filter' });
+      expect(thrownBy(text)).toMatchObject({ code: 'invalid-json', path: '$', wireCode: 'invalid-filter' });
     },
   );
 
@@ -30,11 +30,11 @@ describe('parseFilter', () => {
     '{"severity":{"gte":"error","gte":"debug"}}',
     '{"agent":"a","agent":"a"}',
   ])('parseFilter rejects a duplicate member: %s', (text) => {
-    expect(refusal(text)).toMatchObject({ code: 'duplicate-key', wireCode: 'invalid-filter' });
+    expect(thrownBy(text)).toMatchObject({ code: 'duplicate-key', wireCode: 'invalid-filter' });
   });
 
   it('parseFilter rejects a lone surrogate', () => {
-    for (const text of ['{"agent":"\\ud83d"}', '{"agent":"\ud83d"}']) expect(refusal(text).code).toBe('invalid-json');
+    for (const text of ['{"agent":"\\ud83d"}', '{"agent":"\ud83d"}']) expect(thrownBy(text).code).toBe('invalid-json');
   });
 
   it('parseFilter reads every digit of an integer in any form [B-223]', () => {
@@ -49,17 +49,17 @@ describe('parseFilter', () => {
 
   it('parseFilter rejects fractions of any size [B-125]', () => {
     for (const digits of ['0.5', '9007199254740993.5', '1e-1', '123456789012345678901234567890.1']) {
-      expect(['invalid-predicate', 'inexact-integer']).toContain(refusal(`{"acmecount":${digits}}`).code);
+      expect(['invalid-predicate', 'inexact-integer']).toContain(thrownBy(`{"acmecount":${digits}}`).code);
     }
   });
 
   it('parseFilter rejects an exponent that would need much memory', () => {
     for (const digits of ['1e999999999', '1e400', '-1e5000']) {
-      expect(['invalid-json', 'invalid-predicate', 'too-large']).toContain(refusal(`{"acmecount":${digits}}`).code);
+      expect(['invalid-json', 'invalid-predicate', 'too-large']).toContain(thrownBy(`{"acmecount":${digits}}`).code);
     }
   });
 
   it('parseFilter passes the original error on as the cause', () => {
-    expect(refusal('{').cause).toMatchObject({ name: 'EnvelopeError', code: 'invalid-json' });
+    expect(thrownBy('{').cause).toMatchObject({ name: 'EnvelopeError', code: 'invalid-json' });
   });
 });
