@@ -2,8 +2,9 @@
 import { memberPath } from '@aepkit/envelope/internal';
 
 const RANK = { metadata: 1, redacted: 2, full: 3 };
+/** Keywords of JSON Schema that this generator knows. */
 const KEYWORDS = /^(?:\$\w+|title|description|x-aep-capture|type|enum|minimum|maximum|format|required|properties|items|if|then)$/;
-/** A number beyond the range of doubles is still a JSON integer. */
+/** Tests for which `typeof` is not enough. `$` stands for the value. `Number.isInteger` would reject 1e999, which is a JSON integer. */
 const TYPE_TESTS = { object: 'isObject($)', array: 'Array.isArray($)', integer: "(typeof $ === 'number' && Math.trunc($) === $)" };
 
 const json = JSON.stringify;
@@ -32,7 +33,12 @@ function checkFunction({ title: _, ...schema }, shared) {
   return `(value, list, path) => {\n${[...checks(schema, 'value', '${path}', shared)].join('\n')}\n}`;
 }
 
-/** Yields the statements that check the variable `value`. Objects with a title get one function, which is added to `shared`. */
+/**
+ * Yields the statements that check one value. Objects with a title get one function, which is added to `shared`.
+ *
+ * @param value name of the variable in the generated code
+ * @param path path of the value, as the content of a template literal in the generated code
+ */
 function* checks(schema, value, path, shared) {
   const { title, minimum, maximum } = schema;
   const report = (test, code, detail, at = path) => `if (${test}) report(list, '${code}', \`${at}\`, '${detail}');`;
@@ -52,6 +58,7 @@ function* checks(schema, value, path, shared) {
   if (maximum !== undefined) yield report(`typeof ${value} === 'number' && !(${value} <= ${maximum})`, 'out-of-range', `must be <= ${maximum}`);
   if (minimum !== undefined) yield report(`typeof ${value} === 'number' && !(${value} >= ${minimum})`, 'out-of-range', `must be >= ${minimum}`);
   if (schema.format) yield `else ${report(`!isRfc3339(${value})`, 'invalid-format', 'is not a date-time')}`;
+  // Each level of nesting adds an underscore to the name of its variable.
   const inner = `${value}_`;
   if (schema.items) yield* [`else ${value}.forEach((${inner}, ${inner}at) => {`, ...checks(schema.items, inner, `${path}[\${${inner}at}]`, shared), '});'];
   if (schema.properties === undefined) return;
@@ -78,6 +85,7 @@ export const requiredMembers: ReadonlySet<string> = /* @__PURE__ */ new Set(${js
 `;
 }
 
+/** Returns the `GateTree` (src/gate-tree.ts) of an object schema. */
 function gateTree({ properties = {} }) {
   return Object.entries(properties).flatMap(([name, schema]) => {
     const level = RANK[schema['x-aep-capture'] ?? 'metadata'];

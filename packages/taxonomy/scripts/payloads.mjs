@@ -8,6 +8,7 @@ export function payloadsSource(schemas, registry) {
     return `  /** ${summary} */\n  readonly '${type}': ${objectType(schema, shared, '  ')};\n`;
   });
   const objects = [...shared].map(([title, text]) => `/** A common payload object (AEP-0002 §5.2). */\nexport type ${title} = ${text};\n`);
+  const reserved = registry.filter((entry) => !entry.hasSchema).map((entry) => `'${entry.type}'`);
   return `import type { JsonObject } from '@aepkit/envelope';
 
 ${objects.join('\n')}
@@ -19,10 +20,7 @@ ${payloads.join('')}}
 export type PayloadType = keyof Payloads;
 
 /** A registered type of AEP 0.1. Two of them are reserved and have no schema. */
-export type CoreType = PayloadType | ${registry
-    .filter((entry) => !entry.hasSchema)
-    .map((entry) => `'${entry.type}'`)
-    .join(' | ')};
+export type CoreType = PayloadType | ${reserved.join(' | ')};
 
 /**
  * The payload of a type.
@@ -34,6 +32,7 @@ export type PayloadOf<Type extends PayloadType> = Payloads[Type];
 `;
 }
 
+/** Returns the source of an object type. Objects with a title are added to `shared`, and declared once. */
 function objectType(schema, shared, indent) {
   const members = Object.entries(schema.properties ?? {});
   if (members.length === 0) return 'JsonObject';

@@ -8,8 +8,7 @@ import { typeEntry } from './registry.js';
 
 /**
  * Checks the rules for emitters that go beyond the envelope and the payload schema (AEP-0002 §5, §15).
- * They are: a registered type, no member above the
- * declared `capture`, no `data` at `none`, and rules that a schema cannot express.
+ * They are: a registered type, no member above the declared `capture`, no `data` at `none`, and rules that a schema cannot express.
  *
  * For emitters and their tests. Endpoints must not reject Events because of these rules.
  *
@@ -20,11 +19,8 @@ export function checkEmission(event: AepEvent, options?: IssueOptions): readonly
   const list = issueList(options);
   const { type } = event;
   const entry = typeEntry(type);
-  if (entry === undefined) {
-    if (!isVendorType(type)) report(list, 'unregistered-type', '$.type', 'is not a registered type of AEP 0.1');
-  } else if (entry.status === 'reserved') {
-    report(list, 'reserved-type', '$.type', 'is reserved. Use a vendor type instead', 'warning');
-  }
+  if (entry === undefined && !isVendorType(type)) report(list, 'unregistered-type', '$.type', 'is not a registered type of AEP 0.1');
+  if (entry?.status === 'reserved') report(list, 'reserved-type', '$.type', 'is reserved. Use a vendor type instead', 'warning');
   if ((type === 'run.step.started' || type === 'run.step.finished') && event.step === undefined) {
     report(list, 'missing-step', '$.step', 'is required, because it names the phase');
   }
@@ -35,18 +31,16 @@ export function checkEmission(event: AepEvent, options?: IssueOptions): readonly
   const rank = levelRank(captureOf(event));
   if (event.data === undefined) {
     if (rank !== NONE && requiredMembers.has(type)) report(list, 'missing-data', '$.data', 'is missing, although its schema has required members', 'warning');
-    return list.issues;
-  }
-  if (rank === NONE) {
+  } else if (rank === NONE) {
     report(list, 'data-at-none', '$.data', 'must be absent at capture none');
-    return list.issues;
+  } else {
+    reportAbove(list, gates.get(type) ?? [], event.data, rank, '$.data');
+    for (const check of PAYLOAD_RULES.get(type) ?? []) check(list, event.data);
   }
-  const tree = gates.get(type);
-  if (tree !== undefined) reportAbove(list, tree, event.data, rank, '$.data');
-  for (const check of PAYLOAD_RULES.get(type) ?? []) check(list, event.data);
   return list.issues;
 }
 
+/** Reports each member that needs a higher capture level than `rank`. */
 function reportAbove(list: IssueList, tree: GateTree, data: JsonValue, rank: number, path: string): void {
   for (const [name, node] of tree) {
     const value = own(data, name);
@@ -100,14 +94,14 @@ function checkUsage(list: IssueList, data: JsonObject): void {
 }
 
 function checkRequest(list: IssueList, data: JsonObject): void {
-  const form = own(data, 'kind') === 'form';
+  const isForm = own(data, 'kind') === 'form';
   const fields = own(data, 'fields');
   checkIds(list, own(data, 'options'), '$.data.options');
-  if (form && (fields === undefined || (Array.isArray(fields) && fields.length === 0))) {
+  if (isForm && (fields === undefined || (Array.isArray(fields) && fields.length === 0))) {
     report(list, 'missing-fields', '$.data.fields', 'is required for a form');
   }
   if (fields === undefined) return;
-  if (!form) report(list, 'misplaced-member', '$.data.fields', 'is allowed only for kind form');
+  if (!isForm) report(list, 'misplaced-member', '$.data.fields', 'is allowed only for kind form');
   checkIds(list, fields, '$.data.fields');
   elementsOf(fields).forEach((field, index) => {
     const at = `$.data.fields[${index}]`;
@@ -136,8 +130,8 @@ function checkAnswer(list: IssueList, data: JsonObject): void {
   const values = own(own(data, 'answer'), 'values');
   if (!isObject(values)) return;
   for (const [id, value] of Object.entries(values)) {
-    const nested = Array.isArray(value) ? (value as readonly JsonValue[]).some((element) => typeof element === 'object') : typeof value === 'object';
-    if (nested) report(list, 'nested-answer', memberPath(id, '$.data.answer.values'), 'must be a string, a number, a boolean or a list of ids');
+    const isNested = [value].flat().some((element) => typeof element === 'object');
+    if (isNested) report(list, 'nested-answer', memberPath(id, '$.data.answer.values'), 'must be a string, a number, a boolean or a list of ids');
   }
 }
 

@@ -1,3 +1,5 @@
+import { CodedError } from '@aepkit/envelope/internal';
+
 /**
  * Code of a {@link GateError}.
  *
@@ -6,13 +8,7 @@
  */
 export type GateErrorCode = 'unknown-level' | 'text-mismatch';
 
-/** Thrown by {@link gate} and {@link gateData} instead of returning content that might be above the level. Has a `name` and a `code`. */
-export class GateError extends Error {
+/** Thrown by {@link gate} and {@link gateData} instead of returning content that might be above the level. */
+export class GateError extends CodedError<GateErrorCode> {
   override readonly name = 'GateError';
-  readonly code: GateErrorCode;
-
-  constructor(code: GateErrorCode, message: string) {
-    super(message);
-    this.code = code;
-  }
 }

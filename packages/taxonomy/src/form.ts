@@ -1,3 +1,4 @@
+// A form is a request to a person that has several fields. These helpers read its fields, and decide which answers contain free text.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, own } from '@aepkit/envelope/internal';
 
@@ -5,8 +6,11 @@ import { elementsOf, own } from '@aepkit/envelope/internal';
 export interface FormField {
   readonly type: 'string' | 'number' | 'boolean' | 'select';
   readonly required: boolean;
+  /** Whether a `select` allows several choices. */
   readonly multi: boolean;
+  /** Whether a `select` allows free text instead of a choice. */
   readonly other: boolean;
+  /** Ids of the choices of a `select`. */
   readonly choices: ReadonlySet<string>;
   /** Lowest and highest answer for a `number`. */
   readonly min?: number;

@@ -45,6 +45,7 @@ interface Pruning {
   readonly context: GateContext;
 }
 
+/** Returns an object at the level. `index` is its place in a list, for labels. */
 function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning): JsonObject {
   let changed = false;
   const kept: [string, JsonValue][] = [];
@@ -90,7 +91,7 @@ function pruneValues(values: JsonValue, { rank, context }: Pruning): JsonValue |
   return kept.length === Object.keys(values).length ? values : Object.fromEntries(kept);
 }
 
-/** Decides about a value whose type differs from the schema. It cannot be classified, see {@link gate}. */
+/** Removes a value whose type differs from the schema, unless it cannot contain text or the level is `full`. */
 function pruneUnexpected(value: JsonValue, rank: number): JsonValue | undefined {
-  return rank === FULL || typeof value === 'number' || typeof value === 'boolean' || value === null ? value : undefined;
+  return rank === FULL || isStructural(value) || value === null ? value : undefined;
 }

@@ -1,3 +1,4 @@
+// To gate a payload means to remove what a capture level does not allow.
 // A gate tree says which capture level each member of a payload needs. generated/gates.ts has the trees of the core types.
 import { type Capture, captureRank, type JsonValue } from '@aepkit/envelope';
 import { own, ownString } from '@aepkit/envelope/internal';
@@ -42,6 +43,5 @@ export function promptOf({ agent, subject }: { readonly agent: string; readonly 
 /** Returns the label of an option, field or choice below `redacted`: the id next to it, otherwise its number in the list, from 1. */
 export function labelOf(owner: JsonValue | undefined, index: number): string {
   const id = own(owner, 'id');
-  if (typeof id === 'string') return id;
-  return typeof id === 'number' ? String(id) : String(index + 1);
+  return String(typeof id === 'string' || typeof id === 'number' ? id : index + 1);
 }

@@ -6,7 +6,7 @@ import { FULL, type GateNode, type GateTree, labelOf, levelRank, METADATA, nodeO
 import { gates } from './generated/gates.js';
 
 /**
- * Lowers an Event to a ceiling without redaction, for everything that forwards Events (AEP-0001 §8.2, AEP-0002 §5.1).
+ * Lowers an Event to a ceiling, the highest capture level that its receiver may see. Does not redact (AEP-0001 §8.2, AEP-0002 §5.1).
  *
  * - An Event at or below the ceiling is returned unchanged, as the same object. If it contains a member that its schema allows only above the
  *   ceiling, that member is removed anyway.
@@ -29,6 +29,7 @@ export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
   const { event } = wire;
   const tree = gates.get(event.type);
   if (levelRank(captureOf(event)) > limit) return limit === NONE ? lower(wire, undefined, NONE, 'none') : lower(wire, tree, METADATA, 'metadata');
+  // The Event claims an allowed level, but its payload may contain more than that.
   if (event.data === undefined) return wire;
   if (limit === NONE) return lower(wire, undefined, NONE);
   return tree !== undefined && hasAbove(tree, event.data, limit) ? lower(wire, tree, limit) : wire;
@@ -50,8 +51,8 @@ interface Lowering {
   readonly event: AepEvent;
   /** Members above this rank are removed. */
   readonly rank: number;
-  /** Whether prompts, labels and answers are replaced, and content that cannot be classified is removed. */
-  readonly degrade: boolean;
+  /** Whether `capture` changes. Then prompts, labels and answers are replaced, and content that cannot be classified is removed. */
+  readonly isLevelLowered: boolean;
 }
 
 /** Edits the text of an Event. Without a tree, all of `data` is removed. Without `capture`, the Event keeps its level. */
@@ -63,7 +64,7 @@ function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: num
       if (name === 'capture' && capture !== undefined) editor.replace(`"${capture}"`);
       if (name !== 'data') return true;
       if (tree === undefined) return false;
-      const lowering = { editor, event, rank, degrade: capture !== undefined };
+      const lowering = { editor, event, rank, isLevelLowered: capture !== undefined };
       data = JSON.parse(editor.edited(() => lowerMembers(lowering, tree, event.data, 0))) as JsonObject;
       return true;
     });
@@ -84,12 +85,12 @@ function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {
 
 /** Lowers the next object of the text. `parsed` is its value, and `index` its place in a list. */
 function lowerMembers(lowering: Lowering, tree: GateTree, parsed: JsonValue | undefined, index: number): void {
-  const { editor, event, rank, degrade } = lowering;
+  const { editor, event, rank, isLevelLowered } = lowering;
   editor.filter('{', (name) => {
     const node = nodeOf(tree, name);
     if (typeof node === 'number') return node <= rank;
     if (typeof node === 'object') return lowerContainer(lowering, node, own(parsed, name), 0);
-    if (node === undefined || !degrade) return true;
+    if (node === undefined || !isLevelLowered) return true;
     if (node === 'values') return lowerContainer(lowering, node, undefined, 0);
     editor.replace(JSON.stringify(node === 'label' ? labelOf(parsed, index) : promptOf(event, parsed)));
     return true;
@@ -98,10 +99,10 @@ function lowerMembers(lowering: Lowering, tree: GateTree, parsed: JsonValue | un
 
 /** Lowers the next value, which the schema expects to be an object or a list. Returns whether it stays. */
 function lowerContainer(lowering: Lowering, node: Extract<GateNode, object | 'values'>, parsed: JsonValue | undefined, index: number): boolean {
-  const { editor, degrade } = lowering;
+  const { editor, isLevelLowered } = lowering;
   const open = node !== 'values' && 'elements' in node ? '[' : '{';
   // Text or structure of another type cannot be classified. Numbers, booleans and null stay.
-  if (editor.peek() !== open) return !degrade || !'"{['.includes(editor.peek());
+  if (editor.peek() !== open) return !isLevelLowered || !'"{['.includes(editor.peek());
   // Without the form, only numbers and booleans in answers are known to contain no free text (AEP-0006).
   // They start with a minus sign, a digit, `t` or `f`.
   if (node === 'values') editor.filter(open, () => /[-\dtf]/.test(editor.peek()));

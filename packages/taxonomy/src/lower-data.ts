@@ -3,7 +3,7 @@ import { elementsOf, isObject, own } from '@aepkit/envelope/internal';
 
 import { type GateContext, gateData } from './gate-data.js';
 import { promptOf } from './gate-tree.js';
-import { fitContent, mapContent, redactMember, type Redactor } from './redactor.js';
+import { fitContent, redactContent, type Redactor } from './redactor.js';
 
 /** Options of {@link lowerData}. */
 export interface LowerContext extends GateContext {
@@ -36,23 +36,20 @@ export function lowerData(type: string, original: JsonObject, level: Capture, co
   if (level === 'none') return { capture: 'none', data: undefined };
   const { redactor, maxBytes } = context;
   const data = withDerived(type, original, context);
-  const metadata = gateData(type, data, 'metadata', context);
-  if (level === 'metadata' || (level === 'redacted' && redactor === undefined)) return { capture: 'metadata', data: metadata };
+  const fallback: LoweredData = { capture: 'metadata', data: gateData(type, data, 'metadata', context) };
+  if (level === 'metadata' || (level === 'redacted' && redactor === undefined)) return fallback;
   const content = gateData(type, level === 'full' ? data : withRedactedCopies(type, data), level, context) ?? {};
+  // Values that are missing or different at `metadata` are the content. If there is none, `metadata` shows everything.
   const atMetadata = gateData(type, content, 'metadata', context);
-  if (atMetadata === undefined || atMetadata === content) return { capture: 'metadata', data: metadata };
+  if (atMetadata === undefined || atMetadata === content) return fallback;
   const pipeline = level === 'full' ? undefined : redactor;
   try {
-    const lowered = maxBytes === undefined ? redacted(content, atMetadata, pipeline) : fitContent(content, atMetadata, pipeline, maxBytes);
-    return lowered === undefined ? { capture: 'metadata', data: metadata } : { capture: level, data: resultAsText(type, lowered) };
+    const lowered = maxBytes === undefined ? redactContent(content, atMetadata, pipeline) : fitContent(content, atMetadata, pipeline, maxBytes);
+    return lowered === undefined ? fallback : { capture: level, data: withValidResult(type, lowered) };
   } catch (failure) {
     // Content that cannot be redacted is not shown (AEP-0003 §9).
-    return { capture: 'metadata', data: metadata, failure };
+    return { ...fallback, failure };
   }
-}
-
-function redacted(content: JsonObject, atMetadata: JsonObject, redactor: Redactor | undefined): JsonObject {
-  return redactor === undefined ? content : (mapContent(content, atMetadata, (value, name) => redactMember(value, name, redactor)) as JsonObject);
 }
 
 /** Members whose original goes into a digest (AEP-0003 §9.3), by type. */
@@ -102,7 +99,7 @@ function withRedactedCopy(data: JsonObject, member: string): JsonObject {
 }
 
 /** A result must be an object or a string. Other values become JSON text, but only after redaction, which works better on structure. */
-function resultAsText(type: string, data: JsonObject): JsonObject {
+function withValidResult(type: string, data: JsonObject): JsonObject {
   if (type !== 'tool.completed') return data;
   const name = Object.hasOwn(data, 'result') ? 'result' : 'result_redacted';
   const result = own(data, name);

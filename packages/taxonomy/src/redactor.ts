@@ -15,29 +15,37 @@ export interface Redactor {
  *
  * @param transform receives a value and the name of its member, if it has one
  */
-export function mapContent(value: JsonValue, atMetadata: JsonValue | undefined, transform: (value: JsonValue, name?: string) => JsonValue): JsonValue {
+function mapContent(value: JsonValue, atMetadata: JsonValue | undefined, transform: (value: JsonValue, name?: string) => JsonValue): JsonValue {
   if (value === atMetadata) return value;
   if (Array.isArray(value) && Array.isArray(atMetadata) && value.length === atMetadata.length) {
     return value.map((item: JsonValue, index) => mapContent(item, atMetadata[index] as JsonValue, transform));
   }
-  if (isObject(value) && isObject(atMetadata)) {
-    // Use fromEntries, because assigning a key such as `__proto__` would set the prototype.
-    return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, Object.hasOwn(atMetadata, name) ? mapContent(item, atMetadata[name], transform) : transform(item, name)]));
-  }
-  return transform(value);
+  if (!isObject(value) || !isObject(atMetadata)) return transform(value);
+  return mapMembers(value, (item, name) => (Object.hasOwn(atMetadata, name) ? mapContent(item, atMetadata[name], transform) : transform(item, name)));
 }
 
-/** Redacts a value together with the name of its member. Everything in a member named like a credential is a secret. */
-export function redactMember(value: JsonValue, name: string | undefined, redactor: Redactor): JsonValue {
-  const redacted = name === undefined ? (typeof value === 'string' ? redactor.text(value) : redactor.value(value)) : onlyMember(redactor.value(Object.fromEntries([[name, value]])));
-  if ((redacted as unknown) === undefined || (typeof value === 'string' && typeof redacted !== 'string')) throw new TypeError('the redaction pipeline changed the shape of a value');
-  return redacted;
+/** Uses `fromEntries`, because assigning a key such as `__proto__` would set the prototype. */
+function mapMembers(object: JsonObject, transform: (value: JsonValue, name: string) => JsonValue): JsonObject {
+  return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, transform(value, name)]));
 }
 
-function onlyMember(value: JsonValue | undefined): JsonValue {
-  const values = isObject(value) ? Object.values(value) : [];
-  // The pipeline may change the name, if it contains a secret.
-  return (values.length === 1 ? values[0] : undefined) as JsonValue;
+/** Redacts the content of a payload, if there is a pipeline. Throws its errors, and TypeError if it changes the shape of a value. */
+export function redactContent(content: JsonObject, atMetadata: JsonObject, redactor: Redactor | undefined): JsonObject {
+  return redactor === undefined ? content : (mapContent(content, atMetadata, (value, name) => redactMember(value, name, redactor)) as JsonObject);
+}
+
+function redactMember(value: JsonValue, name: string | undefined, redactor: Redactor): JsonValue {
+  const redacted = runPipeline(value, name, redactor);
+  if (redacted !== undefined && (typeof value !== 'string' || typeof redacted === 'string')) return redacted;
+  throw new TypeError('the redaction pipeline changed the shape of a value');
+}
+
+/** Passes the name along, because everything in a member named like a credential is a secret. */
+function runPipeline(value: JsonValue, name: string | undefined, redactor: Redactor): JsonValue | undefined {
+  if (name === undefined) return typeof value === 'string' ? redactor.text(value) : redactor.value(value);
+  const wrapped = redactor.value({ [name]: value });
+  // Do not look the member up by its name. The pipeline changes a name that contains a secret.
+  return isObject(wrapped) && Object.keys(wrapped).length === 1 ? Object.values(wrapped)[0] : undefined;
 }
 
 /** Maximum depth of content. An Event may have 64 levels. */
@@ -54,31 +62,33 @@ const ELLIPSIS = '…';
  */
 export function fitContent(content: JsonObject, atMetadata: JsonObject, redactor: Redactor | undefined, maxBytes: number): JsonObject | undefined {
   for (const length of LENGTHS) {
-    const cut = mapContent(content, atMetadata, (value) => shorten(value, length, cutString)) as JsonObject;
+    const cutAll = (value: JsonValue): JsonValue => mapStrings(value, (text) => cutString(text, length));
+    const cut = mapContent(content, atMetadata, cutAll) as JsonObject;
     if (utf8Length(JSON.stringify(cut)) > maxBytes) continue;
     if (redactor === undefined) return cut;
-    const cutAndRedact = (text: string): string => {
+    const cutWithMargin = (text: string): string => {
       if (text.length <= length + SAFETY_MARGIN) return text;
       const redacted = redactor.text(cutString(text, length + SAFETY_MARGIN, ''));
       return cutString(redacted, Math.max(0, redacted.length - SAFETY_MARGIN));
     };
-    const redacted = mapContent(content, atMetadata, (value, name) => shorten(redactMember(shorten(value, length, cutAndRedact), name, redactor), length, cutString)) as JsonObject;
+    const redacted = mapContent(content, atMetadata, (value, name) => cutAll(redactMember(mapStrings(value, cutWithMargin), name, redactor))) as JsonObject;
     if (utf8Length(JSON.stringify(redacted)) <= maxBytes) return redacted;
   }
   return undefined;
 }
 
-function shorten(value: JsonValue, length: number, cut: (text: string, length: number) => string, depth = 0): JsonValue {
-  if (typeof value === 'string') return cut(value, length);
+/** Changes every string in a value, and replaces everything below {@link MAX_DEPTH} by an ellipsis. */
+function mapStrings(value: JsonValue, change: (text: string) => string, depth = 0): JsonValue {
+  if (typeof value === 'string') return change(value);
   if (typeof value !== 'object' || value === null) return value;
   if (depth >= MAX_DEPTH) return ELLIPSIS;
-  if (!isObject(value)) return value.map((item) => shorten(item, length, cut, depth + 1));
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, shorten(item, length, cut, depth + 1)]));
+  const mapItem = (item: JsonValue): JsonValue => mapStrings(item, change, depth + 1);
+  return isObject(value) ? mapMembers(value, mapItem) : value.map(mapItem);
 }
 
-/** Cuts a string between characters. */
-function cutString(text: string, length: number, mark = ELLIPSIS): string {
+/** Cuts a string, but never after the first half of a surrogate pair (0xd800 to 0xdbff). */
+function cutString(text: string, length: number, suffix = ELLIPSIS): string {
   if (text.length <= length) return text;
   const last = text.charCodeAt(length - 1);
-  return text.slice(0, last >= 0xd800 && last <= 0xdbff ? length - 1 : length) + mark;
+  return text.slice(0, last >= 0xd800 && last <= 0xdbff ? length - 1 : length) + suffix;
 }

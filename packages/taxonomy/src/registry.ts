@@ -23,6 +23,7 @@ export interface TypeEntry {
   readonly hasSchema: boolean;
 }
 
+/** In a summary, "terminal" means that the Event ends its session, run or request. An "ack" is the answer to a command. */
 type Row = readonly [type: CoreType, summary: string];
 
 const MANDATORY: readonly Row[] = [
@@ -60,9 +61,6 @@ const OPTIONAL: readonly Row[] = [
   ['error.raised', 'an error outside of tools and runs'],
   ['state.snapshot', 'complete state of the agent'],
   ['state.delta', 'change of that state'],
-];
-
-const EXPERIMENTAL: readonly Row[] = [
   ['resource.retrieval.requested', 'a retrieval is about to run'],
   ['resource.retrieval.returned', 'a retrieval delivered documents'],
   ['resource.retrieval.reranked', 'documents were scored again'],
@@ -83,19 +81,21 @@ const RESERVED: readonly Row[] = [
   ['message.agent.replied', 'reserved for messages of the agent'],
 ];
 
-const entries = (rows: readonly Row[], status: TypeStatus, experimental = false): TypeEntry[] =>
-  rows.map(([type, summary]) => {
-    const category = type.slice(0, type.indexOf('.'));
-    const scope = isCommand(type) ? 'command' : category === 'agent' ? 'agent' : 'session';
-    return { type, category, status, scope, experimental, summary, hasSchema: status !== 'reserved' };
-  });
+/** Categories whose types may still change. */
+const EXPERIMENTAL_CATEGORIES = ['resource', 'assessment', 'control'];
 
-/** The 46 types of AEP 0.1: 14 mandatory, 30 optional, 2 reserved (AEP-0002 §6). If prose and registry differ, the registry is right. */
+function entryOf([type, summary]: Row, status: TypeStatus): TypeEntry {
+  const category = type.slice(0, type.indexOf('.'));
+  const experimental = EXPERIMENTAL_CATEGORIES.includes(category);
+  const eventScope = category === 'agent' ? 'agent' : 'session';
+  return { type, category, status, scope: isCommand(type) ? 'command' : eventScope, experimental, summary, hasSchema: status !== 'reserved' };
+}
+
+/** The 46 types of AEP 0.1: 14 mandatory, 30 optional, 2 reserved (AEP-0002 §6). `typeEntry` finds one by name. */
 export const registry: readonly TypeEntry[] = /* @__PURE__ */ Object.freeze([
-  ...entries(MANDATORY, 'mandatory'),
-  ...entries(OPTIONAL, 'optional'),
-  ...entries(EXPERIMENTAL, 'optional', true),
-  ...entries(RESERVED, 'reserved'),
+  ...MANDATORY.map((row) => entryOf(row, 'mandatory')),
+  ...OPTIONAL.map((row) => entryOf(row, 'optional')),
+  ...RESERVED.map((row) => entryOf(row, 'reserved')),
 ]);
 
 const byType: ReadonlyMap<string, TypeEntry> = /* @__PURE__ */ new Map(registry.map((entry) => [entry.type, entry]));

@@ -1,10 +1,9 @@
 import type { AepEvent } from '@aepkit/envelope';
+import { own } from '@aepkit/envelope/internal';
 
 import type { PayloadOf, PayloadType } from './generated/payloads.js';
 import { validators } from './generated/validators.js';
 import { issueList, type IssueOptions, type PayloadIssue } from './payload-issue.js';
-
-const NONE: readonly PayloadIssue[] = /* @__PURE__ */ Object.freeze([]);
 
 /**
  * Checks `data` against the schema of its type (AEP-0002 §5). Returns an empty list if it is valid, if there is no `data`, or if the type has no
@@ -17,8 +16,8 @@ const NONE: readonly PayloadIssue[] = /* @__PURE__ */ Object.freeze([]);
  */
 export function validatePayload(event: AepEvent, options?: IssueOptions): readonly PayloadIssue[] {
   const list = issueList(options);
-  if (!Object.hasOwn(event, 'data') || event.data === undefined) return NONE;
-  validators.get(event.type)?.(event.data, list, '$.data');
+  const data = own(event, 'data');
+  if (data !== undefined) validators.get(event.type)?.(data, list, '$.data');
   return list.issues;
 }
 

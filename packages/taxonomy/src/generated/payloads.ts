@@ -67,7 +67,7 @@ export type Answer = {
   readonly option?: string;
   /** From `redacted` on. */
   readonly text?: string;
-  /** For a form: field id to answer. Below `redacted` structural entries only. */
+  /** For a form: field id to answer. Below `redacted` only numbers, booleans and choices. */
   readonly values?: JsonObject;
 };
 
@@ -86,7 +86,7 @@ export type SourceDocument = {
 
 /** A common payload object (AEP-0002 §5.2). */
 export type Citation = {
-  /** The cited source. The prose asks for it, the schema does not. */
+  /** The cited source. Recommended. */
   readonly source?: {
     readonly id?: string;
     /** From `redacted` on. */
@@ -149,7 +149,7 @@ export type Guardrail = {
 export interface Payloads {
   /** session began */
   readonly 'session.started': {
-    /** From `redacted` on. Title for people; can hold text of the task. */
+    /** From `redacted` on. Title for people; can contain text of the task. */
     readonly label?: string;
     /** Where a subagent session comes from. */
     readonly parent?: {
@@ -200,7 +200,7 @@ export interface Payloads {
   };
   /** run failed or was rejected; terminal */
   readonly 'run.failed': {
-    /** Machine token of an open set, such as `error`, `rejected`, `budget_exceeded`. */
+    /** Any word for programs, such as `error`, `rejected`, `budget_exceeded`. */
     readonly reason: string;
     readonly error?: ErrorInfo;
     /** Integer, 0 or more. */
@@ -262,7 +262,7 @@ export interface Payloads {
   /** a person, or a policy instead, has to decide */
   readonly 'attention.requested': {
     readonly kind: 'permission' | 'input' | 'auth' | 'review' | 'form' | 'other';
-    /** Question, or title of a form. Below `redacted` made from structural facts. */
+    /** Question, or title of a form. Below `redacted` made from agent, kind and subject. */
     readonly prompt: string;
     /** The answers on offer. */
     readonly options?: readonly Choice[];
@@ -270,7 +270,7 @@ export interface Payloads {
     readonly fields?: readonly FieldSpec[];
     /** RFC 3339. */
     readonly expires_at?: string;
-    /** Where an answer is taken. Absent: nothing is declared. */
+    /** How to answer: with a command, or outside of AEP (`oob`). */
     readonly respond_via?: readonly ('control' | 'oob')[];
     /** From `full` on. */
     readonly context?: JsonObject;
@@ -279,7 +279,7 @@ export interface Payloads {
   readonly 'attention.answered': {
     /** The answer that was applied. */
     readonly answer: Answer;
-    /** Who answered; open. */
+    /** Who answered. Any string is allowed. */
     readonly by?: string;
     readonly via?: 'control' | 'oob';
   };
@@ -296,9 +296,9 @@ export interface Payloads {
   };
   /** context was compacted */
   readonly 'session.compacted': {
-    /** Why, such as `auto`, `manual`, `threshold`; open. */
+    /** Why, such as `auto`, `manual`, `threshold`. Any string is allowed. */
     readonly trigger?: string;
-    /** How, such as `truncate-middle`; open. */
+    /** How, such as `truncate-middle`. Any string is allowed. */
     readonly strategy?: string;
     /** Integer, 0 or more. */
     readonly estimated_token_count?: number;
@@ -389,9 +389,9 @@ export interface Payloads {
   };
   /** a consumer showed the request to a person */
   readonly 'attention.routed': {
-    /** Surface, such as `slack`; open. */
+    /** Surface, such as `slack`. Any string is allowed. */
     readonly to?: string;
-    /** Mechanism of the router; open. */
+    /** Mechanism of the router. Any string is allowed. */
     readonly via?: string;
   };
   /** presence of the emitter changed */
@@ -415,7 +415,7 @@ export interface Payloads {
   readonly 'agent.heartbeat': {
     /** Unrelated to `seq`. Integer, 0 or more. */
     readonly tick?: number;
-    /** Expected cadence. Integer, 0 or more. */
+    /** Expected time between heartbeats. Integer, 0 or more. */
     readonly interval_ms?: number;
   };
   /** an error outside of tools and runs */
@@ -431,12 +431,12 @@ export interface Payloads {
     readonly state?: JsonObject;
     /** State channel. */
     readonly key?: string;
-    /** Revision of this image. Integer, 0 or more. */
+    /** Revision of this snapshot. Integer, 0 or more. */
     readonly rev?: number;
   };
   /** change of that state */
   readonly 'state.delta': {
-    /** From `redacted` on. RFC 6902 operations on the last image of `key`. */
+    /** From `redacted` on. RFC 6902 operations on the last snapshot of `key`. */
     readonly delta?: readonly JsonObject[];
     /** State channel. */
     readonly key?: string;

@@ -3,65 +3,60 @@ import { type AepEvent, captureOf, compareCapture, comparePositions, type JsonVa
 import { isObject, memberPath, own, ownString } from '@aepkit/envelope/internal';
 
 import { type FormField, formOf, isChoice, isStructuralAnswer } from '../form.js';
-import { addIssue, type Finding, type StreamIssue } from './stream-issue.js';
-import { cut, type KeyedPosition, keyOf, quoted, type RequestState, sessionOf, type StreamState } from './stream-state.js';
+import type { StreamIssue } from './stream-issue.js';
+import { type Check, keyOf, quoted, type Report, type RequestState, shortened, type StreamState } from './stream-state.js';
 
 const FOLLOW_UP_TYPES: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
 
 /** Checks that an attention Event names its request, from any source (AEP-0002 §7.1, AEP-0004 §6). */
-export function checkAttentionLinks(finding: Finding): void {
-  const { event } = finding;
+export function checkAttentionLinks(event: AepEvent, report: Report): void {
   const isFollowUp = FOLLOW_UP_TYPES.has(event.type) || event.type === 'attention.routed';
   if (!isFollowUp && event.type !== 'control.attention.respond') return;
-  if (event.subject === undefined) addIssue(finding, 'missing-subject', 'does not name its request', '$.subject');
-  if (isFollowUp && event.cause === undefined) addIssue(finding, 'unlinked-attention', 'does not name its cause', '$.cause', 'warning');
+  if (event.subject === undefined) report('missing-subject', 'does not name its request', '$.subject');
+  if (isFollowUp && event.cause === undefined) report('unlinked-attention', 'does not name its cause', '$.cause', 'warning');
 }
 
 /** Checks the requests to people in one session (AEP-0002 §7). */
-export function checkAttention(state: StreamState, finding: Finding, position: KeyedPosition): void {
-  const { event } = finding;
-  if (event.type === 'attention.requested') {
-    recordRequest(state, event, position);
-    return;
-  }
+export function checkAttention(check: Check): void {
+  const { state, event, session, position, report } = check;
+  if (event.type === 'attention.requested') recordRequest(check);
   if (!FOLLOW_UP_TYPES.has(event.type) || event.subject === undefined) return;
   const named = state.events.touch(keyOf(event.source, event.subject));
-  if (named?.nameKey === position.nameKey && named.type !== 'attention.requested') {
-    addIssue(finding, 'wrong-subject', `subject ${quoted(event.subject)} is an Event of type ${named.type}`, '$.subject');
+  if (named?.nameKey === session.nameKey && named.type !== 'attention.requested') {
+    report('wrong-subject', `subject ${quoted(event.subject)} is an Event of type ${named.type}`, '$.subject');
     return;
   }
-  const request = requestOf(state, position, event.subject);
+  const request = requestOf(check, event.subject);
   if (event.type === 'attention.answered') {
-    checkAnswers(finding, request);
-    return;
+    checkAnswers(check, request);
+  } else if (request.terminal === undefined) {
+    request.terminal = { type: event.type, at: position };
+    session.open?.delete(request);
+  } else {
+    const severity = request.terminal.type === 'attention.timeout' && event.type === 'attention.resolved' ? 'warning' : 'error';
+    report('second-attention-terminal', `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`, '$.type', severity);
   }
-  if (request.terminal === undefined) {
-    request.terminal = { type: event.type, at: { epoch: position.epoch, seq: position.seq } };
-    sessionOf(state, position).open?.delete(request.key);
-    return;
-  }
-  const isAfterTimeout = request.terminal.type === 'attention.timeout' && event.type === 'attention.resolved';
-  addIssue(finding, 'second-attention-terminal', `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`, '$.type', isAfterTimeout ? 'warning' : 'error');
 }
 
-function recordRequest(state: StreamState, event: AepEvent, position: KeyedPosition): void {
+function recordRequest(check: Check): void {
+  const { event, session, position } = check;
   const fields = own(event.data, 'fields');
   const form = Array.isArray(fields) ? formOf(fields) : undefined;
   let size = 1;
   for (const field of form?.values() ?? []) size += 1 + field.choices.size;
-  const request = requestOf(state, position, event.id, size);
-  request.raised = { epoch: position.epoch, seq: position.seq };
-  request.kind = ownString(event.data, 'kind')?.slice(0, 16);
+  const request = requestOf(check, event.id, size);
+  request.raised = position;
+  request.isOtherKind = (ownString(event.data, 'kind') ?? 'form') !== 'form';
   request.form = form;
-  if (request.terminal === undefined) (sessionOf(state, position).open ??= new Map()).set(request.key, request);
+  if (request.terminal === undefined) (session.open ??= new Set()).add(request);
 }
 
 /** Returns the state of a request, and creates it if necessary. `size` is how much it counts towards `maxRequests`. */
-function requestOf(state: StreamState, position: KeyedPosition, id: string, size?: number): RequestState {
-  const key = keyOf(position.sessionKey, id);
+function requestOf({ state, session }: Check, id: string, size?: number): RequestState {
+  const key = keyOf(session.key, id);
   const known = state.requests.touch(key);
   if (known !== undefined && size === undefined) return known;
-  const request = known ?? { key, id: cut(id), sessionKey: position.sessionKey, raised: undefined, kind: undefined, form: undefined, terminal: undefined };
+  const request = known ?? { id: shortened(id), sessionKey: session.key };
   // A form that is larger than the limit is checked until the next request.
   state.requests.set(key, request, Math.min(size ?? 1, state.options.maxRequests));
   return request;
@@ -81,33 +76,33 @@ export function* openRequests(state: StreamState): Generator<StreamIssue> {
  * Checks the answers to a form (AEP-0002 §5.3, AEP-0006). Answers to required fields may be missing, because free text is removed below
  * `redacted`. Without the request, nothing is checked.
  */
-function checkAnswers(finding: Finding, request: RequestState): void {
-  const values = own(own(finding.event.data, 'answer'), 'values');
+function checkAnswers(check: Check, request: RequestState): void {
+  const values = own(own(check.event.data, 'answer'), 'values');
   if (request.raised === undefined || !isObject(values)) return;
   const path = '$.data.answer.values';
-  if (request.kind !== undefined && request.kind !== 'form') {
-    addIssue(finding, 'not-a-form', 'contains answers to fields, but the request has none', path);
+  if (request.isOtherKind === true) {
+    check.report('not-a-form', 'contains answers to fields, but the request has none', path);
     return;
   }
   if (request.form === undefined) return;
   for (const [id, value] of Object.entries(values)) {
     const at = memberPath(id, path);
     const field = request.form.get(id);
-    if (field === undefined) addIssue(finding, 'unknown-field', 'the form has no such field', at);
-    else checkAnswer(finding, field, value, at);
+    if (field === undefined) check.report('unknown-field', 'the form has no such field', at);
+    else checkAnswer(check, field, value, at);
   }
 }
 
-function checkAnswer(finding: Finding, field: FormField, value: JsonValue, at: string): void {
+function checkAnswer({ event, report }: Check, field: FormField, value: JsonValue, at: string): void {
   if (field.type !== 'select') {
-    if (typeof value !== field.type) addIssue(finding, 'wrong-answer', `must be a ${field.type}`, at);
+    if (typeof value !== field.type) report('wrong-answer', `must be a ${field.type}`, at);
   } else {
-    if (Array.isArray(value) && !field.multi) addIssue(finding, 'wrong-answer', 'must be a single choice', at);
+    if (Array.isArray(value) && !field.multi) report('wrong-answer', 'must be a single choice', at);
     // With `other`, free text is allowed instead of a choice, but no other type.
     const isAllowed = (element: JsonValue): boolean => isChoice(field, element) || (field.other && typeof element === 'string');
-    if (![value].flat().every(isAllowed)) addIssue(finding, 'not-a-choice', 'is not one of the choices of its field', at);
+    if (![value].flat().every(isAllowed)) report('not-a-choice', 'is not one of the choices of its field', at);
   }
-  if (compareCapture(captureOf(finding.event), 'redacted') < 0 && !isStructuralAnswer(field, value)) {
-    addIssue(finding, 'ungated-answer', 'contains free text, which needs capture redacted or full', at);
+  if (compareCapture(captureOf(event), 'redacted') < 0 && !isStructuralAnswer(field, value)) {
+    report('ungated-answer', 'contains free text, which needs capture redacted or full', at);
   }
 }

@@ -1,29 +1,24 @@
 // Stream rules within a session: the order of positions, starts and ends, and the acknowledgements (acks) of commands.
-import { type AepEvent, comparePositions, isCommand, type JsonValue } from '@aepkit/envelope';
+import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/envelope/internal';
 
-import { addIssue, type Finding } from './stream-issue.js';
-import { cut, type KeyedPosition, keyOf, quoted, sessionOf, type StreamState } from './stream-state.js';
+import { type Check, keyOf, quoted, shortened, type StreamState } from './stream-state.js';
 
 /** Checks that positions of a session increase and are never used twice (AEP-0001 §7.1, §7.4). */
-export function checkOrder(state: StreamState, finding: Finding, position: KeyedPosition): void {
-  const { sessionKey, epoch, seq } = position;
-  const session = sessionOf(state, position);
-  const above = comparePositions(position, session) > 0;
+export function checkOrder({ state, session, position, report }: Check): void {
+  const { epoch, seq } = position;
+  const { highest } = session;
   if (state.options.order === 'arrival') {
-    const key = keyOf(sessionKey, String(epoch), String(seq));
-    if (state.positions.touch(key) === true) addIssue(finding, 'position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
+    const key = keyOf(session.key, String(epoch), String(seq));
+    if (state.positions.touch(key) === true) report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
     state.positions.set(key, true);
-  } else if (epoch < session.epoch) {
-    addIssue(finding, 'epoch-return', `epoch ${epoch} after epoch ${session.epoch}`, '$.epoch');
-  } else if (!above) {
-    const code = seq === session.seq ? 'position-taken' : 'position-not-increasing';
-    addIssue(finding, code, code === 'position-taken' ? `another Event has epoch ${epoch}, seq ${seq}` : `seq ${seq} after ${session.seq}`, '$.seq');
+  } else if (epoch < highest.epoch) {
+    report('epoch-return', `epoch ${epoch} after epoch ${highest.epoch}`, '$.epoch');
+  } else if (epoch === highest.epoch) {
+    if (seq === highest.seq) report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
+    if (seq < highest.seq) report('position-not-increasing', `seq ${seq} after ${highest.seq}`, '$.seq');
   }
-  if (above) {
-    session.epoch = epoch;
-    session.seq = seq;
-  }
+  if (comparePositions(position, highest) > 0) session.highest = position;
 }
 
 /** A kind of work with one Event for its start and one for its end. */
@@ -31,7 +26,7 @@ interface Unit {
   readonly kind: 'run' | 'tool' | 'step' | 'task' | 'subagent';
   readonly start: string;
   readonly ends: readonly string[];
-  /** Members that start and end have in common (AEP-0002 §2.1). */
+  /** Returns the id that start and end have in common (AEP-0002 §2.1). */
   readonly id: (event: AepEvent) => JsonValue | undefined;
 }
 
@@ -47,26 +42,26 @@ const UNITS: readonly Unit[] = [
  * Checks starts and ends (AEP-0002 §2.1, §2.5). A run ends only once, also over several epochs. Units without an end are valid, and so are
  * Events after an end.
  */
-export function checkUnits(state: StreamState, finding: Finding, position: KeyedPosition): void {
-  const { event } = finding;
+export function checkUnits({ state, event, session, report }: Check): void {
   const unit = UNITS.find(({ start, ends }) => start === event.type || ends.includes(event.type));
   if (unit === undefined) return;
   const id = unit.id(event);
   if (typeof id !== 'string') {
-    if (unit.kind === 'run') addIssue(finding, 'missing-run', 'does not name its run, so its start and end cannot be matched', '$.run', 'warning');
+    if (unit.kind === 'run') report('missing-run', 'does not name its run, so its start and end cannot be matched', '$.run', 'warning');
     return;
   }
+  // The name of a step is unique only within its run.
   const inRun = unit.kind === 'step' ? (event.run ?? '') : '';
-  const key = keyOf(unit.kind, position.sessionKey, inRun, id);
-  const known = state.units.touch(key) ?? { start: undefined, ended: false };
+  const key = keyOf(unit.kind, session.key, inRun, id);
+  const known = state.units.touch(key) ?? {};
   if (unit.start === event.type) {
     known.start = keyOf(event.id);
   } else {
-    if (known.ended && unit.kind === 'run') addIssue(finding, 'second-run-terminal', `run ${quoted(id)} has already ended`, '$.type');
-    else if (known.ended && unit.kind === 'tool') addIssue(finding, 'second-tool-terminal', `call ${quoted(id)} has already ended`, '$.type', 'warning');
-    known.ended = true;
-    if (known.start !== undefined && !isLinked(state, event, known.start, position.nameKey)) {
-      addIssue(finding, 'unlinked-terminal', `cause is not the Event that started ${unit.kind} ${quoted(id)}`, '$.cause', 'warning');
+    if (known.hasEnded && unit.kind === 'run') report('second-run-terminal', `run ${quoted(id)} has already ended`, '$.type');
+    else if (known.hasEnded && unit.kind === 'tool') report('second-tool-terminal', `call ${quoted(id)} has already ended`, '$.type', 'warning');
+    known.hasEnded = true;
+    if (known.start !== undefined && !isLinked(state, event, known.start, session.nameKey)) {
+      report('unlinked-terminal', `cause is not the Event that started ${unit.kind} ${quoted(id)}`, '$.cause', 'warning');
     }
   }
   state.units.set(key, known);
@@ -82,40 +77,32 @@ function isLinked(state: StreamState, event: AepEvent, start: string, nameKey: s
 }
 
 /** Checks that a session ends once, also over several epochs, and without open requests (AEP-0002 §2.5, §7.2). */
-export function checkSessionEnd(state: StreamState, finding: Finding, position: KeyedPosition): void {
-  const { event } = finding;
+export function checkSessionEnd({ state, event, session, position, report }: Check): void {
   if (event.type !== 'session.ended') return;
-  const session = sessionOf(state, position);
   if (session.end !== undefined) {
-    addIssue(finding, 'second-session-end', 'the session has already ended', '$.type');
+    report('second-session-end', 'the session has already ended', '$.type');
     return;
   }
-  session.end = { id: cut(event.id), source: cut(event.source), at: { epoch: position.epoch, seq: position.seq } };
+  session.end = { id: shortened(event.id), source: shortened(event.source), at: position };
   // In the order of arrival, the end of a request may still follow. Such requests are checked at the end of the stream.
   if (state.options.order === 'arrival') return;
-  for (const request of session.open?.values() ?? []) addIssue(finding, 'open-attention', `request ${quoted(request.id)} was never closed`);
-}
-
-/** Remembers a command by its id, because its ack will contain that. */
-export function noteCommand(state: StreamState, { event }: Finding): void {
-  if (isCommand(event.type) && event.session !== undefined) state.commands.set(keyOf(keyOf(event.session), event.id), true);
+  for (const request of session.open ?? []) report('open-attention', `request ${quoted(request.id)} was never closed`);
 }
 
 /** Checks that each target has one ack per command, and that it names the command in `cause` (AEP-0004 §3). */
-export function checkAck(state: StreamState, finding: Finding, position: KeyedPosition): void {
-  const { event } = finding;
+export function checkAck({ state, event, session, report }: Check): void {
   if (event.type !== 'control.accepted' && event.type !== 'control.rejected') return;
   if (event.cause === undefined) {
-    addIssue(finding, 'missing-cause', 'does not name the command that it answers', '$.cause');
+    report('missing-cause', 'does not name the command that it answers', '$.cause');
     return;
   }
   const named = state.events.touch(keyOf(event.source, event.cause));
-  const command = state.commands.touch(keyOf(position.nameKey, event.cause)) === true;
-  if (!command && named?.nameKey === position.nameKey && !named.command) {
-    addIssue(finding, 'wrong-cause', `cause ${quoted(event.cause)} is an Event of type ${named.type}`, '$.cause');
+  const isKnownCommand = state.commands.touch(keyOf(session.nameKey, event.cause)) === true;
+  if (!isKnownCommand && named?.nameKey === session.nameKey && !named.isCommand) {
+    report('wrong-cause', `cause ${quoted(event.cause)} is an Event of type ${named.type}`, '$.cause');
     return;
   }
   const key = keyOf(event.source, event.cause);
-  if (state.acks.touch(key) === true) addIssue(finding, 'second-ack', `command ${quoted(event.cause)} has another ack`, '$.cause');
+  if (state.acks.touch(key) === true) report('second-ack', `command ${quoted(event.cause)} has another ack`, '$.cause');
   state.acks.set(key, true);
 }

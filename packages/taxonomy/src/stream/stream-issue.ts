@@ -1,5 +1,3 @@
-import type { AepEvent } from '@aepkit/envelope';
-
 /**
  * Code of a {@link StreamIssue} (AEP-0001 §7.4, AEP-0002 §2.5 and §7, AEP-0004 §3).
  *
@@ -67,16 +65,4 @@ export interface StreamIssue {
   readonly eventId: string;
   /** Place in that Event: `$.subject`, `$.data.answer.values.f1`. */
   readonly path?: string;
-}
-
-/** Collects the issues of one Event. */
-export interface Finding {
-  readonly event: AepEvent;
-  readonly issues: StreamIssue[];
-}
-
-/** Adds an issue about the Event that is being checked. */
-export function addIssue(finding: Finding, code: StreamIssueCode, message: string, path?: string, severity: 'error' | 'warning' = 'error'): void {
-  const { event, issues } = finding;
-  issues.push({ code, severity, message, source: event.source, eventId: event.id, ...(path === undefined ? {} : { path }) });
 }

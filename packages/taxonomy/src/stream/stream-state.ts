@@ -1,7 +1,8 @@
 import { type AepEvent, CORE_ATTRIBUTES, digest, type JsonObject } from '@aepkit/envelope';
-import { BoundedMap, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
+import { BoundedMap, ignoreErrors, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
 
 import type { FormField } from '../form.js';
+import type { StreamIssue, StreamIssueCode } from './stream-issue.js';
 
 /** Options of {@link StreamValidator}. `Infinity` turns a limit off. */
 export interface StreamOptions {
@@ -28,67 +29,71 @@ export interface StreamOptions {
   readonly maxRequests?: number;
 }
 
-/** Position of an Event, with the keys of its session. */
-export interface KeyedPosition extends SeqPosition {
-  /** `(source, session)` as one key. */
-  readonly sessionKey: string;
-  /** The name of the session as a key. */
-  readonly nameKey: string;
+/** Adds an issue about the Event that is being checked. Default severity: `error`. */
+export type Report = (code: StreamIssueCode, message: string, path?: string, severity?: StreamIssue['severity']) => void;
+
+/** An Event that has a position, with everything that a rule needs to check it. */
+export interface Check {
+  readonly state: StreamState;
+  readonly event: AepEvent;
+  readonly session: SessionState;
+  readonly position: SeqPosition;
+  readonly report: Report;
 }
 
 /** An Event that later ones may refer to. */
-export interface KnownEvent {
+interface KnownEvent {
   readonly fingerprint: number;
   /** Shortened if it is long. */
   readonly type: string;
-  readonly command: boolean;
-  /** The name of the session as a key. */
+  /** See {@link SessionState.nameKey}. */
   readonly nameKey: string | undefined;
+  readonly isCommand: boolean;
 }
 
 interface SessionState {
-  /** Highest position so far. */
-  epoch: number;
-  seq: number;
-  /** The name of the session as a key. */
+  /** `(source, session)` as one key. */
+  readonly key: string;
+  /** `session` alone as a key. A command names its session that way, because its own `source` is the sender. */
   readonly nameKey: string;
+  /** Highest position so far. */
+  highest: SeqPosition;
   /** The `session.ended` Event, if there was one. */
-  end: { readonly id: string; readonly source: string; readonly at: SeqPosition } | undefined;
-  /** Open requests by key. */
-  open: Map<string, RequestState> | undefined;
+  end?: { readonly id: string; readonly source: string; readonly at: SeqPosition };
+  /** Requests that are not closed yet. */
+  open?: Set<RequestState>;
 }
 
-/** A request to people. Also created if a later Event refers to it first. */
+/** A request to a person. Also created if a later Event refers to it first. */
 export interface RequestState {
-  readonly key: string;
   readonly id: string;
   readonly sessionKey: string;
-  /** Position of the request, or `undefined` while only later Events were seen. */
-  raised: SeqPosition | undefined;
-  kind: string | undefined;
-  form: ReadonlyMap<string, FormField> | undefined;
-  terminal: { readonly type: string; readonly at: SeqPosition } | undefined;
+  /** Position of the request. Missing while only later Events were seen. */
+  raised?: SeqPosition;
+  /** Whether the request states another `kind` than `form`. */
+  isOtherKind?: boolean;
+  form?: ReadonlyMap<string, FormField> | undefined;
+  /** The Event that closed the request. */
+  terminal?: { readonly type: string; readonly at: SeqPosition };
 }
 
-interface UnitState {
-  start: string | undefined;
-  ended: boolean;
-}
-
-/** Everything that a {@link StreamValidator} remembers. */
+/** Everything that a {@link StreamValidator} remembers. All keys come from {@link keyOf}. */
 export interface StreamState {
   readonly options: Required<StreamOptions>;
   readonly events: BoundedMap<KnownEvent>;
+  /** Positions that are taken. Only for the order `arrival`. */
   readonly positions: BoundedMap<true>;
   readonly sessions: BoundedMap<SessionState>;
-  readonly units: BoundedMap<UnitState>;
+  /** Runs, tool calls, steps, tasks and subagents. `start` is the key of the id of the Event that started one. */
+  readonly units: BoundedMap<{ start?: string; hasEnded?: boolean }>;
   readonly requests: BoundedMap<RequestState>;
   readonly commands: BoundedMap<true>;
+  /** Commands that were acknowledged. */
   readonly acks: BoundedMap<true>;
 }
 
 /** Creates an empty state. Throws RangeError or TypeError for invalid options. */
-export function streamState({ order = 'emission', merged = false, ...limits }: StreamOptions): StreamState {
+export function createStreamState({ order = 'emission', merged = false, ...limits }: StreamOptions): StreamState {
   if (!['emission', 'arrival'].includes(order)) throw new TypeError('order must be emission or arrival');
   const options = { order, merged, ...resolveLimits(limits, { maxEvents: 200_000, maxSessions: 20_000, maxUnits: 100_000, maxRequests: 50_000 }) };
   const sessions = new BoundedMap<SessionState>(options.maxSessions);
@@ -98,18 +103,17 @@ export function streamState({ order = 'emission', merged = false, ...limits }: S
     positions: new BoundedMap(options.maxEvents),
     sessions,
     units: new BoundedMap(options.maxUnits),
-    requests: new BoundedMap(Infinity, { maxSize: options.maxRequests, onEvict: (request) => sessions.touch(request.sessionKey)?.open?.delete(request.key) }),
+    requests: new BoundedMap(Infinity, { maxSize: options.maxRequests, onEvict: (request) => sessions.touch(request.sessionKey)?.open?.delete(request) }),
     commands: new BoundedMap(options.maxUnits),
     acks: new BoundedMap(options.maxUnits),
   };
 }
 
 /** Returns the state of a session, and creates it at its first Event. */
-export function sessionOf(state: StreamState, { sessionKey, nameKey }: KeyedPosition): SessionState {
-  const known = state.sessions.touch(sessionKey);
-  if (known !== undefined) return known;
-  const session: SessionState = { nameKey, epoch: -1, seq: -1, end: undefined, open: undefined };
-  state.sessions.set(sessionKey, session);
+export function sessionOf(state: StreamState, source: string, name: string): SessionState {
+  const key = keyOf(source, name);
+  const session = state.sessions.get(key) ?? { key, nameKey: keyOf(name), highest: { epoch: -1, seq: -1 } };
+  state.sessions.set(key, session);
   return session;
 }
 
@@ -128,33 +132,28 @@ export function keyOf(...parts: readonly string[]): string {
   return key.length <= MAX_KEY_CHARS ? key : digest(key);
 }
 
-/** Shortens a name from the sender for a report. */
-export function cut(name: string): string {
-  return name.length <= MAX_KEY_CHARS ? name : `${name.slice(0, MAX_KEY_CHARS)}…`.toWellFormed();
+/** Returns a name from the sender, short enough to store. */
+export function shortened(name: string, maxLength: number = MAX_KEY_CHARS): string {
+  return name.length <= maxLength ? name : `${name.slice(0, maxLength)}…`.toWellFormed();
 }
 
 /** Returns a name from the sender, quoted for a sentence. */
 export function quoted(name: string): string {
-  return JSON.stringify((name.length > MAX_QUOTED_CHARS ? `${name.slice(0, MAX_QUOTED_CHARS)}…` : name).toWellFormed());
+  return JSON.stringify(shortened(name, MAX_QUOTED_CHARS));
 }
 
 /**
  * Returns a number that is equal for Events that are equal as JSON values, whatever the order of their members (AEP-0001 §7.4). It has 52
- * bits of the digest. It is only compared for the same `(source, id)`, so a difference is missed once in 2^52. A number needs a fifth of
+ * bits (13 hex digits) of the digest.
+ * It is only compared for the same `(source, id)`, so a difference is missed once in 2^52. A number needs a fifth of
  * the memory of a string.
  */
-export function fingerprint(event: AepEvent, merged: boolean): number {
-  return Number.parseInt(digestOf(event, merged).slice(0, 13), 16);
-}
-
-function digestOf(event: AepEvent, merged: boolean): string {
+export function fingerprintOf(event: AepEvent, { merged }: Required<StreamOptions>): number {
   const members = Object.entries(event).filter(([name, value]) => value !== undefined && (!merged || STABLE_ATTRIBUTES.has(name)));
-  // A list cannot be confused with a value, because extension attributes are never lists.
+  // A bigint has no digest, so it becomes a list. That is unambiguous, because extension attributes are never lists.
   const comparable = Object.fromEntries(members.map(([name, value]) => [name, typeof value === 'bigint' ? [String(value)] : value])) as JsonObject;
-  try {
-    return digest(comparable);
-  } catch {
-    // A number beyond the range of doubles has no canonical form.
-    return digest(JSON.stringify(comparable, (_name, value: unknown) => (typeof value === 'number' ? String(value) : value)));
-  }
+  // `digest` throws for a number such as 1e999, which was parsed as Infinity.
+  const numberAsString = (_name: string, value: unknown): unknown => (typeof value === 'number' ? String(value) : value);
+  const hex = ignoreErrors(() => digest(comparable)) ?? digest(JSON.stringify(comparable, numberAsString));
+  return Number.parseInt(hex.slice(0, 13), 16);
 }

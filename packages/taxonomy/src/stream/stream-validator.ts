@@ -1,14 +1,16 @@
-import { type AepEvent, epochOf, isCommand } from '@aepkit/envelope';
+import { type AepEvent, isCommand, positionOf } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
 import { typeEntry } from '../registry.js';
 import { checkAttention, checkAttentionLinks, openRequests } from './check-attention.js';
-import { checkAck, checkOrder, checkSessionEnd, checkUnits, noteCommand } from './check-session.js';
-import { addIssue, type Finding, type StreamIssue } from './stream-issue.js';
-import { cut, fingerprint, type KeyedPosition, keyOf, type KnownEvent, sessionOf, type StreamOptions, streamState, type StreamState } from './stream-state.js';
+import { checkAck, checkOrder, checkSessionEnd, checkUnits } from './check-session.js';
+import type { StreamIssue } from './stream-issue.js';
+import { createStreamState, fingerprintOf, keyOf, type Report, sessionOf, shortened, type StreamOptions, type StreamState } from './stream-state.js';
 
 /**
- * Checks rules that concern several Events: order, ends, requests to people, answers to forms, and acks (AEP-0001 §7.4, AEP-0002 §2.5 and §7,
- * AEP-0004 §3). Parse the Events before. For single payloads, see {@link validatePayload} and {@link checkEmission}.
+ * Checks rules that concern several Events: order, ends, requests to people, answers to forms, and acknowledgements
+ * of commands (AEP-0001 §7.4, AEP-0002 §2.5 and §7, AEP-0004 §3).
+ * For single payloads, see {@link validatePayload} and {@link checkEmission}.
  *
  * An Event that is sent again is valid if it equals the first copy as a JSON value. Sessions are identified by `(source, session)`. A check is
  * skipped if it needs an Event that is not in the stream.
@@ -24,33 +26,36 @@ export class StreamValidator {
   readonly #state: StreamState;
 
   constructor(options: StreamOptions = {}) {
-    this.#state = streamState(options);
+    this.#state = createStreamState(options);
   }
 
   /** Adds the next Event of the stream and returns its issues. */
   push(event: AepEvent): readonly StreamIssue[] {
     const state = this.#state;
-    const finding: Finding = { event, issues: [] };
-    const key = keyOf(event.source, event.id);
-    const print = fingerprint(event, state.options.merged);
+    const { id, type, source } = event;
+    const issues: StreamIssue[] = [];
+    const report: Report = (code, message, path, severity = 'error') => issues.push(defined({ code, severity, message, source, eventId: id, path }));
+    const key = keyOf(source, id);
+    const fingerprint = fingerprintOf(event, state.options);
     const known = state.events.touch(key);
     if (known !== undefined) {
-      if (known.fingerprint !== print) addIssue(finding, 'id-collision', 'another Event of this source has the same id', '$.id');
-      return finding.issues;
+      if (known.fingerprint !== fingerprint) report('id-collision', 'another Event of this source has the same id', '$.id');
+      return issues;
     }
 
-    checkAttentionLinks(finding);
-    noteCommand(state, finding);
-    const position = keyedPositionOf(event);
-    if (position !== undefined) {
-      checkOrder(state, finding, position);
-      checkUnits(state, finding, position);
-      checkAttention(state, finding, position);
-      checkAck(state, finding, position);
-      checkSessionEnd(state, finding, position);
+    checkAttentionLinks(event, report);
+    const position = positionOf(event);
+    const session = position && sessionOf(state, source, position.session);
+    if (position !== undefined && session !== undefined) {
+      // Rules store the position. Leave out the name of the session, because its length has no limit.
+      const check = { state, event, session, position: { epoch: position.epoch, seq: position.seq }, report };
+      for (const rule of [checkOrder, checkUnits, checkAttention, checkAck, checkSessionEnd]) rule(check);
     }
-    state.events.set(key, knownEvent(state, event, position, print));
-    return finding.issues;
+    // Reuse the strings of the session and the registry. A parser creates new ones for every Event, and those would take more memory.
+    const nameKey = session?.nameKey ?? (event.session === undefined ? undefined : keyOf(event.session));
+    state.events.set(key, { fingerprint, type: typeEntry(type)?.type ?? shortened(type), isCommand: isCommand(type), nameKey });
+    if (isCommand(type) && nameKey !== undefined) state.commands.set(keyOf(nameKey, id), true);
+    return issues;
   }
 
   /** Ends the stream and returns the remaining issues. */
@@ -70,16 +75,4 @@ export class StreamValidator {
     const { events, sessions, units, requests, commands, acks, positions } = this.#state;
     return [events, sessions, units, requests, commands, acks, positions].reduce((sum, map) => sum + map.evicted, 0);
   }
-}
-
-function keyedPositionOf(event: AepEvent): KeyedPosition | undefined {
-  const { session, seq, source } = event;
-  if (session === undefined || seq === undefined) return undefined;
-  return { sessionKey: keyOf(source, session), nameKey: keyOf(session), epoch: epochOf(event), seq };
-}
-
-/** Stores equal strings only once. A parser creates a new one for every Event. */
-function knownEvent(state: StreamState, { type, session }: AepEvent, position: KeyedPosition | undefined, print: number): KnownEvent {
-  const nameKey = session === undefined ? undefined : position === undefined ? keyOf(session) : sessionOf(state, position).nameKey;
-  return { fingerprint: print, type: typeEntry(type)?.type ?? cut(type), command: isCommand(type), nameKey };
 }

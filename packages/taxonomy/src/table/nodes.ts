@@ -1,3 +1,5 @@
+import { defined } from '@aepkit/envelope/internal';
+
 /** Capture level that a payload member can require. `none` is missing, because there is no payload at `none`. */
 export type GatedLevel = 'metadata' | 'redacted' | 'full';
 
@@ -29,56 +31,55 @@ export interface PayloadSchema {
   readonly 'x-aep-capture'?: GatedLevel;
 }
 
-// Building blocks of the payload table. Every member states its capture level, as AEP-0002 §5.1 requires.
+// Building blocks of the payload table. Every member states its capture level, as AEP-0002 §5.1 requires. `note` becomes its description.
 
 type Members = Readonly<Record<string, PayloadSchema>>;
-type Note = string | undefined;
 
-const node = (schema: PayloadSchema, level: GatedLevel, note: Note): PayloadSchema => ({
-  ...schema,
-  ...(note === undefined ? {} : { description: note }),
-  'x-aep-capture': level,
-});
+const node = (schema: PayloadSchema, level: GatedLevel, note?: string): PayloadSchema =>
+  ({ ...schema, ...defined({ description: note }), 'x-aep-capture': level });
 
 /** String at `metadata`: a token, an id or a name. */
-export const token = (note?: Note): PayloadSchema => node({ type: 'string' }, 'metadata', note);
+export const token = (note?: string): PayloadSchema => node({ type: 'string' }, 'metadata', note);
 
 /** Free text, from `redacted` on. */
-export const text = (note?: Note): PayloadSchema => node({ type: 'string' }, 'redacted', note);
+export const text = (note?: string): PayloadSchema => node({ type: 'string' }, 'redacted', note);
 
 /** Original text, at `full` only. */
-export const verbatim = (note?: Note): PayloadSchema => node({ type: 'string' }, 'full', note);
+export const verbatim = (note?: string): PayloadSchema => node({ type: 'string' }, 'full', note);
 
-export const count = (note?: Note): PayloadSchema => node({ type: 'integer', minimum: 0 }, 'metadata', note);
+/** Integer of 0 or more. */
+export const count = (note?: string): PayloadSchema => node({ type: 'integer', minimum: 0 }, 'metadata', note);
 
-export const integer = (note?: Note): PayloadSchema => node({ type: 'integer' }, 'metadata', note);
+/** Any integer. */
+export const integer = (note?: string): PayloadSchema => node({ type: 'integer' }, 'metadata', note);
 
-export const number = (note?: Note, bounds: { minimum?: number; maximum?: number } = {}): PayloadSchema =>
+/** Any number, or one within bounds. */
+export const number = (note?: string, bounds: { minimum?: number; maximum?: number } = {}): PayloadSchema =>
   node({ type: 'number', ...bounds }, 'metadata', note);
 
-export const flag = (note?: Note): PayloadSchema => node({ type: 'boolean' }, 'metadata', note);
+/** Boolean. */
+export const flag = (note?: string): PayloadSchema => node({ type: 'boolean' }, 'metadata', note);
 
-export const oneOf = (values: readonly string[], note?: Note): PayloadSchema => node({ enum: values }, 'metadata', note);
+/** One of several fixed strings. */
+export const oneOf = (values: readonly string[], note?: string): PayloadSchema => node({ enum: values }, 'metadata', note);
 
 /** An object with listed members. The object itself is at `metadata`. */
-export const object = (members: Members, required: readonly string[] = [], note?: Note): PayloadSchema => node(payload(members, required), 'metadata', note);
+export const object = (members: Members, required: readonly string[] = [], note?: string): PayloadSchema => node(payload(members, required), 'metadata', note);
 
 /** An object that several types use. Its title is the name of its TypeScript type. */
 export const named = (title: string, required: readonly string[], members: Members): PayloadSchema => ({ title, ...object(members, required) });
 
 /** An object with unknown members, at one level. */
-export const open = (level: GatedLevel, note?: Note): PayloadSchema => node({ type: 'object' }, level, note);
+export const open = (level: GatedLevel, note?: string): PayloadSchema => node({ type: 'object' }, level, note);
 
 /** An object or string with unknown content, at one level. */
-export const openOrText = (level: GatedLevel, note?: Note): PayloadSchema => node({ type: ['object', 'string'] }, level, note);
+export const openOrText = (level: GatedLevel, note?: string): PayloadSchema => node({ type: ['object', 'string'] }, level, note);
 
-export const list = (items: PayloadSchema, note?: Note): PayloadSchema => node({ type: 'array', items: withoutLevel(items) }, 'metadata', note);
+/** A list. Its elements have no level of their own, but their members do. */
+export const list = ({ 'x-aep-capture': _, ...items }: PayloadSchema, note?: string, level: GatedLevel = 'metadata'): PayloadSchema =>
+  node({ type: 'array', items }, level, note);
 
-/** A list that is above `metadata` as a whole. */
-export const gatedList = (items: PayloadSchema, level: GatedLevel, note?: Note): PayloadSchema =>
-  node({ type: 'array', items: withoutLevel(items) }, level, note);
-
-/** One of the `[metadata*]` members (AEP-0002 §5.3). */
+/** A member whose text is replaced below `redacted` (AEP-0002 §5.3). */
 export const degraded = (schema: PayloadSchema, kind: Degraded): PayloadSchema => ({ $comment: `[metadata*] ${kind}`, ...schema });
 
 /** The same node with another note. */
@@ -91,9 +92,4 @@ export function payload(members: Members = {}, required: readonly string[] = [])
     ...(Object.keys(members).length === 0 ? {} : { properties: members }),
     ...(required.length === 0 ? {} : { required }),
   };
-}
-
-// Elements of an array have no level of their own. The list has one, and so do the members of the elements.
-function withoutLevel({ 'x-aep-capture': _, ...schema }: PayloadSchema): PayloadSchema {
-  return schema;
 }

@@ -2,8 +2,10 @@ import { count, degraded, flag, integer, list, named, noted, number, object, one
 
 // Payload objects that several types use (AEP-0002 §5.2). The generated types and checks share them by title.
 
+/** A tool, and one call of it. */
 export const toolRef: PayloadSchema = named('ToolRef', ['name'], { name: token('Name of the tool.'), call_id: token('Pairs the Events of one call.') });
 
+/** Why something failed. */
 export const errorInfo: PayloadSchema = named('ErrorInfo', [], { type: token('Class of the error.'), message: text() });
 
 const cost: PayloadSchema = named('Cost', ['currency'], {
@@ -21,8 +23,10 @@ export const usage: Readonly<Record<string, PayloadSchema>> = {
   'gen_ai.usage.output_tokens': count(),
 };
 
+/** Token usage, and what it cost. */
 export const usageAndCost: Readonly<Record<string, PayloadSchema>> = { ...usage, cost: noted(cost, 'As the emitter states it. Endpoints never compute or add it.') };
 
+/** A document that a retrieval found. */
 export const document: PayloadSchema = named('SourceDocument', [], {
   id: token(),
   score: number('As the emitter states it; unbounded, may be negative.'),
@@ -33,8 +37,9 @@ export const document: PayloadSchema = named('SourceDocument', [], {
 
 const span = { start: integer(), end: integer() };
 
+/** A source that an answer cites. */
 export const citation: PayloadSchema = named('Citation', [], {
-  source: object({ id: token(), uri: text(), title: text() }, [], 'The cited source. The prose asks for it, the schema does not.'),
+  source: object({ id: token(), uri: text(), title: text() }, [], 'The cited source. Recommended.'),
   cited_text_redacted: text(),
   cited_text: verbatim(),
   offset: object(
@@ -45,6 +50,7 @@ export const citation: PayloadSchema = named('Citation', [], {
   document_index: count('Index into an ordered set of sources.'),
 });
 
+/** Result of a content check. */
 export const guardrail: PayloadSchema = named('Guardrail', [], {
   stage: oneOf(['input', 'output']),
   verdict: oneOf(['allowed', 'flagged', 'blocked', 'modified']),
@@ -57,6 +63,7 @@ const label = degraded(token('Below `redacted` the `id` next to it.'), 'label');
 
 const choice = named('Choice', ['id', 'label'], { id: token(), label });
 
+/** The answers that a request offers. */
 export const options: PayloadSchema = list(choice, 'The answers on offer.');
 
 const fieldSpec: PayloadSchema = {
@@ -75,10 +82,12 @@ const fieldSpec: PayloadSchema = {
   then: { required: ['choices'] },
 };
 
+/** The fields of a form. */
 export const fields: PayloadSchema = list(fieldSpec, 'Only with `kind` `form`: one answer per field.');
 
+/** The answer to a request. */
 export const answer: PayloadSchema = named('Answer', [], {
   option: token('Id of the option that applies.'),
   text: text(),
-  values: degraded(open('metadata', 'For a form: field id to answer. Below `redacted` structural entries only.'), 'values'),
+  values: degraded(open('metadata', 'For a form: field id to answer. Below `redacted` only numbers, booleans and choices.'), 'values'),
 });

@@ -1,11 +1,12 @@
+// The payload of each type, as `payload(members, required)`. nodes.ts explains the building blocks. After a change, run `pnpm run generate`.
 import type { PayloadType } from '../generated/payloads.js';
-import { count, degraded, flag, gatedList, list, noted, number, object, oneOf, open, openOrText, payload, type PayloadSchema, text, token } from './nodes.js';
+import { count, degraded, flag, list, noted, number, object, oneOf, open, openOrText, payload, type PayloadSchema, text, token } from './nodes.js';
 import { answer, citation, document, errorInfo, fields, guardrail, options, toolRef, usage, usageAndCost } from './objects.js';
 
-/** AEP-0002 §5.3 */
+/** Types that every implementation supports (AEP-0002 §5.3). */
 const mandatory: Readonly<Record<string, PayloadSchema>> = {
   'session.started': payload({
-    label: text('Title for people; can hold text of the task.'),
+    label: text('Title for people; can contain text of the task.'),
     parent: object({ session: token(), run: token(), agent: token() }, ['session'], 'Where a subagent session comes from.'),
     client: object({ name: token(), version: token() }, ['name']),
     'gen_ai.request.model': token(),
@@ -23,7 +24,7 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
   }),
   'run.finished': payload({ duration_ms: count(), summary: text(), ...usageAndCost }),
   'run.failed': payload(
-    { reason: token('Machine token of an open set, such as `error`, `rejected`, `budget_exceeded`.'), error: errorInfo, duration_ms: count() },
+    { reason: token('Any word for programs, such as `error`, `rejected`, `budget_exceeded`.'), error: errorInfo, duration_ms: count() },
     ['reason'],
   ),
   'run.cancelled': payload({
@@ -60,17 +61,17 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
   'attention.requested': payload(
     {
       kind: oneOf(['permission', 'input', 'auth', 'review', 'form', 'other']),
-      prompt: degraded(token('Question, or title of a form. Below `redacted` made from structural facts.'), 'prompt'),
+      prompt: degraded(token('Question, or title of a form. Below `redacted` made from agent, kind and subject.'), 'prompt'),
       options,
       fields,
       expires_at: { ...token('RFC 3339.'), format: 'date-time' },
-      respond_via: list({ enum: ['control', 'oob'] }, 'Where an answer is taken. Absent: nothing is declared.'),
+      respond_via: list({ enum: ['control', 'oob'] }, 'How to answer: with a command, or outside of AEP (`oob`).'),
       context: open('full'),
     },
     ['kind', 'prompt'],
   ),
   'attention.answered': payload(
-    { answer: noted(answer, 'The answer that was applied.'), by: token('Who answered; open.'), via: oneOf(['control', 'oob']) },
+    { answer: noted(answer, 'The answer that was applied.'), by: token('Who answered. Any string is allowed.'), via: oneOf(['control', 'oob']) },
     ['answer'],
   ),
   'attention.resolved': payload({ resolution: oneOf(['answered', 'auto', 'dismissed']), latency_ms: count() }, ['resolution']),
@@ -80,11 +81,11 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
 const task = object({ id: token(), title: text() });
 const child = object({ session: token(), run: token(), agent: token() }, [], 'Handle of the child.');
 
-/** AEP-0002 §5.4, including the experimental types. The payloads of control types are from AEP-0004 §3 and §5. */
+/** Optional and experimental types (AEP-0002 §5.4). The payloads of control types are from AEP-0004 §3 and §5. */
 const optional: Readonly<Record<string, PayloadSchema>> = {
   'session.compacted': payload({
-    trigger: token('Why, such as `auto`, `manual`, `threshold`; open.'),
-    strategy: token('How, such as `truncate-middle`; open.'),
+    trigger: token('Why, such as `auto`, `manual`, `threshold`. Any string is allowed.'),
+    strategy: token('How, such as `truncate-middle`. Any string is allowed.'),
     estimated_token_count: count(),
     forgotten: count('Number of items dropped.'),
     ...usage,
@@ -99,15 +100,15 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
   }),
   'delegation.subagent.started': payload({ child, agent_type: token(), role: token() }),
   'delegation.subagent.stopped': payload({ child, agent_type: token(), status: token('Outcome.'), duration_ms: count() }),
-  'attention.routed': payload({ to: token('Surface, such as `slack`; open.'), via: token('Mechanism of the router; open.') }),
+  'attention.routed': payload({ to: token('Surface, such as `slack`. Any string is allowed.'), via: token('Mechanism of the router. Any string is allowed.') }),
   'agent.presence': payload({ state: oneOf(['online', 'offline', 'busy']) }, ['state']),
   'agent.idle': payload({ since_ms: count('Idle for how long.'), reason: token('Such as `awaiting_input`.') }),
   'agent.health': payload({ status: oneOf(['ok', 'degraded', 'failing']), detail: text() }, ['status']),
-  'agent.heartbeat': payload({ tick: count('Unrelated to `seq`.'), interval_ms: count('Expected cadence.') }),
+  'agent.heartbeat': payload({ tick: count('Unrelated to `seq`.'), interval_ms: count('Expected time between heartbeats.') }),
   'error.raised': payload({ error: errorInfo, code: token(), fatal: flag('Whether the run or session ended by it.') }),
-  'state.snapshot': payload({ state: open('redacted'), key: token('State channel.'), rev: count('Revision of this image.') }),
+  'state.snapshot': payload({ state: open('redacted'), key: token('State channel.'), rev: count('Revision of this snapshot.') }),
   'state.delta': payload({
-    delta: gatedList({ type: 'object' }, 'redacted', 'RFC 6902 operations on the last image of `key`.'),
+    delta: list({ type: 'object' }, 'RFC 6902 operations on the last snapshot of `key`.', 'redacted'),
     key: token('State channel.'),
     rev: count('Revision reached.'),
   }),
