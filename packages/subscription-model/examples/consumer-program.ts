@@ -10,7 +10,7 @@ import { openWebSocket } from './websocket.js';
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { 'cancel-after': { type: 'string', default: 'Infinity' } } });
 const [journal = 'journal.jsonl', filter = '{"types":"*"}', url] = positionals;
-const tell = (line: string): void => void process.stderr.write(`${line}\n`);
+const log = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** Returns the cursor of the last complete line, and removes an incomplete one, whose event was not processed. */
 function lastCursor(): string | undefined {
@@ -29,10 +29,10 @@ function handle(item: ConsumerItem): void {
     consumer.processed(item);
     processed += 1;
     if (processed === Number(values['cancel-after'])) consumer.cancel(subscription);
-  } else if (item.type === 'late') tell(`late ${item.message.id}`);
-  else if (item.type === 'rejected') tell(`rejected ${item.error.message}`);
-  else if (item.type === 'session-ended') tell(`session-ended ${item.state} ${item.reason ?? ''}`);
-  else tell(item.type);
+  } else if (item.type === 'late') log(`late ${item.message.id}`);
+  else if (item.type === 'rejected') log(`rejected ${item.error.message}`);
+  else if (item.type === 'session-ended') log(`session-ended ${item.state} ${item.reason ?? ''}`);
+  else log(item.type);
 }
 
 const duplex: TextDuplex = url === undefined ? stdioDuplex(process.stdin, process.stdout) : await openWebSocket(url);

@@ -46,11 +46,10 @@ export function webSocketDuplex(socket: WebSocket): TextDuplex {
     wake?.();
     wake = undefined;
   };
-  let writable: (() => void)[] = [];
+  const writable: (() => void)[] = [];
   const drained = (): void => {
     if (socket.bufferedAmount > FULL_BYTES / 2 && socket.readyState === WebSocket.OPEN) return;
     for (const settle of writable.splice(0)) settle();
-    writable = [];
   };
   socket.on('message', (data, isBinary) => {
     if (closed) return;

@@ -1,5 +1,6 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
-import { ignoreErrors, isObject, resolveLimits } from '@aepkit/envelope/internal';
+import { deepFreeze, ignoreErrors, isObject, isPlainObject, own, resolveLimits } from '@aepkit/envelope/internal';
 
 import { FilterError } from './errors.js';
 import { clauseMatches, CRITERIA, explainClauses, type Filter, FILTER_FIELDS, type FilterClause, type FilterField, type FilterSource } from './filter.js';
@@ -17,7 +18,7 @@ export interface FilterLimits {
 }
 
 /** Adds defaults. Throws RangeError. */
-export function filterBounds(limits: FilterLimits): Required<FilterLimits> {
+export function resolveFilterLimits(limits: FilterLimits): Required<FilterLimits> {
   return resolveLimits(limits, { maxFilterBytes: 65_536, maxValues: 1_000, maxSegments: 32 });
 }
 
@@ -37,6 +38,7 @@ export interface CompileOptions extends FilterLimits {
  * filter.matches(message);
  */
 export function compileFilter(value: unknown, options: CompileOptions = {}): Filter {
+  // JSON text omits inherited fields, so a filter that has some would match more than its author wants.
   if (!isPlainObject(value)) throw new FilterError('not-an-object', '$', 'a filter must be an object');
   // The text is a copy, so later changes by the caller have no effect.
   const text = ignoreErrors(() => JSON.stringify(value));
@@ -50,20 +52,20 @@ export function compileFilter(value: unknown, options: CompileOptions = {}): Fil
  * @throws {@link FilterError}; RangeError for an invalid limit
  */
 export function parseFilter(text: string | Uint8Array, options: CompileOptions = {}): Filter {
-  const compiling = { ...filterBounds(options), lenient: options.lenient ?? false, values: 0 };
-  const source = deepFreeze(readJson(text, compiling.maxFilterBytes));
+  const budget = { ...resolveFilterLimits(options), lenient: options.lenient ?? false, values: 0 };
+  const source = deepFreeze(readJson(text, budget.maxFilterBytes));
   if (!isObject(source)) throw new FilterError('not-an-object', '$', 'a filter must be an object');
-  const clauses = FILTER_FIELDS.filter((field) => Object.hasOwn(source, field)).map((field) => clauseOf(field, source[field], compiling));
-  const fromCursor = optionOf(source, 'from_cursor');
-  const mode = optionOf(source, 'delivery_mode') ?? 'best_effort';
+  const clauses = FILTER_FIELDS.filter((field) => Object.hasOwn(source, field)).map((field) => clauseOf(field, source[field], budget));
+  const fromCursor = optionalString(source, 'from_cursor');
+  const mode = optionalString(source, 'delivery_mode') ?? 'best_effort';
   if (!isDeliveryMode(mode)) throw new FilterError('unknown-mode', '$.delivery_mode', 'delivery_mode must be best_effort, at_least_once or replayable');
-  if (!compiling.lenient && !clauses.some(({ field }) => CRITERIA.includes(field))) {
+  if (!budget.lenient && !clauses.some(({ field }) => CRITERIA.includes(field))) {
     throw new FilterError('no-criterion', '$', 'subscription must include at least one filter criterion');
   }
   // Check types last, because patterns cost more than equality.
-  const cheapest = clauses.toReversed();
+  const cheapestFirst = clauses.toReversed();
   return Object.freeze({
-    matches: (event: Routable) => cheapest.length > 0 && cheapest.every((clause) => clauseMatches(clause, event)),
+    matches: (event: Routable) => cheapestFirst.length > 0 && cheapestFirst.every((clause) => clauseMatches(clause, event)),
     explain: (event: Routable) => explainClauses(clauses, event),
     clauses: Object.freeze(clauses),
     source,
@@ -93,13 +95,13 @@ function isCompiled(filter: Filter | FilterSource): filter is Filter {
   return typeof filter.matches === 'function';
 }
 
-/** `compiling.values` counts the values of all fields so far. */
-function clauseOf(field: FilterField, given: unknown, compiling: Required<CompileOptions> & { values: number }): FilterClause {
-  const { maxValues, maxSegments, lenient } = compiling;
+/** Compiles one field. `budget.values` counts the values of all fields so far. */
+function clauseOf(field: FilterField, given: unknown, budget: Required<CompileOptions> & { values: number }): FilterClause {
+  const { maxValues, maxSegments, lenient } = budget;
   const list = [given].flat();
   if (list.length === 0) throw new FilterError('empty-list', `$.${field}`, `${field} is an empty array`);
-  compiling.values += list.length;
-  if (compiling.values > maxValues) throw new FilterError('too-many-values', `$.${field}`, `a filter has more than ${maxValues} values`);
+  budget.values += list.length;
+  if (budget.values > maxValues) throw new FilterError('too-many-values', `$.${field}`, `a filter has more than ${maxValues} values`);
   const values = new Set<string>();
   const patterns = new Map<string, TypePattern>();
   for (const [at, item] of list.entries()) {
@@ -113,24 +115,8 @@ function clauseOf(field: FilterField, given: unknown, compiling: Required<Compil
   return { field, values, patterns: Object.freeze([...patterns.values()]) };
 }
 
-function optionOf(source: Readonly<Record<string, JsonValue>>, name: string): string | undefined {
-  if (!Object.hasOwn(source, name)) return undefined;
-  const value = source[name];
-  if (typeof value !== 'string') throw new FilterError('invalid-value', `$.${name}`, `${name} takes a string`);
-  return value;
-}
-
-
-/** JSON text omits inherited fields, so a filter that has some would match more than its author wants. */
-function isPlainObject(value: unknown): boolean {
-  return isObject(value) && [Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null);
-}
-
-/** Recursion is safe, because the depth was checked before. */
-function deepFreeze<T>(value: T): T {
-  if (typeof value === 'object' && value !== null) {
-    for (const member of Object.values(value)) deepFreeze(member);
-    Object.freeze(value);
-  }
+function optionalString(source: Readonly<Record<string, JsonValue>>, name: string): string | undefined {
+  const value = own(source, name);
+  if (value !== undefined && typeof value !== 'string') throw new FilterError('invalid-value', `$.${name}`, `${name} takes a string`);
   return value;
 }

@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonValue } from '@aepkit/envelope';
 import { resolveLimits } from '@aepkit/envelope/internal';
 
@@ -70,7 +71,7 @@ export type ConsumerItem =
   /** The producer has given up on an event (C5). */
   | { readonly type: 'dead-letter'; readonly eventId: string; readonly subscription: ConsumerSubscription | undefined; readonly error: WireError }
   /** The producer has rejected one of our messages. */
-  | { readonly type: 'refused'; readonly messageId: string | undefined; readonly error: WireError }
+  | { readonly type: 'message-rejected'; readonly messageId: string | undefined; readonly error: WireError }
   /** The session and all its subscriptions have ended (§6). `open` requests them again. */
   | { readonly type: 'session-ended'; readonly state: 'closed' | 'error'; readonly reason: string | undefined; readonly error: WireError | undefined }
   /** A control message that is not valid here or now. */

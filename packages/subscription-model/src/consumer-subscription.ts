@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { Filter } from './filter.js';
 import type { DeliveryMode, Message } from './message.js';
 
@@ -28,15 +29,16 @@ export class TrackedSubscription implements ConsumerSubscription {
   state: ConsumerSubscriptionState = 'waiting';
   id: string | undefined;
   mode: DeliveryMode | undefined;
+  /** Id of the `subscription.requested` message, which its answer names. */
   requestId: string | undefined;
   /** Whether it was requested in an earlier session. */
   resumed = false;
   /** Whether it has been active. */
-  established = false;
+  wasActive = false;
   /** Whether it was requested again without a cursor, so events may be missing. */
   gap = false;
   /** Events after `cursor` by their ids, oldest first. */
-  readonly #tracked = new Map<string, { readonly cursor: string; done: boolean }>();
+  readonly #tracked = new Map<string, { readonly cursor: string; isSettled: boolean }>();
   cursor: string | undefined;
   /** Highest `delivery.sequence` so far. */
   #sequence = -1;
@@ -70,15 +72,15 @@ export class TrackedSubscription implements ConsumerSubscription {
     if (this.#hasOverflowed) return;
     if (sequence !== undefined && sequence < this.#sequence) return;
     this.#sequence = sequence ?? this.#sequence;
-    this.#tracked.set(id, { cursor, done: false });
+    this.#tracked.set(id, { cursor, isSettled: false });
   }
 
   /** Records that an event was processed, or never will be. Moves the cursor past all such events before the oldest open one. */
-  settled(eventId: string): void {
+  settle(eventId: string): void {
     const tracked = this.#tracked.get(eventId);
-    if (tracked !== undefined) tracked.done = true;
-    for (const [id, { cursor, done }] of this.#tracked) {
-      if (!done) return;
+    if (tracked !== undefined) tracked.isSettled = true;
+    for (const [id, { cursor, isSettled }] of this.#tracked) {
+      if (!isSettled) return;
       this.#tracked.delete(id);
       this.cursor = cursor;
     }

@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/envelope/internal';
 
@@ -7,8 +8,7 @@ import { type ConsumerSubscription, type ConsumerSubscriptionState, TrackedSubsc
 import { ConsumerError, MessageError, readWireError, wireError, type WireError } from './errors.js';
 import type { FilterSource } from './filter.js';
 import { isControlType, isDeliveryMode, type Message, MESSAGE_VERSION } from './message.js';
-import { createMessage, type Incoming, isFinal, type Outgoing, parseIncoming, rejectionMessage, type SessionState } from './peer.js';
-import { agreedHeartbeat, type Heartbeat, startHeartbeat } from './timers.js';
+import { agreedHeartbeat, createMessage, createMessageId, type Heartbeat, type Incoming, isFinal, type Outgoing, parseIncoming, rejectionMessage, type SessionState, startHeartbeat } from './peer.js';
 
 /** Result of a control message: an item to report, `handled` if none is left to report, or `undefined` if it is not valid here and now. */
 type Outcome = ConsumerItem | 'handled' | undefined;
@@ -100,7 +100,7 @@ export class SubscriptionConsumer {
     if (mode === 'best_effort') return;
     this.#pending.delete(message.id);
     this.#seen.set(message.id, true);
-    for (const subscription of this.#subscriptions) subscription.settled(message.id);
+    for (const subscription of this.#subscriptions) subscription.settle(message.id);
     this.#acknowledge(message);
   }
 
@@ -122,7 +122,7 @@ export class SubscriptionConsumer {
   }
 
   /** Resolves when the session has ended. */
-  whenOver(): Promise<void> {
+  whenEnded(): Promise<void> {
     return isFinal(this.#state) ? Promise.resolve() : this.#sessionEnd.wait();
   }
 
@@ -150,22 +150,24 @@ export class SubscriptionConsumer {
     }
     this.#heartbeat?.heard();
     // An event can name the session in which it occurred, so its session id is not checked (S-O27).
-    if (!isControlType(parsed.type)) return this.#event(parsed, input);
-    const outcome = (parsed.session_id ?? this.#sessionId) === this.#sessionId ? this.#control(parsed) : undefined;
+    if (!isControlType(parsed.type)) return this.#handleEvent(parsed, input);
+    const isForThisSession = parsed.session_id === undefined || parsed.session_id === this.#sessionId;
+    const outcome = isForThisSession ? this.#handleControl(parsed) : undefined;
     return outcome === 'handled' ? undefined : (outcome ?? { type: 'ignored', message: parsed });
   }
 
   /** Passes an event on once, only for active subscriptions, and at most `maxPending` at a time (C4). */
-  #event(message: Message, input: string | Uint8Array): ConsumerItem {
+  #handleEvent(message: Message, input: string | Uint8Array): ConsumerItem {
     const { mode = 'best_effort', cursor } = message.delivery ?? {};
     const needsAck = mode !== 'best_effort';
     const isDuplicate = this.#seen.has(message.id);
     const isPending = this.#pending.has(message.id);
     const subscriptions = [...this.#subscriptions].filter(({ state, filter }) => state === 'active' && filter.matches(message));
+    const isSettled = isDuplicate ? !isPending : !needsAck;
     // A duplicate may be new for one of these subscriptions, so its cursor must move past it too.
     for (const subscription of subscriptions) {
       subscription.track(message);
-      if (isDuplicate ? !isPending : !needsAck) subscription.settled(message.id);
+      if (isSettled) subscription.settle(message.id);
     }
     if (isDuplicate || subscriptions.length === 0) {
       if (needsAck && !isPending) this.#acknowledge(message);
@@ -177,14 +179,14 @@ export class SubscriptionConsumer {
     return { type: 'event', message, text: typeof input === 'string' ? input : decodeUtf8(input), subscriptions, mode, cursor };
   }
 
-  #control(message: Message): Outcome {
+  #handleControl(message: Message): Outcome {
     const { payload } = message;
     const subscription = this.#find(({ id }) => id !== undefined && id === own(payload, 'subscription_id'));
     const error = readWireError(own(payload, 'error'));
     const eventId = ownString(payload, 'original_event_id') ?? '';
     switch (message.type) {
       case 'session.ready':
-        return this.#ready(payload);
+        return this.#handleReady(payload);
       case 'session.heartbeat':
         return 'handled';
       case 'session.closed':
@@ -192,9 +194,9 @@ export class SubscriptionConsumer {
       case 'session.error':
         return this.#endSession('error', { error });
       case 'subscription.created':
-        return this.#created(message);
+        return this.#handleCreated(message);
       case 'subscription.rejected':
-        return this.#rejected(this.#answered(message), error);
+        return this.#handleRejected(this.#findRequester(message), error);
       case 'subscription.cancelled':
         return subscription && this.#finish({ type: 'cancelled', subscription });
       case 'subscription.expired':
@@ -204,19 +206,19 @@ export class SubscriptionConsumer {
       case 'event.redelivered':
         return { type: 'redelivered', eventId, attempt: ownNumber(payload, 'attempt') };
       case 'event.dead_lettered':
-        subscription?.settled(eventId);
+        subscription?.settle(eventId);
         return { type: 'dead-letter', eventId, subscription, error };
       case 'event.rejected': {
         const messageId = ownString(payload, 'acknowledged_event_id');
         const request = this.#find(({ requestId, state }) => requestId === messageId && state === 'requested');
-        return this.#rejected(request, error) ?? { type: 'refused', messageId, error };
+        return this.#handleRejected(request, error) ?? { type: 'message-rejected', messageId, error };
       }
       default:
         return undefined;
     }
   }
 
-  #ready(payload: Message['payload']): Outcome {
+  #handleReady(payload: Message['payload']): Outcome {
     if (ownString(payload, 'session_id') !== this.#sessionId || this.#state !== 'opened') return undefined;
     this.#state = 'ready';
     const { heartbeatIntervalMs, onItem } = this.#settings;
@@ -235,30 +237,31 @@ export class SubscriptionConsumer {
     if (this.#state !== 'ready') return;
     const { cursor, filter } = subscription;
     subscription.resumed = subscription.state === 'ended';
-    subscription.gap = subscription.established && cursor === undefined;
+    subscription.gap = subscription.wasActive && cursor === undefined;
     subscription.state = 'requested';
-    const payload = { ...filter.source, ...(cursor === undefined ? {} : { from_cursor: cursor }) } as Message['payload'];
+    const payload = { ...filter.source, ...defined({ from_cursor: cursor }) } as Message['payload'];
     // Store the id first: a transport in the same process can answer before `send` returns.
-    this.#send({ type: 'subscription.requested', payload }, (id) => (subscription.requestId = id));
+    subscription.requestId = createMessageId();
+    this.#send({ id: subscription.requestId, type: 'subscription.requested', payload });
   }
 
-  #created(message: Message): Outcome {
+  #handleCreated(message: Message): Outcome {
     const { payload } = message;
-    const subscription = this.#answered(message);
+    const subscription = this.#findRequester(message);
     const id = ownString(payload, 'subscription_id');
     if (subscription === undefined || id === undefined) return undefined;
     subscription.id = id;
     if (subscription.state === 'cancelled') this.#sendCancel(subscription);
     if (subscription.state !== 'requested') return 'handled';
     subscription.state = 'active';
-    subscription.established = true;
+    subscription.wasActive = true;
     const mode = own(payload, 'delivery_mode');
     subscription.mode = isDeliveryMode(mode) ? mode : undefined;
     subscription.startAt(ownString(payload, 'cursor'));
     return { type: 'created', subscription, resumed: subscription.resumed, gap: subscription.gap };
   }
 
-  #rejected(subscription: TrackedSubscription | undefined, error: WireError): Outcome {
+  #handleRejected(subscription: TrackedSubscription | undefined, error: WireError): Outcome {
     return subscription && this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
   }
 
@@ -271,7 +274,7 @@ export class SubscriptionConsumer {
   }
 
   /** Returns the subscription whose request a message answers (S-O20). */
-  #answered({ causation_id: cause }: Message): TrackedSubscription | undefined {
+  #findRequester({ causation_id: cause }: Message): TrackedSubscription | undefined {
     return this.#find(({ id, requestId }) => cause !== undefined && requestId === cause && id === undefined);
   }
 
@@ -304,10 +307,9 @@ export class SubscriptionConsumer {
   }
 
   /** Sends a message in the session, unless it has ended. */
-  #send(outgoing: Outgoing, sending?: (id: string) => void): void {
+  #send(outgoing: Outgoing): void {
     if (isFinal(this.#state)) return;
     const message = createMessage(this.#settings, { target: this.#settings.target, session_id: this.#sessionId, ...outgoing });
-    sending?.(message.id);
     this.#settings.send(JSON.stringify(message));
   }
 }

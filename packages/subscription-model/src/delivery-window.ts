@@ -1,18 +1,19 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { wireError, type WireError } from './errors.js';
 import type { StreamEntry } from './event-stream.js';
 import { type DeliveryMode, strongestMode } from './message.js';
+import { schedule } from './peer.js';
 import { retryDelayMs } from './producer-options.js';
 import type { ActiveSubscription, Session } from './producer-state.js';
-import { schedule } from './timers.js';
 
-/** An event that was not acknowledged yet. */
+/** A delivered event that needs an acknowledgement. */
 interface Pending {
   readonly entry: StreamEntry;
   mode: DeliveryMode;
   /** Subscriptions for which it was delivered. */
   readonly subscriptions: Set<ActiveSubscription>;
   /** Subscriptions that acknowledged it before it was delivered again for another one. */
-  readonly settled: Set<ActiveSubscription>;
+  readonly acknowledgedBy: Set<ActiveSubscription>;
   /** Number of deliveries. */
   attempts: number;
   state: 'waiting' | 'acknowledged' | 'given-up';
@@ -21,7 +22,7 @@ interface Pending {
 
 /**
  * The events of a session from the oldest unacknowledged one to the newest (C4, C5). An acknowledged event stays until all earlier ones are
- * settled. So the acknowledged cursor never skips an event, and memory is limited.
+ * settled, that is, acknowledged or given up. So the acknowledged cursor never skips an event, and memory is limited.
  */
 export class DeliveryWindow {
   readonly #session: Session;
@@ -50,10 +51,10 @@ export class DeliveryWindow {
   /** Records a delivery. A replay may deliver a known event for another subscription. One acknowledgement is then enough for both. */
   add(entry: StreamEntry, mode: DeliveryMode, subscriptions: readonly ActiveSubscription[]): void {
     const known = this.#entries.get(entry.message.id);
-    const pending: Pending = known ?? { entry, mode, subscriptions: new Set(), settled: new Set(), attempts: 1, state: 'waiting' };
+    const pending: Pending = known ?? { entry, mode, subscriptions: new Set(), acknowledgedBy: new Set(), attempts: 1, state: 'waiting' };
     if (known === undefined) this.#bytes += entry.bytes;
     this.#entries.set(entry.message.id, pending);
-    if (pending.state === 'acknowledged') for (const subscription of pending.subscriptions) pending.settled.add(subscription);
+    if (pending.state === 'acknowledged') for (const subscription of pending.subscriptions) pending.acknowledgedBy.add(subscription);
     for (const subscription of subscriptions) pending.subscriptions.add(subscription);
     pending.mode = strongestMode([pending, ...subscriptions]);
     if (known?.state === 'waiting') return;
@@ -79,13 +80,13 @@ export class DeliveryWindow {
   /** Removes a subscription that has ended. */
   remove(subscription: ActiveSubscription): void {
     for (const pending of this.#entries.values()) {
-      pending.settled.delete(subscription);
+      pending.acknowledgedBy.delete(subscription);
       if (!pending.subscriptions.delete(subscription) || pending.state !== 'waiting') continue;
       // The next delivery uses the mode of the remaining subscriptions (§4).
       if (pending.subscriptions.size > 0) pending.mode = strongestMode([...pending.subscriptions]);
       else this.#stopRetrying(pending, 'given-up');
     }
-    this.#shift();
+    this.#removeSettled();
   }
 
   /** Delivers everything that became due while the connection accepted no data. */
@@ -118,10 +119,10 @@ export class DeliveryWindow {
   }
 
   #giveUp(pending: Pending, error: WireError): void {
-    const { entry, subscriptions, settled, attempts } = pending;
+    const { entry, subscriptions, acknowledgedBy, attempts } = pending;
     const { core, id: sessionId } = this.#session;
     for (const subscription of subscriptions) {
-      if (settled.has(subscription)) continue;
+      if (acknowledgedBy.has(subscription)) continue;
       core.counts.deadLettered += 1;
       core.settings.onIncident({ type: 'dead-letter', sessionId, subscriptionId: subscription.id, message: entry.message, attempts, error });
       const payload = { original_event_id: entry.message.id, subscription_id: subscription.id, attempts, error: { ...error } };
@@ -132,7 +133,7 @@ export class DeliveryWindow {
 
   #settle(pending: Pending, state: 'acknowledged' | 'given-up'): void {
     this.#stopRetrying(pending, state);
-    this.#shift();
+    this.#removeSettled();
     this.#onSettled();
   }
 
@@ -143,12 +144,13 @@ export class DeliveryWindow {
   }
 
   /** Removes the settled events before the oldest waiting one, and moves the cursors past them. */
-  #shift(): void {
+  #removeSettled(): void {
     for (const [id, pending] of this.#entries) {
       if (pending.state === 'waiting') return;
       this.#entries.delete(id);
       this.#bytes -= pending.entry.bytes;
-      for (const subscription of pending.state === 'acknowledged' ? pending.subscriptions : pending.settled) subscription.acknowledgedCursor = pending.entry.cursor;
+      const acknowledgedBy = pending.state === 'acknowledged' ? pending.subscriptions : pending.acknowledgedBy;
+      for (const subscription of acknowledgedBy) subscription.acknowledgedCursor = pending.entry.cursor;
     }
   }
 }

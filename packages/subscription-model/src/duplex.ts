@@ -1,9 +1,10 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { SubscriptionConsumer } from './consumer.js';
 import type { Incoming } from './peer.js';
 import type { ConnectOptions } from './producer-connection.js';
 import type { SubscriptionProducer } from './producer.js';
 
-/** A transport that carries one message per text (C6), for example a socket, a pipe or a worker port. */
+/** A transport that carries each message as one string (C6), for example a socket, a pipe or a worker port. */
 export interface TextDuplex {
   /** Sends a string. Returns `false` if the transport is full now. The string was still accepted. */
   send(text: string): boolean;
@@ -31,9 +32,9 @@ export async function runProducer<I>(
   const connection = producer.connect({
     ...options,
     send: (text) => {
-      const free = duplex.send(text);
-      if (!free) draining ??= waitForDrain();
-      return free;
+      const hasRoom = duplex.send(text);
+      if (!hasRoom) draining ??= waitForDrain();
+      return hasRoom;
     },
     close: () => duplex.close(),
   });
@@ -69,16 +70,16 @@ export async function runProducer<I>(
  */
 export async function runConsumer(consumer: SubscriptionConsumer, duplex: TextDuplex): Promise<void> {
   consumer.open();
-  let isOver = false;
+  let hasEnded = false;
   const read = async (): Promise<void> => {
     for await (const input of duplex.incoming) {
-      if (isOver) return;
+      if (hasEnded) return;
       consumer.receive(input);
     }
   };
   try {
     // The session can also end by a call or a timeout, while the transport is silent.
-    await Promise.race([consumer.whenOver().then(() => (isOver = true)), read()]);
+    await Promise.race([consumer.whenEnded().then(() => (hasEnded = true)), read()]);
   } finally {
     consumer.disconnected();
     duplex.close();

@@ -1,15 +1,6 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonObject } from '@aepkit/envelope';
-import { isObject } from '@aepkit/envelope/internal';
-
-/** The base of all errors of this package. Programs compare `code`. */
-class CodedError<Code> extends Error {
-  readonly code: Code;
-
-  constructor(code: Code, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
-}
+import { CodedError, defined, isObject } from '@aepkit/envelope/internal';
 
 /**
  * Why a filter is invalid. On the wire, all of them are `subscription_rejected` with this code in `details.reason` (§2, §3.3).
@@ -120,7 +111,7 @@ export class StreamError extends CodedError<StreamErrorCode> {
  */
 export type ConsumerErrorCode = 'already-open' | 'unknown-subscription';
 
-/** Thrown if the state of a consumer does not allow a call. Errors of the peer are items instead. */
+/** Thrown if the state of a consumer does not allow a call. Errors of the producer go to `onItem` instead. */
 export class ConsumerError extends CodedError<ConsumerErrorCode> {
   override readonly name = 'ConsumerError';
 }
@@ -162,7 +153,7 @@ export interface WireError {
 
 /** Creates an error for the wire. Its code determines whether it is retryable (C3). */
 export function wireError(code: WireErrorCode, message: string, details?: JsonObject): WireError {
-  return { code, message, retryable: RETRYABLE[code], ...(details === undefined ? {} : { details }) };
+  return defined({ code, message, retryable: RETRYABLE[code], details });
 }
 
 /**
@@ -173,12 +164,8 @@ export function readWireError(value: unknown): WireError {
   if (!isObject(value)) return wireError('protocol_error', 'no error object');
   const { code, message, retryable, details } = value;
   const known = WIRE_ERROR_CODES.find((each) => each === code) ?? 'protocol_error';
-  return {
-    code: known,
-    message: typeof message === 'string' ? message : '',
-    retryable: known === code && typeof retryable === 'boolean' ? retryable : RETRYABLE[known],
-    ...(isObject(details) ? { details } : {}),
-  };
+  const error = wireError(known, typeof message === 'string' ? message : '', isObject(details) ? details : undefined);
+  return known === code && typeof retryable === 'boolean' ? { ...error, retryable } : error;
 }
 
 /** Returns whether an error means that events are gone, not that reading failed. */

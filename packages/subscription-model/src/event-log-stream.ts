@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { WireEvent } from '@aepkit/envelope';
 import { isObject } from '@aepkit/envelope/internal';
 
@@ -6,7 +7,7 @@ import type { EventStream, StreamEntry, StreamPosition, StreamReader } from './e
 import { memberText, withMember } from './message-text.js';
 import { type Message, messageOfEvent } from './message.js';
 
-/** Result of storing an Event. Only `admitted` Events are replayed. */
+/** Result of storing an Event. Only `admitted` Events are replayed. `late` and `unbuffered` ones are new, but only delivered live. */
 export type LogAdmission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 
 /** Events that were committed together. */
@@ -100,12 +101,12 @@ class LogStream implements EventStream {
   }
 
   async open(cursor: string): Promise<StreamReader | undefined> {
-    const position = positionIn(cursor, this.#options.id);
+    const position = parseCursor(cursor, this.#options.id);
     if (position === undefined || position.offset > this.#offset || (position.offset === this.#offset && position.count > 0)) return undefined;
     // The cursor may be from an earlier process, so its order is unknown: NaN. A replay does not use it.
     try {
       // Check that the log still contains the position and the next Event.
-      for await (const entries of this.#entries(position, NaN, this.#offset)) if (entries.length > 0) break;
+      for await (const entries of this.#readEntries(position, NaN, this.#offset)) if (entries.length > 0) break;
     } catch (error) {
       if (isEvicted(error)) return undefined;
       throw error;
@@ -115,16 +116,18 @@ class LogStream implements EventStream {
   }
 
   read({ cursor, order }: StreamPosition): StreamReader {
-    const chunks = this.#entries(positionIn(cursor, this.#options.id) ?? { offset: this.#offset, count: 0 }, order, this.#offset);
+    const chunks = this.#readEntries(parseCursor(cursor, this.#options.id) ?? { offset: this.#offset, count: 0 }, order, this.#offset);
     return { upTo: this.head(), next: async () => (await chunks.next()).value, close: () => void chunks.return(undefined).catch(() => undefined) };
   }
 
   #committed({ events, admissions, offset }: LogBatch): void {
     const position = { offset: this.#offset, count: 0 };
     const entries = events.flatMap((event, at) => {
+      if (admissions[at] === 'duplicate') return [];
       const stored = admissions[at] === 'admitted';
       if (stored) position.count += 1;
-      return admissions[at] === 'duplicate' ? [] : (this.#entry(event, this.#order + position.count, position, offset, stored) ?? []);
+      const entry = this.#createEntry(event, this.#order + position.count, position, offset);
+      return entry === undefined ? [] : { ...entry, stored };
     });
     if (offset > this.#offset) this.#offsets.push(this.#offset);
     if (this.#offsets.length > MAX_OFFSETS) this.#offsets.shift();
@@ -133,9 +136,10 @@ class LogStream implements EventStream {
     if (entries.length > 0) for (const listener of [...this.#listeners]) listener(entries);
   }
 
-  /** Reads from offset to offset, so that cursors refer to a recent one. `order` is that of `from`. */
-  async *#entries(from: LogPosition, order: number, upTo: number): AsyncGenerator<StreamEntry[], undefined> {
+  /** Reads up to the offset `upTo`, one commit at a time, so that each cursor has the newest possible offset. `order` is that of `from`. */
+  async *#readEntries(from: LogPosition, order: number, upTo: number): AsyncGenerator<StreamEntry[], undefined> {
     let position = { offset: from.offset, count: 0 };
+    // The log can only start at an offset. The Events between it and the cursor are counted, but skipped.
     let sinceCursor = -from.count;
     try {
       for (const stop of [...this.#offsets.filter((known) => known > from.offset && known < upTo), upTo]) {
@@ -144,7 +148,7 @@ class LogStream implements EventStream {
             if (step.type !== 'event') return [];
             position.count += 1;
             sinceCursor += 1;
-            return sinceCursor > 0 ? (this.#entry(step.event, order + sinceCursor, position, stop, true) ?? []) : [];
+            return sinceCursor > 0 ? (this.#createEntry(step.event, order + sinceCursor, position, stop) ?? []) : [];
           });
         }
         position = { offset: stop, count: 0 };
@@ -155,19 +159,19 @@ class LogStream implements EventStream {
     if (sinceCursor < 0) throw new StreamError('evicted', 'the log does not contain the position of the cursor');
   }
 
-  #entry({ event, json }: WireEvent, order: number, { offset, count }: LogPosition, nextOffset: number, stored: boolean): StreamEntry | undefined {
+  #createEntry({ event, json }: WireEvent, order: number, { offset, count }: LogPosition, nextOffset: number): StreamEntry | undefined {
     const { id, toMessage = messageOfEvent } = this.#options;
     const message = toMessage(event);
     if (message === undefined) return undefined;
-    // An offset can count more than Events, so the next offset is the upper limit for this position.
-    const entry = { order, cursor: `${id}:${offset}+${count}`, message, sequence: Math.min(offset + count, nextOffset), bytes: json.length, stored };
+    // Offsets need not grow by one per Event. The sequence stops at the next offset, so that it never decreases.
+    const entry = { order, cursor: `${id}:${offset}+${count}`, message, sequence: Math.min(offset + count, nextOffset), bytes: json.length, stored: true };
     if (event.data === undefined || message.payload !== event.data) return entry;
     // The payload is the original text of `data`.
     return { ...entry, text: () => withMember(JSON.stringify({ ...message, payload: null }), 'payload', memberText(json, 'data') ?? 'null') };
   }
 }
 
-function positionIn(cursor: string, id: string): LogPosition | undefined {
+function parseCursor(cursor: string, id: string): LogPosition | undefined {
   if (!cursor.startsWith(`${id}:`)) return undefined;
   const match = /^(0|[1-9][0-9]{0,15})\+(0|[1-9][0-9]{0,15})$/.exec(cursor.slice(id.length + 1));
   return match === null ? undefined : { offset: Number(match[1]), count: Number(match[2]) };

@@ -1,5 +1,6 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { createId } from '@aepkit/envelope';
-import { checkLimit } from '@aepkit/envelope/internal';
+import { BoundedMap, checkLimit } from '@aepkit/envelope/internal';
 
 import { StreamError } from './errors.js';
 import type { Message } from './message.js';
@@ -84,14 +85,13 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
   const maxEvents = checkLimit('maxEvents', options.maxEvents ?? 10_000, 0);
   const maxBytes = checkLimit('maxBytes', options.maxBytes ?? 67_108_864, 0);
   const listeners = new Set<(entries: readonly StreamEntry[]) => void>();
-  /** Entries by their order, without gaps up to `newest`. */
-  const stored = new Map<number, StreamEntry>();
+  /** Entries by the cursor before them, without gaps up to `newest`. */
+  const stored = new BoundedMap<StreamEntry>(maxEvents, { maxSize: maxBytes });
   let newest = 0;
-  let bytes = 0;
 
   const positionAt = (order: number): StreamPosition => ({ order, cursor: `${id}:${order}` });
-  const entryAt = (order: number): StreamEntry => {
-    const entry = stored.get(order);
+  const entryAfter = (order: number): StreamEntry => {
+    const entry = stored.get(positionAt(order).cursor);
     if (entry === undefined) throw new StreamError('evicted', 'the stream has dropped the next event');
     return entry;
   };
@@ -99,7 +99,7 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
     const upTo = positionAt(newest);
     const next = (): StreamEntry[] | undefined => {
       const length = Math.min(upTo.order - order, CHUNK_EVENTS);
-      return length > 0 ? Array.from({ length }, () => entryAt(++order)) : undefined;
+      return length > 0 ? Array.from({ length }, () => entryAfter(order++)) : undefined;
     };
     return { upTo, next, close: () => undefined };
   };
@@ -111,23 +111,18 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
       return () => void listeners.delete(listener);
     },
     open(cursor) {
-      const order = Number(cursor.slice(id.length + 1));
-      const isStored = order === newest || (Number.isInteger(order) && stored.has(order + 1));
-      return isStored && cursor === positionAt(order).cursor ? read(positionAt(order)) : undefined;
+      const isKnown = stored.has(cursor) || cursor === positionAt(newest).cursor;
+      return isKnown ? read({ cursor, order: Number(cursor.slice(id.length + 1)) }) : undefined;
     },
     read,
     append(message, text) {
       newest += 1;
       const position = positionAt(newest);
-      // A message with its text is stored twice.
+      // A message with its text needs twice the memory.
       const size = text === undefined ? JSON.stringify(message).length : 2 * text.length;
       const entry: StreamEntry = { ...position, sequence: newest, message, bytes: size, stored: true, ...(text === undefined ? {} : { text: () => text }) };
-      stored.set(newest, entry);
-      bytes += size + ENTRY_BYTES;
-      for (let oldest = newest - stored.size + 1; stored.size > maxEvents || bytes > maxBytes; oldest++) {
-        bytes -= entryAt(oldest).bytes + ENTRY_BYTES;
-        stored.delete(oldest);
-      }
+      // If the event is too large to store, drop all older ones too. A replay of them would have a gap.
+      if (!stored.set(positionAt(newest - 1).cursor, entry, size + ENTRY_BYTES)) stored.clear();
       for (const listener of [...listeners]) listener([entry]);
       return position;
     },

@@ -1,4 +1,3 @@
-// In this package, marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 export { compileFilter, matches, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';

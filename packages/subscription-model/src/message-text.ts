@@ -1,33 +1,29 @@
 // Edits messages as JSON text, because parsing and writing them again would round numbers above 2^53.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { JsonEditor } from '@aepkit/envelope/internal';
 
 import type { StreamEntry } from './event-stream.js';
 import type { DeliveryMode } from './message.js';
 
-/**
- * Encodes deliveries. Mode, sequence and cursor are those of this delivery, whatever the published event contained; other members of
- * `delivery` are kept (S-O36). Consumers of the same event share the text.
- */
+/** Encodes deliveries. It caches the results for the latest event, because all its consumers get it one after the other. */
 export class DeliveryEncoder {
   #entry: StreamEntry | undefined;
   readonly #texts = new Map<string, string>();
 
-  encode(entry: StreamEntry, mode: DeliveryMode, withCursor: boolean): string {
-    if (this.#entry !== entry) {
-      this.#entry = entry;
-      this.#texts.clear();
-    }
-    const key = withCursor ? mode : `${mode} `;
-    let text = this.#texts.get(key);
-    if (text === undefined) this.#texts.set(key, (text = deliveryText(entry, mode, withCursor)));
-    return text;
+  /** Returns the text of an event with this mode and cursor, whatever it was published with. Other members of `delivery` stay (S-O36). */
+  encode(entry: StreamEntry, mode: DeliveryMode, cursor: string | undefined): string {
+    if (this.#entry !== entry) this.#texts.clear();
+    this.#entry = entry;
+    const key = cursor === undefined ? `${mode} without cursor` : mode;
+    const cached = this.#texts.get(key);
+    if (cached !== undefined) return cached;
+    const { message, text, sequence } = entry;
+    const { mode: _mode, sequence: _sequence, cursor: _cursor, ...others } = message.delivery ?? {};
+    const delivery = { ...others, mode, sequence, cursor };
+    const encoded = text === undefined ? JSON.stringify({ ...message, delivery }) : withMember(text(), 'delivery', JSON.stringify(delivery));
+    this.#texts.set(key, encoded);
+    return encoded;
   }
-}
-
-function deliveryText({ message, text, sequence, cursor }: StreamEntry, mode: DeliveryMode, withCursor: boolean): string {
-  const { mode: _mode, sequence: _sequence, cursor: _cursor, ...hints } = message.delivery ?? {};
-  const delivery = { ...hints, mode, sequence, ...(withCursor ? { cursor } : {}) };
-  return text === undefined ? JSON.stringify({ ...message, delivery }) : withMember(text(), 'delivery', JSON.stringify(delivery));
 }
 
 /** Returns the original text of an object's member. A strict parser must have accepted the text, so that each name occurs once. */

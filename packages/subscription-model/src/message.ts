@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { type AepEvent, dedupeKey, EnvelopeError, isRfc3339, type JsonObject, type JsonValue, parseJson } from '@aepkit/envelope';
 import { checkLimit, defined, isObject, own, ownString } from '@aepkit/envelope/internal';
 
@@ -98,15 +99,13 @@ const OPTIONAL_STRINGS = ['target', 'topic', 'session_id', 'conversation_id', 't
  */
 export function parseMessage(input: string | Uint8Array, options: ParseMessageOptions = {}): Message {
   const maxBytes = checkLimit('maxMessageBytes', options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES);
-  let value: JsonValue;
   try {
-    value = parseJson(input, { maxBytes, maxDepth: MAX_DEPTH });
-  } catch (error) {
-    if (!(error instanceof EnvelopeError)) throw error;
-    const code = error.code === 'too-large' ? error.code : 'invalid-json';
-    throw new MessageError(code, error.path, code === 'too-large' ? `more than ${maxBytes} bytes` : `not valid JSON (${error.code})`, {}, { cause: error });
+    return checkMessage(parseJson(input, { maxBytes, maxDepth: MAX_DEPTH }));
+  } catch (cause) {
+    if (!(cause instanceof EnvelopeError)) throw cause;
+    if (cause.code === 'too-large') throw new MessageError('too-large', cause.path, `more than ${maxBytes} bytes`, {}, { cause });
+    throw new MessageError('invalid-json', cause.path, `not valid JSON (${cause.code})`, {}, { cause });
   }
-  return checkMessage(value);
 }
 
 /** Validates a parsed message and returns it. Throws {@link MessageError}. */
@@ -116,17 +115,17 @@ export function checkMessage(value: unknown): Message {
     throw new MessageError(code, `$.${name}`, detail, readableParts(value));
   };
   const requireString = (name: string): string => {
-    const text = own(value, name);
-    if (text === undefined) reject('missing-field', name, `${name} is missing`);
-    if (typeof text !== 'string' || text === '') reject('invalid-field', name, `${name} must be a string that is not empty`);
-    return text as string;
+    const field = own(value, name);
+    if (field === undefined) reject('missing-field', name, `${name} is missing`);
+    if (typeof field !== 'string' || field === '') reject('invalid-field', name, `${name} must be a string that is not empty`);
+    return field as string;
   };
   const checkOptional = (name: string, field: unknown, isValid: (field: unknown) => boolean, expected: string): void => {
     if (field !== undefined && !isValid(field)) reject('invalid-field', name, `${name} must be ${expected}`);
   };
 
   // Check the version first, because another one can have other fields.
-  if (requireString('aep_version') !== MESSAGE_VERSION) reject('unsupported-version', 'aep_version', 'another version of the draft');
+  if (requireString('aep_version') !== MESSAGE_VERSION) reject('unsupported-version', 'aep_version', `aep_version must be ${MESSAGE_VERSION}`);
   requireString('id');
   if (!TYPE.test(requireString('type'))) reject('invalid-type', 'type', 'type must have at least two lower-case segments with dots between them');
   requireString('source');
@@ -156,9 +155,9 @@ function readableParts(value: JsonObject): MessageParts {
  * Converts an Event of AEP-0001 to a message of this draft. Returns `undefined` if its type is not valid here, for example because it
  * contains a hyphen.
  *
- * `data` becomes `payload`, `time` `created_at`, `session` `session_id`, `run` `task_id`, and `cause` `causation_id`. The new `id` includes
- * the source, because Event ids are only unique within a source (C4). Control types get the prefix `agent.`: `session.started` becomes
- * `agent.session.started` (S-O29).
+ * Renames `data` to `payload`, `time` to `created_at`, `session` to `session_id`, `run` to `task_id`, and `cause` to `causation_id`.
+ * The new `id` includes the source, because Event ids are only unique within a source (C4).
+ * Control types get the prefix `agent.`: `session.started` becomes `agent.session.started` (S-O29).
  */
 export function messageOfEvent(event: AepEvent): Message | undefined {
   const type = isControlType(event.type) ? `agent.${event.type}` : event.type;

@@ -1,8 +1,9 @@
-// Shared parts of producers and consumers: options, states of a session, and the envelope of their messages.
+// Shared parts of producers and consumers: options, states of a session, the envelope of their messages, and heartbeats.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { createId, type JsonValue } from '@aepkit/envelope';
-import { checkInteger, checkLimit, defined } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, checkInteger, checkLimit, defined, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
 
-import { MessageError, type WireError } from './errors.js';
+import { MessageError, type WireError, wireError } from './errors.js';
 import { DEFAULT_MAX_MESSAGE_BYTES, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
 
 /** Options of both producers and consumers. */
@@ -15,7 +16,7 @@ export interface PeerOptions {
   readonly maxMessageBytes?: number;
 }
 
-/** Adds defaults. Throws RangeError or TypeError. */
+/** Adds defaults. `addedBytes` raises that of `maxMessageBytes`. Throws RangeError or TypeError. */
 export function resolvePeerOptions(options: PeerOptions, addedBytes = 0): Required<PeerOptions> {
   const { source } = options;
   if (typeof source !== 'string' || source === '') throw new TypeError('source must be a string that is not empty');
@@ -34,6 +35,8 @@ export function isFinal(state: SessionState): boolean {
 
 /** Content of a message. The other fields depend on the sender. */
 export interface Outgoing {
+  /** Default: a new id. */
+  readonly id?: string;
   readonly type: string;
   readonly payload: JsonValue;
   readonly target?: string | undefined;
@@ -42,9 +45,12 @@ export interface Outgoing {
   readonly causation_id?: string | undefined;
 }
 
+/** Creates an id for a message. */
+export const createMessageId = (): string => `evt_${createId()}`;
+
 /** Creates a message with a new id and the current time (C1), for `JSON.stringify`, which omits undefined fields. */
 export function createMessage({ source }: PeerOptions, outgoing: Outgoing): Pick<Message, 'aep_version' | 'id' | 'source' | 'created_at'> & Outgoing {
-  return { aep_version: MESSAGE_VERSION, id: `evt_${createId()}`, source, created_at: new Date().toISOString(), ...outgoing };
+  return { aep_version: MESSAGE_VERSION, id: createMessageId(), source, created_at: new Date().toISOString(), ...outgoing };
 }
 
 /** Returns an `event.rejected` (C4), without id if that could not be read. */
@@ -63,4 +69,51 @@ export function parseIncoming(input: string | Uint8Array, options: PeerOptions):
     if (error instanceof MessageError) return error;
     throw error;
   }
+}
+
+/** Number of consecutive heartbeats that may be missing (C2). */
+const MISSED_HEARTBEATS = 3;
+
+/**
+ * Calls back after a delay, which may be longer than one timer can count. Returns a function that cancels. Does not keep the process alive:
+ * the transport decides that.
+ */
+export function schedule(ms: number, callback: () => void): () => void {
+  if (ms <= MAX_TIMER_MS || ms === Infinity) return after(backgroundTimers, ms, callback);
+  let cancel = after(backgroundTimers, MAX_TIMER_MS, () => (cancel = schedule(ms - MAX_TIMER_MS, callback)));
+  return () => cancel();
+}
+
+/** Returns the slower of our heartbeat interval and the one in the payload of a peer, or 0 if one side has none (C2). */
+export function agreedHeartbeat(ours: number, payload: JsonValue): number {
+  const theirs = own(own(payload, 'capabilities'), 'heartbeat_interval_ms');
+  return ours > 0 && typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0 ? Math.max(ours, theirs) : 0;
+}
+
+/** The heartbeats of a session. */
+export interface Heartbeat {
+  /** Reports a sign of life. */
+  heard(): void;
+  stop(): void;
+}
+
+/** Calls `send` after each interval, and `onSilence` if the peer was silent for three of them (C2). */
+export function startHeartbeat(intervalMs: number, send: () => void, onSilence: (error: WireError) => void): Heartbeat {
+  const watch = (): (() => void) => schedule(intervalMs * MISSED_HEARTBEATS, () => onSilence(wireError('session_timeout', 'three heartbeats are missing')));
+  const beat = (): void => {
+    stopBeating = schedule(intervalMs, beat);
+    send();
+  };
+  let stopBeating = schedule(intervalMs, beat);
+  let stopWatching = watch();
+  return {
+    heard() {
+      stopWatching();
+      stopWatching = watch();
+    },
+    stop() {
+      stopBeating();
+      stopWatching();
+    },
+  };
 }

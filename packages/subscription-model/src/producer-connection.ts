@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { decodeUtf8 } from '@aepkit/envelope';
 import { ignoreErrors, ownString } from '@aepkit/envelope/internal';
 
@@ -47,14 +48,14 @@ export class ConnectionCore implements ProducerConnection, Link {
   closed = false;
   filterBytes = 0;
   readonly #core: ProducerCore;
-  readonly #onClose: (connection: ConnectionCore) => void;
-  #full = false;
+  readonly #onClose: () => void;
+  #isFull = false;
   /** Number of control messages since the transport became full. */
   #backlog = 0;
-  /** Index of the session that continued first last time. */
+  /** Index of the session with which `drained` started last time. */
   #first = -1;
 
-  constructor(core: ProducerCore, options: ConnectOptions, onClose: (connection: ConnectionCore) => void) {
+  constructor(core: ProducerCore, options: ConnectOptions, onClose: () => void) {
     this.#core = core;
     this.#onClose = onClose;
     this.options = options;
@@ -62,7 +63,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   get canSend(): boolean {
-    return !this.#full && !this.closed;
+    return !this.#isFull && !this.closed;
   }
 
   receive(input: Incoming): void {
@@ -83,7 +84,7 @@ export class ConnectionCore implements ProducerConnection, Link {
 
   drained(): void {
     if (this.closed) return;
-    this.#full = false;
+    this.#isFull = false;
     this.#backlog = 0;
     // Start with another session each time, so that one with many missed events does not delay the others.
     const sessions = [...this.sessions.values()];
@@ -99,18 +100,18 @@ export class ConnectionCore implements ProducerConnection, Link {
     if (this.closed) return;
     this.closed = true;
     for (const session of this.sessions.values()) session.end();
-    this.#onClose(this);
+    this.#onClose();
   }
 
   send(outgoing: Outgoing): void {
-    if (this.#full) this.#backlog += 1;
+    if (this.#isFull) this.#backlog += 1;
     if (this.#backlog > this.#core.settings.maxControlBacklog) this.fail({ type: 'overloaded' });
     else this.sendText(JSON.stringify(createMessage(this.#core.settings, outgoing)));
   }
 
   sendText(text: string): void {
     try {
-      if (!this.closed && !this.options.send(text)) this.#full = true;
+      if (!this.closed && !this.options.send(text)) this.#isFull = true;
     } catch (error) {
       this.fail({ type: 'connection-failed', error });
     }
@@ -146,8 +147,8 @@ export class ConnectionCore implements ProducerConnection, Link {
     const id = ownString(message.payload, 'session_id') ?? '';
     const version = ownString(message.payload, 'version');
     const { maxIdLength, maxSessions } = this.#core.settings;
-    if (id === '' || version === undefined || (message.session_id ?? id) !== id) return wireError('invalid_envelope', 'session.opened carries session_id and version');
-    if (version !== MESSAGE_VERSION) return wireError('unsupported_version', 'another version of the draft', { supported: [MESSAGE_VERSION] });
+    if (id === '' || version === undefined || (message.session_id ?? id) !== id) return wireError('invalid_envelope', 'session.opened must have session_id and version');
+    if (version !== MESSAGE_VERSION) return wireError('unsupported_version', `version must be ${MESSAGE_VERSION}`, { supported: [MESSAGE_VERSION] });
     // Both are stored for as long as the connection exists.
     if (id.length > maxIdLength) return wireError('session_error', 'the session id is too long');
     if (message.source.length > maxIdLength) return wireError('session_error', 'the source is too long');

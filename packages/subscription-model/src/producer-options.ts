@@ -1,13 +1,14 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { checkLimit, resolveLimits } from '@aepkit/envelope/internal';
 
-import { filterBounds, type FilterLimits } from './compile-filter.js';
+import { type FilterLimits, resolveFilterLimits } from './compile-filter.js';
 import type { WireError } from './errors.js';
 import { type EventStream, memoryStream } from './event-stream.js';
 import type { Filter } from './filter.js';
 import { DELIVERY_MODES, type DeliveryMode, type Message } from './message.js';
 import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
-/** The consumer that requests a subscription, for callbacks. */
+/** The consumer that requests a subscription, for callbacks. `I` is your own type for identities. */
 export interface Subscriber<I = unknown> {
   /** The identity passed to `connect`. */
   readonly identity: I | undefined;
@@ -65,7 +66,7 @@ export function resolveProducerOptions(options: ProducerOptions): ProducerSettin
   if (!modes.includes('best_effort')) throw new RangeError('modes must include best_effort, because a subscription never gets a stronger mode than requested');
   return {
     ...resolvePeerOptions(options),
-    ...filterBounds(options),
+    ...resolveFilterLimits(options),
     ...resolveLimits(options, DEFAULT_LIMITS),
     modes,
     stream: options.stream ?? memoryStream(),
@@ -94,17 +95,15 @@ export interface RetryPolicy {
 
 /** Adds defaults. Throws RangeError. */
 function resolveRetry(policy: RetryPolicy = {}): Required<RetryPolicy> {
-  const resolved = {
+  const { backoffMultiplier = 2 } = policy;
+  if (!Number.isFinite(backoffMultiplier) || backoffMultiplier < 1) throw new RangeError('retry.backoffMultiplier must be a number, 1 or more');
+  return {
     maxAttempts: checkLimit('retry.maxAttempts', policy.maxAttempts ?? 3),
     backoffMs: checkLimit('retry.backoffMs', policy.backoffMs ?? 1_000, 0),
-    backoffMultiplier: policy.backoffMultiplier ?? 2,
+    backoffMultiplier,
     maxBackoffMs: checkLimit('retry.maxBackoffMs', policy.maxBackoffMs ?? 30_000, 0),
     ackTimeoutMs: checkLimit('retry.ackTimeoutMs', policy.ackTimeoutMs ?? 30_000),
   };
-  if (!(Number.isFinite(resolved.backoffMultiplier) && resolved.backoffMultiplier >= 1)) {
-    throw new RangeError('retry.backoffMultiplier must be a number, 1 or more');
-  }
-  return resolved;
 }
 
 /** Returns the delay between the acknowledgement timeout and delivery `attempt + 1`, in milliseconds (C5). */

@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonObject } from '@aepkit/envelope';
 import { defined, ignoreErrors, own, ownString } from '@aepkit/envelope/internal';
 
@@ -6,10 +7,9 @@ import { FilterError, readWireError, wireError, type WireError } from './errors.
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
 import type { Filter } from './filter.js';
 import { type DeliveryMode, effectiveMode, type Message, MESSAGE_VERSION } from './message.js';
-import type { Outgoing } from './peer.js';
+import { agreedHeartbeat, type Heartbeat, type Outgoing, schedule, startHeartbeat } from './peer.js';
 import type { ActiveSubscription, Link, ProducerCore, Session, SubscriptionInfo } from './producer-state.js';
 import { SessionDelivery } from './session-delivery.js';
-import { agreedHeartbeat, type Heartbeat, schedule, startHeartbeat } from './timers.js';
 
 /** The latest time that a Date can have. */
 const LATEST_MS = 8.64e15;
@@ -94,7 +94,7 @@ export class ProducerSession implements Session {
       else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
     } else if (type === 'session.ready') {
       const isValid = ownString(payload, 'session_id') === this.id && typeof own(payload, 'capabilities') === 'object';
-      if (!isValid) this.link.reject(message, wireError('invalid_envelope', 'session.ready carries session_id and capabilities'));
+      if (!isValid) this.link.reject(message, wireError('invalid_envelope', 'session.ready must have session_id and capabilities'));
     } else if (type === 'capabilities.requested') {
       this.send({ type: 'capabilities.declared', payload: this.#capabilities(this.core.settings.heartbeatIntervalMs), causation_id: message.id });
     } else if (type === 'subscription.requested') this.#request(message);
@@ -104,12 +104,12 @@ export class ProducerSession implements Session {
   }
 
   /** Ends the session and its subscriptions, without a message for each (§6, S-O31, S-O32). Returns `false` if it had ended before. */
-  end(last?: Outgoing): boolean {
+  end(lastMessage?: Outgoing): boolean {
     if (this.ended) return false;
     this.ended = true;
     this.#heartbeat?.stop();
-    for (const subscription of this.subscriptions.values()) this.#end(subscription);
-    if (last !== undefined) this.send(last);
+    for (const subscription of this.subscriptions.values()) this.#remove(subscription);
+    if (lastMessage !== undefined) this.send(lastMessage);
     return true;
   }
 
@@ -130,7 +130,7 @@ export class ProducerSession implements Session {
   }
 
   sendEvent(entry: StreamEntry, mode: DeliveryMode): void {
-    this.link.sendText(this.core.encoder.encode(entry, mode, this.link.replay && entry.stored));
+    this.link.sendText(this.core.encoder.encode(entry, mode, this.link.replay && entry.stored ? entry.cursor : undefined));
   }
 
   send(outgoing: Outgoing): void {
@@ -145,7 +145,8 @@ export class ProducerSession implements Session {
       if (!(error instanceof FilterError)) throw error;
       const { code, path, detail } = error;
       // Do not send back a filter that was too large to check.
-      this.#reject(request, wireError('subscription_rejected', detail, { reason: code, path }), code !== 'too-large' && code !== 'too-deep');
+      const echoed = code === 'too-large' || code === 'too-deep' ? {} : { filter: request.payload };
+      this.#answer(request, 'subscription.rejected', { ...echoed, error: { ...wireError('subscription_rejected', detail, { reason: code, path }) } });
       return;
     }
     const error = this.#check(filter);
@@ -163,7 +164,7 @@ export class ProducerSession implements Session {
       this.link.filterBytes + filter.bytes > settings.maxFilterBytesPerConnection;
     if (isFull) return wireError('subscription_rejected', 'too many subscriptions', { reason: 'limit' });
     const allowed = settings.authorize(filter, { identity: this.link.options.identity, sessionId: this.id });
-    if (allowed !== true) return wireError('unauthorized', allowed === false ? 'the filter exceeds what may be seen' : allowed);
+    if (allowed !== true) return wireError('unauthorized', allowed === false ? 'you are not allowed to use this filter' : allowed);
     if (filter.fromCursor === undefined || this.link.replay) return undefined;
     return wireError('subscription_rejected', 'replay not supported', { reason: 'replay not supported' });
   }
@@ -178,22 +179,23 @@ export class ProducerSession implements Session {
       this.core.opening += change;
       this.link.filterBytes += change * (filter.bytes + id.length + source.length + (correlation_id?.length ?? 0));
     };
-    const opened = (reader: StreamReader | undefined, hasFailed = false): void => {
+    const opened = (reader: StreamReader | undefined | 'failed'): void => {
       count(-1);
-      if (this.ended) reader?.close();
-      else if (hasFailed) this.#reject(request, wireError('internal_error', 'the stream cannot be read'));
+      if (this.ended && typeof reader === 'object') reader.close();
+      if (this.ended) return;
+      if (reader === 'failed') this.#reject(request, wireError('internal_error', 'the stream cannot be read'));
       else if (reader === undefined) this.#reject(request, wireError('subscription_rejected', 'cursor not available', { reason: 'cursor not available' }));
       // Also read events that arrived in the meantime, because live delivery only starts with the subscription.
       else this.#create(request, filter, stream.head().order > reader.upTo.order ? [reader, stream.read(reader.upTo)] : [reader]);
     };
     count(1);
-    const result = ignoreErrors(() => ({ reader: stream.open(cursor) }));
-    if (result?.reader instanceof Promise) result.reader.then(opened, () => opened(undefined, true));
-    else opened(result?.reader, result === undefined);
+    const { reader } = ignoreErrors(() => ({ reader: stream.open(cursor) })) ?? { reader: 'failed' as const };
+    if (reader instanceof Promise) reader.then(opened, () => opened('failed'));
+    else opened(reader);
   }
 
-  #reject(request: Request, error: WireError, withFilter = true): void {
-    this.#answer(request, 'subscription.rejected', { ...(withFilter && { filter: request.payload }), error: { ...error } });
+  #reject(request: Request, error: WireError): void {
+    this.#answer(request, 'subscription.rejected', { filter: request.payload, error: { ...error } });
   }
 
   /** Creates a subscription. `readers` return the events of its replay, if it has one. */
@@ -208,7 +210,7 @@ export class ProducerSession implements Session {
       mode: effectiveMode(filter.mode, this.#modes()),
       session: this,
       expiresAt,
-      from: settings.stream.head().order,
+      liveAfter: settings.stream.head().order,
       catchingUp: readers.length > 0,
       cancelExpiry: schedule(expiresAt - now, () => this.expire(subscription)),
     };
@@ -226,7 +228,7 @@ export class ProducerSession implements Session {
       // The position at which live delivery starts, so that a consumer can resume there before it has received any event.
       ...(this.link.replay && readers.length === 0 ? { cursor: settings.stream.head().cursor } : {}),
     });
-    this.delivery.pump();
+    this.delivery.catchUp();
   }
 
   #answer(request: Request, type: string, payload: JsonObject): void {
@@ -239,12 +241,12 @@ export class ProducerSession implements Session {
     // A cancellation can cross with the end of the subscription. That is harmless, so only ids that never existed are rejected (S-O22).
     if (!wasIssued(id, this.#issued)) this.link.reject(request, wireError('subscription_error', 'no such subscription in this session'));
     if (subscription === undefined) return;
-    this.#end(subscription);
+    this.#remove(subscription);
     this.#answer(request, 'subscription.cancelled', { subscription_id: id });
   }
 
   expire(subscription: ActiveSubscription, reason?: string): void {
-    this.#end(subscription);
+    this.#remove(subscription);
     this.send({ type: 'subscription.expired', payload: defined({ subscription_id: subscription.id, reason }) });
   }
 
@@ -256,7 +258,7 @@ export class ProducerSession implements Session {
     }
   }
 
-  #end(subscription: ActiveSubscription): void {
+  #remove(subscription: ActiveSubscription): void {
     this.subscriptions.delete(subscription.id);
     this.link.filterBytes -= subscription.filter.bytes;
     subscription.cancelExpiry();

@@ -1,4 +1,5 @@
 // A producer has connections, a connection has sessions, and a session has subscriptions. Each sees its owner through a type of this file.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { MessageParts, WireError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import type { Filter } from './filter.js';
@@ -21,6 +22,7 @@ export interface ProducerCore {
 /** A connection, as its sessions use it. */
 export interface Link {
   readonly options: { readonly transport: string; readonly identity?: unknown };
+  /** Whether the transport supports cursors. */
   readonly replay: boolean;
   /** Whether events can be sent now. */
   readonly canSend: boolean;
@@ -57,32 +59,26 @@ export interface ActiveSubscription {
   /** Delivery mode (§4). */
   readonly mode: DeliveryMode;
   readonly session: Session;
+  /** Time in milliseconds since 1970, or `Infinity`. */
   readonly expiresAt: number;
-  /** Events up to this position are not delivered live. They are older, or part of a replay. */
-  from: number;
+  /** Events up to this `order` of the stream are not delivered live. They are older, or part of a replay. */
+  liveAfter: number;
   /** Whether the subscription has not reached the end of the stream yet. Until then, `best_effort` events wait instead of being dropped. */
   catchingUp: boolean;
   /** Its entry in the index of the producer. */
   indexed?: IndexEntry<ActiveSubscription>;
   readonly cancelExpiry: () => void;
-  lastSequence?: number;
+  /** `delivery.sequence` of the last delivered event. */
+  lastSequence?: number | undefined;
   /** Cursor after the last event that was acknowledged together with all earlier ones (C4). */
-  acknowledgedCursor?: string;
+  acknowledgedCursor?: string | undefined;
 }
 
 /** Information about a subscription of a producer. */
-export interface SubscriptionInfo {
+export interface SubscriptionInfo extends Readonly<Pick<ActiveSubscription, 'mode' | 'expiresAt' | 'lastSequence' | 'acknowledgedCursor'>> {
   readonly sessionId: string;
   readonly subscriptionId: string;
   readonly filter: Filter['source'];
-  /** Delivery mode (§4). */
-  readonly mode: DeliveryMode;
-  /** Time in milliseconds since 1970, or `Infinity`. */
-  readonly expiresAt: number;
-  /** `delivery.sequence` of the last delivered event. */
-  readonly lastSequence: number | undefined;
-  /** Cursor after the last event that was acknowledged together with all earlier ones (C4). */
-  readonly acknowledgedCursor: string | undefined;
   /** Number of events without acknowledgement. */
   readonly pending: number;
 }

@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import { DeliveryEncoder, onOneLine } from './message-text.js';
@@ -56,7 +57,7 @@ export class SubscriptionProducer<I = unknown> {
 
   /** Adds the connection of a consumer. */
   connect(options: ConnectOptions<I>): ProducerConnection {
-    const connection = new ConnectionCore(this.#core, options, (closed) => this.#connections.delete(closed));
+    const connection: ConnectionCore = new ConnectionCore(this.#core, options, () => this.#connections.delete(connection));
     if (this.#closed) connection.close();
     else this.#connections.add(connection);
     return connection;
@@ -75,9 +76,9 @@ export class SubscriptionProducer<I = unknown> {
     const text = typeof event === 'string' ? event : JSON.stringify(createMessage(settings, event));
     // Parse the text, so that a published event is checked like a received one and later changes have no effect.
     const message = parseMessage(text, settings);
-    if (isControlType(message.type)) throw new StreamError('reserved-type', `${message.type} is a control event and cannot be published`);
+    if (isControlType(message.type)) throw new StreamError('reserved-type', `${message.type} is a control event and cannot be published. Use another first segment`);
     if (settings.stream.append === undefined) throw new StreamError('not-appendable', 'the stream reads from an event log, so publish there');
-    return typeof event === 'string' ? settings.stream.append(message, onOneLine(text)) : settings.stream.append(message);
+    return settings.stream.append(message, typeof event === 'string' ? onOneLine(text) : undefined);
   }
 
   /** Returns all active subscriptions. */
@@ -123,7 +124,7 @@ export class SubscriptionProducer<I = unknown> {
     const before = this.#position;
     this.#position = { order: entry.order, cursor: entry.cursor };
     // An event that is not stored has the order of the one before it.
-    const matching = this.#core.index.match(entry.message).filter(({ from }) => (entry.stored ? entry.order > from : entry.order >= from));
+    const matching = this.#core.index.match(entry.message).filter(({ liveAfter }) => (entry.stored ? entry.order > liveAfter : entry.order >= liveAfter));
     for (const [session, subscriptions] of Map.groupBy(matching, ({ session }) => session)) session.offer(entry, before, subscriptions);
   }
 }

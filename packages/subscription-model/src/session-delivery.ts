@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { DeliveryWindow } from './delivery-window.js';
 import { isEvicted } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
@@ -9,7 +10,7 @@ interface Backlog {
   /** The subscription whose replay this is. Missing for events that the session could not take when they were new. */
   readonly replayOf?: ActiveSubscription;
   readonly readers: StreamReader[];
-  /** Events that were read, but not delivered yet. The next one is the last. */
+  /** Events that were read, but not delivered yet. In reverse order, so that `pop` returns the next one. */
   rest: StreamEntry[];
   /** Number of events replayed so far. */
   count: number;
@@ -23,58 +24,59 @@ interface Backlog {
  */
 export class SessionDelivery {
   readonly #session: Session;
+  /** The delivered events that need an acknowledgement. */
   readonly window: DeliveryWindow;
   /** The first one is being read. */
   readonly #backlogs = new Set<Backlog>();
   /** Position after which events must still be read. `undefined` if the session is up to date. */
   #catchUpFrom: StreamPosition | undefined;
   /** Order of the last event that was delivered or skipped for all subscriptions. */
-  #done = -1;
+  #handledUpTo = -1;
   #isReading = false;
 
   constructor(session: Session) {
     this.#session = session;
-    this.window = new DeliveryWindow(session, () => this.pump());
+    this.window = new DeliveryWindow(session, () => this.catchUp());
   }
 
   /** Handles a new matching event; `before` is the position before it. Sends one copy, in the strongest mode (S-O25). */
   offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void {
-    const following = subscriptions.filter(readsInOrder);
-    if (following.length === 0 || !entry.stored) {
+    const lossless = subscriptions.filter(isLossless);
+    if (lossless.length === 0 || !entry.stored) {
       if (this.#session.link.canSend) this.#deliver(entry, subscriptions, 'best_effort');
       else this.#drop(entry);
       return;
     }
-    if (entry.order <= this.#done) return;
+    if (entry.order <= this.#handledUpTo) return;
     if (this.#isUpToDate() && this.#hasRoom()) {
-      this.#done = entry.order;
-      this.#deliver(entry, following);
+      this.#handledUpTo = entry.order;
+      this.#deliver(entry, lossless);
     } else {
       this.#catchUpFrom ??= before;
     }
   }
 
-  /** Adds the replay of a new subscription. It comes before missed events, unless those are already being read. Call `pump` to start it. */
+  /** Adds the replay of a new subscription. It comes before missed events, unless those are already being read. Call `catchUp` to start it. */
   addReplay(subscription: ActiveSubscription, readers: StreamReader[]): void {
     this.#backlogs.add({ replayOf: subscription, readers, rest: [], count: 0 });
   }
 
   drained(): void {
     this.window.drained();
-    this.pump();
+    this.catchUp();
   }
 
   /** Releases the readers and timers of a subscription that has ended. */
   remove(subscription: ActiveSubscription): void {
     this.window.remove(subscription);
-    const wasLast = this.#followers().length === 0;
+    const wasLast = this.#lossless().length === 0;
     if (wasLast) this.#catchUpFrom = undefined;
     for (const backlog of this.#backlogs) if (wasLast || backlog.replayOf === subscription) this.#discard(backlog);
-    this.pump();
+    this.catchUp();
   }
 
   /** Delivers replays and missed events while there is room. With a synchronous stream, that happens before it returns. */
-  pump(): void {
+  catchUp(): void {
     if (!this.#isReading && !this.#isUpToDate()) void this.#read();
   }
 
@@ -107,9 +109,9 @@ export class SessionDelivery {
   /** Delivers an event that was read from the stream, if a subscription needs it. */
   #take(backlog: Backlog, entry: StreamEntry): void {
     const { replayOf } = backlog;
-    const candidates = replayOf === undefined ? this.#followers().filter(({ from }) => entry.order > Math.max(from, this.#done)) : [replayOf];
+    const candidates = replayOf === undefined ? this.#lossless().filter(({ liveAfter }) => entry.order > Math.max(liveAfter, this.#handledUpTo)) : [replayOf];
     const matching = candidates.filter(({ filter }) => filter.matches(entry.message));
-    if (replayOf === undefined) this.#done = Math.max(this.#done, entry.order);
+    if (replayOf === undefined) this.#handledUpTo = Math.max(this.#handledUpTo, entry.order);
     if (matching.length === 0 || !this.#session.isVisible(entry.message)) return;
     backlog.count += 1;
     this.#deliver(entry, matching);
@@ -125,14 +127,14 @@ export class SessionDelivery {
       const payload = { subscription_id: replayOf.id, from_cursor: replayOf.filter.fromCursor ?? '', to_cursor: upTo.cursor, events_replayed: count };
       this.#session.send({ type: 'event.replayed', payload });
     } else {
-      this.#done = Math.max(this.#done, upTo.order);
+      this.#handledUpTo = Math.max(this.#handledUpTo, upTo.order);
       this.#catchUpFrom = this.#session.core.settings.stream.head().order > upTo.order ? upTo : undefined;
     }
     if (!this.#isUpToDate()) return;
-    for (const subscription of this.#followers().filter(({ catchingUp }) => catchingUp)) {
+    for (const subscription of this.#lossless().filter(({ catchingUp }) => catchingUp)) {
       subscription.catchingUp = false;
       // New events up to here may still arrive through `offer`.
-      subscription.from = Math.max(subscription.from, this.#done);
+      subscription.liveAfter = Math.max(subscription.liveAfter, this.#handledUpTo);
     }
   }
 
@@ -142,7 +144,7 @@ export class SessionDelivery {
     this.#discard(backlog);
     if (backlog.replayOf === undefined) this.#catchUpFrom = undefined;
     if (!isEvicted(error)) core.settings.onIncident({ type: 'stream-failed', sessionId, error });
-    for (const subscription of backlog.replayOf === undefined ? this.#followers() : [backlog.replayOf]) {
+    for (const subscription of backlog.replayOf === undefined ? this.#lossless() : [backlog.replayOf]) {
       // A transport in the same process may have ended it after the previous message.
       if (!subscriptions.has(subscription.id)) continue;
       if (isEvicted(error)) core.settings.onIncident({ type: 'events-lost', sessionId, subscriptionId: subscription.id });
@@ -177,12 +179,12 @@ export class SessionDelivery {
   }
 
   /** Returns the subscriptions that get missed events later. */
-  #followers(): ActiveSubscription[] {
-    return [...this.#session.subscriptions.values()].filter(readsInOrder);
+  #lossless(): ActiveSubscription[] {
+    return [...this.#session.subscriptions.values()].filter(isLossless);
   }
 }
 
 /** Returns whether a subscription gets missed events later instead of losing them. */
-function readsInOrder({ mode, catchingUp }: ActiveSubscription): boolean {
+function isLossless({ mode, catchingUp }: ActiveSubscription): boolean {
   return mode !== 'best_effort' || catchingUp;
 }

@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { clauseMatches, fieldOf, type Filter, type FilterClause, type FilterField } from './filter.js';
 import type { Routable } from './message.js';
 
@@ -37,8 +38,8 @@ interface Node<T> {
 interface Entry<T> extends IndexEntry<T> {
   /** Clauses that the path does not check. */
   readonly rest: readonly FilterClause[];
-  /** The last event for which this entry was checked. An event can find it on several paths. */
-  stamp: number;
+  /** Number of the last event for which this entry was checked. An event can find it on several paths. */
+  lastEvent: number;
 }
 
 /**
@@ -54,7 +55,7 @@ interface Entry<T> extends IndexEntry<T> {
 export class SubscriptionIndex<T> {
   readonly #root = createNode<T>('', undefined);
   readonly #nodes = new Map<IndexEntry<T>, readonly Node<T>[]>();
-  #stamp = 0;
+  #eventNumber = 0;
 
   /** Number of entries. */
   get size(): number {
@@ -70,7 +71,7 @@ export class SubscriptionIndex<T> {
   add(filter: Filter, value: T): IndexEntry<T> {
     const costs = filter.clauses.map((clause) => pathsOf(clause).reduce((sum, path) => sum + this.#cost(clause.field, path), 0));
     const chosen = filter.clauses[costs.indexOf(Math.min(...costs))];
-    const entry = { filter, value, rest: filter.clauses.filter((clause) => clause !== chosen), stamp: 0 };
+    const entry = { filter, value, rest: filter.clauses.filter((clause) => clause !== chosen), lastEvent: 0 };
     const nodes = chosen === undefined ? [] : pathsOf(chosen).map((path) => path.reduce(childOf, this.#root));
     for (const node of nodes) (node.entries ??= new Set()).add(entry);
     this.#nodes.set(entry, nodes);
@@ -81,6 +82,7 @@ export class SubscriptionIndex<T> {
   delete(entry: IndexEntry<T>): boolean {
     for (let node of this.#nodes.get(entry) ?? []) {
       node.entries?.delete(entry as Entry<T>);
+      // Remove the nodes that have become empty, up to the root.
       for (; node.parent !== undefined && !node.entries?.size && !node.children?.size; node = node.parent) node.parent.children?.delete(node.key);
     }
     return this.#nodes.delete(entry);
@@ -89,12 +91,12 @@ export class SubscriptionIndex<T> {
   /** Returns the values of all entries whose filters match, in no particular order. */
   match(event: Routable): T[] {
     const found: T[] = [];
-    const stamp = (this.#stamp += 1);
+    const eventNumber = (this.#eventNumber += 1);
     const collect = (node: Node<T> | undefined): void => {
       if (node?.entries === undefined) return;
       for (const entry of node.entries) {
-        if (entry.stamp !== stamp && entry.rest.every((clause) => clauseMatches(clause, event))) found.push(entry.value);
-        entry.stamp = stamp;
+        if (entry.lastEvent !== eventNumber && entry.rest.every((clause) => clauseMatches(clause, event))) found.push(entry.value);
+        entry.lastEvent = eventNumber;
       }
     };
     for (const node of this.#root.children?.values() ?? []) {
@@ -108,7 +110,7 @@ export class SubscriptionIndex<T> {
   #cost(field: FilterField, path: readonly string[]): number {
     const node = path.reduce<Node<T> | undefined>((parent, key) => parent?.children?.get(key), this.#root);
     const wildcards = path.filter((key) => key === '*' || key === REST).length;
-    // The pattern `*` matches every event, so every other field is better.
+    // The pattern `*` matches every event, so every other field is better. Other patterns count up to four wildcards, to stay below it.
     const frequency = path[1] === REST ? 1e9 : FREQUENCY[field] * WILDCARD_FACTOR ** Math.min(wildcards, 4);
     return frequency * (1 + (node?.entries?.size ?? 0));
   }
@@ -132,6 +134,7 @@ function childOf<T>(parent: Node<T>, key: string): Node<T> {
 
 /** Visits the node of each pattern that matches a type (§2.1). Passes each node at most once, so the cost never exceeds their number. */
 function visitPatterns<T>(root: Node<T>, type: string, visit: (node: Node<T> | undefined) => void): void {
+  // `from` is the index in the type at which the next segment starts.
   const waiting: { node: Node<T> | undefined; from: number }[] = [{ node: root, from: 0 }];
   for (let { node, from } of waiting) {
     // Follow the equal segments. The wildcards next to them wait for a later round.

@@ -1,3 +1,4 @@
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { FilterError } from './errors.js';
 
 const WILDCARD = '*';
@@ -43,7 +44,7 @@ export function compilePattern(text: string, options: PatternOptions = {}): Type
   const open = segments.at(-1) === WILDCARD;
   if (open) segments.pop();
   Object.freeze(segments);
-  return Object.freeze({ text, segments, open, matches: matcherOf(text, segments, open) });
+  return Object.freeze({ text, segments, open, matches: createMatcher({ segments, open }) });
 }
 
 /** Returns whether a pattern matches a type. An invalid pattern matches nothing (S-O3). */
@@ -58,13 +59,7 @@ export function patternIssue(text: string): string | undefined {
   return /[^.]\*|\*[^.]/.test(text) ? 'a * in a type pattern must be a whole segment' : undefined;
 }
 
-function matcherOf(text: string, segments: readonly string[], open: boolean): (type: string) => boolean {
-  if (!segments.includes(WILDCARD)) {
-    if (!open) return (type) => type === text;
-    if (segments.length === 0) return () => true;
-    const prefix = text.slice(0, -1);
-    return (type) => type.length > prefix.length && type.startsWith(prefix);
-  }
+function createMatcher({ segments, open }: Pick<TypePattern, 'segments' | 'open'>): TypePattern['matches'] {
   // Splitting the type would take several times as long.
   return (type) => {
     let start = 0;
@@ -74,6 +69,7 @@ function matcherOf(text: string, segments: readonly string[], open: boolean): (t
       if (start > type.length || (segment !== WILDCARD && segment !== type.slice(start, end))) return false;
       start = end + 1;
     }
+    // After the last segment of the type, `start` is beyond its end.
     return open ? start <= type.length : start > type.length;
   };
 }

@@ -127,7 +127,7 @@ describe('a consumer', () => {
     const memory = one.consumer.subscribe({ types: 'memory.*' });
     const request = one.sent().at(-1);
     one.say('event.rejected', { acknowledged_event_id: 'x', error: { code: 'teapot', message: 'm', retryable: true } });
-    expect(one.items.at(-1)).toMatchObject({ type: 'refused', messageId: 'x', error: { code: 'protocol_error' } });
+    expect(one.items.at(-1)).toMatchObject({ type: 'message-rejected', messageId: 'x', error: { code: 'protocol_error' } });
     one.say('event.rejected', { acknowledged_event_id: request?.id, error: wireError('session_error', 'no') });
     expect(one.items.at(-1)).toMatchObject({ type: 'rejected', subscription: memory, error: { code: 'session_error' } });
   });

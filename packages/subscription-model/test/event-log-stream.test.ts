@@ -127,9 +127,9 @@ describe('the stream of an event log', () => {
     const one = peer().open();
     one.say('subscription.requested', { types: '*', from_cursor: cursor });
     for (let at = 0; at < 10; at += 1) await tick();
-    const refused = one.take().at(-1);
-    expect(['subscription.rejected', 'subscription.expired']).toContain(refused?.type);
-    if (refused?.type === 'subscription.rejected') expect(errorOf(refused).message).toBe('cursor not available');
+    const rejection = one.take().at(-1);
+    expect(['subscription.rejected', 'subscription.expired']).toContain(rejection?.type);
+    if (rejection?.type === 'subscription.rejected') expect(errorOf(rejection).message).toBe('cursor not available');
     expect([events(one.all), producer.stats().subscriptions]).toEqual([[], 0]);
   });
 

@@ -325,8 +325,8 @@ describe('serving a consumer', () => {
   it('runConsumer does not leak memory per message', async () => {
     const consumer = new SubscriptionConsumer({ source: 'a', send: () => true, onItem: () => undefined });
     let reactions = 0;
-    const over = consumer.whenOver.bind(consumer);
-    consumer.whenOver = () => {
+    const over = consumer.whenEnded.bind(consumer);
+    consumer.whenEnded = () => {
       const promise = over();
       const then = promise.then.bind(promise);
       // Each wait for the end of the session would add a promise reaction that is never removed.

@@ -120,8 +120,8 @@ describe('a hostile peer', () => {
       one.say('session.opened', { session_id: `s${String(at)}`, version: '0.1' }, { session_id: `s${String(at)}` });
       one.say('session.closed', { session_id: `s${String(at)}` }, { session_id: `s${String(at)}` });
     }
-    const refused = one.take().filter(({ type }) => type === 'event.rejected');
-    expect(refused.filter((answer) => errorOf(answer).details?.reason === 'limit')).toHaveLength(2);
+    const rejection = one.take().filter(({ type }) => type === 'event.rejected');
+    expect(rejection.filter((answer) => errorOf(answer).details?.reason === 'limit')).toHaveLength(2);
     expect(producer.stats().sessions).toBe(0);
     const two = peer();
     two.say('session.opened', { session_id: 'x'.repeat(257), version: '0.1' }, { session_id: undefined });

@@ -115,9 +115,9 @@ describe('subscription.requested', () => {
       const { peer, publish } = rig(options);
       const one = peer().open();
       for (let count = 0; count < most; count += 1) one.subscribe(filter);
-      const refused = one.request(filter);
-      expect(refused.type).toBe('subscription.rejected');
-      expect(errorOf(refused)).toMatchObject({ code: 'subscription_rejected', retryable: false, details: { reason: 'limit' } });
+      const rejection = one.request(filter);
+      expect(rejection.type).toBe('subscription.rejected');
+      expect(errorOf(rejection)).toMatchObject({ code: 'subscription_rejected', retryable: false, details: { reason: 'limit' } });
       one.say('subscription.cancelled', { subscription_id: 'sub_0001' });
       one.take();
       expect(one.subscribe(filter)).toBe(`sub_000${String(most + 1)}`);

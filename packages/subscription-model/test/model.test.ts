@@ -90,7 +90,7 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
       else given.push(item);
     } else {
       // Without limits, nothing may be lost, rejected or given up.
-      expect(['rejected', 'expired', 'refused', 'dead-letter', 'bad', 'postponed', 'ignored']).not.toContain(item.type);
+      expect(['rejected', 'expired', 'message-rejected', 'dead-letter', 'bad', 'postponed', 'ignored']).not.toContain(item.type);
     }
   };
   const begin = (): SubscriptionConsumer => new SubscriptionConsumer({ source: 'agent:a', send: (text) => up.push(text), onItem });

@@ -2,8 +2,7 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { SubscriptionConsumer } from '../src/index.js';
-import { createMessage, resolvePeerOptions } from '../src/peer.js';
-import { schedule } from '../src/timers.js';
+import { createMessage, resolvePeerOptions, schedule } from '../src/peer.js';
 
 it.each([
   ['ready', 'ready'],
