@@ -71,7 +71,10 @@ it('tail and export accept the beginning of a session id', async () => {
 it('delete removes the sessions of an id, a folder or a time span, and asks first', async () => {
   expect(await aep('delete', '--folder', '', '--yes')).toMatchObject({ code: 2, stderr: 'aep: --folder must not be empty\n' });
   expect(await aep('delete', 'old')).toMatchObject({ code: 2, stderr: expect.stringContaining('cannot ask without a terminal. Use --yes') });
-  expect(await aep('delete', '--folder', '/code/shop', '--before', '2020-02-01', '--yes')).toMatchObject({ stdout: 'Deleted 1 session with 1 Event.\n' });
+  expect(await aep('delete', '--folder', '/code/shop', '--before', '2020-02-01', '--yes')).toMatchObject({
+    stdout: 'Deleted 1 session with 1 Event.\n',
+    stderr: expect.stringContaining("The agent's own transcript is not deleted."),
+  });
   expect(await json('delete', '--agent', 'other', '--yes')).toEqual([{ sessions: 0, events: 0 }]);
   expect(await json('delete', '--since', '2020-02-01', '--before', '2020-04-01', '--yes')).toEqual([{ sessions: 1, events: 1 }]);
   expect(await json('sessions', '--folder', '/code')).toMatchObject([{ session: 'old2' }]);

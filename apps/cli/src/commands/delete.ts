@@ -13,7 +13,7 @@ import { sessionLines } from './sessions.js';
 
 /** `aep delete`. */
 export const deleteCommand = new Command('delete')
-  .description('Delete sessions, with all that is stored about them.')
+  .description('Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.')
   .argument('[session...]', 'Ids of sessions, or their first characters')
   .option('--folder <path>', 'All sessions in this folder and below it')
   .option('--agent <agent>', 'All sessions of this agent, such as codex')
@@ -40,6 +40,7 @@ const MAX_DELETED = 10_000;
 const MAX_SHOWN = 10;
 /** Deleting takes about a second per GB. */
 const TIMEOUT_MS = 30 * 60_000;
+const TRANSCRIPTS_STAY = "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder, such as ~/.claude/projects.";
 
 /** Deletes sessions with all that is stored about them. Asks first. */
 async function deleteSessions(ids: readonly string[], options: DeleteOptions): Promise<void> {
@@ -59,6 +60,7 @@ async function deleteSessions(ids: readonly string[], options: DeleteOptions): P
   }
   const parts = Map.groupBy(sessions.map(({ key }) => key), (_key, index) => Math.floor(index / MAX_DELETED));
   await send(endpoint, 'api/delete', Array.from(parts.values(), (keys) => ({ sessions: keys })), options);
+  if (sessions.length > 0) say(TRANSCRIPTS_STAY);
 }
 
 async function send(endpoint: Endpoint, path: string, requests: readonly object[], { json }: DeleteOptions): Promise<void> {
