@@ -1,4 +1,5 @@
-// An ack is the answer of an agent to a command. This file has its time limit, its results, and the way from later Events back to the command.
+// The target is the agent that receives a command, and the ack is its answer: `control.accepted` or `control.rejected`.
+// This file has the time limit of an ack (its window), its results, and the way from later Events back to the command.
 import { type AepEvent, dedupeKey, isCommand } from '@aepkit/envelope';
 import { BoundedMap, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
 
@@ -23,7 +24,7 @@ export function ackWindowOf(control: unknown): number {
   return typeof window === 'number' && Number.isFinite(window) && window > 0 ? Math.min(Math.ceil(window), MAX_TIMER_MS) : DEFAULT_ACK_WINDOW_MS;
 }
 
-/** Reason of a nack (AEP-0004 §3). Never `timeout`. */
+/** Reason in a `control.rejected` (AEP-0004 §3). Never `timeout`. */
 export type RejectReason = 'unsupported' | 'unauthorized' | 'busy' | 'refused' | 'invalid';
 
 /** Every {@link RejectReason}. */
@@ -81,10 +82,10 @@ export function createCorrelation(): Correlation {
     push({ type, session, id, cause }) {
       if (session === undefined) return undefined;
       const remember = (causes: BoundedMap<Cause>, command: string, via: Link['via']): boolean =>
-        causes.set(keyOf(session, id), { command, via }, session.length + id.length + command.length);
+        causes.set(keyInSession(session, id), { command, via }, session.length + id.length + command.length);
       if (isCommand(type)) remember(commands, id, 'command');
       if (isCommand(type) || cause === undefined) return undefined;
-      const key = keyOf(session, cause);
+      const key = keyInSession(session, cause);
       const found = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
       // An answer leads only to the end of its request.
       if (found === undefined || (found.via === 'answered' && type !== 'attention.resolved')) return undefined;
@@ -103,6 +104,7 @@ export function isAck(type: string): boolean {
   return type === 'control.accepted' || type === 'control.rejected';
 }
 
-function keyOf(session: string, id: string): string {
+/** Returns a key for an id within a session. `dedupeKey` joins two strings without ambiguity. */
+export function keyInSession(session: string, id: string): string {
   return dedupeKey({ source: session, id });
 }

@@ -1,5 +1,5 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { elementsOf, isObject, own } from '@aepkit/envelope/internal';
+import { defined, elementsOf, isObject, own, ownString } from '@aepkit/envelope/internal';
 import { type FormField, formOf } from '@aepkit/taxonomy';
 
 /** Result of {@link checkAnswer}. `answer` takes effect and is recorded in `attention.answered` (AEP-0002 §5.3). */
@@ -37,70 +37,56 @@ export interface CheckAnswerOptions {
  * @param request the `attention.requested` Event, or its `data`, with the labels and fields that were shown
  * @param answer `data.answer` of the command, unchecked
  */
-export function checkAnswer(request: Pick<AepEvent, 'data'>, answer: unknown, options: CheckAnswerOptions = {}): AnswerVerdict {
+export function checkAnswer(request: Pick<AepEvent, 'data'>, answer: unknown, { refusing }: CheckAnswerOptions = {}): AnswerVerdict {
   const option = own(answer, 'option');
   const text = own(answer, 'text');
   const values = own(answer, 'values');
   if (!isObject(answer)) return invalid('answer: expected an object');
-  if (option === undefined && text === undefined && values === undefined) return invalid('answer: expected option, text or values');
   if (option !== undefined && typeof option !== 'string') return invalid('answer.option: expected a string');
   if (text !== undefined && typeof text !== 'string') return invalid('answer.text: expected a string');
 
-  const { data } = request;
-  const kind = own(data, 'kind');
-  const offered = elementsOf(own(data, 'options'));
-  if (option !== undefined) {
-    if (!offered.some((each) => own(each, 'id') === option)) return invalid('answer.option: not one of the options');
-    return { type: 'valid', answer: { option, ...(text === undefined ? {} : { text }) } };
-  }
+  const kind = own(request.data, 'kind');
+  const offered = elementsOf(own(request.data, 'options'));
+  const isOffered = (id: string): boolean => offered.some((each) => own(each, 'id') === id);
+  if (option !== undefined) return isOffered(option) ? valid(defined({ option, text })) : invalid('answer.option: not one of the options');
   if (values !== undefined) {
     if (kind !== 'form') return invalid('answer.values: allowed only for a form');
-    const checked = checkValues(formOf(own(data, 'fields')), values);
-    if (typeof checked === 'string') return invalid(checked);
-    return { type: 'valid', answer: { values: checked, ...(text === undefined ? {} : { text }) } };
+    return checkForm(formOf(own(request.data, 'fields')), values, text);
   }
-  const word = text ?? '';
-  const matched = matchOption(offered, word);
+  if (text === undefined) return invalid('answer: expected option, text or values');
+  const matched = matchOption(offered, text);
   // The text was the decision, so it is not repeated as a reason.
-  if (matched !== undefined) return { type: 'valid', answer: { option: matched } };
+  if (matched !== undefined) return valid({ option: matched });
   if (kind === 'form') return invalid('answer.values: required for a form');
-  if (kind !== 'permission') return word.trim() === '' ? invalid('answer.text: empty') : { type: 'valid', answer: { text: word } };
-  const { refusing } = options;
-  if (refusing !== undefined && offered.some((each) => own(each, 'id') === refusing)) {
-    return { type: 'valid', answer: { option: refusing, text: word } };
-  }
-  return invalid('answer.text: not one of the options');
+  if (kind !== 'permission') return text.trim() === '' ? invalid('answer.text: empty') : valid({ text });
+  return refusing !== undefined && isOffered(refusing) ? valid({ option: refusing, text }) : invalid('answer.text: not one of the options');
+}
+
+function valid(answer: EffectiveAnswer): AnswerVerdict {
+  return { type: 'valid', answer };
 }
 
 function invalid(detail: string): AnswerVerdict {
   return { type: 'invalid', detail };
 }
 
-/**
- * Returns the answers to a form that take effect, or a description of the problem (AEP-0002 §5.2, AEP-0006). Answers to unknown fields are
- * left out. Each value needs the type, range and choices of its field.
- */
-function checkValues(form: ReadonlyMap<string, FormField>, values: unknown): JsonObject | string {
-  if (!isObject(values)) return 'answer.values: expected an object';
+/** Checks that each value has the type, range and choices of its field. Leaves out the values of unknown fields (AEP-0002 §5.2, AEP-0006). */
+function checkForm(form: ReadonlyMap<string, FormField>, values: unknown, text: string | undefined): AnswerVerdict {
+  if (!isObject(values)) return invalid('answer.values: expected an object');
   const kept: [string, JsonValue][] = [];
-  let index = 0;
-  for (const [id, field] of form) {
-    // The ids of fields may be content. So error messages contain the number of the field.
-    const path = `answer.values: field ${String(++index)} of the form`;
+  for (const [index, [id, field]] of [...form].entries()) {
     const value = own(values, id);
-    if (value === undefined) {
-      if (field.required) return `${path} is required`;
-      continue;
-    }
     const issue = fieldIssue(field, value);
-    if (issue !== undefined) return `${path} ${issue}`;
-    kept.push([id, value]);
+    // The ids of fields may be content. So error messages contain the number of the field.
+    if (issue !== undefined) return invalid(`answer.values: field ${index + 1} of the form ${issue}`);
+    if (value !== undefined) kept.push([id, value]);
   }
   // Use fromEntries, because assigning a key such as `__proto__` would set the prototype.
-  return Object.fromEntries(kept);
+  return valid(defined({ values: Object.fromEntries(kept), text }));
 }
 
-function fieldIssue(field: FormField, value: JsonValue): string | undefined {
+function fieldIssue(field: FormField, value: JsonValue | undefined): string | undefined {
+  if (value === undefined) return field.required ? 'is required' : undefined;
   switch (field.type) {
     case 'string':
       return typeof value === 'string' ? undefined : 'takes a string';
@@ -108,8 +94,8 @@ function fieldIssue(field: FormField, value: JsonValue): string | undefined {
       return typeof value === 'boolean' ? undefined : 'must be true or false';
     case 'number':
       if (typeof value !== 'number') return 'takes a number';
-      if (field.min !== undefined && value < field.min) return `must be at least ${String(field.min)}`;
-      return field.max !== undefined && value > field.max ? `must be at most ${String(field.max)}` : undefined;
+      if (field.min !== undefined && value < field.min) return `must be at least ${field.min}`;
+      return field.max !== undefined && value > field.max ? `must be at most ${field.max}` : undefined;
     case 'select':
       if (Array.isArray(value) && !field.multi) return 'must be a single choice';
       return [value].flat().map((element) => choiceIssue(field, element)).find((issue) => issue !== undefined);
@@ -126,22 +112,12 @@ function choiceIssue(field: FormField, value: JsonValue): string | undefined {
  * (AEP-0008). Ids that differ only by case cannot be selected.
  */
 function matchOption(options: readonly JsonValue[], text: string): string | undefined {
-  const word = folded(text);
+  const word = text.trim().toLowerCase();
   if (word === '') return undefined;
-  const ids = named(options, 'id', word);
-  const found = ids.length > 0 ? ids : named(options, 'label', word);
+  const idsBy = (member: 'id' | 'label'): string[] => {
+    const matching = options.filter((option) => ownString(option, member)?.trim().toLowerCase() === word);
+    return matching.flatMap((option) => ownString(option, 'id') ?? []);
+  };
+  const found = idsBy('id').length > 0 ? idsBy('id') : idsBy('label');
   return found.length === 1 ? found[0] : undefined;
-}
-
-/** Returns the ids of the options whose member equals the word, one per option. */
-function named(options: readonly JsonValue[], name: 'id' | 'label', word: string): string[] {
-  return options.flatMap((option) => {
-    const id = own(option, 'id');
-    const value = own(option, name);
-    return typeof id === 'string' && typeof value === 'string' && folded(value) === word ? [id] : [];
-  });
-}
-
-function folded(text: string): string {
-  return text.trim().toLowerCase();
 }

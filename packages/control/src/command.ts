@@ -1,3 +1,4 @@
+// Creates and checks commands. The target of a command is the agent that receives it.
 import { type AepEvent, type Capture, captureRank, createId, isCommand, type JsonObject, type JsonValue, type Severity, wireEvent, type WireEvent } from '@aepkit/envelope';
 import { defined, isObject, own } from '@aepkit/envelope/internal';
 import { type FieldSpec, gateData, validatePayload } from '@aepkit/taxonomy';
@@ -40,9 +41,9 @@ export interface CommandAuthor {
 
 /** Creates a command at the level that its content needs. Throws a {@link ControlError}. */
 export function draftCommand(type: string, request: CommandRequest, author: CommandAuthor): WireEvent {
-  if (!isCommand(type)) throw new ControlError('not-a-command', `type: ${JSON.stringify(type.slice(0, 100))} is not a command`);
+  if (!isCommand(type)) throw new ControlError('not-a-command', `type: ${JSON.stringify(type.slice(0, 100))} is not a command. Use one such as control.cancel`);
   const capture = captureFor(type, request, author);
-  const data = request.data === undefined || capture === 'none' ? undefined : capture === 'redacted' ? redacted(type, request, author) : request.data;
+  const data = dataAt(capture, type, request, author);
   const { run, subject, cause, severity, traceparent, session } = request;
   const { source, agent, createId: nextId = createId } = author;
   const attributes = { id: nextId(), type, subject, time: new Date().toISOString(), source, agent, session, run, cause, traceparent, severity };
@@ -61,36 +62,33 @@ export function draftCommand(type: string, request: CommandRequest, author: Comm
 
 function captureFor(type: string, request: CommandRequest, { redact, agent }: CommandAuthor): Capture {
   const { data, subject, fields } = request;
-  const content = data !== undefined && gateData(type, data, 'metadata', { agent, subject, fields }) !== data;
-  if (!content) return request.capture ?? 'metadata';
+  const hasContent = data !== undefined && gateData(type, data, 'metadata', { agent, subject, fields }) !== data;
+  if (!hasContent) return request.capture ?? 'metadata';
   const capture = request.capture ?? (redact === undefined ? 'full' : 'redacted');
   if (captureRank(capture) < captureRank('redacted')) throw new ControlError('content-above-capture', `data: contains text that needs capture redacted, not ${capture}`);
   if (capture === 'redacted' && redact === undefined) throw new ControlError('content-above-capture', 'capture: redacted requires the option redact');
   return capture;
 }
 
-/** All strings of a command are free text, except ids of options, fields and choices. */
-function redacted(type: string, { data, fields }: CommandRequest, { redact = (text) => text }: CommandAuthor): JsonObject | undefined {
-  if (data === undefined) return undefined;
-  if (type === 'control.cancel') return mapped(data, (name, value) => (name === 'reason' && typeof value === 'string' ? redact(value) : value));
-  if (type !== 'control.attention.respond') return data;
-  const choices = new Set((fields ?? []).flatMap((field) => (field.choices ?? []).map(({ id }) => id)));
-  const text = (value: JsonValue): JsonValue => {
-    if (Array.isArray(value)) return (value as readonly JsonValue[]).map(text);
-    return typeof value === 'string' && !choices.has(value) ? redact(value) : value;
+/** Returns the payload at a capture level. At `redacted`, all strings are redacted, except ids of options, fields and choices. */
+function dataAt(capture: Capture, type: string, { data, fields = [] }: CommandRequest, { redact }: CommandAuthor): JsonObject | undefined {
+  if (data === undefined || capture === 'none') return undefined;
+  if (capture !== 'redacted' || redact === undefined) return data;
+  const { reason, answer } = data;
+  if (type === 'control.cancel' && typeof reason === 'string') return { ...data, reason: redact(reason) };
+  if (type !== 'control.attention.respond' || !isObject(answer)) return data;
+  const choiceIds = new Set(fields.flatMap((field) => (field.choices ?? []).map(({ id }) => id)));
+  const redactValue = (value: JsonValue): JsonValue => {
+    if (Array.isArray(value)) return (value as readonly JsonValue[]).map(redactValue);
+    return typeof value === 'string' && !choiceIds.has(value) ? redact(value) : value;
   };
-  const answer = (name: string, value: JsonValue): JsonValue => {
-    if (name === 'text') return text(value);
-    return name === 'values' && isObject(value) ? mapped(value, (_, each) => text(each)) : value;
-  };
-  return mapped(data, (name, value) => (name === 'answer' && isObject(value) ? mapped(value, answer) : value));
+  const redacted = { ...answer };
+  if (answer.text !== undefined) redacted.text = redactValue(answer.text);
+  if (isObject(answer.values)) redacted.values = Object.fromEntries(Object.entries(answer.values).map(([id, value]) => [id, redactValue(value)]));
+  return { ...data, answer: redacted };
 }
 
-function mapped(object: JsonObject, change: (name: string, value: JsonValue) => JsonValue): JsonObject {
-  return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(name, value)]));
-}
-
-/** Returns the problem of a command's payload, for a nack with the reason `invalid`, or `undefined` (AEP-0004 §5). */
+/** Returns the problem of a command's payload, for a `control.rejected` with the reason `invalid`, or `undefined` (AEP-0004 §5). */
 export function checkCommand(command: AepEvent): string | undefined {
   const [issue] = validatePayload(command);
   if (issue !== undefined) return `${issue.path}: ${issue.code}`;

@@ -13,6 +13,8 @@ export const MAX_DECISION_LENGTH: number = 16 * 1024 * 1024;
 export const MAX_PENDING = 100;
 /** Minimum time for which a decision is remembered, in ack windows. */
 const KEPT_WINDOWS = 6;
+/** Share of the ack window that a decision may take. The rest is for the way of the ack. */
+const DECISION_SHARE = 0.8;
 
 /** Decision of a target about a command (AEP-0004 §3). */
 export type Decision =
@@ -144,8 +146,8 @@ export class Inbox {
     const key = dedupeKey(event);
     const known = this.#entries.get(key);
     // Check known commands first, because a retry may arrive after the session has ended.
+    if (known === 'pending') return 'pending';
     if (known !== undefined) {
-      if (known === 'pending') return 'pending';
       this.#emit(event, known.ack);
       return 'repeated';
     }
@@ -188,6 +190,7 @@ export class Inbox {
 
   /** Ends a decision with its ack. */
   #settle(key: string, command: AepEvent, made: AnyDecision): void {
+    // The target can still take an acceptance back. If that check throws, the answer is `busy`.
     const decision = made.type === 'accepted' ? (this.#attempt('decide-failed', command, () => made.confirm?.() ?? made) ?? BUSY) : made;
     const ack = this.#attempt('ack-failed', command, () => this.#options.createAck(this.#draftOf(command, decision)));
     if (ack === undefined) {
@@ -208,6 +211,7 @@ export class Inbox {
     if (decision.type === 'accepted') return draft;
     // Callers without TypeScript may leave the reason out.
     const { reason = 'refused' } = decision as { readonly reason?: RejectReason };
+    // The detail is content. It is sent as it is at `full`, redacted at `redacted`, and otherwise not at all.
     const text = captureRank(capture) < captureRank('redacted') ? undefined : decision.detail;
     const detail = text === undefined || capture === 'full' ? text : redact?.(text);
     return detail === undefined ? { ...draft, data: { reason } } : { ...draft, capture, data: { reason, detail } };
@@ -233,7 +237,7 @@ export class Inbox {
       cancelTimeout();
       if (this.#pending.delete(cancelTimeout) && !this.#closed) this.#settle(key, command, found);
     };
-    const cancelTimeout = after(systemTimers, Math.floor(this.control.ack_window_ms * 0.8), () => finish(BUSY));
+    const cancelTimeout = after(systemTimers, Math.floor(this.control.ack_window_ms * DECISION_SHARE), () => finish(BUSY));
     this.#pending.add(cancelTimeout);
     decision.then(finish, () => finish(BUSY));
     return 'pending';

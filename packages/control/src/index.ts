@@ -11,4 +11,4 @@ export type { CommandRequest } from './command.js';
 export type { ControlErrorCode } from './errors.js';
 export type { AckDraft, Decision, Inbox, InboxIncident, InboxOptions, Received, Rejection } from './inbox.js';
 export type { Claims, PolicyRequest, RejectedCommand, Router, RouterOptions } from './router.js';
-export type { Observation, RefusalFrame, Sender, SenderOptions, SendRequest, SentCommand } from './sender.js';
+export type { ErrorFrame, Observation, Sender, SenderOptions, SendRequest, SentCommand } from './sender.js';

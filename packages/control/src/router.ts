@@ -3,13 +3,13 @@ import { type AepEvent, comparePositions, dedupeKey, epochOf, isCommand, type Wi
 import { BoundedMap, defined, ignoreErrors, own, type SeqPosition } from '@aepkit/envelope/internal';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 
-import { acceptsOf } from './acks.js';
+import { acceptsOf, keyInSession } from './acks.js';
 
 /** Maximum number of sessions that one connection claims, and of ended ones that are remembered. */
 export const MAX_CLAIMS = 10_000;
 /** Maximum number of commands that the router remembers per connection. */
 export const MAX_HANDED = 10_000;
-/** Maximum length of the names and ids in each of these memories, in UTF-16 units. */
+/** Maximum length of the names and ids in each of these lists, in UTF-16 units. */
 export const MAX_LENGTH: number = 1024 * 1024;
 
 /** Request to a policy (AEP-0004 §4.3). */
@@ -125,18 +125,19 @@ export class Router implements Commands {
     const peer = this.#peers.get(connection.id);
     const { session, type } = event;
     if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
+    // Only numbered Events count. Inherited members do not, since any code can change `Object.prototype`.
     if (!Object.hasOwn(event, 'seq') || !Object.hasOwn(event, 'session')) return;
+    const position = { epoch: epochOf(event), seq: event.seq ?? 0 };
+    const end = peer.ended.get(session);
+    // An Event from before the last end is late, or was sent again. It neither ends nor claims the session.
+    if (end !== undefined && comparePositions(position, end) <= 0) return;
     if (type === 'session.ended') {
-      const [before, now] = [peer.ended.get(session), seqPositionOf(event)];
-      // An Event that is sent again does not end a session that has continued since.
-      if (before !== undefined && comparePositions(now, before) <= 0) return;
       if (peer.claims.delete(session)) this.#release(peer, session);
-      peer.ended.set(session, now, session.length);
+      peer.ended.set(session, position, session.length);
       this.#options.onChange?.(connection);
     } else if (!peer.claims.has(session)) {
       // Agents resume sessions under their old names. Only `session.started` shows that, because acks also come after the end.
-      const end = peer.ended.get(session);
-      if (end !== undefined && (type !== 'session.started' || comparePositions(seqPositionOf(event), end) <= 0)) return;
+      if (end !== undefined && type !== 'session.started') return;
       const others = [...(this.#claimants.get(session) ?? [])];
       if (!this.#claim(peer, session)) return;
       this.#options.onChange?.(connection);
@@ -145,6 +146,7 @@ export class Router implements Commands {
     }
   }
 
+  /** Removes a connection, and releases its claims. */
   closed(connection: Pick<PeerConnection, 'id'>): void {
     const peer = this.#peers.get(connection.id);
     if (peer === undefined) return;
@@ -152,8 +154,9 @@ export class Router implements Commands {
     for (const session of peer.claims.keys()) this.#release(peer, session);
   }
 
+  /** Sends a command to the connection that claims its session. Returns that connection (`handed`), or why there is none (`refused`). */
   route(command: WireEvent, from: PeerConnection): Handed | Refused {
-    const target = this.#decide(command, from);
+    const target = this.#findTarget(command, from);
     const result = 'type' in target ? target : this.#send(command, target);
     if (result.type === 'refused') this.#options.onRejection?.({ ...result, command, from });
     return result;
@@ -188,32 +191,33 @@ export class Router implements Commands {
     return receivers.sort((a, b) => order(a) - order(b)).slice(0, 1);
   }
 
-  #probe(those: Iterable<Peer>): void {
-    for (const { connection } of those) this.#options.probe?.(connection);
+  #probe(peers: Iterable<Peer>): void {
+    for (const { connection } of peers) this.#options.probe?.(connection);
   }
 
-  #allowed(command: WireEvent, from: PeerConnection, session: string, owners: readonly Peer[]): boolean {
+  #isAllowed(command: WireEvent, from: PeerConnection, session: string, owners: readonly Peer[]): boolean {
     if (this.#options.allow === undefined) return true;
     const target = defined({ session, run: command.event.run, claimants: owners.map(({ connection }) => connection) });
     return ignoreErrors(() => this.#options.allow?.({ principal: from.principal, command, target })) === 'allow';
   }
 
   /** Checks in the order of AEP-0004 §4: sender, command, policy, claims, `accepts`. */
-  #decide(command: WireEvent, from: PeerConnection): Peer | Refused {
+  #findTarget(command: WireEvent, from: PeerConnection): Peer | Refused {
     const { type, session } = command.event;
     if (!from.principal.authenticated || !from.principal.scopes.has('control')) {
       return rejection('unauthorized', 'commands need authentication and the scope control');
     }
-    if (!isCommand(type) || !Object.hasOwn(command.event, 'session') || session === undefined || Object.hasOwn(command.event, 'seq')) return rejection('no-route', 'the Event is not a command for a session');
+    const isAddressed = session !== undefined && Object.hasOwn(command.event, 'session');
+    if (!isCommand(type) || !isAddressed || Object.hasOwn(command.event, 'seq')) return rejection('no-route', 'the Event is not a command for a session');
     const live = this.#claimants.get(session);
     const owners = live === undefined ? this.#handedTo(handedKey(command.event)) : [...live];
-    if (!this.#allowed(command, from, session, owners)) return rejection('unauthorized', 'the policy of this endpoint does not allow it');
+    if (!this.#isAllowed(command, from, session, owners)) return rejection('unauthorized', 'the policy of this endpoint does not allow it');
     const [target] = owners;
     if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) return rejection('unauthorized', 'the token is restricted to other agents or sessions');
     if (target === undefined) return rejection('no-route', 'no connected emitter owns the session');
     if (owners.length > 1) {
       this.#probe(owners);
-      return rejection('ambiguous', `${String(owners.length)} connections claim the session`);
+      return rejection('ambiguous', `${owners.length} connections claim the session`);
     }
     if (!target.connection.principal.authenticated) return rejection('unauthorized', 'the owner of the session is not authenticated');
     if (target.accepts === undefined) return rejection('unsupported', 'the owner of the session does not accept commands');
@@ -237,13 +241,9 @@ export class Router implements Commands {
   }
 }
 
-function seqPositionOf(event: AepEvent): SeqPosition {
-  return { epoch: epochOf(event), seq: event.seq ?? 0 };
-}
-
 /** The key contains the session. A copy for another session is another command. */
-function handedKey(command: WireEvent['event']): string {
-  return dedupeKey({ source: command.session ?? '', id: dedupeKey(command) });
+function handedKey(command: AepEvent): string {
+  return keyInSession(command.session ?? '', dedupeKey(command));
 }
 
 function rejection(code: Refused['code'], detail: string): Refused {

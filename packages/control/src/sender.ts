@@ -1,4 +1,5 @@
-import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+// The target is the agent that receives a command. It has to answer with an ack within a time limit, the ack window.
+import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { after, BoundedMap, checkDuration, defined, own, ownString, systemTimers } from '@aepkit/envelope/internal';
 import type { FieldSpec } from '@aepkit/taxonomy';
 
@@ -10,8 +11,6 @@ import { ControlError } from './errors.js';
 export interface SenderOptions extends CommandAuthor {
   /** Time after which a command without an ack counts as `timeout`, in milliseconds. `Infinity`: never. Default {@link DEFAULT_ACK_WINDOW_MS}. */
   readonly ackWindowMs?: number;
-  /** Called if an ack arrives after the timeout. Must not throw. */
-  readonly onLate?: (command: string, outcome: CommandOutcome) => void;
 }
 
 /** A {@link CommandRequest} with expectations about the ack. */
@@ -43,7 +42,7 @@ export type Observation =
   | { readonly type: 'outcome'; readonly command: string; readonly via: Link['via'] };
 
 /** An `error` frame as received. */
-export interface RefusalFrame {
+export interface ErrorFrame {
   readonly cause?: unknown;
   readonly code?: unknown;
   readonly detail?: unknown;
@@ -53,9 +52,10 @@ interface TrackedCommand {
   readonly wire: WireEvent;
   readonly target: string | undefined;
   readonly windowMs: number;
-  state: CommandOutcome | undefined;
+  /** Latest outcome. Undefined while the command waits for one. */
+  state?: CommandOutcome | undefined;
   result: PromiseWithResolvers<CommandOutcome>;
-  cancelTimeout: () => void;
+  cancelTimeout?: () => void;
 }
 
 /**
@@ -97,13 +97,11 @@ export class Sender {
       wire,
       target: request.target,
       windowMs: checkDuration('ackWindowMs', request.ackWindowMs ?? this.#windowMs),
-      state: undefined,
       result: Promise.withResolvers(),
-      cancelTimeout: () => undefined,
     };
-    if (!this.#commands.set(wire.event.id, command)) throw new ControlError('too-many-commands', `${String(MAX_COMMANDS)} commands wait for their answer. Await some before you send more`);
+    if (!this.#commands.set(wire.event.id, command)) throw new ControlError('too-many-commands', `${MAX_COMMANDS} commands wait for their answer. Await some before you send more`);
     this.#correlation.push(wire.event);
-    return this.#begin(command);
+    return this.#startWindow(command);
   }
 
   /**
@@ -127,30 +125,23 @@ export class Sender {
     const command = this.#commands.get(id);
     if (command === undefined) throw new ControlError('unknown-command', 'there is no command with this id. Create a new command');
     // An answered command stays answered. Its copy only makes the target send the ack again.
-    if (ackOf(command.state) !== undefined) return { id, wire: command.wire, outcome: command.result.promise };
-    return this.#begin(command);
+    if (hasAck(command.state)) return { id, wire: command.wire, outcome: Promise.resolve(command.state) };
+    return this.#startWindow(command);
   }
 
   /** Receives an Event of the addressed session, in any order, also several times. */
   observe(event: AepEvent): Observation | undefined {
-    if (isAck(event.type)) {
-      const command = event.cause === undefined ? undefined : this.#commands.get(event.cause);
-      if (command === undefined) return undefined;
-      const observation = this.#observeAck(command, event);
-      // A misrouted ack does not lead to a result either.
-      if (observation.type === 'ack') this.#correlation.push(event);
-      return observation;
-    }
+    if (isAck(event.type)) return this.#observeAck(event);
     const link = this.#correlation.push(event);
     return link?.role === 'outcome' && this.#commands.has(link.command) ? { type: 'outcome', command: link.command, via: link.via } : undefined;
   }
 
   /** Receives an `error` frame. Returns whether it is about a command of this sender. Any code ends the wait (AEP-0004 §4.2). */
-  refused(frame: RefusalFrame): boolean {
+  refused(frame: ErrorFrame): boolean {
     const command = this.#commands.get(ownString(frame, 'cause') ?? '');
     if (command === undefined) return false;
     // An ack of the target is final, whatever happened to a retry.
-    if (ackOf(command.state) !== undefined || command.state?.type === 'refused') return true;
+    if (hasAck(command.state) || command.state?.type === 'refused') return true;
     this.#settle(command, defined({ type: 'refused', code: ownString(frame, 'code') ?? 'unknown', detail: ownString(frame, 'detail') }));
     return true;
   }
@@ -171,8 +162,8 @@ export class Sender {
   }
 
   /** Starts an ack window, with a new promise if the previous one is settled. */
-  #begin(command: TrackedCommand): SentCommand {
-    command.cancelTimeout();
+  #startWindow(command: TrackedCommand): SentCommand {
+    command.cancelTimeout?.();
     if (command.state !== undefined) command.result = Promise.withResolvers();
     command.state = undefined;
     command.cancelTimeout = after(systemTimers, command.windowMs, () => this.#settle(command, { type: 'timeout' }));
@@ -180,31 +171,28 @@ export class Sender {
   }
 
   #settle(command: TrackedCommand, outcome: CommandOutcome): void {
-    command.cancelTimeout();
-    const before = command.state;
+    command.cancelTimeout?.();
     command.state = outcome;
-    if (before === undefined) {
-      command.result.resolve(outcome);
-    } else if (outcome.type !== 'timeout') {
-      command.result.promise = Promise.resolve(outcome);
-      this.#options.onLate?.(command.wire.event.id, outcome);
-    }
+    command.result.resolve(outcome);
   }
 
-  #observeAck(command: TrackedCommand, ack: AepEvent): Observation {
+  #observeAck(ack: AepEvent): Observation | undefined {
+    const command = this.#commands.get(ack.cause ?? '');
+    if (command === undefined) return undefined;
     const { id, session } = command.wire.event;
-    const known = ackOf(command.state);
+    const before = command.state;
     if (ack.session !== session || (command.target !== undefined && ack.source !== command.target)) return { type: 'misrouted', command: id };
-    if (known !== undefined) return { type: known.source === ack.source && known.id === ack.id ? 'repeated' : 'misrouted', command: id };
+    if (hasAck(before)) return { type: dedupeKey(before.ack) === dedupeKey(ack) ? 'repeated' : 'misrouted', command: id };
     const outcome = outcomeOf(ack);
-    const late = command.state !== undefined;
     this.#settle(command, outcome);
-    return { type: 'ack', command: id, outcome, late };
+    // Only now, because a misrouted ack must not lead to a result.
+    this.#correlation.push(ack);
+    return { type: 'ack', command: id, outcome, late: before !== undefined };
   }
 }
 
-function ackOf(state: CommandOutcome | undefined): AepEvent | undefined {
-  return state?.type === 'accepted' || state?.type === 'rejected' ? state.ack : undefined;
+function hasAck(state: CommandOutcome | undefined): state is Extract<CommandOutcome, { ack: AepEvent }> {
+  return state?.type === 'accepted' || state?.type === 'rejected';
 }
 
 function outcomeOf(ack: AepEvent): CommandOutcome {

@@ -222,14 +222,13 @@ describe('silence', () => {
   });
 
   it('sender reports an ack that arrives after the timeout', async () => {
-    const late: unknown[] = [];
-    const { sender, clock } = testSender({ onLate: (...all) => late.push(all) });
+    const { sender, clock } = testSender();
     const { id, outcome } = pause(sender);
     await clock.advance(10_000);
     const event = ack(id);
     expect(sender.observe(event)).toEqual({ type: 'ack', command: id, outcome: { type: 'accepted', ack: event }, late: true });
     expect(await now(outcome)).toEqual({ type: 'timeout' });
-    expect(late).toEqual([[id, { type: 'accepted', ack: event }]]);
+    expect(await sender.retry(id).outcome).toEqual({ type: 'accepted', ack: event });
     expect(sender.outcome(id)).toEqual({ type: 'accepted', ack: event });
   });
 });
