@@ -1,5 +1,6 @@
 // Runs `npm start`: installs and builds what the `aep` command needs, and starts the collector. People see its address, and nothing else.
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,23 +8,16 @@ import { fileURLToPath } from 'node:url';
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const isWindows = process.platform === 'win32';
 
-/** Resolves with the exit code. */
-function run(program, args, options) {
-  const child = spawn(program, args, { cwd: ROOT, ...options });
-  const ended = new Promise((resolve, reject) => child.on('error', reject).on('close', (code) => resolve(code ?? 1)));
-  return { child, ended };
-}
-
 /** Runs a script of the workspace. Its messages are for developers, so they are shown only if it fails. */
 async function prepare(script, ...args) {
-  const { child, ended } = run('npm', ['run', script, '--', ...args], { shell: isWindows, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn('npm', ['run', script, '--', ...args], { cwd: ROOT, shell: isWindows, stdio: ['ignore', 'pipe', 'pipe'] });
   const output = [];
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => output.push(chunk));
-  const code = await ended;
+  const [code] = await once(child, 'close');
   if (code === 0) return;
   process.stderr.write(Buffer.concat(output));
   console.error(`\naepkit cannot start: npm run ${script} has failed. Fix the error above, then run npm start again`);
-  process.exit(code);
+  process.exit(code ?? 1);
 }
 
 const timer = setTimeout(() => console.error('Preparing aepkit. The first time, this takes about a minute.'), 2000);
@@ -35,7 +29,7 @@ clearTimeout(timer);
 // The workspace brings its own Node for the common platforms.
 const ownNode = join(ROOT, `node_modules/node24-${process.platform}-${process.arch}/bin/node${isWindows ? '.exe' : ''}`);
 const node = existsSync(ownNode) ? ownNode : process.execPath;
-const { child, ended } = run(node, ['apps/cli/bin/aep.js', 'collector', ...process.argv.slice(2)], { stdio: 'inherit' });
+const child = spawn(node, ['apps/cli/bin/aep.js', 'collector', ...process.argv.slice(2)], { cwd: ROOT, stdio: 'inherit' });
 // Ctrl-C reaches both. The collector needs a moment to end.
 process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));
-process.exitCode = await ended;
+child.on('close', (code) => (process.exitCode = code ?? 1));

@@ -7,14 +7,14 @@ import type { Session, SessionList, UplinkState } from '@aepkit/console/schemas'
 import { own } from '@aepkit/envelope/internal';
 
 import { CliError, EXIT } from './command.js';
-import { type EndpointFlags, findEndpoint, isCreatedToken, usersCollector } from './endpoint.js';
-import { fetchJson, NotReachedError, type Query, responseError, withQuery } from './request.js';
+import { type EndpointFlags, fetchJson, findEndpoint, isCreatedToken, NotReachedError, type Query, responseError, withQuery } from './endpoint.js';
+import { userSettings, variable } from './installation.js';
 import { say } from './terminal.js';
 
 /** Maximum number of rows that one request returns. */
 export const MAX_PAGE = 500;
 const MAX_SUGGESTIONS = 5;
-/** Where any name is valid, a shorter one is not taken for the beginning of an id. So `s1` does not mean `s10`. */
+/** `wholeId` completes only ids of at least this length. So `s1` does not mean `s10`. */
 const MIN_PREFIX_LENGTH = 4;
 
 /** Says that an answer comes from the data folder. */
@@ -66,7 +66,7 @@ export class HistoryClient {
     return meantBy(id, found)[0]?.session ?? id;
   }
 
-  /** Returns the state of the uplink. Null if there is none, or if no collector answers. */
+  /** Returns the state of the uplink, which sends the history to the collector of a team. Null if there is none, or if no collector answers. */
   uplink(query?: { readonly check: 'now' }): Promise<UplinkState | null> {
     return this.get<{ uplink: UplinkState | null }>('uplink', query).then(({ uplink }) => uplink, () => null);
   }
@@ -79,8 +79,9 @@ export class HistoryClient {
       this.isOffline = false;
       return answer;
     } catch (error) {
-      const { data, store } = usersCollector();
-      const isOwn = store === undefined && !isCreatedToken(endpoint.token) && (this.#flags.url ?? process.env.AEP_URL ?? '') === '';
+      const { data, store } = userSettings();
+      // The data folder can only stand in for your own collector with SQLite, and a restricted token must not read all of it.
+      const isOwn = store === undefined && !isCreatedToken(endpoint.token) && (this.#flags.url ?? variable('AEP_URL')) === undefined;
       if (!(error instanceof NotReachedError && isOwn && existsSync(historyFile(data)))) throw error;
       if (!this.isOffline) say(NO_COLLECTOR);
       this.isOffline = true;
@@ -102,6 +103,7 @@ async function askFolder(folder: string, path: string): Promise<unknown> {
   return await response.json();
 }
 
+/** Returns the sessions with exactly this id, or else all that were found. Throws CliError if those have different ids. */
 function meantBy(id: string, found: readonly Session[]): readonly Session[] {
   const ids = new Set(found.map(({ session }) => session));
   if (ids.has(id)) return found.filter(({ session }) => session === id);

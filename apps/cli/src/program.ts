@@ -1,7 +1,7 @@
-import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
+import { Command, CommanderError, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from './command.js';
-import { VERSION } from './package-files.js';
+import { VERSION } from './installation.js';
 import { say } from './terminal.js';
 
 /** All commands, by their heading in the help. The file of a command has its flags, its help and its work. */
@@ -79,10 +79,11 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Returns the command that runs, and the one that it explains or completes. */
+/** Returns the command that runs, and the one that it explains or completes. An empty name stands for all commands. */
 function neededCommands([name = '', ...rest]: readonly string[]): readonly string[] {
   if (name === 'help') return [name, rest[0] ?? ''];
   if (name !== 'completion' || !rest.includes('--')) return [name];
+  // A shell calls: aep completion bash --word=… -- aep COMMAND …
   const completed = rest[rest.indexOf('--') + 2] ?? '';
   return completed === 'help' ? [''] : [name, completed];
 }
@@ -103,8 +104,13 @@ async function createProgram(names: readonly string[]): Promise<CommandUnknownOp
   return program;
 }
 
+/** Flags that many commands share. The help lists them last, in this order. */
+const SHARED_FLAGS = ['url', 'json', 'help'];
+const HELP_ORDER = { sortOptions: true, compareOptions: (a: Option, b: Option) => SHARED_FLAGS.indexOf(a.name()) - SHARED_FLAGS.indexOf(b.name()) };
+
+/** Sets up help and errors of a command and its subcommands. `words` is what you type to run it. */
 function configure(command: CommandUnknownOpts, words = 'aep'): void {
-  command.helpOption('-h, --help', 'Print help').exitOverride().showHelpAfterError(`For help, run: ${words} --help`);
+  command.configureHelp(HELP_ORDER).helpOption('-h, --help', 'Print help').exitOverride().showHelpAfterError(`For help, run: ${words} --help`);
   // `list` is a default command, so it also gets the misspelt names of the others.
   for (const inner of command.commands) configure(inner, inner.name() === 'list' ? words : `${words} ${inner.name()}`);
 }
@@ -127,7 +133,7 @@ const FILE_ERROR = /\bE[A-Z]+: [a-z -]+, \w+(?: '.*')?$/;
 /** Errors of packages for a wrong flag or setting. */
 const USAGE_ERRORS: ReadonlySet<string> = new Set(['ConfigError', 'AccessConfigError', 'ControlError']);
 
-/** Errors of `@aepkit/access` in the names of the settings. */
+/** Messages for the errors of `@aepkit/access`. Its own messages name options, but people know settings. */
 const HINTS: Readonly<Record<string, string | undefined>> = {
   'token-required': 'other machines can reach this host, so it needs a token: run aep token create, or set AEP_TOKEN or token-file',
   'tls-required': 'other machines can reach this host, so it needs TLS: set tls-cert and tls-key, or tls-proxy if a proxy handles TLS',

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdir, open, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -23,8 +23,9 @@ export function collectorLog(): string {
 /** Starts the collector in the background if the user has chosen that and none runs. Returns whether it did. Never in CI, where it would outlive the job. */
 export async function startCollector({ folder, start, collector }: Pick<HookTarget, 'folder' | 'start' | 'collector'>, env: Environment): Promise<boolean> {
   if (folder === undefined || start === undefined || !['', '0', 'false'].includes(env.CI ?? '')) return false;
-  if (collector !== undefined && (!('socket' in collector) || (await accepts(collector.socket)))) return false;
-  if (!(await isFirst(join(folder, 'started')))) return false;
+  // A socket can be left over from a collector that was killed. An address means that one runs.
+  if (collector !== undefined && (!('socket' in collector) || (await isListening(collector.socket)))) return false;
+  if (!(await claimStart(join(folder, 'started')))) return false;
   const user = Object.fromEntries(Object.entries(env).filter(([name]) => USER_VARIABLE.test(name)));
   await launchCollector(start, folder === hookFolder() ? user : { ...user, AEP_DATA: dirname(folder) });
   return true;
@@ -46,20 +47,21 @@ export async function launchCollector([program, ...args]: readonly [string, ...s
   }
 }
 
-/** Returns whether no other hook command has started the collector lately. Of several at the same time, one is the first. */
-async function isFirst(mark: string): Promise<boolean> {
-  const { mtimeMs } = await stat(mark).catch(() => ({ mtimeMs: undefined }));
+/** Returns whether no other hook command has started the collector lately. The time of the file `marker` is that of the last start. */
+async function claimStart(marker: string): Promise<boolean> {
+  const { mtimeMs } = await stat(marker).catch(() => ({ mtimeMs: undefined }));
   if (mtimeMs !== undefined) {
     if (Math.abs(Date.now() - mtimeMs) < MIN_INTERVAL_MS) return false;
-    const old = `${mark}.${process.pid}`;
-    if (!(await rename(mark, old).then(() => true, () => false))) return false;
+    // If several hook commands get here together, only one can rename the old marker, and only one can create the new one.
+    const old = `${marker}.${process.pid}`;
+    if (!(await rename(marker, old).then(() => true, () => false))) return false;
     await rm(old, { force: true });
   }
-  return await open(mark, 'wx', 0o600).then(async (file) => (await file.close(), true), () => false);
+  return await writeFile(marker, '', { flag: 'wx', mode: 0o600 }).then(() => true, () => false);
 }
 
 /** Returns whether a program listens on a socket. */
-export function accepts(path: string): Promise<boolean> {
+export function isListening(path: string): Promise<boolean> {
   const socket = connect(path);
   return once(socket, 'connect').then(() => true, () => false).finally(() => socket.destroy());
 }

@@ -3,25 +3,12 @@ import { styleText } from 'node:util';
 
 import { BoundedMap } from '@aepkit/envelope/internal';
 
-import { load } from './package-files.js';
+import { load } from './installation.js';
 
 /** Writes lines to standard output. If the reader is slow, it waits, or rejects when the signal aborts. */
 export async function print(lines: string | readonly string[], signal?: AbortSignal): Promise<void> {
   const text = typeof lines === 'string' ? `${lines}\n` : lines.map((line) => `${line}\n`).join('');
   if (!process.stdout.write(text)) await once(process.stdout, 'drain', { signal });
-}
-
-/**
- * Ends the command without an error if the reader of its output has ended (`| head`). Other errors, such as a full disk, are reported. If standard
- * error is closed, the command continues.
- */
-export function quietPipes(): void {
-  process.stderr.on('error', () => undefined);
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit(0);
-    say(`aep: cannot write to standard output: ${error.message}`);
-    process.exit(1);
-  });
 }
 
 /** Writes one line for people to standard error. It escapes control characters. */
@@ -44,6 +31,7 @@ let progress = '';
 
 /** Shows the progress of a command in one line, in a terminal only. An empty text removes the line, and so does {@link say}. */
 export function showProgress(text: string): void {
+  // The escape sequence clears the line.
   if (text !== progress && process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
   progress = text;
 }
@@ -72,6 +60,7 @@ export function stringWidth(text: string): number {
 export function clip(text: string, columns: number): string {
   if (stringWidth(text) <= columns) return text;
   let kept = '';
+  // The ellipsis takes one column.
   let width = 1;
   for (const { segment } of new Intl.Segmenter().segment(text)) {
     width += stringWidth(segment);
@@ -104,7 +93,12 @@ export function oneLine(text: string): string {
   return escapeText(text.replace(/[ \t\r\n]+/g, ' ').trim());
 }
 
-/** Returns the beginning of a session id, enough to find the session. Ids that begin with a time or a prefix need more characters. */
+/** Returns a local time as `2026-01-31 08:00:00`, which is the Swedish format. */
+export function formatTime(ms: number): string {
+  return new Date(ms).toLocaleString('sv-SE');
+}
+
+/** Returns the beginning of a session id, enough to find the session. Some ids need 13 characters: UUIDv7 and timestamps begin with the time, `ses_…` with a prefix. */
 export function shortId(id: string): string {
   return escapeText(id.slice(0, /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13})/.test(id) ? 13 : 8));
 }

@@ -3,8 +3,7 @@ import { registry } from '@aepkit/taxonomy';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { issueText } from '../src/event-issues.js';
-import { eventLine } from '../src/event-line.js';
+import { eventLine, issueText } from '../src/event-text.js';
 
 const line = (overrides: Record<string, unknown>): string => eventLine(buildEvent(overrides));
 

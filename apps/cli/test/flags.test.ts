@@ -1,7 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 
-import { CliError } from '../src/command.js';
-import { filterOf, pastTime } from '../src/flags.js';
+import { CliError, filterOf, pastTime } from '../src/command.js';
 
 describe('filterOf', () => {
   it('filterOf returns no filter without flags', () => {

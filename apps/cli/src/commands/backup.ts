@@ -1,9 +1,8 @@
 import { formatCount } from '@aepkit/activity';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT } from '../command.js';
-import { usersCollector } from '../endpoint.js';
-import { DATA_FLAG } from '../flags.js';
+import { CliError, DATA_FLAG, EXIT } from '../command.js';
+import { userSettings } from '../installation.js';
 import { print, say } from '../terminal.js';
 
 const dataCommand = (name: string) => new Command(name).option(...DATA_FLAG).option('--json', 'Print the result as a JSON object');
@@ -45,7 +44,7 @@ export const rescueCommand = dataCommand('rescue')
 
 /** With a database, the data folder has an old history at most. */
 function ownData(): string {
-  const { data, store } = usersCollector();
+  const { data, store } = userSettings();
   if (store !== undefined) throw new CliError('the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data', EXIT.usage);
   return data;
 }

@@ -2,8 +2,7 @@ import { STATE_NAMES } from '@aepkit/activity';
 import type { SessionList } from '@aepkit/console/schemas';
 import { Argument, Command, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
 
-import { findEndpoint } from '../endpoint.js';
-import { fetchJson } from '../request.js';
+import { fetchJson, findEndpoint } from '../endpoint.js';
 import { escapeText, print } from '../terminal.js';
 import { helpWords } from './help.js';
 
@@ -60,8 +59,9 @@ Add one line to the profile of your shell.
   .action(async (shell, [, ...before], { word }, self): Promise<void> => {
     if (word === undefined) return print(SCRIPTS[shell]);
     for (const [value, about] of await suggest(self.parent ?? self, before, word)) {
+      const firstSentence = about.replace(/\.(?: .*)?$/s, '');
       // Other programs choose the ids of sessions, and bash puts a suggestion into the command line without quotes.
-      if (value.startsWith(word) && /^[\w.-]+$/.test(value)) await print(`${value}\t${escapeText(about.replace(/\.(?: .*)?$/s, ''))}`);
+      if (value.startsWith(word) && /^[\w.-]+$/.test(value)) await print(`${value}\t${escapeText(firstSentence)}`);
     }
   });
 
@@ -71,18 +71,18 @@ const TIMEOUT_MS = 3000;
 type Suggestion = readonly [value: string, about: string];
 
 async function suggest(program: CommandUnknownOpts, before: readonly string[], word: string): Promise<readonly Suggestion[]> {
-  const { command, option, position } = follow(program, before);
+  const { command, option, position } = parseWords(program, before);
   const help = command.createHelp();
   if (word.startsWith('-')) return help.visibleOptions(command).map(({ long = '', description }) => [long, description]);
   if (option === undefined && command.commands.length > 0) return commandsOf(command);
   if (command.name() === 'help') return [...commandsOf(program), ...helpWords().map((name): Suggestion => [name, ''])];
   const wanted = option ?? command.registeredArguments[position] ?? command.registeredArguments.find(({ variadic }) => variadic);
-  if (wanted?.name() === 'session') return await sessions(before.find((_, index) => before[index - 1] === '--url')).catch(() => []);
+  if (wanted?.name() === 'session') return await suggestSessions(before.find((_, index) => before[index - 1] === '--url')).catch(() => []);
   return (wanted?.argChoices ?? []).map((choice) => [choice, '']);
 }
 
 /** Returns the command that the words name, the flag that waits for a value, and the number of arguments so far. */
-function follow(program: CommandUnknownOpts, words: readonly string[]): { command: CommandUnknownOpts; option: Option | undefined; position: number } {
+function parseWords(program: CommandUnknownOpts, words: readonly string[]): { command: CommandUnknownOpts; option: Option | undefined; position: number } {
   let command = program;
   let option: Option | undefined;
   let position = 0;
@@ -101,7 +101,7 @@ function commandsOf({ commands }: CommandUnknownOpts): readonly Suggestion[] {
   return commands.map((command) => [command.name(), command.description()]);
 }
 
-async function sessions(url: string | undefined): Promise<readonly Suggestion[]> {
+async function suggestSessions(url: string | undefined): Promise<readonly Suggestion[]> {
   const endpoint = await findEndpoint({ url });
   const page = await fetchJson<SessionList>(endpoint, 'api/sessions?limit=100', { timeoutMs: TIMEOUT_MS });
   return page.sessions.filter(({ session }) => !session.startsWith('-')).map(({ session, name, agent, state }) => [session, `${name}, ${agent}, ${STATE_NAMES[state]}`]);

@@ -15,21 +15,18 @@ configCommand
   .description('Show the settings in force and where each comes from, or report invalid ones.')
   .addArgument(new Argument('[program]', 'Program that has the settings').choices(['collector', 'relay']).default('collector'))
   .option('--config <file>', 'Settings file (TOML)')
-  .action(checkConfig);
+  .action(async (program, { config }) => {
+    const settings: Settings = program === 'collector' ? collectorSettings : relaySettings;
+    const sources = { config, userConfig: program === 'collector' ? settingsFile() : undefined, env: process.env };
+    const resolved = loadSettings(settings, sources);
+    if (program === 'collector') checkNotifySettings(loadSettings(collectorSettings, sources).values);
+    const file = configPath(sources);
+    if (file !== undefined) say(`settings file: ${file}${existsSync(file) ? '' : ' (does not exist)'}`);
+    for (const warning of resolved.warnings) say(`aep: warning: ${warning}`);
+    await print(describeSettings(settings, resolved));
+  });
 
 configCommand
   .command('reference')
   .description('Print all settings with flag, environment variable, default and meaning.')
   .action(() => print(settingsReference()));
-
-/** Prints the settings in force. Throws if they are invalid. */
-async function checkConfig(program: string, { config }: { readonly config?: string }): Promise<void> {
-  const settings: Settings = program === 'collector' ? collectorSettings : relaySettings;
-  const sources = { config, userConfig: program === 'collector' ? settingsFile() : undefined, env: process.env };
-  const resolved = loadSettings(settings, sources);
-  if (program === 'collector') checkNotifySettings(loadSettings(collectorSettings, sources).values);
-  const file = configPath(sources);
-  if (file !== undefined) say(`settings file: ${file}${existsSync(file) ? '' : ' (does not exist)'}`);
-  for (const warning of resolved.warnings) say(`aep: warning: ${warning}`);
-  await print(describeSettings(settings, resolved));
-}

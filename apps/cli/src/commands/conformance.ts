@@ -1,12 +1,10 @@
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
-import { DELIVERY_CHECKS } from '../conformance/delivery-checks.js';
+import { CliError, EXIT, type FlagsOf, positive, TOKEN_FLAG } from '../command.js';
+import { EVENT_CHECKS } from '../conformance/event-checks.js';
 import { type Check, type Message, Probe, Skipped, type Target } from '../conformance/probe.js';
-import { REQUEST_CHECKS } from '../conformance/request-checks.js';
 import { SOCKET_CHECKS } from '../conformance/socket-checks.js';
 import { causeOf, endpointOf, findEndpoint, notReached } from '../endpoint.js';
-import { positive, TOKEN_FLAG } from '../flags.js';
 import { clip, escapeText, paint, print, say } from '../terminal.js';
 
 const AFTER_HELP = `
@@ -25,9 +23,9 @@ export const conformanceCommand = new Command('conformance')
   .option('--timeout <seconds>', 'Longest wait for each answer', positive, 10)
   .option('--json', 'Print the report as a JSON object')
   .addHelpText('after', AFTER_HELP);
-conformanceCommand.action(withExitCode(checkEndpoint));
+conformanceCommand.action(checkEndpoint);
 
-async function checkEndpoint(url: string, { token, json, exhaust, timeout, ...flags }: FlagsOf<typeof conformanceCommand>): Promise<number> {
+async function checkEndpoint(url: string, { token, json, exhaust, timeout, ...flags }: FlagsOf<typeof conformanceCommand>): Promise<void> {
   if (token !== undefined) say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
   const endpoint = token === undefined ? await findEndpoint({ ...flags, url }) : { ...endpointOf(url), token };
   const checks: CheckResult[] = [];
@@ -41,7 +39,7 @@ async function checkEndpoint(url: string, { token, json, exhaust, timeout, ...fl
     if (check.detail !== undefined) await print(`${' '.repeat(22)}${clip(escapeText(check.detail), 700)}`);
   }
   await print(json === true ? JSON.stringify({ url: endpoint.url, ...counts, checks }) : `\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
-  return counts.failed === 0 ? EXIT.ok : EXIT.failure;
+  if (counts.failed > 0) process.exitCode = EXIT.failure;
 }
 
 /** Result of one check. */
@@ -54,7 +52,7 @@ interface CheckResult extends Omit<Check, 'run'> {
 /** Runs all checks, one after the other. Throws CliError if the endpoint does not answer, or does not let the checks in. */
 export async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
   const discovery = await discover(target);
-  for (const { run, ...check } of [...REQUEST_CHECKS, ...DELIVERY_CHECKS, ...SOCKET_CHECKS]) {
+  for (const { run, ...check } of [...EVENT_CHECKS, ...SOCKET_CHECKS]) {
     const probe = new Probe(target, discovery);
     try {
       await run(probe);
@@ -67,6 +65,7 @@ export async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
   }
 }
 
+/** Returns the discovery document, in which the endpoint lists its routes. An empty POST tests the token. */
 async function discover(target: Target): Promise<Message | undefined> {
   const probe = new Probe(target, { endpoints: { events: 'events' } });
   const [document, post] = await Promise.all([probe.request(probe.url('events')), probe.post([])])

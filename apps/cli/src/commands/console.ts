@@ -2,10 +2,8 @@ import { styleText } from 'node:util';
 
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError } from '../command.js';
-import { type EndpointFlags, findEndpoint } from '../endpoint.js';
-import { URL_FLAG } from '../flags.js';
-import { fetchJson } from '../request.js';
+import { CliError, URL_FLAG } from '../command.js';
+import { type EndpointFlags, fetchJson, findEndpoint } from '../endpoint.js';
 import { print, say } from '../terminal.js';
 
 /** `aep console`. */
@@ -15,14 +13,13 @@ export const consoleCommand = new Command('console')
   .option(...URL_FLAG)
   .action(printConsoleAddress);
 
-/** Prints the address of the page. Its code lets one browser read text and answer agents. */
+/** Prints the address of the page. The address contains a code that lets one browser read text and answer agents. */
 export async function printConsoleAddress({ phone, ...flags }: EndpointFlags & { readonly phone?: boolean }): Promise<void> {
   const { url, token } = await findEndpoint(flags);
   if (token === undefined) {
     await fetchJson({ url, token }, 'api/sessions?limit=1', { missing: 'has no page' });
     say('without a token, the page shows names and numbers only: set AEP_TOKEN to a token of this collector');
-    await print(url);
-    return;
+    return print(url);
   }
   const { path, publicUrl } = await fetchJson<{ readonly path: string; readonly publicUrl?: string | null }>({ url, token }, 'api/keys/codes', { method: 'POST', missing: 'has no page' });
   const base = phone === true ? publicUrl : url;

@@ -1,18 +1,15 @@
 import { formatCount } from '@aepkit/activity';
 import type { Session } from '@aepkit/console/schemas';
-import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf } from '../command.js';
-import { type Endpoint, findEndpoint } from '../endpoint.js';
-import { pastTime, URL_FLAG } from '../flags.js';
+import { clientCommand, CliError, EXIT, type FlagsOf, pastTime } from '../command.js';
+import { type Endpoint, fetchJson, findEndpoint } from '../endpoint.js';
 import { folderNames, HistoryClient } from '../history.js';
 import { confirm } from '../prompts.js';
-import { fetchJson } from '../request.js';
 import { print, say } from '../terminal.js';
 import { sessionLines } from './sessions.js';
 
 /** `aep delete`. */
-export const deleteCommand = new Command('delete')
+export const deleteCommand = clientCommand('delete')
   .description('Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.')
   .argument('[session...]', 'Ids of sessions, or their first characters')
   .option('--folder <path>', 'All sessions in this folder and below it')
@@ -20,22 +17,17 @@ export const deleteCommand = new Command('delete')
   .option('--since <time>', 'All sessions that began at this time or later: 2026-01-31, or 2h', pastTime)
   .option('--before <time>', 'All sessions whose last Event is older: 2026-01-31, or 90d', pastTime)
   .option('--yes', 'Delete without a question')
-  .option(...URL_FLAG)
-  .option('--json', 'Print the number of deleted sessions and Events as a JSON object')
   .addHelpText('after', '\nExample: aep delete --folder ~/code/shop --before 30d');
 deleteCommand.action(deleteSessions);
 
-type DeleteOptions = FlagsOf<typeof deleteCommand>;
+type DeleteFlags = FlagsOf<typeof deleteCommand>;
 
 /** `aep prune`. */
-export const pruneCommand = new Command('prune')
+export const pruneCommand = clientCommand('prune')
   .description('Delete old sessions now, by the settings keep-days and keep-mb. The collector also does this every hour.')
-  .option(...URL_FLAG)
-  .option('--json', 'Print the number of deleted sessions and Events as a JSON object')
-  .action(async (flags) => send(await findEndpoint(flags), 'api/prune', [{}], flags));
+  .action(async (flags) => sendDeletions(await findEndpoint(flags), 'api/prune', [{}], flags));
 
-/** Sessions in one request. */
-const MAX_DELETED = 10_000;
+const SESSIONS_PER_REQUEST = 10_000;
 /** Maximum number of sessions that are listed before the question. */
 const MAX_SHOWN = 10;
 /** Deleting takes about a second per GB. */
@@ -43,27 +35,30 @@ const TIMEOUT_MS = 30 * 60_000;
 const TRANSCRIPTS_STAY = "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder, such as ~/.claude/projects.";
 
 /** Deletes sessions with all that is stored about them. Asks first. */
-async function deleteSessions(ids: readonly string[], options: DeleteOptions): Promise<void> {
-  const { folder, agent, since, before, yes = false } = options;
-  if (ids.length > 0 === ((folder ?? agent ?? since ?? before) !== undefined)) throw new CliError('name the sessions to delete, or use --folder, --agent, --since or --before', EXIT.usage);
+async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promise<void> {
+  const { folder, agent, since, before, yes = false } = flags;
+  const hasIds = ids.length > 0;
+  const hasFilter = (folder ?? agent ?? since ?? before) !== undefined;
+  if (hasIds === hasFilter) throw new CliError('name the sessions to delete, or use --folder, --agent, --since or --before', EXIT.usage);
   if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
-  const endpoint = await findEndpoint(options);
-  // Never the data folder alone: hook calls of these sessions may wait in the spool, and only a collector takes them from there.
+  const endpoint = await findEndpoint(flags);
+  // With a URL, the client never falls back to the data folder. Hook calls of these sessions may wait in the spool, and only a collector takes them from there.
   const history = new HistoryClient({ url: endpoint.url });
   const folders = folder === undefined ? [undefined] : folderNames(folder);
-  const found = await Promise.all<readonly Session[]>(ids.length > 0 ? ids.map((id) => history.find(id)) : folders.map((name) => history.sessions({ since, until: before, folder: name })));
+  const found = await Promise.all<readonly Session[]>(hasIds ? ids.map((id) => history.find(id)) : folders.map((name) => history.sessions({ since, until: before, folder: name })));
+  // Two ids can mean the same session.
   const sessions = [...new Map(found.flat().map((session) => [session.key, session])).values()].filter((session) => agent === undefined || session.agent === agent);
   if (!yes && sessions.length > 0) {
     for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), history.now)) process.stderr.write(`${line}\n`);
     if (sessions.length > MAX_SHOWN) say(`… and ${sessions.length - MAX_SHOWN} more`);
     if (!(await confirm(`Delete ${formatCount(sessions.length, 'session')} for good?`))) throw new CliError('nothing was deleted');
   }
-  const parts = Map.groupBy(sessions.map(({ key }) => key), (_key, index) => Math.floor(index / MAX_DELETED));
-  await send(endpoint, 'api/delete', Array.from(parts.values(), (keys) => ({ sessions: keys })), options);
+  const parts = Map.groupBy(sessions.map(({ key }) => key), (_key, index) => Math.floor(index / SESSIONS_PER_REQUEST));
+  await sendDeletions(endpoint, 'api/delete', Array.from(parts.values(), (keys) => ({ sessions: keys })), flags);
   if (sessions.length > 0) say(TRANSCRIPTS_STAY);
 }
 
-async function send(endpoint: Endpoint, path: string, requests: readonly object[], { json }: DeleteOptions): Promise<void> {
+async function sendDeletions(endpoint: Endpoint, path: string, requests: readonly object[], { json }: DeleteFlags): Promise<void> {
   const deleted = { sessions: 0, events: 0 };
   for (const body of requests) {
     const init = { method: 'POST', json: body, timeoutMs: TIMEOUT_MS, missing: 'cannot delete sessions' };

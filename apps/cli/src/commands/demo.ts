@@ -9,11 +9,9 @@ import { createId } from '@aepkit/envelope';
 import type { PayloadOf } from '@aepkit/taxonomy';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { type FlagsOf, interruptSignal } from '../command.js';
+import { type FlagsOf, interruptSignal, URL_FLAG, whole } from '../command.js';
 import { checkOpen } from '../control/control-link.js';
-import { type EndpointFlags, findEndpoint, routeOf } from '../endpoint.js';
-import { URL_FLAG, whole } from '../flags.js';
-import { request } from '../request.js';
+import { type EndpointFlags, findEndpoint, request, routeOf } from '../endpoint.js';
 import { say } from '../terminal.js';
 
 /** The recorded sessions in the order of the recording. */
@@ -28,10 +26,10 @@ export const demoCommand = new Command('demo')
   .option('--token-file <file>', 'With --accepts: file with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)')
   .option(...URL_FLAG)
   .addHelpText('after', '\nExamples: aep demo --scenario approved --pace 1000\n          aep demo --accepts');
-demoCommand.action((flags) => (flags.accepts === true ? demoAccepts(flags) : demo(flags)));
+demoCommand.action((flags) => (flags.accepts === true ? playInteractiveAgent(flags) : playRecordings(flags)));
 
 /** Plays recorded hook calls of Claude Code. Each session gets a new id. */
-async function demo({ scenario, pace, url }: FlagsOf<typeof demoCommand>): Promise<void> {
+async function playRecordings({ scenario, pace, url }: FlagsOf<typeof demoCommand>): Promise<void> {
   const endpoint = await findEndpoint({ url });
   const recording = await readFile(new URL(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')), 'utf8');
   const payloads = recording.trim().split('\n').map((line) => (JSON.parse(line) as { payload: { session_id: string } }).payload);
@@ -76,7 +74,7 @@ const QUESTIONS: readonly { readonly subject: string; readonly hint: string; rea
 const CLOSE_TIMEOUT_MS = 3000;
 
 /** Plays an agent that asks questions and obeys commands, to try `aep inbox`, `respond`, `cancel`, `pause` and `resume`. It has one turn. */
-async function demoAccepts(flags: EndpointFlags): Promise<void> {
+async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
   const endpoint = await findEndpoint(flags);
   const status = Promise.withResolvers<SocketStatus>();
   const run = createId();

@@ -5,10 +5,9 @@ import { defined } from '@aepkit/envelope/internal';
 import { checkEmission } from '@aepkit/taxonomy';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf } from '../command.js';
+import { CliError, EXIT, type FlagsOf, jsonObjectFlag, URL_FLAG, whole } from '../command.js';
 import { findEndpoint, routeOf, sendErrorText } from '../endpoint.js';
-import { eventIssues, issueText, unknownMembers } from '../event-issues.js';
-import { jsonObjectFlag, URL_FLAG, whole } from '../flags.js';
+import { eventIssues, issueText, unknownMembers } from '../event-text.js';
 import { inBatches, readLines } from '../logs/read-lines.js';
 import { print, say } from '../terminal.js';
 
@@ -31,22 +30,22 @@ export const emitCommand = new Command('emit')
   .addHelpText('after', '\nExample: aep emit --type progress.status --session s1 --data \'{"phase":"build"}\'');
 emitCommand.action(emit);
 
-type EmitOptions = FlagsOf<typeof emitCommand>;
+type EmitFlags = FlagsOf<typeof emitCommand>;
 
 /** Number of Events in one request. */
-const BATCH = 500;
+const BATCH_EVENTS = 500;
 /** Maximum number of invalid Events that are reported separately. */
 const MAX_WARNED = 20;
 
 /** Sends the Event that the flags describe, or the Events of a file unchanged. */
-async function emit(file: string | undefined, options: EmitOptions): Promise<void> {
-  if ((file === undefined) === (options.type === undefined)) throw new CliError('name a file of Events, or use --type to send one Event', EXIT.usage);
-  const batches = file === undefined ? [[eventOf(options)]] : inBatches(readEvents(file, options), BATCH);
-  if (options.dryRun === true) {
+async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
+  if ((file === undefined) === (flags.type === undefined)) throw new CliError('name a file of Events, or use --type to send one Event', EXIT.usage);
+  const batches = file === undefined ? [[eventOf(flags)]] : inBatches(readEvents(file, flags), BATCH_EVENTS);
+  if (flags.dryRun === true) {
     for await (const batch of batches) await print(batch.map(({ json }) => json));
     return;
   }
-  const endpoint = await findEndpoint(options);
+  const endpoint = await findEndpoint(flags);
   const emitter = new HttpEmitter({ ...routeOf(endpoint, 'events'), maxAttempts: 4 });
   let sent = 0;
   try {
@@ -61,22 +60,22 @@ async function emit(file: string | undefined, options: EmitOptions): Promise<voi
   say(`${sent} accepted`);
 }
 
-/** Endpoints accept Events with an invalid payload, because they only check the envelope (AEP-0003 §3.2). So that is only a warning here. */
-function eventOf({ type = '', session, agent, subject, run, severity, ...options }: EmitOptions): WireEvent {
+/** Returns the Event that the flags describe. An invalid payload is only a warning, because endpoints accept it (AEP-0003 §3.2). */
+function eventOf({ type = '', session, agent, subject, run, severity, ...flags }: EmitFlags): WireEvent {
   const source = sourceUri(defined({ host: 'localhost', agent, session: isAgentScoped(type) ? undefined : session }));
   // No counter survives the end of this command, so each run starts a new epoch (AEP-0001 §7.1).
-  const position = isAgentScoped(type) || isForeignEmitter(type) ? {} : { seq: options.seq ?? 0, epoch: options.epoch ?? Date.now() };
-  const data = options.data === undefined ? undefined : jsonObjectFlag('data', options.data);
+  const position = isAgentScoped(type) || isForeignEmitter(type) ? {} : { seq: flags.seq ?? 0, epoch: flags.epoch ?? Date.now() };
+  const data = flags.data === undefined ? undefined : jsonObjectFlag('data', flags.data);
   const members = { aep: AEP_VERSION, id: createId(), type, subject, time: new Date().toISOString(), source, agent, session, run, ...position, severity, data };
   const wire = checkedEvent(defined(members) as AepEvent);
   const problems = eventIssues(wire.event).map(issueText);
   problems.push(...unknownMembers(wire.event).map((path) => `unknown-member at ${path}: the schema of ${type} does not list it`));
-  if (problems.length > 0 && options.strict === true) throw new CliError(`${problems.join('; ')}. Nothing was sent`);
+  if (problems.length > 0 && flags.strict === true) throw new CliError(`${problems.join('; ')}. Nothing was sent`);
   for (const text of problems) say(`aep: warning: ${text}`);
   return wire;
 }
 
-/** Each attribute has the flag of the same name. */
+/** Returns a valid Event, or throws a CliError that names the wrong flag. Each attribute has the flag of the same name. */
 function checkedEvent(event: AepEvent): WireEvent {
   const invalid = ({ path, message }: { path: string; message: string }) => new CliError(`${message}. Check --${/\w+/.exec(path)?.[0] ?? 'data'}`, EXIT.usage);
   try {
@@ -88,7 +87,7 @@ function checkedEvent(event: AepEvent): WireEvent {
   }
 }
 
-async function* readEvents(file: string, { strict }: EmitOptions): AsyncGenerator<WireEvent> {
+async function* readEvents(file: string, { strict }: EmitFlags): AsyncGenerator<WireEvent> {
   let events = 0;
   let invalid = 0;
   let firstUnsent = 1;
@@ -99,7 +98,7 @@ async function* readEvents(file: string, { strict }: EmitOptions): AsyncGenerato
     if (line.type === 'bad' || (problem !== undefined && strict === true)) throw new CliError(`${problem}. Lines from ${firstUnsent} on were not sent`);
     if (problem !== undefined && ++invalid <= MAX_WARNED) say(`aep: warning: ${problem}`);
     yield line.event;
-    if (++events % BATCH === 0) firstUnsent = line.line + 1;
+    if (++events % BATCH_EVENTS === 0) firstUnsent = line.line + 1;
   }
   if (invalid > MAX_WARNED) say(`aep: warning: ${invalid - MAX_WARNED} more invalid Events. To list them, run: aep validate`);
 }

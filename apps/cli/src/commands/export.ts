@@ -1,14 +1,14 @@
 import { formatCount } from '@aepkit/activity';
+import { readJsonl } from '@aepkit/binding-jsonl/reader';
 import { JsonlWriteError } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
-import { CliError, EXIT, type FlagsOf, interruptSignal } from '../command.js';
-import { findEndpoint } from '../endpoint.js';
-import { filterCommand, filterOf, SINCE_FLAG, UNTIL_FLAG } from '../flags.js';
+import { CliError, EXIT, filterCommand, filterOf, type FlagsOf, interruptSignal, SINCE_FLAG, UNTIL_FLAG } from '../command.js';
+import { type Endpoint, findEndpoint, request, withQuery } from '../endpoint.js';
 import { withWholeIds } from '../history.js';
 import { writeExport } from '../logs/export-folder.js';
-import { collectorEvents, folderEvents } from '../logs/export-source.js';
-import { inBatches } from '../logs/read-lines.js';
+import { inBatches, localFilter } from '../logs/read-lines.js';
 import { print, say, showProgress } from '../terminal.js';
 
 /** `aep export`. */
@@ -30,8 +30,8 @@ async function exportEvents(target: string, flags: FlagsOf<typeof exportCommand>
   const { data, since, until, force = false } = flags;
   if (data !== undefined && flags.url !== undefined) throw new CliError('use --url or --data, not both', EXIT.usage);
   if (force && target === '-') throw new CliError('--force needs a folder to replace', EXIT.usage);
-  const wanted = { filter: filterOf(await withWholeIds(flags)), since, until };
-  const events = data === undefined ? collectorEvents(await findEndpoint(flags), wanted, signal) : folderEvents(data, wanted);
+  const selection = { filter: filterOf(await withWholeIds(flags)), since, until };
+  const events = data === undefined ? collectorEvents(await findEndpoint(flags), selection, signal) : folderEvents(data, selection);
   let count = 0;
   async function* batches(): AsyncGenerator<WireEvent[]> {
     for await (const batch of inBatches(events, BATCH_CHARS, ({ json }) => json.length)) {
@@ -51,5 +51,65 @@ async function exportEvents(target: string, flags: FlagsOf<typeof exportCommand>
   } catch (error) {
     if (signal.aborted) throw new CliError('interrupted. To get a complete export, run the command again', EXIT.interrupted);
     throw error instanceof JsonlWriteError ? new CliError(`cannot write the export: ${error.message}. Free some space, or name another folder`) : error;
+  }
+}
+
+/** Selects the Events to export. */
+interface Selection {
+  /** JSON text of an attr-match filter. */
+  readonly filter: string | undefined;
+  /** Earliest `time`, in milliseconds since 1970. */
+  readonly since: number | undefined;
+  /** End of the range, exclusive, in milliseconds since 1970. */
+  readonly until: number | undefined;
+}
+
+const PAGE_TIMEOUT_MS = 120_000;
+
+/** Yields all Events that the collector has when the first page is requested. Throws CliError if a page is invalid or incomplete. */
+async function* collectorEvents(endpoint: Endpoint, selection: Selection, signal: AbortSignal): AsyncGenerator<WireEvent> {
+  const invalid = (reason: string): CliError => new CliError(`cannot export ${endpoint.url}: ${reason}. Check --url, and any proxy on the way`);
+  // Both are offsets in the history. The first page says where the export ends, so that new Events cannot make it endless.
+  let after = 0;
+  let through: number | undefined;
+  for (;;) {
+    const path = withQuery('api/export', { ...selection, after, through });
+    const { status, headers, body } = await request(endpoint, path, { missing: 'has no export', timeoutMs: PAGE_TIMEOUT_MS, signal });
+    if (status !== 200 || headers['content-type'] !== 'application/x-ndjson') throw invalid('the answer is not a list of Events');
+    through ??= numberOf(headers['aep-through']);
+    if (numberOf(headers['aep-through']) !== through) throw invalid('aep-through changes or is missing');
+    let count = 0;
+    for await (const item of readJsonl([body], { maxLineBytes: Infinity })) {
+      if (item.type !== 'event') throw invalid(`the answer has an invalid Event (${item.type === 'bad' ? item.message : item.type})`);
+      count += 1;
+      yield item.event;
+    }
+    if (numberOf(headers['aep-count']) !== count) throw invalid('the answer is incomplete');
+    if (headers['aep-next'] === undefined) return;
+    const next = numberOf(headers['aep-next']);
+    // Otherwise a faulty server could send pages for ever.
+    if (!(next > after && next <= through)) throw invalid('aep-next does not advance');
+    after = next;
+  }
+}
+
+/** Returns NaN for a missing or invalid header, so that every comparison fails. */
+function numberOf(header: unknown): number {
+  return /^\d{1,15}$/.test(String(header)) ? Number(header) : NaN;
+}
+
+/** Yields all Events of a data folder. A collector can use it at the same time. */
+async function* folderEvents(folder: string, { filter, ...range }: Selection): AsyncGenerator<WireEvent> {
+  const matches = localFilter(filter);
+  const { openData } = await import('@aepkit/collector/stored-events');
+  const stored = openData(folder);
+  try {
+    const through = stored.offset();
+    for await (const event of stored.events(defined(range))) {
+      if (event.offset > through) break;
+      if (matches(event)) yield event;
+    }
+  } finally {
+    stored.close();
   }
 }

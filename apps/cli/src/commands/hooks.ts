@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 
 import { formatCount } from '@aepkit/activity';
 import { AGENTS, loadAgent } from '@aepkit/agents';
@@ -7,18 +6,17 @@ import { type HookChange, HookError, type HookStatus, hookStatus, installHooks, 
 import { hookFolder } from '@aepkit/config/folders';
 import { Argument, Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, withExitCode } from '../command.js';
-import { endpointOf, usersCollector } from '../endpoint.js';
-import { positive } from '../flags.js';
-import { HOOK_PROGRAM } from '../package-files.js';
-import { accepts, collectorLog } from '../start-collector.js';
+import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
+import { endpointOf } from '../endpoint.js';
+import { HOOK_PROGRAM, hookSocket, userSettings, variable } from '../installation.js';
+import { collectorLog, isListening } from '../start-collector.js';
 import { escapeText, paint, print, say } from '../terminal.js';
 
 /** `aep hooks`. */
 export const hooksCommand = new Command('hooks').description('Connect agents to aepkit, or disconnect them.');
 
 const AGENT = new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys()]);
-const change = (name: string) =>
+const changeCommand = (name: string) =>
   hooksCommand
     .command(name)
     .addArgument(AGENT)
@@ -26,17 +24,17 @@ const change = (name: string) =>
     .option('--project', 'Change the settings of the project in this folder instead of your own')
     .option('--dry-run', 'Show the change without making it');
 
-change('install')
+const installCommand = changeCommand('install')
   .description('Add hooks to the settings of an agent. Nothing else in the file changes.')
-  .option('--hold <seconds>', 'Also answer in aepkit what the agent cannot ask in both places: prompts of Codex, and forms and prompts of helpers in Claude Code. Its terminal asks this many seconds later (default: off)', positive)
+  .option('--hold <seconds>', 'Wait this many seconds for your answer in aepkit before the terminal asks. For prompts of Codex, and for forms and helpers in Claude Code (default: off)', positive)
   .option('--events <name...>', 'Install only these hooks')
-  .addHelpText('after', '\nExample: aep hooks install claude-code --dry-run')
-  .action(withExitCode((name, flags) => forAgents(name, flags, install)));
+  .addHelpText('after', '\nExample: aep hooks install claude-code --dry-run');
+installCommand.action((name, flags) => forAgents(name, flags, install));
 
-change('uninstall')
+changeCommand('uninstall')
   .description('Remove the hooks of aepkit from the settings of an agent. Nothing else in the file changes.')
   .addHelpText('after', '\nExample: aep hooks uninstall claude-code')
-  .action(withExitCode((name, flags) => forAgents(name, flags, uninstall)));
+  .action((name, flags) => forAgents(name, flags, uninstall));
 
 hooksCommand
   .command('status')
@@ -44,7 +42,7 @@ hooksCommand
   .addArgument(AGENT)
   .option('--json', 'Print one JSON object')
   .addHelpText('after', '\nExample: aep hooks status claude-code')
-  .action(withExitCode(status));
+  .action(status);
 
 /** Help of `aep hook`. The command itself starts in run-hook.ts. */
 export const hookCommand = new Command('hook')
@@ -54,82 +52,81 @@ export const hookCommand = new Command('hook')
   .option('--hold-helpers <seconds>', 'After --hold: wait this long instead if a helper asks, and the terminal may stay silent meanwhile (default: 0)')
   .addHelpText('after', '\nIt always ends with exit code 0, and prints only your answer to a question.\nExample, in the settings of Claude Code: "command": "aep hook claude-code", "timeout": 5');
 
-/** Flags of `aep hooks install` and `aep hooks uninstall`. */
-export interface HookFlags {
-  /** Every agent that is found on this machine. */
-  readonly all?: boolean;
-  readonly project?: boolean;
-  readonly dryRun?: boolean;
-  readonly hold?: number;
-  readonly events?: readonly string[];
-}
+/** Flags of `aep hooks install`. Those of `uninstall` are a part of them. */
+type HookFlags = FlagsOf<typeof installCommand>;
+
+/** Hooks of an agent in one settings file. */
+type ScopeStatus = HookStatus & { readonly agent: string; readonly scope: 'user' | 'project' };
 
 /** Longest wait for the collector, in milliseconds. */
 const HEALTH_TIMEOUT_MS = 1000;
 
 /** Runs a command for the named agent, or with `--all` for every agent that is found on this machine. */
-async function forAgents(name: string | undefined, flags: HookFlags, run: (agent: string, flags: HookFlags) => Promise<void>): Promise<number> {
+async function forAgents(name: string | undefined, flags: HookFlags, run: (agent: string, flags: HookFlags) => Promise<void>): Promise<void> {
   if ((name !== undefined) === (flags.all === true)) throw new CliError('name an agent, or use --all', EXIT.usage);
-  if (name !== undefined) return await run(name, flags).then(() => EXIT.ok);
-  let [found, code]: [boolean, number] = [false, EXIT.ok];
-  for (const agent of AGENTS.keys()) {
-    if (!(await hookStatus(agent)).found) continue;
-    found = true;
-    try {
-      await run(agent, flags);
-    } catch (error) {
+  if (name !== undefined) return run(name, flags);
+  const found = await foundAgents();
+  if (found.length === 0) throw new CliError(`found none of these agents: ${[...AGENTS.keys()].join(', ')}. Start yours once, or name it`);
+  for (const { agent } of found) {
+    await run(agent, flags).catch((error: unknown) => {
       if (!(error instanceof HookError)) throw error;
       say(`${agent}: ${error.message}`);
-      code = EXIT.failure;
-    }
+      process.exitCode = EXIT.failure;
+    });
   }
-  if (found) return code;
-  say(`found none of these agents: ${[...AGENTS.keys()].join(', ')}. Start yours once, or name it`);
-  return EXIT.failure;
+}
+
+/** Returns the agents on this machine, with the hooks in the settings of the user. */
+export async function foundAgents() {
+  const all = await Promise.all([...AGENTS.keys()].map(async (agent) => ({ agent, ...(await hookStatus(agent)) })));
+  return all.filter(({ found }) => found);
 }
 
 /** `aep hooks install`. */
 async function install(agent: string, { project, dryRun, hold, events }: HookFlags): Promise<void> {
-  const change = await installHooks(agent, { program: HOOK_PROGRAM, data: usersCollector().data, project: project === true ? process.cwd() : undefined, dryRun, holdS: hold, events });
+  const change = await installHooks(agent, { program: HOOK_PROGRAM, data: userSettings().data, project: project && process.cwd(), dryRun, holdS: hold, events });
   if (dryRun === true) return showDiff(change);
   sayBackup(change);
   const [user, inProject] = await bothStatuses(agent);
   const { title, hooks, problems, notes } = project === true ? inProject : user;
   say(`${change.before === change.after ? 'nothing to do: ' : ''}${title} has ${describeHooks(hooks)} in ${change.file}`);
   for (const text of [...problems, ...notes]) say(text);
-  if (user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0) say(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is reported twice. Remove one: aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`);
-  const url = process.env.AEP_URL ?? '';
-  if (url !== '' && !(await accepts(socketPath()))) say(`set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`);
-  const terminal = (await loadAgent(agent)).adapter.questions.PermissionRequest;
-  if (hold === undefined && terminal === 'afterwards') {
+  const isTwice = user.file !== inProject.file && user.hooks.length > 0 && inProject.hooks.length > 0;
+  const removeOther = `aep hooks uninstall ${agent}${project === true ? '' : ' --project'}`;
+  if (isTwice) say(`warning: ${user.file} and ${inProject.file} both have hooks, so that every call is reported twice. Remove one: ${removeOther}`);
+  const url = variable('AEP_URL');
+  if (url !== undefined && !(await isListening(hookSocket()))) say(`set AEP_URL=${url} also where you start ${title}: hooks get their environment from the agent`);
+  const asksAfterHook = (await loadAgent(agent)).adapter.questions.PermissionRequest === 'afterwards';
+  if (hold === undefined && asksAfterHook) {
     say(`${title} asks for permission in its terminal. To answer in aepkit first, run: aep hooks install ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`);
   }
 }
 
 /** `aep hooks uninstall`. */
 async function uninstall(agent: string, { project, dryRun }: HookFlags): Promise<void> {
-  const change = await uninstallHooks(agent, { project: project === true ? process.cwd() : undefined, dryRun });
+  const change = await uninstallHooks(agent, { project: project && process.cwd(), dryRun });
   if (dryRun === true) return showDiff(change);
   sayBackup(change);
-  say(change.before === change.after ? `nothing to do: no hooks of aep in ${change.file}` : change.after === undefined ? `removed ${change.file}, which had nothing but hooks of aep` : `removed the hooks of aep from ${change.file}`);
+  if (change.before === change.after) say(`nothing to do: no hooks of aep in ${change.file}`);
+  else say(change.after === undefined ? `removed ${change.file}, which had nothing but hooks of aep` : `removed the hooks of aep from ${change.file}`);
 }
 
 /** `aep hooks status`. The exit code is 1 if calls of the named agent, or of any agent with hooks, do not arrive. */
-async function status(name: string | undefined, { json }: { readonly json?: boolean }): Promise<number> {
-  const scopes: (HookStatus & { readonly agent: string; readonly scope: string })[] = [];
+async function status(name: string | undefined, { json }: { readonly json?: boolean }): Promise<void> {
+  const scopes: ScopeStatus[] = [];
   for (const agent of name === undefined ? AGENTS.keys() : [name]) {
     const [user, project] = await bothStatuses(agent);
     scopes.push({ agent, scope: 'user', ...user });
     if (project.file !== user.file) scopes.push({ agent, scope: 'project', ...project });
   }
   const collector = await collectorStatus();
-  const lost = lostCalls(hookFolder(usersCollector().data));
+  const lost = lostCalls(hookFolder(userSettings().data));
   if (json === true) await print(JSON.stringify({ scopes, collector, lost }));
   else await show(scopes, collector);
   if (json !== true && lost !== undefined) await print(`  ${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`);
   const installed = scopes.filter(({ hooks }) => hooks.length > 0);
   const working = new Set(installed.filter(({ problems }) => problems.length === 0).map(({ agent }) => agent));
-  return installed.length > 0 && installed.every(({ agent }) => working.has(agent)) && collector.relay !== true ? EXIT.ok : EXIT.failure;
+  if (installed.length === 0 || installed.some(({ agent }) => !working.has(agent)) || collector.relay) process.exitCode = EXIT.failure;
 }
 
 /** Returns the hooks in the settings of the user, and in those of the project in this folder. */
@@ -148,7 +145,7 @@ interface CollectorStatus {
 
 async function collectorStatus(): Promise<CollectorStatus> {
   const { url } = endpointOf(undefined);
-  if ((process.env.AEP_URL ?? '') === '' && (await accepts(socketPath()))) return { address: socketPath(), answers: true };
+  if (variable('AEP_URL') === undefined && (await isListening(hookSocket()))) return { address: hookSocket(), answers: true };
   try {
     const response = await fetch(new URL('.well-known/aep', url), { signal: AbortSignal.timeout(HEALTH_TIMEOUT_MS), redirect: 'error' });
     // A collector that wants a token answers with an error, in JSON as well.
@@ -159,12 +156,7 @@ async function collectorStatus(): Promise<CollectorStatus> {
   }
 }
 
-/** Returns the socket by which hooks find the collector. */
-function socketPath(): string {
-  return join(hookFolder(usersCollector().data), 'socket');
-}
-
-async function show(scopes: readonly (HookStatus & { readonly agent: string; readonly scope: string })[], { address, answers, relay }: CollectorStatus): Promise<void> {
+async function show(scopes: readonly ScopeStatus[], { address, answers, relay }: CollectorStatus): Promise<void> {
   for (const { agent, scope, file, hooks, missing, problems, notes } of scopes) {
     await print(escapeText(`${agent}  ${scope}  ${file}: ${hooks.length === 0 ? 'not installed' : describeHooks(hooks)}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`));
     for (const command of new Set(hooks.map((hook) => hook.command))) {
@@ -174,8 +166,8 @@ async function show(scopes: readonly (HookStatus & { readonly agent: string; rea
     for (const problem of problems) await print(paint.red(escapeText(`  problem: ${problem}`)));
     for (const note of notes) await print(escapeText(`  ${note}`));
   }
-  const found = relay === true ? 'is a relay, which does not accept hook calls. Set AEP_URL to a collector' : answers ? 'answers' : 'does not answer. Hook calls are saved until it does (aep spool)';
-  await print(escapeText(`collector  ${address}: ${found}`));
+  const reach = answers ? 'answers' : 'does not answer. Hook calls are saved until it does (aep spool)';
+  await print(escapeText(`collector  ${address}: ${relay ? 'is a relay, which does not accept hook calls. Set AEP_URL to a collector' : reach}`));
   if (!answers && existsSync(collectorLog())) await print(escapeText(`  log of the last collector that a hook has started: ${collectorLog()}`));
 }
 
@@ -188,19 +180,15 @@ function sayBackup({ backup }: HookChange): void {
   if (backup !== undefined) say(`copy of the file before the change: ${backup}`);
 }
 
-/** Returns a unified diff for people. Characters that a terminal would obey are escaped. */
-export function paintedDiff(change: HookChange): string {
-  return textDiff(change)
-    .trimEnd()
-    .split('\n')
-    .map((line) => {
-      const shown = escapeText(line.replace(/\r$/, '')).replaceAll(String.raw`\x09`, '\t');
-      if (/^(---|\+\+\+) /.test(line)) return paint.bold(shown);
-      if (line.startsWith('+')) return paint.green(shown);
-      if (line.startsWith('-')) return paint.red(shown);
-      return line.startsWith('@@') ? paint.cyan(shown) : shown;
-    })
-    .join('\n');
+/** Returns the lines of a unified diff for people. Characters that a terminal would obey are escaped, except tabs. */
+export function paintedDiff(change: HookChange): string[] {
+  const colours: Record<string, typeof paint.bold> = { '+': paint.green, '-': paint.red, '@': paint.cyan };
+  const lines = textDiff(change).trimEnd().split(/\r?\n/);
+  return lines.map((line) => {
+    const isFileName = /^(---|\+\+\+) /.test(line);
+    const colour = isFileName ? paint.bold : (colours[line.charAt(0)] ?? String);
+    return colour(line.replace(/[^\t]+/g, escapeText));
+  });
 }
 
 function describeHooks(hooks: HookStatus['hooks']): string {

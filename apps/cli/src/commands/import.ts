@@ -7,19 +7,17 @@ import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
 import type { ImportProgress, Transcripts } from '@aepkit/console/schemas';
 import type { FetchLike } from '@aepkit/envelope/internal';
-import { Command, Option } from '@commander-js/extra-typings';
+import { Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, interruptSignal, withExitCode } from '../command.js';
-import { findEndpoint, routeOf, sendErrorText } from '../endpoint.js';
-import { issueText } from '../event-issues.js';
-import { pastTime, positive, URL_FLAG } from '../flags.js';
+import { clientCommand, CliError, EXIT, type FlagsOf, interruptSignal, pastTime, positive } from '../command.js';
+import { fetchJson, findEndpoint, routeOf, sendErrorText, withQuery } from '../endpoint.js';
+import { issueText } from '../event-text.js';
 import { findLogs, type LogFiles } from '../logs/find-logs.js';
 import { inBatches, type Line, MAX_LINE_BYTES, mergeByTime, readLines } from '../logs/read-lines.js';
-import { fetchJson, withQuery } from '../request.js';
 import { escapeText, print, say, showProgress } from '../terminal.js';
 
 /** `aep import`. */
-export const importCommand = new Command('import')
+export const importCommand = clientCommand('import')
   .description('Import past sessions of an agent, or log files. If you repeat an import, it adds only what is new.')
   .argument('[path...]', 'Log files (JSONL), folders of them, or - for standard input')
   .addOption(new Option('--from <agent>', 'Import the past sessions that this agent has stored on this machine').choices([...TRANSCRIPT_FORMATS.keys(), 'all']))
@@ -28,46 +26,44 @@ export const importCommand = new Command('import')
   .option('--dry-run', 'With --from: show how much there is, and import nothing')
   .option('--keep-going', 'Skip and report invalid lines (default: stop at the first)')
   .option('--max-line-bytes <n>', 'Maximum length of a line in bytes', positive, MAX_LINE_BYTES)
-  .option(...URL_FLAG)
-  .option('--json', 'Print the result as a JSON object')
   .addHelpText('after', '\nExamples: aep import --from claude-code --since 30d\n          aep import backup\n          zcat old.jsonl.gz | aep import -');
-importCommand.action(withExitCode(importEvents));
+importCommand.action(importEvents);
 
-type ImportOptions = FlagsOf<typeof importCommand>;
+type ImportFlags = FlagsOf<typeof importCommand>;
 type EventLine = Extract<Line, { type: 'event' }>;
 
 /** Size of a request in characters. */
 const BATCH_CHARS = 4_194_304;
 /** A shorter line counts as this many characters, so that a request has at most 1,000 Events. */
-const MIN_LINE_CHARS = 4195;
+const MIN_LINE_CHARS = Math.ceil(BATCH_CHARS / 1000);
 /** Maximum number of skipped files that are named. */
 const MAX_NAMED = 20;
 
 const FROM_OWN_FOLDERS = 'aepkit reads past sessions in the folder of their agent, such as ~/.claude/projects/shop. Copy files of other machines there.';
 
-async function importEvents(paths: readonly string[], options: ImportOptions): Promise<number> {
-  const { from } = options;
+async function importEvents(paths: readonly string[], flags: ImportFlags): Promise<void> {
+  const { from } = flags;
   if (from !== undefined && paths.length > 0) throw new CliError(`--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep import --from ${from}`, EXIT.usage);
-  if (from !== undefined) return await importPast(options);
+  if (from !== undefined) return await importPast(flags);
   if (paths.length === 0) throw new CliError('name an agent with --from, or files to import', EXIT.usage);
-  if ((options.dryRun ?? options.since ?? options.project) !== undefined) throw new CliError('--dry-run, --since and --project need --from. To check a log, run: aep validate', EXIT.usage);
+  if ((flags.dryRun ?? flags.since ?? flags.project) !== undefined) throw new CliError('--dry-run, --since and --project need --from. To check a log, run: aep validate', EXIT.usage);
   if (paths.filter((path) => path === '-').length > 1) throw new CliError('use - only once: it is standard input', EXIT.usage);
   const leftOut: string[] = [];
   const groups = await findLogs(paths, (path) => leftOut.push(path));
   for (const path of leftOut.slice(0, MAX_NAMED)) say(`skipped, because it is not a log: ${path}`);
   if (leftOut.length > MAX_NAMED) say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
   // After an error, an open pipe would keep this process running.
-  const { accepted, duplicates, bad } = await sendLogs(groups, options, interruptSignal()).finally(() => process.stdin.destroy());
-  if (options.json === true) await print(JSON.stringify({ accepted, new: accepted - duplicates, duplicates, bad }));
+  const { accepted, duplicates, bad } = await sendLogs(groups, flags, interruptSignal()).finally(() => process.stdin.destroy());
+  if (flags.json === true) await print(JSON.stringify({ accepted, new: accepted - duplicates, duplicates, bad }));
   else {
     const skipped = bad === 0 ? '' : `, ${formatCount(bad, 'invalid line')} skipped`;
     say(`${formatCount(accepted, 'Event')} accepted: ${(accepted - duplicates).toLocaleString('en')} new, ${duplicates.toLocaleString('en')} already stored${skipped}`);
   }
-  return bad === 0 ? EXIT.ok : EXIT.failure;
+  if (bad > 0) process.exitCode = EXIT.failure;
 }
 
 /** Sends the Events of logs to a collector unchanged, and counts them. The collector ignores duplicates, so an import can be repeated. */
-async function sendLogs(groups: readonly LogFiles[][], { url, keepGoing, maxLineBytes }: ImportOptions, signal: AbortSignal) {
+async function sendLogs(groups: readonly LogFiles[][], { url, keepGoing, maxLineBytes }: ImportFlags, signal: AbortSignal) {
   const endpoint = await findEndpoint({ url });
   const counts = { logs: 0, accepted: 0, duplicates: 0, bad: 0 };
   const soFar = (): string => `${formatCount(counts.accepted, 'Event')} accepted`;
@@ -107,7 +103,7 @@ async function sendLogs(groups: readonly LogFiles[][], { url, keepGoing, maxLine
       if (signal.aborted) return;
       if (status === 404 || status === 405) throw new CliError(`${endpoint.url} does not accept imports: it is not a collector, or an older version. Check --url`);
       const rejected = events[index];
-      if (rejected === undefined || !blamesOne(error)) throw new CliError(`${sendErrorText(endpoint, error)}. ${soFar()} before the error. Run the command again to continue`);
+      if (rejected === undefined || !isAboutOneEvent(error)) throw new CliError(`${sendErrorText(endpoint, error)}. ${soFar()} before the error. Run the command again to continue`);
       await sendEvents(events.slice(accepted, index));
       reportInvalid(rejected, error.message);
       await sendEvents(events.slice(index + 1));
@@ -140,10 +136,11 @@ function sizeOf(line: Line): number {
 }
 
 /** Returns whether the error concerns a single Event, so that the rest of the batch can be sent. */
-function blamesOne({ code, reason }: HttpEmitError): boolean {
+function isAboutOneEvent({ code, reason }: HttpEmitError): boolean {
   return code === 'invalid-event' || code === 'too-large' || (code === 'forbidden' && reason === 'command-refused');
 }
 
+/** Time between two requests for the progress, in milliseconds. */
 const POLL_MS = 100;
 
 /** Content that an import stores, by the setting `capture`. */
@@ -156,15 +153,15 @@ const STORED = {
 } as const;
 
 /** Imports the past sessions of agents from the files in which they keep them. */
-export async function importPast({ url, since, dryRun, json, ...options }: Partial<ImportOptions>): Promise<number> {
+export async function importPast({ url, since, dryRun, json, ...flags }: Partial<ImportFlags>): Promise<void> {
   const endpoint = await findEndpoint({ url });
-  const from = options.from === 'all' ? undefined : options.from;
-  const project = options.project === undefined ? undefined : resolve(options.project);
+  const from = flags.from === 'all' ? undefined : flags.from;
+  const project = flags.project === undefined ? undefined : resolve(flags.project);
   const found = await fetchJson<Transcripts>(endpoint, withQuery('api/transcripts', { from, since, project }), { missing: 'cannot import past sessions' });
   if (!Array.isArray(found.agents)) throw new CliError(`${endpoint.url} is not a collector. Check --url`);
   if (dryRun === true && json === true) await print(JSON.stringify(found));
   else foundLines(found).forEach(say);
-  if (dryRun === true) return EXIT.ok;
+  if (dryRun === true) return;
 
   const signal = interruptSignal();
   const ask = async (method: string, body?: object) => (await fetchJson<{ import: ImportProgress }>(endpoint, 'api/import', { method, json: body })).import;
@@ -177,14 +174,15 @@ export async function importPast({ url, since, dryRun, json, ...options }: Parti
   showProgress('');
   await print(json === true ? JSON.stringify(progress) : resultLines(progress));
   if (progress.state === 'failed') throw new CliError(`the import failed: ${progress.error ?? 'unknown error'}. To continue, run the command again`);
-  return progress.state === 'stopped' ? EXIT.interrupted : EXIT.ok;
+  if (progress.state === 'stopped') process.exitCode = EXIT.interrupted;
 }
 
 function foundLines({ agents, capture }: Transcripts): string[] {
   const lines = agents.flatMap(({ agent, files, bytes, since, newFiles, recentFiles }) => {
     if (files === 0 || since === null) return [];
     const done = recentFiles > 0 ? 'no changes' : 'all imported';
-    return `${agent}: ${formatCount(files, 'file')} since ${new Date(since).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })}, ${formatBytes(bytes)}; ${newFiles === 0 ? done : `${newFiles.toLocaleString('en')} new or changed`}`;
+    const day = new Date(since).toLocaleDateString('en-GB', { dateStyle: 'long' });
+    return `${agent}: ${formatCount(files, 'file')} since ${day}, ${formatBytes(bytes)}; ${newFiles === 0 ? done : `${newFiles.toLocaleString('en')} new or changed`}`;
   });
   if (lines.length === 0) return [`found no past sessions of ${agents.map(({ agent }) => agent).join(', ')}`];
   const recent = agents.reduce((sum, { recentFiles }) => sum + recentFiles, 0);
@@ -201,12 +199,13 @@ function progressLine({ bytes, bytesDone, sessions, turns }: ImportProgress): st
 /** Returns the result for people. */
 export function resultLines({ state, sessions, turns, calls, inputTokens, outputTokens, events, unreadable, unknownLines, unknownVersions }: ImportProgress): string[] {
   const tokens = (inputTokens + outputTokens).toLocaleString('en');
-  return [
-    events === 0 ? 'Nothing new.' : `Imported ${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')} and ${tokens} tokens.`,
-    ...(state === 'stopped' ? ['Stopped before the end. Run it again to continue.'] : []),
-    ...(unreadable > 0 ? [`${formatCount(unreadable, 'file')} could not be read. The log of the collector says why.`] : []),
-    ...(unknownLines > 0 ? [`${formatCount(unknownLines, 'line')} ${unknownLines === 1 ? 'was' : 'were'} not understood, written by ${escapeText(unknownVersions.join(', '))}. A newer version of aepkit may know them.`] : []),
-  ];
+  const imported = `Imported ${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')} and ${tokens} tokens.`;
+  const unknown = `${formatCount(unknownLines, 'line')} ${unknownLines === 1 ? 'was' : 'were'} not understood`;
+  const lines = [events === 0 ? 'Nothing new.' : imported];
+  if (state === 'stopped') lines.push('Stopped before the end. Run it again to continue.');
+  if (unreadable > 0) lines.push(`${formatCount(unreadable, 'file')} could not be read. The log of the collector says why.`);
+  if (unknownLines > 0) lines.push(`${unknown}, written by ${escapeText(unknownVersions.join(', '))}. A newer version of aepkit may know them.`);
+  return lines;
 }
 
 function formatBytes(bytes: number): string {

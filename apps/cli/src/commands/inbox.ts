@@ -1,27 +1,21 @@
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { defined, Wakeup } from '@aepkit/envelope/internal';
-import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf } from '../command.js';
-import { askAnswer, type Talk } from '../control/ask-answer.js';
+import { clientCommand, CliError, EXIT, type FlagsOf, TOKEN_FLAG } from '../command.js';
+import { askAnswer, type Dialogue, openInput } from '../control/ask-answer.js';
 import { openLink, outcomeText, storedEvents } from '../control/control-link.js';
-import { openInput } from '../control/line-input.js';
-import { OpenRequests, REQUEST_TYPES } from '../control/open-requests.js';
-import { isAnswerable, requestLines } from '../control/request-text.js';
+import { isAnswerable, OpenRequests, REQUEST_TYPES, requestLines } from '../control/requests.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
-import { TOKEN_FLAG, URL_FLAG } from '../flags.js';
 import { withWholeIds } from '../history.js';
 import { paint, print, say } from '../terminal.js';
 
 /** `aep inbox`. */
-export const inboxCommand = new Command('inbox')
+export const inboxCommand = clientCommand('inbox')
   .description('Answer the questions of your agents. In a script, it only lists them.')
   .option('--session <session...>', 'Only these sessions: their ids, or at least four first characters')
   .option('--list', 'Only list the questions, also in a terminal')
   .option('-i, --interactive', 'Take answers from standard input, also in a script')
   .option('--watch', 'Wait for more questions after the last answer')
-  .option('--json', 'Print each question as a JSON object')
-  .option(...URL_FLAG)
   .option(...TOKEN_FLAG)
   .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
 inboxCommand.action(async (flags) => inbox(await withWholeIds(flags)));
@@ -29,6 +23,7 @@ inboxCommand.action(async (flags) => inbox(await withWholeIds(flags)));
 type InboxFlags = FlagsOf<typeof inboxCommand>;
 
 const DISPUTED = '  two questions have this id, so your answer could go to the wrong one: answer in the terminal of the agent';
+/** Why a question has ended, by the type of the Event that ended it. */
 const ENDS: Readonly<Record<string, string>> = { 'attention.timeout': 'the question has expired', 'session.ended': 'the session has ended' };
 
 const isTerminal = (): boolean => process.stdin.isTTY && process.stdout.isTTY;
@@ -50,6 +45,7 @@ async function show(event: AepEvent, requests: OpenRequests): Promise<void> {
   if (isAnswerable(event) === false) await print('  answer it in the terminal of the agent');
 }
 
+/** Asks for the answer to each open question, oldest first. */
 async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Promise<void> {
   const requests = new OpenRequests();
   const changed = new Wakeup();
@@ -66,9 +62,9 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
   async function answerOne(event: AepEvent): Promise<boolean> {
     // Another person may answer first, or the question may expire.
     const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
-    const talk: Talk = { ask: (question) => input.ask(question, isOver), tell: (line) => void print(line) };
+    const dialogue: Dialogue = { ask: (question) => input.ask(question, isOver), tell: (line) => void print(line) };
     while (!isOver()) {
-      const answer = await askAnswer(event, talk);
+      const answer = await askAnswer(event, dialogue);
       if (isOver()) break;
       if (typeof answer === 'string') return answer === 'skip';
       const { outcome } = await link.send(event.session ?? '', (sender, window) => sender.respond(event, answer, window));

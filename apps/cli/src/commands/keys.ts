@@ -1,11 +1,9 @@
 import type { Browsers } from '@aepkit/console/schemas';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT } from '../command.js';
-import { type EndpointFlags, findEndpoint } from '../endpoint.js';
-import { URL_FLAG } from '../flags.js';
-import { fetchJson, request } from '../request.js';
-import { column, escapeText, print, say } from '../terminal.js';
+import { CliError, EXIT, URL_FLAG } from '../command.js';
+import { type EndpointFlags, fetchJson, findEndpoint, request } from '../endpoint.js';
+import { column, escapeText, formatTime, print, say } from '../terminal.js';
 
 /** `aep keys`. */
 export const keysCommand = new Command('keys').description('List or remove the browsers that can read text and answer agents.');
@@ -15,7 +13,11 @@ keysCommand
   .description('List the browsers that have a key.')
   .option(...URL_FLAG)
   .option('--json', 'Print each key as a JSON object')
-  .action(listKeys);
+  .action(async ({ json, ...flags }) => {
+    const keys = await loadKeys(flags);
+    if (keys.length === 0 && json !== true) say('no browser has a key. To let one in, open the address from: aep console');
+    for (const key of keys) await print(json === true ? JSON.stringify(key) : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${formatTime(key.usedAt)}`);
+  });
 
 keysCommand
   .command('remove')
@@ -24,24 +26,14 @@ keysCommand
   .option('--all', 'Remove all keys')
   .option(...URL_FLAG)
   .addHelpText('after', '\nExample: aep keys remove --all')
-  .action(removeKeys);
-
-/** Lists the browsers that can read text and answer agents. */
-async function listKeys({ json, ...flags }: EndpointFlags & { readonly json?: boolean }): Promise<void> {
-  const keys = await loadKeys(flags);
-  if (keys.length === 0 && json !== true) say('no browser has a key. To let one in, open the address from: aep console');
-  for (const key of keys) await print(json === true ? JSON.stringify(key) : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${new Date(key.usedAt).toLocaleString('sv-SE')}`);
-}
-
-/** Removes the named keys, or all. */
-async function removeKeys(ids: readonly string[], { all, ...flags }: EndpointFlags & { readonly all?: boolean }): Promise<void> {
-  if ((ids.length === 0) === (all !== true)) throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
-  const endpoint = await findEndpoint(flags);
-  for (const id of all === true ? (await loadKeys(flags)).map((key) => key.id) : ids) {
-    await request(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
-    say(`removed ${id}`);
-  }
-}
+  .action(async (ids, { all, ...flags }) => {
+    if ((ids.length === 0) === (all !== true)) throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
+    const endpoint = await findEndpoint(flags);
+    for (const id of all === true ? (await loadKeys(flags)).map((key) => key.id) : ids) {
+      await request(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
+      say(`removed ${id}`);
+    }
+  });
 
 async function loadKeys(flags: EndpointFlags): Promise<Browsers['keys']> {
   const { keys } = await fetchJson<Browsers>(await findEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' });

@@ -1,9 +1,8 @@
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, withExitCode } from '../command.js';
-import { type EndpointFlags, findEndpoint, SETTINGS_FILE } from '../endpoint.js';
-import { URL_FLAG } from '../flags.js';
-import { fetchJson } from '../request.js';
+import { CliError, EXIT, URL_FLAG } from '../command.js';
+import { fetchJson, findEndpoint } from '../endpoint.js';
+import { SETTINGS_FILE } from '../installation.js';
 import { escapeText, print } from '../terminal.js';
 
 const AFTER_HELP = `
@@ -22,13 +21,11 @@ notifyCommand
   .command('test')
   .description('Send a notification in each way that you have turned on, also in quiet hours.')
   .option(...URL_FLAG)
-  .action(withExitCode(testNotifications));
-
-/** The collector sends them, since it may have another environment than this terminal. */
-async function testNotifications(flags: EndpointFlags): Promise<number> {
-  const endpoint = await findEndpoint(flags);
-  const { results } = await fetchJson<{ results: { channel: string; error: string | null }[] }>(endpoint, 'api/notifications/test', { method: 'POST', missing: 'cannot notify' });
-  if (results.length === 0) throw new CliError(`notifications are off. Add the line "notify-desktop = true" to ${SETTINGS_FILE}. For other ways, see: aep notify --help`);
-  for (const { channel, error } of results) await print(escapeText(`${channel}: ${error ?? 'sent'}`));
-  return results.every(({ error }) => error === null) ? EXIT.ok : EXIT.failure;
-}
+  .action(async (flags) => {
+    // The collector sends the notifications, since it may have another environment than this terminal.
+    const endpoint = await findEndpoint(flags);
+    const { results } = await fetchJson<{ results: { channel: string; error: string | null }[] }>(endpoint, 'api/notifications/test', { method: 'POST', missing: 'cannot notify' });
+    if (results.length === 0) throw new CliError(`notifications are off. Add the line "notify-desktop = true" to ${SETTINGS_FILE}. For other ways, see: aep notify --help`);
+    for (const { channel, error } of results) await print(escapeText(`${channel}: ${error ?? 'sent'}`));
+    if (results.some(({ error }) => error !== null)) process.exitCode = EXIT.failure;
+  });

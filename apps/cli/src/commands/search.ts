@@ -1,10 +1,9 @@
 import type { Hit, Hits, Session } from '@aepkit/console/schemas';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
-import type { FlagsOf } from '../command.js';
-import { filterCommand, filterOf, positive, SINCE_FLAG, UNTIL_FLAG } from '../flags.js';
+import { filterCommand, filterOf, type FlagsOf, positive, SINCE_FLAG, UNTIL_FLAG } from '../command.js';
 import { HistoryClient, storedFolder } from '../history.js';
-import { clip, column, escapeText, paint, print, say, shortId } from '../terminal.js';
+import { clip, column, escapeText, formatTime, paint, print, say, shortId } from '../terminal.js';
 
 /** `aep search`. */
 export const searchCommand = filterCommand('search')
@@ -12,7 +11,7 @@ export const searchCommand = filterCommand('search')
   .argument('<words...>', 'Words, or parts of words. Put quotes around words that follow each other')
   .option('--folder <path>', 'Only sessions in this folder and below it')
   .option('--tool <name>', 'Only calls of this tool, such as Bash')
-  .option('--outcome <outcomes>', 'Only calls and turns with these outcomes, such as failed,denied', outcomes)
+  .option('--outcome <outcomes>', 'Only calls and turns with these outcomes, such as failed,denied', checkOutcomes)
   .addOption(new Option('--place <place>', 'Only words in this part').choices(['prompt', 'command', 'path', 'output', 'answer', 'error', 'question']))
   .option(...SINCE_FLAG)
   .option(...UNTIL_FLAG)
@@ -21,42 +20,41 @@ export const searchCommand = filterCommand('search')
   .addHelpText('after', '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed');
 searchCommand.action(search);
 
-type SearchOptions = FlagsOf<typeof searchCommand>;
-
+/** Maximum number of results that one request returns. */
 const MAX_PAGE = 200;
 const OUTCOMES = ['running', 'completed', 'failed', 'denied', 'working', 'finished', 'cancelled', 'unfinished'];
 
-function outcomes(text: string): string {
+function checkOutcomes(text: string): string {
   if (!text.split(',').every((word) => OUTCOMES.includes(word))) throw new InvalidArgumentError(`Use one or more of ${OUTCOMES.join(',')}.`);
   return text;
 }
 
 /** Prints where words occur in prompts, commands, output, answers, errors and questions, the newest first. */
-async function search(words: readonly string[], options: SearchOptions): Promise<void> {
-  const { tool, outcome, place, since, until } = options;
-  const history = new HistoryClient(options);
-  const session = options.session && (await Promise.all(options.session.map(async (id) => (await history.find(id))[0].session)));
+async function search(words: readonly string[], flags: FlagsOf<typeof searchCommand>): Promise<void> {
+  const { tool, outcome, place, since, until } = flags;
+  const history = new HistoryClient(flags);
+  const session = flags.session && (await Promise.all(flags.session.map(async (id) => (await history.find(id))[0].session)));
   const query = {
     // The shell has removed the quotes around words that belong together.
     text: words.map((word) => (/\s/.test(word) && !word.includes('"') ? `"${word}"` : word)).join(' '),
-    filter: filterOf(session === undefined ? options : { ...options, session }),
-    folder: await storedFolder(history, options.folder),
+    filter: filterOf(session === undefined ? flags : { ...flags, session }),
+    folder: await storedFolder(history, flags.folder),
   };
-  let left = options.limit;
+  let left = flags.limit;
   let before: number | undefined;
   do {
     const { hits, sessions, next } = await history.get<Hits>('find', { ...query, tool, outcome, place, since, until, before, limit: Math.min(MAX_PAGE, left) });
     for (const hit of hits) {
       const session = sessions.find(({ key }) => key === hit.session);
-      await print(options.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session));
+      await print(flags.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session));
     }
     left -= hits.length;
     before = next;
   } while (before !== undefined && left > 0);
-  if (left === options.limit && options.json !== true) say(`aep: found nothing. ${await adviceOf(history)}`);
+  if (left === flags.limit && flags.json !== true) say(`aep: found nothing. ${await adviceOf(history)}`);
 }
 
-/** The latest sessions show what is stored, also on another machine and without a collector. */
+/** Returns what to do after a search without results. The latest sessions show what is stored, also on another machine and without a collector. */
 async function adviceOf(history: HistoryClient): Promise<string> {
   const turns = (await history.sessions({}, MAX_PAGE)).flatMap(({ turn }) => turn ?? []);
   if (turns.length === 0) return 'To add your past sessions, run: aep import --from all';
@@ -73,6 +71,6 @@ function hitLine({ time, call, place, text = '', matches = [] }: Hit, session: S
     return part;
   });
   const where = [call?.tool, place].filter(Boolean).join(' ');
-  const cells = [new Date(time).toLocaleString('sv-SE'), column(escapeText(session?.name ?? ''), 18), paint.dim(column(shortId(session?.session ?? ''), 13)), clip(escapeText(where), 24)];
+  const cells = [formatTime(time), column(escapeText(session?.name ?? ''), 18), paint.dim(column(shortId(session?.session ?? ''), 13)), clip(escapeText(where), 24)];
   return `${cells.join('  ')}: ${parts.join('')}${escapeText(text.slice(end))}`;
 }

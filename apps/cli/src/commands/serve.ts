@@ -3,9 +3,8 @@ import { collectorSettings, flagHelp, flagUsage, loadSettings, relaySettings, ty
 import { settingsFile } from '@aepkit/config/folders';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { usersCollector } from '../endpoint.js';
-import { DATA_FLAG } from '../flags.js';
-import { HOOK_PROGRAM, MAIN_PROGRAM } from '../package-files.js';
+import { DATA_FLAG } from '../command.js';
+import { HOOK_PROGRAM, MAIN_PROGRAM, userSettings } from '../installation.js';
 import { upgradeService } from '../service/service.js';
 import { say } from '../terminal.js';
 
@@ -19,9 +18,9 @@ export const stopCommand = new Command('stop')
   .description('Stop the collector. Hook calls wait on disk until it runs again.')
   .option(...DATA_FLAG)
   .action(async ({ data }) => {
-    const folder = data ?? usersCollector().data;
+    const folder = data ?? userSettings().data;
     say((await stopCollector(folder)) ? 'Stopped the collector.' : `nothing to do: no collector uses ${folder}`);
-    if (data === undefined && usersCollector().autostart) say('Your agents will start it again. To change that, run: aep setup');
+    if (data === undefined && userSettings().autostart) say('Your agents will start it again. To change that, run: aep setup');
   });
 
 /** `aep relay`. */
@@ -38,6 +37,7 @@ async function startCollector(given: SettingSources): Promise<number> {
 
 /** Creates a command with a flag for each setting. `run` returns the exit code. */
 function serverCommand(name: string, settings: Settings, run: (sources: SettingSources) => Promise<number>) {
+  /** Key of each setting, by the name that commander gives its flag: `maxBatch` for `max-batch`. */
   const keys = new Map<string, string>();
   const command = new Command(name)
     .option('--config <file>', `Settings file (TOML). The variable AEP_CONFIG can name it, too${name === 'collector' ? ` (default: ${settingsFile()})` : ''}`)

@@ -1,8 +1,8 @@
 import { collectorSettings } from '@aepkit/config';
 import { Command } from '@commander-js/extra-typings';
 
-import { EXIT, withExitCode } from '../command.js';
-import { SETTINGS_FILE, usersCollector } from '../endpoint.js';
+import { EXIT } from '../command.js';
+import { SETTINGS_FILE, userSettings, variable } from '../installation.js';
 import { installService, serviceEnvironment, type ServiceStatus, serviceStatus, uninstallService } from '../service/service.js';
 import { escapeText, print, say } from '../terminal.js';
 
@@ -13,11 +13,11 @@ serviceCommand
   .command('install')
   .description('Run the collector in the background: now, at each login, and again after a crash. If it runs already, it restarts.')
   .action(async () => {
-    await installService(usersCollector().data);
+    await installService(userSettings().data);
     await show(await serviceStatus());
     say('To open the page, run: aep console');
     const passed = await serviceEnvironment();
-    const ignored = Object.values(collectorSettings).flatMap(({ env }) => ((process.env[env] ?? '') === '' || env in passed ? [] : [env]));
+    const ignored = Object.values(collectorSettings).map(({ env }) => env).filter((name) => variable(name) !== undefined && !(name in passed));
     if (ignored.length > 0) say(`warning: the service does not get ${ignored.join(', ')} from this shell. Put these settings into ${SETTINGS_FILE}, and run this command again`);
   });
 
@@ -25,20 +25,18 @@ serviceCommand
   .command('uninstall')
   .description('Stop the service and remove it. Hooks and history stay.')
   .action(async () => {
-    say((await uninstallService(usersCollector().data)) ? 'Removed the service. aepkit no longer starts when you log in.' : 'nothing to do: the service is not installed');
+    say((await uninstallService(userSettings().data)) ? 'Removed the service. aepkit no longer starts when you log in.' : 'nothing to do: the service is not installed');
   });
 
 serviceCommand
   .command('status')
   .description('Show whether the service runs, and where its log is. If it does not run, the exit code is 1.')
   .option('--json', 'Print one JSON object')
-  .action(
-    withExitCode(async ({ json }) => {
-      const status = await serviceStatus();
-      await (json === true ? print(JSON.stringify(status)) : show(status));
-      return status.running ? EXIT.ok : EXIT.failure;
-    }),
-  );
+  .action(async ({ json }) => {
+    const status = await serviceStatus();
+    await (json === true ? print(JSON.stringify(status)) : show(status));
+    if (!status.running) process.exitCode = EXIT.failure;
+  });
 
 async function show({ installed, running, current, file, log }: ServiceStatus): Promise<void> {
   if (!installed) return print('The service is not installed. To start aepkit when you log in, run: aep service install');

@@ -1,31 +1,24 @@
 import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
 import type { Seen, Session } from '@aepkit/console/schemas';
 import { delay, systemTimers } from '@aepkit/envelope/internal';
-import { Command } from '@commander-js/extra-typings';
 
-import { CliError, type FlagsOf, interruptSignal } from '../command.js';
-import { findEndpoint } from '../endpoint.js';
-import { positive, URL_FLAG } from '../flags.js';
+import { clientCommand, CliError, type FlagsOf, interruptSignal, positive } from '../command.js';
+import { findEndpoint, request } from '../endpoint.js';
 import { HistoryClient, MAX_PAGE, NO_COLLECTOR, storedFolder } from '../history.js';
-import { request } from '../request.js';
 import { clip, column, exactJson, oneLine, paint, print, say, shortId, stringWidth } from '../terminal.js';
 
 /** `aep status`. */
-export const statusCommand = new Command('status')
+export const statusCommand = clientCommand('status')
   .description('Show which agent needs you, what the others do, and what is new.')
   .option('--watch', 'Refresh every 2 seconds until you press Ctrl-C')
-  .option('--seen', 'Mark all that has happened as seen, here and on the page')
-  .option(...URL_FLAG)
-  .option('--json', 'Print each session as a JSON object');
+  .option('--seen', 'Mark all that has happened as seen, here and on the page');
 statusCommand.action(status);
 
 /** `aep sessions`. */
-export const sessionsCommand = new Command('sessions')
+export const sessionsCommand = clientCommand('sessions')
   .description('List sessions, the latest first.')
   .option('--folder <path>', 'Only sessions in this folder and below it')
   .option('--limit <n>', 'Maximum number of sessions', positive, 20)
-  .option(...URL_FLAG)
-  .option('--json', 'Print each session as a JSON object')
   .addHelpText('after', '\nExample: aep sessions --folder . --limit 5')
   .action(async (flags) => {
     const history = new HistoryClient(flags);
@@ -42,6 +35,8 @@ const ORDER: readonly Session['state'][] = ['asks-you', 'working', 'failed', 'yo
 const COLOURS = { 'asks-you': 'yellow', failed: 'red', working: 'cyan', 'your-turn': 'bold', quiet: 'dim', ended: 'dim' } as const;
 /** Lines of the screen that `status` keeps free for its notes and the prompt. */
 const SPARE_ROWS = 7;
+/** Width of a line if the output is not a terminal. */
+const PIPE_COLUMNS = 160;
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
 async function status(flags: FlagsOf<typeof statusCommand>): Promise<void> {
@@ -66,13 +61,13 @@ async function status(flags: FlagsOf<typeof statusCommand>): Promise<void> {
   } while (await delay(systemTimers, REFRESH_MS, signal));
 }
 
-/** An agent that a script has started ends after its turn. Its result is news until you have seen it. */
+/** Returns whether `status` shows a session. An ended one stays until you have seen it, since agents in scripts end right after their turn. */
 function isCurrent({ state, lastAt, turns }: Session, now: number, { seenAt }: Seen): boolean {
   if (state === 'asks-you') return true;
   return now - lastAt < RECENT_MS && (state !== 'ended' || (turns > 0 && lastAt > seenAt));
 }
 
-/** Of questions the oldest comes first, of all else the latest. */
+/** Sorts by state. Within a state the latest session comes first, but the oldest question does. */
 function byUrgency(a: Session, b: Session): number {
   return ORDER.indexOf(shownState(a)) - ORDER.indexOf(shownState(b)) || (a.state === 'asks-you' ? a.since - b.since : b.since - a.since);
 }
@@ -112,7 +107,7 @@ export function sessionLines(found: readonly Session[], now: number): string[] {
   return found.map((session, index) => {
     const state = shownState(session);
     const start = [paint[COLOURS[state]](column(STATE_NAMES[state], 9)), ...columns.map((cells) => cells[index]), ''].join('  ');
-    return start + clip(oneLine(subjectOf(session)), Math.max(10, (process.stdout.columns || 160) - stringWidth(start)));
+    return start + clip(oneLine(subjectOf(session)), Math.max(10, (process.stdout.columns || PIPE_COLUMNS) - stringWidth(start)));
   });
 }
 
@@ -130,8 +125,8 @@ function machineOf({ source }: Session): string {
 }
 
 function subjectOf({ state, turn, asks, doing, turns, calls }: Session): string {
-  const action = state === 'asks-you' ? asks : state === 'working' ? doing : null;
-  if (action !== null) return `${action.tool ?? ''} ${action.text ?? ''}`;
+  const action = state === 'asks-you' ? asks : state === 'working' && doing;
+  if (action) return `${action.tool ?? ''} ${action.text ?? ''}`;
   if (turn?.outcome === 'failed' && turn.error !== null) return turn.error;
   const failures = turn === null || turn.failedCalls === 0 ? '' : `(${formatCount(turn.failedCalls, 'call')} failed) `;
   return failures + (turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`);

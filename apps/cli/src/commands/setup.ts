@@ -1,20 +1,17 @@
-import { AGENTS } from '@aepkit/agents';
 import { hookStatus, installHooks } from '@aepkit/agents/hooks';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { collectorSettings, loadSettings } from '@aepkit/config';
 import type { Transcripts } from '@aepkit/console/schemas';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError } from '../command.js';
-import { findEndpoint, SETTINGS_FILE, USER_SOURCES } from '../endpoint.js';
-import { pastTime } from '../flags.js';
-import { HOOK_PROGRAM, MAIN_PROGRAM } from '../package-files.js';
+import { CliError, pastTime } from '../command.js';
+import { fetchJson, findEndpoint } from '../endpoint.js';
+import { HOOK_PROGRAM, MAIN_PROGRAM, SETTINGS_FILE, USER_SOURCES } from '../installation.js';
 import { choose } from '../prompts.js';
-import { fetchJson } from '../request.js';
 import { collectorLog, launchCollector } from '../start-collector.js';
 import { escapeText, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
-import { paintedDiff } from './hooks.js';
+import { foundAgents, paintedDiff } from './hooks.js';
 import { importPast } from './import.js';
 
 /** `aep setup`. */
@@ -31,9 +28,11 @@ async function setup(): Promise<void> {
   const { values, origins } = loadSettings(collectorSettings, USER_SOURCES);
   await connectAgents(values.data);
 
+  // If the user has not chosen a capture level yet, readable text is preselected.
   const wasReadable = origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
   const levels = { 1: 'Readable prompts, commands and answers (recommended)', 2: 'Names and numbers only' };
   const isReadable = (await choose('What should aepkit store? It removes the keys, tokens and passwords that it recognises.', levels, wasReadable ? '1' : '2')) === '1';
+  // A stricter level, such as `none`, stays as it is.
   if (isReadable || wasReadable) await saveSettings(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
 
   const autostart = (await choose('Should your agents start aepkit in the background if it does not run?', YES_OR_NO, values.autostart ? 'y' : 'n')) === 'y';
@@ -53,8 +52,7 @@ async function setup(): Promise<void> {
 }
 
 async function connectAgents(data: string): Promise<void> {
-  const all = await Promise.all([...AGENTS.keys()].map(async (agent) => ({ agent, ...(await hookStatus(agent)) })));
-  const found = all.filter((status) => status.found);
+  const found = await foundAgents();
   if (found.length === 0) await print('No agent was found on this machine. Install one, and run this command again.');
   for (const { agent, title, file, hooks, outdated, problems } of found) {
     if (hooks.length > 0 && !outdated && problems.length === 0) await print(`${title} is connected`);

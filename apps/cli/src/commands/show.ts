@@ -1,23 +1,22 @@
 import { type Call, formatCount, formatDuration, type Turn } from '@aepkit/activity';
-import type { UsageReport } from '@aepkit/console/schemas';
-import { Command } from '@commander-js/extra-typings';
+import type { Session, UsageReport } from '@aepkit/console/schemas';
 
-import { CliError, EXIT, type FlagsOf } from '../command.js';
-import { positive, URL_FLAG } from '../flags.js';
+import { clientCommand, CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import { HistoryClient, MAX_PAGE } from '../history.js';
-import { clip, column, oneLine, paint, print } from '../terminal.js';
+import { clip, column, formatTime, oneLine, paint, print } from '../terminal.js';
 import { sessionLines } from './sessions.js';
 import { formatCost } from './usage.js';
 
 /** `aep show`. */
-export const showCommand = new Command('show')
+export const showCommand = clientCommand('show')
   .description('Show the turns of a session, what failed, and the calls of its latest turn.')
   .argument('<session>', 'Id of the session, or its first characters')
   .option('--turn <n>', 'Show only the turn with this number, and all its calls', positive)
-  .option(...URL_FLAG)
-  .option('--json', 'Print one JSON object')
   .addHelpText('after', '\nExample: aep show 3f2a');
 showCommand.action(show);
+
+/** Prompts, answers and errors are cut to this width. */
+const MAX_TEXT_COLUMNS = 300;
 
 async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<void> {
   const history = new HistoryClient(flags);
@@ -31,19 +30,16 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   const calls = await allRows<Call>(history, `${route}/calls`, { turn: latest?.number });
   const failures = await allRows<Call>(history, `${route}/calls`, { turn: flags.turn, outcome: 'failed' });
   const { rows: usage } = await history.get<UsageReport>('usage', { by: 'turn', session: session.key, limit: 1000 });
-  if (flags.json === true) {
-    await print(JSON.stringify({ session, turns, calls, failures, usage }));
-    return;
-  }
+  if (flags.json === true) return print(JSON.stringify({ session, turns, calls, failures, usage }));
   const about = [session.session, session.folder, session.branch, session.model].filter((part) => part !== null);
-  await print([...sessionLines([session], history.now), paint.dim(about.map(oneLine).join('  '))].join('\n'));
+  await print([...sessionLines([session], history.now), paint.dim(about.map(oneLine).join('  '))]);
   if (latest === undefined) for (const call of calls) await print(callText(call));
   for (const turn of turns) {
-    await print(`\n${turnLine(turn, session.state === 'quiet', usage.find((row) => row.turn === turn.number)?.cost.usd ?? null)}`);
-    if (turn.prompt !== null) await print(`  > ${clip(oneLine(turn.prompt), 300)}`);
+    await print(`\n${turnLine(turn, session, usage.find((row) => row.turn === turn.number)?.cost.usd ?? null)}`);
+    if (turn.prompt !== null) await print(`  > ${clip(oneLine(turn.prompt), MAX_TEXT_COLUMNS)}`);
     for (const call of turn === latest ? calls : failures.filter((each) => each.turn === turn.number)) await print(callText(call));
     if (turn.error !== null) await print(paint.red(`  Error: ${oneLine(turn.error)}`));
-    if (turn.answer !== null) await print(`  ${clip(oneLine(turn.answer), 300)}`);
+    if (turn.answer !== null) await print(`  ${clip(oneLine(turn.answer), MAX_TEXT_COLUMNS)}`);
   }
   const lacksReason = [...failures, ...turns].some(({ outcome, error }) => outcome === 'failed' && error === null);
   const hasTexts = turns.some(({ prompt }) => prompt !== null) || failures.some(({ text }) => text !== null);
@@ -59,11 +55,11 @@ async function allRows<Row extends Turn | Call>(history: HistoryClient, route: s
   }
 }
 
-function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, isQuiet: boolean, usd: number | null): string {
+function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, session: Session, usd: number | null): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
   const cost = usd === null ? '' : `, ${usd < 0.01 ? '' : 'about '}${formatCost(usd)}`;
-  const state = isQuiet && outcome === 'working' ? 'no end reported' : outcome;
-  return `${paint.bold(`Turn ${number}`)}  ${new Date(startedAt).toLocaleString('sv-SE')}  ${state}  ${formatCount(calls, 'call')}${failed}${cost}`;
+  const state = session.state === 'quiet' && outcome === 'working' ? 'no end reported' : outcome;
+  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${cost}`;
 }
 
 function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string {
@@ -71,5 +67,5 @@ function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call)
   const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
   const line = `  ${new Date(startedAt).toLocaleTimeString('sv-SE')}  ${mark}  ${column(length, 10)}  ${oneLine(tool)}  ${clip(oneLine(text ?? ''), 80)}`.trimEnd();
   const reason = error ?? (exitCode === null ? null : `Exit code ${exitCode}`);
-  return reason === null ? line : `${line}\n            ${paint.red(clip(oneLine(reason), 300))}`;
+  return reason === null ? line : `${line}\n            ${paint.red(clip(oneLine(reason), MAX_TEXT_COLUMNS))}`;
 }

@@ -6,11 +6,11 @@ import { hookFolder, spoolFolder } from '@aepkit/config/folders';
 import { hasLines, openSpool, SpoolError, type SpoolStats } from '@aepkit/spool';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT } from '../command.js';
-import { endpointOf, notReached, usersCollector } from '../endpoint.js';
-import { URL_FLAG } from '../flags.js';
+import { CliError, EXIT, URL_FLAG } from '../command.js';
+import { endpointOf, notReached } from '../endpoint.js';
 import { deliverSpool } from '../hook-record.js';
 import { hookTarget } from '../hook-target.js';
+import { userSettings } from '../installation.js';
 import { escapeText, print, say } from '../terminal.js';
 
 /** `aep spool`. */
@@ -21,9 +21,11 @@ spoolCommand
   .description('Show how many calls wait for each collector, and how many were dropped because the spool was full.')
   .option('--json', 'Print one JSON object per collector')
   .allowExcessArguments()
-  .action(async (flags, { args: [extra] }) => {
-    if (extra !== undefined) spoolCommand.error(spoolCommand.args[0] === 'status' ? `error: too many arguments for 'status': ${escapeText(extra)}` : `error: unknown command '${escapeText(extra)}' (spool has: status, flush)`);
-    await spoolStatus(flags);
+  .action((flags, { args: [extra] }) => {
+    if (extra === undefined) return spoolStatus(flags);
+    // As the default command, `status` also gets the misspelt names of the others.
+    const problem = spoolCommand.args[0] === 'status' ? `too many arguments for 'status': ${extra}` : `unknown command '${extra}' (spool has: status, flush)`;
+    return spoolCommand.error(`error: ${escapeText(problem)}`);
   });
 
 spoolCommand
@@ -40,21 +42,17 @@ const ANY_AGENT = 'claude-code';
 
 /** Shows the number of calls that wait for each collector. */
 async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void> {
-  if (spoolFolder() === undefined) {
-    say('the spool is turned off: AEP_SPOOL=off');
-    return;
-  }
-  const spools = await findSpools(usersCollector().data);
+  const spools = await findSpools(userSettings().data);
   for (const [target, path] of spools) {
     const stats = await statsOf(path).catch((error: unknown) => {
       if (!(error instanceof SpoolError)) throw error;
-      say(escapeText(`aep: ${error.message}`));
+      say(`aep: ${error.message}`);
     });
     if (stats === undefined) continue;
     const line = `${escapeText(target)}  ${stats.lines} waiting  ${stats.bytes} bytes  ${stats.dropped} dropped`;
     await print(json === true ? JSON.stringify({ target, ...stats }) : line);
   }
-  if (spools.length === 0) say('no hook calls are waiting');
+  if (spools.length === 0) say(spoolFolder() === undefined ? 'the spool is turned off: AEP_SPOOL=off' : 'no hook calls are waiting');
 }
 
 /** Returns the spools of this user. The target `collector` is the one of the data folder. */
@@ -77,7 +75,7 @@ async function flushSpool(options: { readonly url?: string }): Promise<void> {
   const target = await hookTarget(ANY_AGENT, options.url === undefined ? process.env : { ...process.env, AEP_URL: url });
   if (target.spool === undefined) throw new CliError('the spool is turned off: AEP_SPOOL=off', EXIT.usage);
   if (!hasLines(target.spool)) {
-    say(`no hook calls are waiting for ${escapeText(url)}`);
+    say(`no hook calls are waiting for ${url}`);
     return;
   }
   const spool = await openSpool({ path: target.spool });
@@ -85,5 +83,5 @@ async function flushSpool(options: { readonly url?: string }): Promise<void> {
     throw error instanceof Error && 'syscall' in error ? new CliError(notReached(url, error.message)) : error;
   });
   if (busy) throw new CliError(`another process is delivering ${basename(target.spool)}. To see what is left, run: aep spool`);
-  say(`${delivered} delivered to ${escapeText(url)}`);
+  say(`${delivered} delivered to ${url}`);
 }

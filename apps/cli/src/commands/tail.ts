@@ -8,14 +8,12 @@ import { defined } from '@aepkit/envelope/internal';
 import { gate } from '@aepkit/taxonomy';
 import { Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, interruptSignal } from '../command.js';
-import { closedError, type Endpoint, findEndpoint, ofTls, routeOf } from '../endpoint.js';
-import { eventLine } from '../event-line.js';
-import { filterCommand, filterOf, positive, whole } from '../flags.js';
+import { CliError, EXIT, filterCommand, filterOf, type FlagsOf, interruptSignal, positive, whole } from '../command.js';
+import { closedError, type Endpoint, findEndpoint, request, responseError, routeOf, tlsHint } from '../endpoint.js';
+import { eventLine } from '../event-text.js';
 import { withWholeIds } from '../history.js';
 import { followLogs, type TailOptions } from '../logs/follow-logs.js';
 import { defaultPositionFile, sessionPositions } from '../logs/positions.js';
-import { request, responseError } from '../request.js';
 import { print, say } from '../terminal.js';
 
 /** `aep tail`. */
@@ -41,14 +39,14 @@ const SILENCE_MS = 1000;
  * Shows the stored Events that no earlier run has shown, then new ones. Positions are stored per source and filter, so that the next run
  * continues exactly after the last Event.
  */
-export async function tail(given: string | undefined, flags: FlagsOf<typeof tailCommand>): Promise<void> {
+export async function tail(logOrUrl: string | undefined, flags: FlagsOf<typeof tailCommand>): Promise<void> {
   const { live, fromStart, lines, capture } = flags;
   const starts = [live, fromStart, lines].filter((flag) => flag !== undefined);
   if (starts.length > 1) throw new CliError('use only one of --live, --from-start and --lines', EXIT.usage);
-  if (given !== undefined && flags.url !== undefined) throw new CliError('use --url or a log, not both', EXIT.usage);
-  const log = /^https?:\/\//i.test(given ?? '') ? undefined : given;
+  if (logOrUrl !== undefined && flags.url !== undefined) throw new CliError('use --url or a log, not both', EXIT.usage);
+  const log = /^https?:\/\//i.test(logOrUrl ?? '') ? undefined : logOrUrl;
   if (lines !== undefined && log === undefined) throw new CliError('--lines needs a log. For a collector, use --from-start or --live', EXIT.usage);
-  const source = log ?? (await findEndpoint({ url: given ?? flags.url }));
+  const source = log ?? (await findEndpoint({ url: logOrUrl ?? flags.url }));
   const isLog = typeof source === 'string';
   const filter = filterOf(isLog ? flags : await withWholeIds({ ...flags, url: source.url }));
 
@@ -88,7 +86,7 @@ async function* followCollector(endpoint: Endpoint, capture: Capture | undefined
     // With --no-follow, a reconnect would hide that Events are missing.
     if (!follow) throw closedError(endpoint, item);
     const problem = item.reason === 'no-answer' ? `no answer from ${endpoint.url}` : `stream closed (${item.reason})`;
-    say(`${problem}${item.detail === undefined ? '' : `: ${ofTls(item.detail) ?? item.detail}`}, next attempt in ${Math.ceil(item.retryInMs / 1000)} s`);
+    say(`${problem}${item.detail === undefined ? '' : `: ${tlsHint(item.detail) ?? item.detail}`}, next attempt in ${Math.ceil(item.retryInMs / 1000)} s`);
   }
 }
 

@@ -10,15 +10,17 @@ import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { errorCode, makeFolder, readPrivateFile, replaceFile } from '@aepkit/spool/files';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf } from '../command.js';
-import { causeOf, USER_SOURCES } from '../endpoint.js';
-import { DATA_FLAG, futureTime, positive } from '../flags.js';
-import { request } from '../request.js';
-import { column, escapeText, print, say } from '../terminal.js';
+import { CliError, DATA_FLAG, EXIT, type FlagsOf, futureTime, positive } from '../command.js';
+import { causeOf, request } from '../endpoint.js';
+import { USER_SOURCES } from '../installation.js';
+import { column, escapeText, formatTime, print, say } from '../terminal.js';
 
 /** Longest wait for another `aep token`, and for the collector, in milliseconds. */
 const WAIT_MS = 10_000;
+/** Time between two attempts to get the lock, in milliseconds. */
 const RETRY_MS = 50;
+/** Time in which a collector notices a changed token file, in milliseconds. */
+const NOTICE_MS = 1500;
 
 /** `aep token`. */
 export const tokenCommand = new Command('token').description('Create, list or revoke the tokens that let other programs and machines in.');
@@ -52,19 +54,14 @@ fileCommand('revoke')
 
 type FileFlags = FlagsOf<ReturnType<typeof fileCommand>>;
 
-interface TokenFile {
-  readonly text: string;
-  readonly entries: readonly TokenEntry[];
-}
-
 async function createToken(name: string, { scope, agent, session, expires: expiresAt, rate, ...flags }: FlagsOf<typeof createCommand>): Promise<void> {
   if (scope === undefined) throw new CliError('say what the token may do: --scope with one or more of emit, observe, control and metrics', EXIT.usage);
   // By its prefix, redaction recognises the token.
   const token = `aep_${randomBytes(32).toString('hex')}`;
   const line = tokenLine({ name, token, scopes: scope, only: { ...(agent && { agent }), ...(session && { session }) }, expiresAt, rate });
-  const { file, count } = await changeTokens(flags, ({ text, entries }) => {
+  const { file, count } = await changeTokens(flags, (text, names) => {
     if (name === 'default') throw new CliError('the name default belongs to the token in AEP_TOKEN. Choose another name', EXIT.usage);
-    if (entries.some((entry) => entry.name === name)) throw new CliError(`a token is named ${name} already. Choose another name, or run: aep token revoke ${name}`);
+    if (names.includes(name)) throw new CliError(`a token is named ${name} already. Choose another name, or run: aep token revoke ${name}`);
     return `${text.trimEnd()}\n${line}\n`.trimStart();
   });
   await print(token);
@@ -73,8 +70,8 @@ async function createToken(name: string, { scope, agent, session, expires: expir
 }
 
 async function revokeToken(name: string, flags: FileFlags): Promise<void> {
-  const { count } = await changeTokens(flags, ({ text, entries }) => {
-    if (!entries.some((entry) => entry.name === name)) throw new CliError('no token has this name. To see the names, run: aep token list');
+  const { count } = await changeTokens(flags, (text, names) => {
+    if (!names.includes(name)) throw new CliError('no token has this name. To see the names, run: aep token list');
     const others = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
     return others.join('\n');
   });
@@ -94,7 +91,7 @@ async function listTokens({ json, ...flags }: FileFlags & { readonly json?: true
 }
 
 function describeLimits({ only = {}, expiresAt, rate }: TokenEntry): string {
-  const limits = [expiresAt === undefined ? 'never expires' : `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${new Date(expiresAt).toLocaleString('sv-SE')}`];
+  const limits = [expiresAt === undefined ? 'never expires' : `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt)}`];
   if (only.agent) limits.push(`only agent ${only.agent.join(' or ')}`);
   if (only.session) limits.push(`only session ${only.session.join(' or ')}`);
   if (rate !== undefined) limits.push(`${rate} per second`);
@@ -106,7 +103,7 @@ function findFiles({ data, config, tokenFile: named }: FileFlags): { readonly fi
   return { file: values['token-file'] ?? tokenFile(values.data), data: values.data };
 }
 
-async function readTokens(file: string): Promise<TokenFile> {
+async function readTokens(file: string): Promise<{ readonly text: string; readonly entries: readonly TokenEntry[] }> {
   try {
     const text = await readPrivateFile(file);
     return { text, entries: parseTokenFile(text) };
@@ -117,7 +114,7 @@ async function readTokens(file: string): Promise<TokenFile> {
 }
 
 /** Replaces the text of the token file. Returns its path and the new number of tokens. */
-async function changeTokens(flags: FileFlags, change: (before: TokenFile) => string): Promise<{ readonly file: string; readonly count: number }> {
+async function changeTokens(flags: FileFlags, change: (text: string, names: readonly string[]) => string): Promise<{ readonly file: string; readonly count: number }> {
   const found = findFiles(flags);
   const file = await realpath(found.file).catch(() => found.file);
   makeFolder(dirname(file));
@@ -125,14 +122,15 @@ async function changeTokens(flags: FileFlags, change: (before: TokenFile) => str
   // The collector could not read the new file, and would keep its old tokens.
   if (uid !== 0 && uid !== process.getuid?.()) throw new CliError(`${file} is for another user. Run this command as the user of the collector`, EXIT.usage);
   const count = await withLock(`${file}.lock`, async () => {
-    const text = change(await readTokens(file));
+    const before = await readTokens(file);
+    const text = change(before.text, before.entries.map(({ name }) => name));
     const { length } = parseTokenFile(text);
     await replaceFile(file, text, { sync: true });
     return length;
   });
-  // Scripts use a token in their next line. If this request fails, the collector finds the change within a second.
+  // A script may use the token in its next line, so the collector has to know it before this command ends.
   const owner = await readOwnerToken(ownerTokenFile(found.data));
-  if (owner !== undefined) await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() => sleep(1500));
+  if (owner !== undefined) await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() => sleep(NOTICE_MS));
   return { file, count };
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { lstat, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
 import { hookedProjects, removeFolders, uninstallHooks } from '@aepkit/agents/hooks';
@@ -10,9 +10,8 @@ import { stopCollector } from '@aepkit/collector/running';
 import { dataFolder, hookFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
-import { usersCollector } from '../endpoint.js';
-import { MAIN_PROGRAM } from '../package-files.js';
+import { CliError, EXIT, type FlagsOf } from '../command.js';
+import { MAIN_PROGRAM, userSettings } from '../installation.js';
 import { confirm } from '../prompts.js';
 import { serviceStatus, uninstallService } from '../service/service.js';
 import { say } from '../terminal.js';
@@ -27,10 +26,10 @@ export const uninstallCommand = new Command('uninstall')
   .option('--yes', 'Do not ask. History and settings stay, unless you add --delete-data')
   .option('--delete-data', 'Delete history and settings as well')
   .addHelpText('after', '\nExample: aep uninstall --yes --delete-data');
-uninstallCommand.action(withExitCode(uninstall));
+uninstallCommand.action(uninstall);
 
-async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>): Promise<number> {
-  const data = resolve(usersCollector().data);
+async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>): Promise<void> {
+  const data = resolve(userSettings().data);
   if (yes !== true && !(await confirm('Disconnect all agents and stop aepkit?'))) throw new CliError('nothing was changed');
   const failures = await removeHooks();
   // Agents that run keep their hooks. Without these files, those do nothing, and cannot start the collector again.
@@ -57,7 +56,7 @@ async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>):
     programLeft(),
     'lines about aep in the profile of your shell, if you have added any',
   ]);
-  return failures.length === 0 ? EXIT.ok : EXIT.failure;
+  if (failures.length > 0) process.exitCode = EXIT.failure;
 }
 
 /** Removes the hooks of the user, and those that were installed in projects on this machine. Returns what went wrong, for people. */
@@ -91,17 +90,21 @@ async function confirmDeletion(places: readonly string[]): Promise<boolean> {
   return await confirm('Delete them for good?');
 }
 
+/** Deletes a folder or file of aepkit. If a folder can have other files too, only those of aepkit are deleted. */
 async function deletePlace(place: string, data: string): Promise<void> {
   // A folder that a person has chosen can be any, even the home folder. Removing only a link to one would leave the history.
   const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
   const isShared = isLinked || (place === data && !defaultFolders().includes(place)) || isInside(place, MAIN_PROGRAM);
-  const paths = isShared ? await ownFiles(place) : [place];
-  for (const path of paths) await rm(path, { recursive: true, force: true });
-  if (isShared) await rmdir(join(place, 'hook')).catch(() => undefined);
-  // aepkit may have created folders such as ~/.local/state.
+  if (isShared) {
+    for (const path of await ownFiles(place)) await rm(path, { recursive: true, force: true });
+    // `rmdir` removes only empty folders.
+    for (const folder of [join(place, 'hook'), place]) await rmdir(folder).catch(() => undefined);
+    return;
+  }
+  await rm(place, { recursive: true, force: true });
+  // aepkit may have created the parents too, such as ~/.local/state. Remove those that are empty now.
   const [top = ''] = relative(homedir(), place).split(sep);
-  if (isShared) await removeFolders(join(place, basename(place)), place);
-  else if (isInside(homedir(), place) && top.startsWith('.')) await removeFolders(place, join(homedir(), top));
+  if (isInside(homedir(), place) && top.startsWith('.')) await removeFolders(place, join(homedir(), top));
 }
 
 /** Returns what aepkit has written into a folder. Its `tokens` is a file, so a folder of that name stays. */
@@ -116,6 +119,7 @@ function isInside(folder: string, path: string): boolean {
   return path.startsWith(join(folder, sep));
 }
 
+/** Returns how to remove the program itself, which is an installed package or a clone. */
 function programLeft(): string {
   if (MAIN_PROGRAM.includes(`${sep}node_modules${sep}`)) return 'the aep command. To remove it, run: npm uninstall -g @aepkit/cli';
   return `${resolve(MAIN_PROGRAM, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`;

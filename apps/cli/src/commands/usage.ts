@@ -1,14 +1,13 @@
 import { formatCount } from '@aepkit/activity';
 import type { UsageReport, UsageRow, UsageSums } from '@aepkit/console/schemas';
-import { Command, Option } from '@commander-js/extra-typings';
+import { Option } from '@commander-js/extra-typings';
 
-import type { FlagsOf } from '../command.js';
-import { pastTime, positive, UNTIL_FLAG, URL_FLAG } from '../flags.js';
+import { clientCommand, type FlagsOf, pastTime, positive, UNTIL_FLAG } from '../command.js';
 import { HistoryClient, storedFolder } from '../history.js';
 import { column, oneLine, paint, print, shortId, stringWidth } from '../terminal.js';
 
 /** `aep usage`. */
-export const usageCommand = new Command('usage')
+export const usageCommand = clientCommand('usage')
   .description('Show how many tokens your agents used, and what they cost.')
   .addOption(new Option('--by <group>', 'Print one line for each of these. A project is a folder').choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn']).default('day'))
   .option('--since <time>', 'First day: a date, today, yesterday, or 7d for today and the six days before (default: 7d)', firstDay)
@@ -17,28 +16,24 @@ export const usageCommand = new Command('usage')
   .option('--folder <path>', 'Only sessions in exactly this folder')
   .option('--limit <n>', 'Maximum number of lines', positive, 20)
   .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
-  .option(...URL_FLAG)
-  .option('--json', 'Print one JSON object')
   .addHelpText('after', '\nExamples: aep usage --by model --since 30d\n          aep usage --by turn --limit 5');
 usageCommand.action(usage);
-
-type UsageOptions = FlagsOf<typeof usageCommand>;
 
 const MAX_NAME_COLUMNS = 40;
 
 /** Prints tokens and cost of a period. */
-async function usage(options: UsageOptions): Promise<void> {
-  const history = new HistoryClient(options);
+async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
+  const history = new HistoryClient(flags);
   const answer = await history.get<UsageReport>('usage', {
-    by: options.by === 'project' ? 'folder' : options.by,
-    limit: options.limit,
+    by: flags.by === 'project' ? 'folder' : flags.by,
+    limit: flags.limit,
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
-    agent: options.agent,
-    folder: await storedFolder(history, options.folder),
-    since: options.since ?? firstDay('7d'),
-    until: options.until,
+    agent: flags.agent,
+    folder: await storedFolder(history, flags.folder),
+    since: flags.since ?? firstDay('7d'),
+    until: flags.until,
   });
-  await print(options.json === true ? JSON.stringify(answer) : usageLines(answer, options.explain));
+  await print(flags.json === true ? JSON.stringify(answer) : usageLines(answer, flags.explain ? explanation : summary));
 }
 
 /** Returns the start of the first day. `7d` is today and the six days before it, as on the page. */
@@ -52,13 +47,14 @@ function firstDay(text: string): number {
 }
 
 /** Returns a table with a line per row, the total, and what the numbers mean. */
-export function usageLines(usage: UsageReport, explain = false): string[] {
+export function usageLines(usage: UsageReport, notesOf = summary): string[] {
   const { by, total, groups } = usage;
   if (isEmpty(total)) return ['No turns in this period.'];
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;
   const names = rows.map((row) => oneLine(nameOf(row, usage)));
-  const width = Math.min(MAX_NAME_COLUMNS, Math.max(5, ...names.map((name) => stringWidth(name))));
-  const line = (name: string, cells: readonly string[]): string => `${column(name, width)}  ${cells.map((cell, index) => cell.padStart(index === 4 ? 11 : 10)).join('')}`.trimEnd();
+  const width = Math.min(MAX_NAME_COLUMNS, Math.max('Total'.length, ...names.map((name) => stringWidth(name))));
+  // Each cell has 10 columns. The last one, the cost, has another for the + that marks unknown prices.
+  const line = (name: string, cells: readonly string[]): string => `${column(name, width)}  ${cells.map((cell, index) => cell.padStart(index === cells.length - 1 ? 11 : 10)).join('')}`.trimEnd();
   const more = groups > usage.rows.length ? [paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`)] : [];
   return [
     paint.dim(line(by.replace(/^./, (letter) => letter.toUpperCase()), ['tokens', 'cached', 'turns', 'calls', 'cost '])),
@@ -67,7 +63,7 @@ export function usageLines(usage: UsageReport, explain = false): string[] {
     paint.bold(line('Total', cellsOf(total))),
     '',
     ...(rows.reduce((sum, { turns }) => sum + turns, 0) > total.turns ? [`A turn with several ${by}s counts in each of their lines, and once in the total.`] : []),
-    ...(explain ? explanation(total) : summary(total)),
+    ...notesOf(total),
   ];
 }
 

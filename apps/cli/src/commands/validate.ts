@@ -2,9 +2,8 @@ import { formatCount } from '@aepkit/activity';
 import { type PayloadIssue, StreamValidator } from '@aepkit/taxonomy';
 import { Command } from '@commander-js/extra-typings';
 
-import { EXIT, type FlagsOf, withExitCode } from '../command.js';
-import { eventIssues, issueText } from '../event-issues.js';
-import { positive } from '../flags.js';
+import { EXIT, type FlagsOf, positive } from '../command.js';
+import { eventIssues, issueText } from '../event-text.js';
 import { readLines } from '../logs/read-lines.js';
 import { escapeText, print, say } from '../terminal.js';
 
@@ -16,26 +15,26 @@ export const validateCommand = new Command('validate')
   .option('--max-line-bytes <n>', 'Maximum length of a line in bytes (default: 1048576)', positive)
   .option('--json', 'Print each problem as a JSON object')
   .addHelpText('after', '\nExample: aep tail --json --no-follow --no-resume | aep validate -');
-validateCommand.action(withExitCode(validate));
+validateCommand.action(validate);
 
 type Issue = Pick<PayloadIssue, 'severity' | 'message'> & { readonly code: string; readonly path?: string };
 
 /** Maximum number of questions whose line is remembered. The end reports those that were never closed. */
 const MAX_REMEMBERED = 1_000_000;
 
-/** Returns exit code 1 if there is an error. Warnings do not count. */
-async function validate(file: string, flags: FlagsOf<typeof validateCommand>): Promise<number> {
+/** Prints each problem. The exit code is 1 if there is an error. Warnings do not count. */
+async function validate(file: string, flags: FlagsOf<typeof validateCommand>): Promise<void> {
   const stream = flags.stream ? new StreamValidator() : undefined;
   const questionLines = new Map<string, number>();
   const counts = { event: 0, error: 0, warning: 0 };
-  let current = 0;
-  const report = async ({ severity, code, path = '$', message }: Issue, line = current): Promise<void> => {
+  let currentLine = 0;
+  const report = async ({ severity, code, path = '$', message }: Issue, line = currentLine): Promise<void> => {
     counts[severity] += 1;
     const finding = { line, severity, code, path, message };
     await print(flags.json === true ? JSON.stringify(finding) : escapeText(`${file === '-' ? 'stdin' : file}:${line}: ${severity}: ${issueText(finding)}`));
   };
   for await (const item of readLines([file], flags.maxLineBytes)) {
-    current = item.line;
+    currentLine = item.line;
     if (item.type === 'blank') await report({ severity: 'warning', code: 'blank-line', message: 'a log must not have blank lines' });
     if (item.type === 'note' && item.code === 'byte-order-mark') await report({ ...item, severity: 'warning', message: 'the file begins with a byte-order mark' });
     if (item.type === 'bad') await report({ ...item, severity: 'error' });
@@ -43,10 +42,10 @@ async function validate(file: string, flags: FlagsOf<typeof validateCommand>): P
     if (item.type !== 'event') continue;
     counts.event += 1;
     const { event } = item.event;
-    if (event.type === 'attention.requested' && questionLines.size < MAX_REMEMBERED) questionLines.set(event.id, current);
+    if (event.type === 'attention.requested' && questionLines.size < MAX_REMEMBERED) questionLines.set(event.id, currentLine);
     for (const issue of [...eventIssues(event), ...(stream?.push(event) ?? [])]) await report(issue);
   }
   for (const issue of stream?.end() ?? []) await report(issue, questionLines.get(issue.eventId));
   say(`${formatCount(counts.event, 'Event')}, ${formatCount(counts.error, 'error')}, ${formatCount(counts.warning, 'warning')}`);
-  return counts.error === 0 ? EXIT.ok : EXIT.failure;
+  if (counts.error > 0) process.exitCode = EXIT.failure;
 }

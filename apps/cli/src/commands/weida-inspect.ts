@@ -1,11 +1,10 @@
 import { createReadStream, existsSync } from 'node:fs';
 
 import { formatCount } from '@aepkit/activity';
-import { type Frame, FrameReader, WeidaDecodeError } from '@aepkit/weida-codec';
+import { FrameReader, WeidaDecodeError } from '@aepkit/weida-codec';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, withExitCode } from '../command.js';
-import { positive } from '../flags.js';
+import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import { escapeText, print, say } from '../terminal.js';
 
 /** `aep weida inspect`. */
@@ -16,24 +15,20 @@ export const inspectCommand = new Command('inspect')
   .option('--max-header-bytes <n>', 'Maximum size of a header in bytes', positive)
   .option('--json', 'Print each line as a JSON object')
   .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74');
-inspectCommand.action(withExitCode(inspect));
+inspectCommand.action(inspect);
 
-/** One line of output. `at` is an offset in the input, in bytes. */
-type Finding =
-  | { readonly type: 'frame'; readonly at: number; readonly headerAt: number; readonly headerLength: number; readonly frame: Frame }
-  | { readonly type: 'payload' | 'ignored'; readonly at: number; readonly length: number }
-  | { readonly type: 'record'; readonly at: number; readonly level: number | bigint; readonly offset: number | bigint }
-  | { readonly type: 'error'; readonly at: number; readonly code: string; readonly clause: string; readonly scope: string; readonly message: string };
+/** One line of output with `--json`. `at` is an offset in the input, in bytes. The specification of weida calls bytes octets. */
+type Finding = { readonly type: string; readonly at: number } & Record<string, unknown>;
 
 /** First byte of every stream. */
 const MAGIC = 0x57;
 
 /**
  * Prints the frames of a weida stream with their offsets, and the first error. The input is a file, standard input (`-`) or hex digits. A file can
- * also contain hex digits, and several streams if each ends with its header. Returns exit code 1 if there is an error.
+ * also contain hex digits, and several streams if each ends with its header. The exit code is 1 if there is an error.
  */
-async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<typeof inspectCommand>): Promise<number> {
-  const show = (finding: Finding) => print(json === true ? JSON.stringify(finding, wireValue) : escapeText(`${String(finding.at).padStart(8)}  ${words(finding)}`));
+async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<typeof inspectCommand>): Promise<void> {
+  const show = (finding: Finding, text: string) => print(json === true ? JSON.stringify(finding, wireValue) : escapeText(`${String(finding.at).padStart(8)}  ${text}`));
   const counts = { frames: 0, octets: 0 };
   const summary = (): string => `${formatCount(counts.frames, 'frame')}, ${formatCount(counts.octets, 'octet')}`;
   let reader = new FrameReader({ stream, maxHeaderBytes });
@@ -56,46 +51,34 @@ async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<
       const at = base + event.at;
       if (event.type === 'frame') {
         counts.frames += 1;
-        await show({ type: 'frame', at: base, headerAt: at, headerLength: event.length, frame: event.frame });
-      } else if (event.type === 'record') await show({ type: 'record', at, ...event.record });
+        const { kind, ...fields } = event.frame;
+        const text = `${kind}, header of ${event.length} octets at ${at}: ${JSON.stringify(fields, wireValue)}`;
+        await show({ type: 'frame', at: base, headerAt: at, headerLength: event.length, frame: event.frame }, text);
+      } else if (event.type === 'record') await show({ type: 'record', at, ...event.record }, `record: level ${event.record.level}, offset ${event.record.offset}`);
       else rest = { type: 'payload', at };
     }
   }
 
   try {
-    for await (const chunk of open(input)) {
+    for await (const chunk of readInput(input)) {
       const start = counts.octets;
       counts.octets += chunk.length;
       let index = 0;
       for (; index < chunk.length && rest === undefined; index += 1) await readByte(chunk.readUInt8(index), start + index);
       if (rest?.type === 'payload') reader.push(chunk.subarray(index));
     }
-    if (rest !== undefined) await show({ ...rest, length: counts.octets - rest.at });
+    if (rest !== undefined) {
+      const length = counts.octets - rest.at;
+      await show({ ...rest, length }, `${rest.type}: ${length} octets${rest.type === 'ignored' ? ' after a frame that ends with its header' : ''}`);
+    }
     reader.end();
     say(summary());
-    return EXIT.ok;
   } catch (error) {
     if (!(error instanceof WeidaDecodeError)) throw error;
-    await show({ type: 'error', at: base + error.offset, code: error.code, clause: error.clause, scope: error.scope, message: error.detail });
+    const { offset, code, clause, scope, detail: message } = error;
+    await show({ type: 'error', at: base + offset, code, clause, scope, message }, `error: ${code}: ${message} [${clause}], costs the ${scope}`);
     say(`${summary()}, then an error`);
-    return EXIT.failure;
-  }
-}
-
-function words(finding: Finding): string {
-  switch (finding.type) {
-    case 'frame': {
-      const { kind, ...fields } = finding.frame;
-      return `${kind}, header of ${finding.headerLength} octets at ${finding.headerAt}: ${JSON.stringify(fields, wireValue)}`;
-    }
-    case 'record':
-      return `record: level ${finding.level}, offset ${finding.offset}`;
-    case 'payload':
-      return `payload: ${finding.length} octets`;
-    case 'ignored':
-      return `ignored: ${finding.length} octets after a frame that ends with its header`;
-    case 'error':
-      return `error: ${finding.code}: ${finding.message} [${finding.clause}], costs the ${finding.scope}`;
+    process.exitCode = EXIT.failure;
   }
 }
 
@@ -106,7 +89,7 @@ function wireValue(_name: string, value: unknown): unknown {
 }
 
 /** Yields the bytes of the file with this name, or of the hex digits. */
-async function* open(input: string): AsyncGenerator<Buffer> {
+async function* readInput(input: string): AsyncGenerator<Buffer> {
   if (input !== '-' && !existsSync(input)) {
     const digits = input.replaceAll(/[\s:]/g, '');
     if (!/^(?:[0-9a-f]{2})+$/i.test(digits)) throw new CliError(`${input} does not exist. Name a file, or give pairs of hex digits`, EXIT.usage);
@@ -114,12 +97,13 @@ async function* open(input: string): AsyncGenerator<Buffer> {
     return;
   }
   const source: AsyncIterable<Buffer> = input === '-' ? process.stdin : createReadStream(input);
-  let text: boolean | undefined;
+  let isHex: boolean | undefined;
+  /** First digit of a byte whose second digit is in the next chunk. */
   let odd = '';
   for await (const chunk of source) {
     // No stream starts with a hex digit, so a file that starts with one contains hex digits.
-    text ??= /^[0-9a-f\s]*$/i.test(chunk.toString('latin1'));
-    if (!text) {
+    isHex ??= /^[0-9a-f\s]*$/i.test(chunk.toString('latin1'));
+    if (!isHex) {
       yield chunk;
       continue;
     }

@@ -3,13 +3,12 @@ import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 
 import { MAX_TIMER_MS } from '@aepkit/envelope/internal';
-import { connect, type ConnectOptions, type Message, type Messages, type Peer, type Publisher, serve, type Status, unixAddress, WeidaError, type WeidaErrorCode } from '@aepkit/weida';
+import { connect, type Message, type Messages, type Peer, type Publisher, serve, type Status, unixAddress, WeidaError, type WeidaErrorCode } from '@aepkit/weida';
 import { LEVEL } from '@aepkit/weida-codec';
 import { Broker, consume, type Delivery } from '@aepkit/weida/broker';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, interruptSignal } from '../command.js';
-import { positive } from '../flags.js';
+import { CliError, EXIT, type FlagsOf, interruptSignal, positive } from '../command.js';
 import { escapeText, print, say } from '../terminal.js';
 import { inspectCommand } from './weida-inspect.js';
 
@@ -21,9 +20,9 @@ const MAX_PRINTED_BYTES = 8_388_608;
 
 const EXIT_CODES: Partial<Record<WeidaErrorCode, number>> = {
   'invalid-argument': EXIT.usage,
-  rejected: EXIT.refused,
-  'unknown-endpoint': EXIT.refused,
-  unsupported: EXIT.refused,
+  rejected: EXIT.rejected,
+  'unknown-endpoint': EXIT.rejected,
+  unsupported: EXIT.rejected,
   timeout: EXIT.timeout,
 };
 
@@ -60,45 +59,39 @@ const subCommand = new Command('sub')
 /** `aep weida`. */
 export const weidaCommand = new Command('weida')
   .description('Send, receive and inspect messages of the weida wire protocol.')
-  .addCommand(serveCommand.action(runServer))
-  .addCommand(sendCommand('request').description('Send a request and print its reply.').action(request))
-  .addCommand(sendCommand('push').description('Send a message that has no reply.').action(push))
-  .addCommand(subCommand.action(subscribe))
+  .addCommand(serveCommand.action(withAddress(runServer)))
+  .addCommand(sendCommand('request').description('Send a request and print its reply.').action(withAddress(request)))
+  .addCommand(sendCommand('push').description('Send a message that has no reply.').action(withAddress(push)))
+  .addCommand(subCommand.action(withAddress(subscribe)))
   .addCommand(inspectCommand)
   .addHelpText('after', '\nExample, in two terminals:\n  aep weida serve app.sock --echo /echo\n  aep weida request app.sock /echo hello');
 
 const warn = (error: unknown): void => say(`aep: ${error instanceof Error ? error.message : String(error)}`);
 
-/** Runs a command with the full address, and maps its errors to exit codes. */
-async function withAddress(given: string, run: (address: string) => Promise<void>): Promise<void> {
-  try {
-    await run(given.includes('://') ? given : unixAddress(given));
-  } catch (error) {
-    if (!(error instanceof WeidaError)) throw error;
-    const warning = error.indeterminate ? '. The server may have processed the message' : '';
-    throw new CliError(`${error.code}: ${error.message}${warning}`, EXIT_CODES[error.code]);
-  }
-}
-
-function withPeer(given: string, options: ConnectOptions, run: (peer: Peer) => Promise<void>): Promise<void> {
-  return withAddress(given, async (address) => {
-    const peer = connect(address, options);
-    await run(peer).finally(() => peer.close());
-  });
+/** Returns the action of a command. It passes the full address to `run`, and maps errors to exit codes. */
+function withAddress<Args extends unknown[]>(run: (address: string, ...args: Args) => Promise<void>) {
+  return async (fileOrAddress: string, ...args: Args): Promise<void> => {
+    try {
+      await run(fileOrAddress.includes('://') ? fileOrAddress : unixAddress(fileOrAddress), ...args);
+    } catch (error) {
+      if (!(error instanceof WeidaError)) throw error;
+      const warning = error.indeterminate ? '. The server may have processed the message' : '';
+      throw new CliError(`${error.code}: ${error.message}${warning}`, EXIT_CODES[error.code]);
+    }
+  };
 }
 
 /** Connects for one message. */
-async function send(given: string, flags: SendFlags, run: (peer: Peer, timeoutMs: number) => Promise<void>): Promise<void> {
+async function send(address: string, flags: SendFlags, run: (peer: Peer, timeoutMs: number) => Promise<void>): Promise<void> {
   const timeoutMs = Math.min(flags.timeout * 1000, MAX_TIMER_MS);
   const lateErrors: Error[] = [];
-  return withPeer(given, { reconnect: false, idleTimeoutMs: timeoutMs, onError: (error) => lateErrors.push(error) }, async (peer) => {
-    await run(peer, timeoutMs).finally(() => process.stdin.destroy());
-    if (lateErrors[0] !== undefined) throw lateErrors[0];
-  });
+  await using peer = connect(address, { reconnect: false, idleTimeoutMs: timeoutMs, onError: (error) => lateErrors.push(error) });
+  await run(peer, timeoutMs).finally(() => process.stdin.destroy());
+  if (lateErrors[0] !== undefined) throw lateErrors[0];
 }
 
-function request(given: string, path: string, data: string | undefined, flags: SendFlags): Promise<void> {
-  return send(given, flags, async (peer, timeoutMs) => {
+function request(address: string, path: string, data: string | undefined, flags: SendFlags): Promise<void> {
+  return send(address, flags, async (peer, timeoutMs) => {
     const reply = await peer.request(path, data === '-' ? process.stdin : data, { ...flags, timeoutMs });
     const decoder = new StringDecoder();
     let isLineOpen = false;
@@ -109,52 +102,47 @@ function request(given: string, path: string, data: string | undefined, flags: S
       if (!process.stdout.write(output)) await once(process.stdout, 'drain');
     }
     if (isLineOpen) await print('');
+    // A queue replies without a payload. Its header says that it has the message.
     if ((reply.header.achieved ?? 0) >= LEVEL.accepted) say('accepted');
   });
 }
 
-function push(given: string, path: string, data: string | undefined, flags: SendFlags): Promise<void> {
-  return send(given, flags, async (peer, timeoutMs) => {
+function push(address: string, path: string, data: string | undefined, flags: SendFlags): Promise<void> {
+  return send(address, flags, async (peer, timeoutMs) => {
     await peer.push(path, data === '-' ? process.stdin : (data ?? ''), { ...flags, timeoutMs });
     if (!(await peer.drain(timeoutMs))) throw new CliError('the server did not take the message in time. Check that it reads this path', EXIT.timeout);
   });
 }
 
-function subscribe(given: string, path: string, filter: string | undefined, flags: FlagsOf<typeof subCommand>): Promise<void> {
+async function subscribe(address: string, path: string, filter: string | undefined, flags: FlagsOf<typeof subCommand>): Promise<void> {
   let last: Status['type'] = 'connected';
   const onStatus = (status: Status): void => {
     if (status.type !== last) say(status.type === 'connected' ? 'connected' : `not connected: ${status.error.message}`);
     last = status.type;
   };
   const signal = interruptSignal();
-  return withPeer(given, { onStatus, onError: warn }, async (peer) => {
-    const messages = flags.queue ? consume(peer, path, { filter, signal, credit: 1 }) : peer.subscribe(path, filter, { signal });
-    // The loop throws the same error.
-    messages.ready.then(() => say(`subscribed to ${path}`)).catch(() => undefined);
-    await printMessages(messages, flags);
-  });
+  await using peer = connect(address, { onStatus, onError: warn });
+  const messages = flags.queue ? consume(peer, path, { filter, signal, credit: 1 }) : peer.subscribe(path, filter, { signal });
+  // If subscribing fails, `printMessages` throws the same error.
+  messages.ready.then(() => say(`subscribed to ${path}`)).catch(() => undefined);
+  await printMessages(messages, flags);
 }
 
-function runServer(given: string, flags: FlagsOf<typeof serveCommand>): Promise<void> {
+async function runServer(address: string, flags: FlagsOf<typeof serveCommand>): Promise<void> {
   const { echo = [], pull = [], queue = [], publish } = flags;
   if (echo.length + pull.length + queue.length === 0 && publish === undefined) {
     throw new CliError('the server needs a path. Add --echo, --pull, --publish or --queue, for example --echo /echo', EXIT.usage);
   }
   const signal = interruptSignal();
-  return withAddress(given, async (address) => {
-    const stopped = once(signal, 'abort');
-    const server = await serve(address, { onError: warn });
-    try {
-      for (const path of echo) server.reply(path, (message) => message);
-      for (const path of pull) printMessages(server.pull(path), flags).catch(warn);
-      new Broker(server, Object.fromEntries(queue.map((path) => [path, {}])));
-      if (publish !== undefined) publishLines(server.publisher(publish), signal).catch(warn);
-      say(`listening at ${address}`);
-      await stopped;
-    } finally {
-      await server.close();
-    }
-  });
+  const stopped = once(signal, 'abort');
+  await using server = await serve(address, { onError: warn });
+  for (const path of echo) server.reply(path, (message) => message);
+  for (const path of pull) printMessages(server.pull(path), flags).catch(warn);
+  // The broker adds its queues to the server.
+  new Broker(server, Object.fromEntries(queue.map((path) => [path, {}])));
+  if (publish !== undefined) publishLines(server.publisher(publish), signal).catch(warn);
+  say(`listening at ${address}`);
+  await stopped;
 }
 
 async function publishLines(publisher: Publisher, signal: AbortSignal): Promise<void> {

@@ -48,6 +48,11 @@ export function expectMembers(subject: string, actual: unknown, expected: Messag
   expectEqual(subject, Object.fromEntries(Object.keys(expected).map((key) => [key, own(actual, key)])), expected);
 }
 
+/** Throws unless the value is a list of versions that includes 0.1. */
+export function expectVersions(subject: string, versions: unknown): void {
+  if (!Array.isArray(versions) || !versions.includes('0.1')) expectEqual(subject, versions, ['0.1']);
+}
+
 /** A stream or a WebSocket. */
 export interface Reader {
   /** Returns the next message, or undefined at the end. `subject` names it in errors. */
@@ -76,6 +81,7 @@ export class Probe {
     this.#discovery = discovery;
   }
 
+  /** Closes all connections. */
   close(): void {
     this.#end.abort();
   }
@@ -107,6 +113,7 @@ export class Probe {
     return { status: response.status, type, body: isStream ? undefined : await this.#wait(`the body from ${url.pathname}`, responseObject(response)) };
   }
 
+  /** Posts Events, and returns the response. A string is sent as it is. */
   post(events: readonly (Message | string)[], headers: Readonly<Record<string, string>> = {}) {
     const body = events.map((event) => (typeof event === 'string' ? event : JSON.stringify(event))).join('\n');
     return this.request(this.url('events'), body, { 'aep-version': '0.1', 'content-type': events.length === 1 ? 'application/json' : 'application/x-ndjson', ...headers });
@@ -115,6 +122,7 @@ export class Probe {
   /** Posts Events that the endpoint must accept. */
   async emit(...events: readonly (Message | string)[]): Promise<void> {
     const { status } = await this.post(events);
+    // An endpoint may answer a batch line by line, with 207.
     if (status !== 207 || events.length === 1) expectEqual('status for valid Events', status, 202);
   }
 
@@ -128,6 +136,7 @@ export class Probe {
         const message = await reader.next(`the Event with seq ${String(last.seq)}`);
         if (message === undefined) throw new Error('the endpoint ended a subscription before its last Event');
         if (message.id === last.id) return events;
+        // Types of Events have a dot. Other frames of a WebSocket do not.
         if (String(message.type).includes('.')) events.push(message);
       }
     };

@@ -1,7 +1,6 @@
 import { own } from '@aepkit/envelope/internal';
 
-import { AGENT, type Check, expectEqual, expectMembers, type Message, type Probe, Skipped, type Socket } from './probe.js';
-import { expectVersions } from './request-checks.js';
+import { AGENT, type Check, expectEqual, expectMembers, expectVersions, type Message, type Probe, Skipped, type Socket } from './probe.js';
 
 const CONTROL = { accepts: ['control.cancel'] };
 

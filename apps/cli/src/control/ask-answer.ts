@@ -1,49 +1,52 @@
+import { createInterface } from 'node:readline';
+
 import { checkAnswer } from '@aepkit/control';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { elementsOf, own, ownString } from '@aepkit/envelope/internal';
+import { elementsOf, own, ownString, type Wakeup } from '@aepkit/envelope/internal';
 import { type FormField, formOf } from '@aepkit/taxonomy';
 
+import { EXIT } from '../command.js';
 import { escapeText } from '../terminal.js';
-import { type Choice, choicesOf, choiceText } from './request-text.js';
+import { type Choice, choicesOf, choiceText } from './requests.js';
 
 /** A conversation with a person. */
-export interface Talk {
+export interface Dialogue {
   /** Asks for a line. Undefined if the input has ended. */
   ask(question: string): Promise<string | undefined>;
   tell(line: string): void;
 }
 
 /** An answer, or the wish to skip the question or quit. */
-export type Asked = JsonObject | 'skip' | 'quit';
+export type Reply = JsonObject | 'skip' | 'quit';
 
 /** Asks a person for the answer to a question, until it is valid. */
-export async function askAnswer(event: AepEvent, talk: Talk): Promise<Asked> {
-  const { prompt, read } = questionOf(event, talk);
+export async function askAnswer(event: AepEvent, dialogue: Dialogue): Promise<Reply> {
+  const { prompt, read } = questionOf(event, dialogue);
   for (;;) {
-    const line = (await talk.ask(`${prompt} (s skips, q quits): `)) ?? 'q';
+    const line = (await dialogue.ask(`${prompt} (s skips, q quits): `)) ?? 'q';
     if (line.trim() === 'q') return 'quit';
     const answer = line.trim() === 's' ? 'skip' : await read(line);
     if (answer === undefined) continue;
     if (typeof answer === 'string') return answer;
     const verdict = checkAnswer(event, answer);
     if (verdict.type === 'valid') return answer;
-    talk.tell(escapeText(verdict.detail));
+    dialogue.tell(escapeText(verdict.detail));
   }
 }
 
 /** Introduces a question. Returns its prompt, and a function that reads the line after it. That returns undefined to ask again. */
-function questionOf({ data }: AepEvent, talk: Talk): { prompt: string; read: (line: string) => Asked | Promise<Asked> | undefined } {
-  const options = listChoices(data?.options, talk);
-  if (options.length > 0) return { prompt: `answer 1-${options.length}, and a reason if you like`, read: (line) => readOption(options, line, talk) };
-  if (data?.kind === 'form') return { prompt: 'enter y to fill in this form', read: (line) => (booleanOf(line) === true ? askForm(data.fields, talk) : 'skip') };
+function questionOf({ data }: AepEvent, dialogue: Dialogue): { prompt: string; read: (line: string) => Reply | Promise<Reply> | undefined } {
+  const options = listChoices(data?.options, dialogue);
+  if (options.length > 0) return { prompt: `answer 1-${options.length}, and a reason if you like`, read: (line) => readOption(options, line, dialogue) };
+  if (data?.kind === 'form') return { prompt: 'enter y to fill in this form', read: (line) => (booleanOf(line) === true ? askForm(data.fields, dialogue) : 'skip') };
   const isPermission = data?.kind === 'permission';
-  if (isPermission) talk.tell('this prompt has no options. You can answer with text, but that does not permit anything');
+  if (isPermission) dialogue.tell('this prompt has no options. You can answer with text, but that does not permit anything');
   return { prompt: 'answer with a line of text', read: (text) => (isPermission && text.trim() === '' ? 'skip' : { text }) };
 }
 
-function listChoices(list: unknown, talk: Talk): readonly Choice[] {
+function listChoices(list: unknown, dialogue: Dialogue): readonly Choice[] {
   const choices = choicesOf(list);
-  for (const [index, choice] of choices.entries()) talk.tell(`  ${index + 1}  ${choiceText(choice)}`);
+  for (const [index, choice] of choices.entries()) dialogue.tell(`  ${index + 1}  ${choiceText(choice)}`);
   return choices;
 }
 
@@ -52,29 +55,29 @@ function chosenId(choices: readonly Choice[], word: string): string | undefined 
   return (/^\d{1,4}$/.test(word) ? choices[Number(word) - 1] : choices.find(({ id }) => id === word))?.id;
 }
 
-function readOption(options: readonly Choice[], line: string, talk: Talk): JsonObject | undefined {
+function readOption(options: readonly Choice[], line: string, dialogue: Dialogue): JsonObject | undefined {
   const [, word, text = ''] = /^(\S+)\s*(.*)$/.exec(line.trim()) ?? [];
   if (word === undefined) return undefined;
   const option = chosenId(options, word);
   if (option !== undefined) return text === '' ? { option } : { option, text };
-  talk.tell(`${escapeText(word)} is not an option`);
+  dialogue.tell(`${escapeText(word)} is not an option`);
   return undefined;
 }
 
-async function askForm(fields: unknown, talk: Talk): Promise<Asked> {
+async function askForm(fields: unknown, dialogue: Dialogue): Promise<Reply> {
   const values = new Map<string, JsonValue>();
   for (const [id, field] of formOf(fields)) {
     const spec = elementsOf(fields).findLast((each) => own(each, 'id') === id);
     const label = ownString(spec, 'label') ?? '';
-    talk.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);
-    const { hint, parse } = inputOf(field, listChoices(own(spec, 'choices'), talk));
+    dialogue.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);
+    const { hint, parse } = inputOf(field, listChoices(own(spec, 'choices'), dialogue));
     while (!values.has(id)) {
-      const line = await talk.ask(`  ${hint}${field.required ? '' : ', or empty to skip it'}: `);
+      const line = await dialogue.ask(`  ${hint}${field.required ? '' : ', or empty to skip it'}: `);
       if (line === undefined) return 'quit';
       const isEmpty = line.trim() === '';
       if (isEmpty && !field.required) break;
       const value = isEmpty ? undefined : parse(line);
-      if (value === undefined) talk.tell(isEmpty ? '  this field is required' : '  this value is not valid');
+      if (value === undefined) dialogue.tell(isEmpty ? '  this field is required' : '  this value is not valid');
       else values.set(id, value);
     }
   }
@@ -102,4 +105,43 @@ function inputOf({ type, multi, other, min, max }: FormField, choices: readonly 
 function booleanOf(line: string): boolean | undefined {
   if (/^(y|yes|true)$/i.test(line.trim())) return true;
   return /^(n|no|false)$/i.test(line.trim()) ? false : undefined;
+}
+
+/**
+ * Opens standard input for answers. In a terminal, only a line that is typed after a question answers it. In a script, the lines answer the
+ * questions in their order. A menu would not do here: one stray Enter would allow a command.
+ *
+ * @param changed is woken by each line, and by the end of the input
+ */
+export function openInput(isTerminal: boolean, changed: Wakeup) {
+  const reader = createInterface({ input: process.stdin, output: process.stdout, terminal: isTerminal });
+  const lines: string[] = [];
+  let isClosed = false;
+  reader.on('line', (line) => lines.push(line));
+  reader.on('close', () => (isClosed = true));
+  for (const event of ['line', 'close']) reader.on(event, () => changed.wake());
+  reader.on('SIGINT', () => {
+    process.exitCode = EXIT.interrupted;
+    process.stdout.write('\n');
+    reader.close();
+  });
+  const hasEnded = (): boolean => isClosed && (isTerminal || lines.length === 0);
+
+  /** Returns the next line. Undefined if the input ends first, or `isOver` becomes true. */
+  async function ask(question: string, isOver = () => false): Promise<string | undefined> {
+    if (hasEnded()) return undefined;
+    reader.setPrompt(question);
+    if (isTerminal) {
+      lines.length = 0;
+      // Ctrl-E and Ctrl-U delete the unfinished line.
+      for (const name of ['e', 'u']) reader.write(null, { ctrl: true, name });
+      reader.prompt();
+    } else {
+      process.stdout.write(question);
+    }
+    while (lines.length === 0 && !isClosed && !isOver()) await changed.wait();
+    return lines.shift();
+  }
+
+  return { ask, hasEnded, [Symbol.dispose]: () => reader.close() };
 }

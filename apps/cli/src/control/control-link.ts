@@ -14,7 +14,7 @@ const SOURCE = sourceUri({ host: 'localhost', agent: CONTROL_AGENT });
 
 /** Options of {@link openLink}. */
 interface LinkOptions {
-  /** Filter of the subscription. It must match acks. */
+  /** Filter of the subscription. It must match the answers of the agent, `control.accepted` and `control.rejected`. */
   readonly filter: JsonObject;
   /** Receives every Event. `isResult`: the Event names a command of this link as its cause. */
   readonly onEvent?: (wire: WireEvent, isResult: boolean) => void;
@@ -69,7 +69,7 @@ export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWin
   try {
     void listen();
     checkOpen(endpoint, await opened.promise);
-    if (!(await subscription.opened)) throw new CliError(`${endpoint.url} does not allow reading its Events. Use a token with the scope observe`, EXIT.refused);
+    if (!(await subscription.opened)) throw new CliError(`${endpoint.url} does not allow reading its Events. Use a token with the scope observe`, EXIT.rejected);
     return { client, send, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
@@ -84,10 +84,10 @@ export function checkOpen(endpoint: Endpoint, status: SocketStatus): void {
 }
 
 function rejectedError({ url }: Endpoint, { code, detail }: { readonly code: string; readonly detail: string }): CliError {
-  return new CliError(`${url} rejects the connection: ${code}: ${detail}. Check the URL, and AEP_TOKEN or --token-file`, EXIT.refused);
+  return new CliError(`${url} rejects the connection: ${code}: ${detail}. Check the URL, and AEP_TOKEN or --token-file`, EXIT.rejected);
 }
 
-/** Returns the time that the agent of a session declares. Undefined unless exactly one agent has the session. */
+/** Returns how long the agent of a session may take to accept a command, in milliseconds. Undefined unless exactly one agent has the session. */
 async function windowOf(client: SocketClient, session: string): Promise<number | undefined> {
   const claims = (await client.roster().catch(() => [])).filter((entry) => entry.session === session);
   return claims.length === 1 ? ackWindowOf(claims[0]?.control) : undefined;
@@ -102,18 +102,13 @@ export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGe
   }
 }
 
-/** Returns the outcome of a command for people. */
+/** Returns the outcome of a command for people. `rejected` comes from the agent, `refused` from the collector or relay. */
 export function outcomeText(outcome: CommandOutcome): string {
-  switch (outcome.type) {
-    case 'accepted':
-      return 'accepted';
-    case 'rejected':
-      return escapeText(`rejected by the agent: ${outcome.reason ?? 'no reason given'}${outcome.detail === undefined ? '' : `: ${outcome.detail}`}`);
-    case 'refused':
-      return escapeText(`rejected: ${outcome.code}${HINTS[outcome.code] ?? ''}${outcome.detail === undefined || outcome.detail === '' ? '' : ` (${outcome.detail})`}`);
-    case 'timeout':
-      return 'no answer in time. The agent may still obey the command';
-  }
+  if (outcome.type === 'accepted') return 'accepted';
+  if (outcome.type === 'timeout') return 'no answer in time. The agent may still obey the command';
+  const { detail = '' } = outcome;
+  if (outcome.type === 'rejected') return escapeText(`rejected by the agent: ${outcome.reason ?? 'no reason given'}${detail && `: ${detail}`}`);
+  return escapeText(`rejected: ${outcome.code}${HINTS[outcome.code] ?? ''}${detail && ` (${detail})`}`);
 }
 
 /** Explanations of the codes for people (AEP-0004 §4.2). */
@@ -125,7 +120,6 @@ const HINTS: Readonly<Record<string, string | undefined>> = {
 };
 
 /** Returns the outcome of a command as JSON. */
-export function outcomeJson(id: string, session: string, outcome: CommandOutcome): string {
-  const { type, ...rest } = outcome;
+export function outcomeJson(id: string, session: string, { type, ...rest }: CommandOutcome): string {
   return exactJson({ command: id, session, result: type, ...rest });
 }

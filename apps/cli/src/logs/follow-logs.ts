@@ -7,12 +7,11 @@ import type { WireEvent } from '@aepkit/envelope';
 import { delay, systemTimers } from '@aepkit/envelope/internal';
 
 import { CliError, EXIT } from '../command.js';
-import { issueText } from '../event-issues.js';
+import { issueText } from '../event-text.js';
 import { say, sayOnce } from '../terminal.js';
-import { localFilter } from './export-source.js';
 import { logsBelow } from './find-logs.js';
 import { logPositions, type PositionFile } from './positions.js';
-import { type Line, MAX_LINE_BYTES, readLines } from './read-lines.js';
+import { type Line, localFilter, MAX_LINE_BYTES, readLines } from './read-lines.js';
 
 /** Minimum time between two checks of a folder, in milliseconds. */
 const MIN_INTERVAL_MS = 500;
@@ -54,7 +53,8 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
     }
   }
 
-  function readLog(path: string, once: boolean): AsyncGenerator<WireEvent> {
+  /** Yields the Events of one log. With `once`, it stops at the end of the file. */
+  function readLog(path: string, { once }: { readonly once: boolean }): AsyncGenerator<WireEvent> {
     const log = relative(root, path);
     const follower = followJsonl(path, { once, ...(once && { watch: false }), from: positions.get(log) ?? start, signal, maxLineBytes: MAX_LINE_BYTES });
     return eventsOf(path, track(log, follower));
@@ -69,7 +69,7 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
       const log = relative(root, path);
       states.set(log, await stateOf(files));
       try {
-        if (states.get(log) !== before.get(log)) yield* readLog(path, true);
+        if (states.get(log) !== before.get(log)) yield* readLog(path, { once: true });
       } catch (error) {
         if (!(error instanceof JsonlFollowError)) throw error;
         sayOnce(error.message);
@@ -93,8 +93,8 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
     const stats = await stat(root).catch(() => undefined);
     if (stats === undefined && !follow) throw new CliError(`${root} does not exist. To wait for it, leave out --no-follow`, EXIT.usage);
     const isFolder = stats?.isDirectory() === true;
-    if (lines !== undefined && stats !== undefined) yield* await lastOf(isFolder ? readChangedLogs() : readLog(root, true), lines, isFolder);
-    yield* isFolder ? followFolder() : readLog(root, !follow);
+    if (lines !== undefined && stats !== undefined) yield* await lastOf(isFolder ? readChangedLogs() : readLog(root, { once: true }), lines, isFolder);
+    yield* isFolder ? followFolder() : readLog(root, { once: !follow });
   } catch (error) {
     throw error instanceof JsonlFollowError ? new CliError(`cannot follow ${root}: ${error.message}. Name a log file that you can read`, EXIT.usage) : error;
   } finally {
@@ -112,6 +112,7 @@ async function lastOf(events: AsyncIterable<WireEvent>, count: number, byTime: b
   };
   for await (const wire of events) {
     kept.push(wire);
+    // Cut the list only now and then, because that sorts it.
     if (kept.length >= 2 * count + 100) kept = last();
   }
   return last();

@@ -1,11 +1,12 @@
 import { createReadStream } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 
+import { FilterError, parseFilter } from '@aepkit/attr-match';
 import { type JsonlItem, JsonlReader } from '@aepkit/binding-jsonl/reader';
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope';
+import { DEFAULT_MAX_BYTES, type WireEvent } from '@aepkit/envelope';
 import { timeMs } from '@aepkit/envelope/internal';
 
-import { unreadable } from '../command.js';
+import { CliError, EXIT, unreadable } from '../command.js';
 
 /** Maximum length of a line for `import` and `tail`, in bytes. The collector has its own limit. */
 export const MAX_LINE_BYTES = 67_108_864;
@@ -61,7 +62,7 @@ export async function* mergeByTime(logs: readonly AsyncGenerator<Line, void>[]):
   }
 }
 
-/** Within a millisecond, Events with a position come first: the others refer to them. */
+/** Returns the sort key of a line. Within a millisecond, Events with a position come first: the others refer to them. */
 function rankOf(line: Line): number {
   if (line.type !== 'event') return -Infinity;
   const { time, seq } = line.event.event;
@@ -80,4 +81,14 @@ export async function* inBatches<T>(items: AsyncIterable<T>, batchSize: number, 
     size = 0;
   }
   if (batch.length > 0) yield batch;
+}
+
+/** Returns a function that checks whether an Event matches a filter. Throws CliError if the filter is invalid. */
+export function localFilter(text = '{}'): (wire: WireEvent) => boolean {
+  try {
+    const filter = parseFilter(text);
+    return ({ event }) => filter.matches(event);
+  } catch (error) {
+    throw error instanceof FilterError ? new CliError(`invalid filter: ${error.message}`, EXIT.usage) : error;
+  }
 }

@@ -50,23 +50,24 @@ export function serviceManager(user: UserEnvironment): ServiceManager {
 
 function systemd(user: UserEnvironment): ServiceManager {
   const systemctl = (...args: string[]): CommandLine => ['systemctl', '--user', ...args];
-  const literal = (text: string): string => text.replaceAll('%', '%%');
-  const string = (text: string): string => JSON.stringify(literal(text));
-  const quote = (path: string): string => string(path).replaceAll('$', '$$$$');
+  // In a unit, `%` starts a placeholder, and in a command `$` starts a variable. Each is escaped by writing it twice.
+  const escapePercent = (text: string): string => text.replaceAll('%', '%%');
+  const literal = (text: string): string => JSON.stringify(escapePercent(text));
+  const quote = (path: string): string => literal(path).replaceAll('$', '$$$$');
   return {
     title: 'systemd',
     file: join(dirname(dirname(settingsFile(user))), 'systemd', 'user', 'aepkit.service'),
     encoding: 'utf8',
     log: 'journalctl --user-unit aepkit',
     quote,
-    // By way of env, since systemd rejects some characters in the path of a program. Exit code 2 means wrong settings.
+    // `/usr/bin/env` starts Node, since systemd rejects some characters in the path of a program. Exit code 2 means wrong settings.
     describe: ({ node, main, env }) => `[Unit]
 Description=${DESCRIPTION}
-ConditionPathExists=${literal(main)}
+ConditionPathExists=${escapePercent(main)}
 
 [Service]
 ExecStart=/usr/bin/env ${quote(node)} ${quote(main)} collector
-${Object.entries(env).map(([name, value]) => `Environment=${string(`${name}=${value}`)}`).join('\n')}
+${Object.entries(env).map(([name, value]) => `Environment=${literal(`${name}=${value}`)}`).join('\n')}
 SyslogIdentifier=aepkit
 Restart=on-failure
 RestartSec=${RESTART_S}
@@ -88,7 +89,7 @@ function launchd({ home }: UserEnvironment): ServiceManager {
   const domain = `gui/${process.getuid?.() ?? 0}`;
   const file = join(home, 'Library', 'LaunchAgents', `${label}.plist`);
   const log = join(home, 'Library', 'Logs', 'aepkit.log');
-  const quote = (text: string): string => `<string>${xml(text)}</string>`;
+  const quote = (text: string): string => `<string>${escapeXml(text)}</string>`;
   return {
     title: 'launchd',
     file,
@@ -121,17 +122,18 @@ function launchd({ home }: UserEnvironment): ServiceManager {
 
 function taskScheduler(user: UserEnvironment): ServiceManager {
   const { USERDOMAIN = '.', USERNAME = '' } = user.env;
-  const account = `<UserId>${xml(`${USERDOMAIN}\\${USERNAME}`)}</UserId>`;
+  const account = `<UserId>${escapeXml(`${USERDOMAIN}\\${USERNAME}`)}</UserId>`;
   // All users share one list of tasks.
   const name = `aepkit ${USERNAME}`;
   const file = join(stateFolder(user), 'task.xml');
   const log = join(stateFolder(user), 'service.log');
-  const string = (text: string): string => `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
+  // PowerShell also ends a string at typographic quotes. Each is escaped by writing it twice.
+  const literal = (text: string): string => `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
   // The scheduler does not start a task again because of its exit code, so a loop does.
   const script = ({ node, main, env }: ServiceProgram): string =>
     [
-      ...Object.entries(env).filter(([variable]) => variable !== 'PATH').map(([variable, value]) => `$env:${variable} = ${string(value)}`),
-      `while (Test-Path -LiteralPath ${string(main)}) { & ${string(node)} ${string(main)} collector 2>&1 | ForEach-Object ToString | Out-File -Append -LiteralPath ${string(log)}`,
+      ...Object.entries(env).filter(([variable]) => variable !== 'PATH').map(([variable, value]) => `$env:${variable} = ${literal(value)}`),
+      `while (Test-Path -LiteralPath ${literal(main)}) { & ${literal(node)} ${literal(main)} collector 2>&1 | ForEach-Object ToString | Out-File -Append -LiteralPath ${literal(log)}`,
       'if ($LASTEXITCODE -in 0, 2) { break }',
       `Start-Sleep ${RESTART_S} }`,
     ].join('; ');
@@ -140,7 +142,7 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
     file,
     encoding: 'utf16le',
     log,
-    quote: (path) => xml(string(path)),
+    quote: (path) => escapeXml(literal(path)),
     describe: (program) => `\ufeff<?xml version="1.0" encoding="UTF-16"?>
 <Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">
   <RegistrationInfo><Description>${DESCRIPTION}</Description></RegistrationInfo>
@@ -157,8 +159,8 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
   <Actions Context="user">
     <Exec>
       <Command>powershell.exe</Command>
-      <Arguments>-NoProfile -WindowStyle Hidden -Command "${xml(script(program))}"</Arguments>
-      <WorkingDirectory>${xml(user.home)}</WorkingDirectory>
+      <Arguments>-NoProfile -WindowStyle Hidden -Command "${escapeXml(script(program))}"</Arguments>
+      <WorkingDirectory>${escapeXml(user.home)}</WorkingDirectory>
     </Exec>
   </Actions>
 </Task>
@@ -167,11 +169,11 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
     enable: [['schtasks', '/Create', '/F', '/TN', name, '/XML', file], ['schtasks', '/Run', '/TN', name]],
     disable: [['schtasks', '/End', '/TN', name], ['schtasks', '/Delete', '/F', '/TN', name]],
     // schtasks would translate the state.
-    query: ['powershell', '-NoProfile', '-Command', `(Get-ScheduledTask -TaskName ${string(name)}).State`],
+    query: ['powershell', '-NoProfile', '-Command', `(Get-ScheduledTask -TaskName ${literal(name)}).State`],
     running: /^Running/,
   };
 }
 
-function xml(text: string): string {
+function escapeXml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

@@ -12,7 +12,7 @@ import { hookFolder } from '@aepkit/config/folders';
 import { makeFolder, replaceFile } from '@aepkit/spool/files';
 
 import { CliError } from '../command.js';
-import { HOOK_PROGRAM, MAIN_PROGRAM } from '../package-files.js';
+import { HOOK_PROGRAM, MAIN_PROGRAM } from '../installation.js';
 import { type CommandLine, serviceManager } from './managers.js';
 
 /** State of the service that runs the collector at login. */
@@ -29,7 +29,7 @@ export interface ServiceStatus {
 /** Longest wait for a command of the service manager, in milliseconds. */
 const MAX_COMMAND_MS = 60_000;
 /** Variables that say where things are. Commands and service have to agree on them. Others can be secret. */
-const PLACES = ['XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME', 'AEP_CONFIG', 'AEP_DATA', 'AEP_STATE', 'NODE_EXTRA_CA_CERTS'];
+const PATH_VARIABLES = ['XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME', 'AEP_CONFIG', 'AEP_DATA', 'AEP_STATE', 'NODE_EXTRA_CA_CERTS'];
 
 const manager = serviceManager({ platform: process.platform, env: process.env, home: homedir() });
 
@@ -47,7 +47,7 @@ export async function serviceEnvironment(): Promise<Readonly<Record<string, stri
   const folders = PATH.split(delimiter).filter((folder) => isAbsolute(folder) && !folder.includes('node_modules'));
   const env: Record<string, string> = { AEPKIT_SERVICE: '1', PATH: [...new Set(folders)].join(delimiter), ...(AEP_PORT === '' ? {} : { AEP_PORT }) };
   const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
-  for (const name of [...PLACES, ...agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? [])]) {
+  for (const name of [...PATH_VARIABLES, ...agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? [])]) {
     const path = process.env[name] ?? '';
     if (path !== '') env[name] = resolve(path);
   }

@@ -2,12 +2,12 @@ import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { askAnswer, type Asked } from '../../src/control/ask-answer.js';
+import { askAnswer, type Reply } from '../../src/control/ask-answer.js';
 
 const request = (data: JsonObject): AepEvent => buildEvent({ type: 'attention.requested', id: 'r1', session: 's', data: { kind: 'permission', prompt: 'p', ...data } });
 const OPTIONS = { options: [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'Deny' }] };
 
-async function answer(data: JsonObject, ...lines: string[]): Promise<{ asked: Asked; told: string[]; left: number }> {
+async function answer(data: JsonObject, ...lines: string[]): Promise<{ asked: Reply; told: string[]; left: number }> {
   const told: string[] = [];
   const asked = await askAnswer(request(data), { ask: () => Promise.resolve(lines.shift()), tell: (line) => void told.push(line) });
   return { asked, told, left: lines.length };

@@ -4,7 +4,7 @@ import { buildEvent } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { OpenRequests } from '../../src/control/open-requests.js';
+import { OpenRequests } from '../../src/control/requests.js';
 
 let seq = 0;
 function make(type: string, over: Readonly<Record<string, unknown>> = {}): WireEvent {

@@ -2,7 +2,7 @@ import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { isAnswerable, requestLines } from '../../src/control/request-text.js';
+import { isAnswerable, requestLines } from '../../src/control/requests.js';
 
 const ask = (data: JsonObject, over: Readonly<Record<string, unknown>> = {}): AepEvent =>
   buildEvent({ type: 'attention.requested', id: 'r1', session: 's1', time: '2026-01-01T00:00:00Z', capture: 'redacted', data: { kind: 'permission', prompt: 'p', ...data }, ...over });

@@ -1,0 +1,45 @@
+// This installation of aepkit: its programs, and the settings of its user.
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { collectorSettings, type CollectorValues, configPath, loadSettings } from '@aepkit/config';
+import { hookFolder, settingsFile } from '@aepkit/config/folders';
+
+/** Loads a JSON file or a library, without waiting. */
+export const load = createRequire(import.meta.url);
+
+/** Version of this package. */
+export const VERSION: string = (load('../package.json') as { version: string }).version;
+
+/** File with the whole hook command, for `installHooks` and `runCollector`. */
+export const HOOK_PROGRAM: string = fileURLToPath(new URL('./run-hook.js', import.meta.url));
+
+/** File that runs `aep`. */
+export const MAIN_PROGRAM: string = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
+
+/** Sources of the settings of this user's collector, if it starts without flags. */
+export const USER_SOURCES = { env: process.env, userConfig: settingsFile() };
+
+/** Settings file of this user's collector. It may not exist. */
+export const SETTINGS_FILE = configPath(USER_SOURCES) ?? settingsFile();
+
+/** Returns the settings of this user's collector. Throws ConfigError. */
+export function userSettings(): CollectorValues {
+  return loadSettings(collectorSettings, USER_SOURCES).values;
+}
+
+/** Returns the socket by which hooks find this user's collector. */
+export function hookSocket(): string {
+  return join(hookFolder(userSettings().data), 'socket');
+}
+
+/** Returns an environment variable. An empty one counts as unset. */
+export function variable(name: string): string | undefined {
+  return process.env[name] === '' ? undefined : process.env[name];
+}
+
+/** Returns the name of a variable that sets a proxy, or undefined if there is none. */
+export function proxyVariable(): string | undefined {
+  return ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy'].find(variable);
+}
