@@ -38,6 +38,14 @@ describe('replaceFile', () => {
     expect(await readdir(dir.path)).toEqual(['x']);
   });
 
+  it('replaceFile replaces a link, and leaves its target alone', async () => {
+    await using dir = await tempDir();
+    await writeFile(dir.file('target'), 'old');
+    await symlink(dir.file('target'), dir.file('link'));
+    await replaceFile(dir.file('link'), 'new');
+    expect([await readFile(dir.file('link'), 'utf8'), await readFile(dir.file('target'), 'utf8')]).toEqual(['new', 'old']);
+  });
+
   it('replaceFile keeps the old content if the check rejects', async () => {
     await using dir = await tempDir();
     await writeFile(dir.file('x'), 'old');
