@@ -98,7 +98,7 @@ function fieldIssue(field: FormField, value: JsonValue | undefined): string | un
       return field.max !== undefined && value > field.max ? `must be at most ${field.max}` : undefined;
     case 'select':
       if (Array.isArray(value) && !field.multi) return 'must be a single choice';
-      return [value].flat().map((element) => choiceIssue(field, element)).find((issue) => issue !== undefined);
+      return [value].flat().map((element: JsonValue) => choiceIssue(field, element)).find((issue) => issue !== undefined);
   }
 }
 

@@ -44,7 +44,7 @@ const FROM_OWN_FOLDERS = 'aepkit reads past sessions in the folder of their agen
 async function importEvents(paths: readonly string[], flags: ImportFlags): Promise<void> {
   const { from } = flags;
   if (from !== undefined && paths.length > 0) throw new CliError(`--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep import --from ${from}`, EXIT.usage);
-  if (from !== undefined) return await importPast(flags);
+  if (from !== undefined) return importPast(flags);
   if (paths.length === 0) throw new CliError('name an agent with --from, or files to import', EXIT.usage);
   if ((flags.dryRun ?? flags.since ?? flags.project) !== undefined) throw new CliError('--dry-run, --since and --project need --from. To check a log, run: aep validate', EXIT.usage);
   if (paths.filter((path) => path === '-').length > 1) throw new CliError('use - only once: it is standard input', EXIT.usage);
