@@ -129,7 +129,7 @@ export class ServerConnection implements WireEvents {
   #open(version: string, peer: PeerConnection): void {
     const { wire, options, principal } = this.#init;
     try {
-      this.#connection = options.hub.connect({ sink: this.#sink(), principal, role: peer.role, peer });
+      this.#connection = options.hub.connect({ sink: this.#sink(), principal, peer });
     } catch (error) {
       this.#rejectOpening('unavailable', errorFrameOf(error).detail);
       return;

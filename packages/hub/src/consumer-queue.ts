@@ -1,27 +1,19 @@
 import { after, backgroundTimers, isObject, Wakeup } from '@aepkit/envelope/internal';
 
-import type { CloseReason, DeliveredPosition, DeliveryBatch, Sink } from './contracts.js';
+import type { CloseReason, ConnectOptions, DeliveredPosition, DeliveryBatch, Sink } from './contracts.js';
 import { joinBatches, sourcePositionOf } from './delivery.js';
-import type { Exhausted, LogOffset, ReplayFrom } from './event-log.js';
+import type { Exhausted, ReplayFrom } from './event-log.js';
 import type { Consumer, LiveSubscription, QueuedBatch } from './fanout.js';
-import type { HubState } from './hub-state.js';
+import type { Counters, HubState } from './hub-state.js';
 import { type GapCondition, PendingGapMarkers } from './pending-gap-markers.js';
 import { DeliveredPositions } from './positions.js';
-import { type CatchUpSegment, LiveSegment, readReplay, type ReplaySegment, type Segment } from './segments.js';
-import type { Counters } from './stats.js';
-
-/** The connection that a queue belongs to. */
-export interface QueueOwner {
-  /** A replay has been written to its end. */
-  replayed(subscription: LiveSubscription): void;
-  end(reason: CloseReason, error?: unknown): void;
-}
+import { LiveSegment, readReplay, type ReplaySegment, type Segment } from './segments.js';
 
 /** A consumer keeps up if its queue is at most a quarter full after its sink has drained. */
 const KEEP_UP_DIVISOR = 4;
 
 /**
- * Events that wait for one consumer, in order, with bounded memory.
+ * Events that wait for one consumer, in order, with bounded memory. `HubConnection` adds the subscriptions.
  *
  * The sink is the connection to the consumer. An admitted Event is one that the log has stored and can replay.
  *
@@ -42,25 +34,25 @@ const KEEP_UP_DIVISOR = 4;
  * **Live Events of all sessions wait while a replay runs.** Otherwise one could overtake the history of its own session, whichever
  * subscription that is for (AEP-0003 §6.5).
  */
-export class ConsumerQueue implements Consumer {
+export abstract class ConsumerQueue implements Consumer {
   // Fields that an ordinary delivery reads come first. With thousands of connections, each cache line counts.
   slice = 0;
   sole: LiveSubscription | undefined;
   readonly live: LiveSubscription[] = [];
   /** Nothing waits and the sink has room, so the next Event is written immediately. */
-  #idle = true;
-  #closed = false;
+  #isIdle = true;
+  protected isClosed = false;
   /** There are markers in `#gaps`. */
   #hasGaps = false;
-  readonly #sink: Sink;
+  protected readonly sink: Sink;
   readonly #counters: Counters;
   readonly #delivered: DeliveredPositions | undefined;
-  #full = false;
-  #pumping = false;
-  readonly #hub: HubState;
-  readonly #owner: QueueOwner;
+  #isFull = false;
+  #isPumping = false;
+  protected readonly hub: HubState;
   readonly #gaps: PendingGapMarkers;
-  readonly #segments: Segment[] = [];
+  protected readonly segments: Segment[];
+  /** The last segment, which gets the live Events. */
   #last: LiveSegment;
   /** The committed batch that is being delivered, and whether all of it is accepted. */
   #commit = 0;
@@ -71,38 +63,39 @@ export class ConsumerQueue implements Consumer {
   #cancelStall: (() => void) | undefined;
   readonly #flushed = new Wakeup();
 
-  constructor(sink: Sink, hub: HubState, owner: QueueOwner, positions: boolean) {
-    this.#sink = sink;
+  constructor({ sink, positions = true }: ConnectOptions, hub: HubState) {
+    this.sink = sink;
     this.#counters = hub.counters;
-    this.#hub = hub;
-    this.#owner = owner;
+    this.hub = hub;
     this.#gaps = new PendingGapMarkers(hub.options.maxPositions);
     this.#delivered = positions ? new DeliveredPositions(hub.options.maxDeliveredPositions) : undefined;
-    this.#last = this.#appendLiveSegment(hub.offset);
+    this.#last = new LiveSegment(hub.offset);
+    this.segments = [this.#last];
   }
+
+  /** Closes the connection from this side. */
+  abstract end(reason: CloseReason, error?: unknown): void;
+
+  /** Called when a replay has been written to its end. */
+  protected abstract replayed(subscription: LiveSubscription): void;
 
   get queuedBytes(): number {
     let bytes = 0;
-    for (const segment of this.#segments) if (segment.type === 'live') bytes += segment.bytes;
+    for (const segment of this.segments) if (segment.type === 'live') bytes += segment.bytes;
     return bytes;
-  }
-
-  /** Number of segments. */
-  get segments(): number {
-    return this.#segments.length;
   }
 
   /** Delivers the consumer's part of a committed batch: writes it now, or adds it to the queue. */
   deliver(queued: QueuedBatch, commit: number): void {
-    if (this.#closed) return;
+    if (this.isClosed) return;
     if (commit !== this.#commit) {
       // A consumer that keeps up gets a commit whole, since no sink can drain between two slices of it. Events that still wait when
       // the next commit comes count against the consumer.
       this.#commit = commit;
-      this.#acceptsWholeCommit = this.#idle || (this.#hasDrained && this.queuedBytes * KEEP_UP_DIVISOR <= this.#hub.options.maxQueueBytes);
+      this.#acceptsWholeCommit = this.#isIdle || (this.#hasDrained && this.queuedBytes * KEEP_UP_DIVISOR <= this.hub.options.maxQueueBytes);
       this.#hasDrained = false;
     }
-    if (this.#idle) {
+    if (this.#isIdle) {
       this.#write(queued.batch);
       this.#recordDelivered(queued);
       return;
@@ -112,82 +105,73 @@ export class ConsumerQueue implements Consumer {
   }
 
   fail(error: unknown): void {
-    this.#owner.end('internal-error', error);
+    this.end('internal-error', error);
   }
 
   /** Appends a replay up to the offset, and a segment for the live Events after it. `from` undefined: nothing to replay. */
-  replay(subscription: LiveSubscription, from: ReplayFrom | undefined): void {
-    const offset = this.#hub.offset;
-    this.#idle = false;
-    this.#last.to = offset;
-    this.#segments.push({ type: 'replay', subscription, from, upTo: offset });
-    this.#last = this.#appendLiveSegment(offset);
-    if (this.#full) this.#startStallTimer();
-    this.#startPump();
+  protected addReplay(subscription: LiveSubscription, from: ReplayFrom | undefined): void {
+    this.#isIdle = false;
+    this.segments.push({ type: 'replay', wanted: [subscription], from, upTo: this.hub.offset });
+    this.#startLiveSegment();
+    if (this.#isFull) this.#startStallTimer();
+    void this.#pump();
   }
 
   /** A subscription without a replay joins: a later catch-up must not send it anything from before this offset. */
-  join(): void {
-    const offset = this.#hub.offset;
-    if (this.#segments.length === 1 || (this.#last.from === offset && this.#last.empty && !this.#last.incomplete)) return;
-    this.#last.to = offset;
-    this.#last = this.#appendLiveSegment(offset);
+  protected addLive(): void {
+    const isUnused = this.#last.from === this.hub.offset && this.#last.isEmpty && !this.#last.needsCatchUp;
+    if (this.segments.length > 1 && !isUnused) this.#startLiveSegment();
   }
 
   /** Schedules a gap marker before the next Event of the session. */
-  addGap(session: string, subscription: LiveSubscription, condition?: GapCondition): void {
-    // Its own positions tell a consumer that reconnects what it has missed.
+  protected addGap(session: string, subscription: LiveSubscription, condition?: GapCondition): void {
+    // If there is no room for the marker, disconnect. The consumer learns of the gap when it resumes.
     if (this.#gaps.add(session, subscription, condition)) this.#hasGaps = true;
-    else this.#owner.end('replay-evicted');
+    else this.end('replay-evicted');
   }
 
   /** Removes everything that waits for this subscription. */
-  remove(subscription: LiveSubscription): void {
+  protected removeQueued(subscription: LiveSubscription): void {
     this.#delivered?.remove(subscription.id);
     this.#gaps.remove(subscription);
-    for (const segment of this.#segments) if (segment.type === 'live') segment.remove(subscription);
+    for (const segment of this.segments) if (segment.type === 'live') segment.remove(subscription);
   }
 
   /** The last positions written. */
   delivered(): readonly DeliveredPosition[] {
-    return this.#delivered?.list() ?? [];
+    return this.isClosed ? [] : (this.#delivered?.list() ?? []);
   }
 
   /** Resolves when everything that was fanned out is written, or immediately if a replay comes first. */
   flushed(): Promise<void> {
-    if (this.#closed || this.#segments.length > 1 || this.#last.empty) return Promise.resolve();
+    if (this.isClosed || this.segments.length > 1 || this.#last.isEmpty) return Promise.resolve();
     return this.#flushed.wait();
   }
 
   /** Drops everything that waits. */
-  close(): void {
-    this.#closed = true;
+  protected closeQueue(): void {
+    this.isClosed = true;
     this.#stopStallTimer();
-    for (const segment of this.#segments) if (segment.type === 'live') segment.take(Infinity);
+    for (const segment of this.segments) if (segment.type === 'live') segment.take(Infinity);
     this.#flushed.wake();
   }
 
-  #appendLiveSegment(from: LogOffset): LiveSegment {
-    const segment = new LiveSegment(from);
-    this.#segments.push(segment);
-    return segment;
-  }
-
-  #startPump(): void {
-    if (this.#pumping || this.#closed) return;
-    this.#pumping = true;
-    void this.#pump();
+  #startLiveSegment(): void {
+    this.#last.to = this.hub.offset;
+    this.#last = new LiveSegment(this.hub.offset);
+    this.segments.push(this.#last);
   }
 
   /** Sends the segments in order until the queue is empty. Waits whenever the sink is full. */
   async #pump(): Promise<void> {
+    if (this.#isPumping) return;
+    this.#isPumping = true;
     // The binding answers a subscribe before anything is written for it (AEP-0003 §6.5).
     await Promise.resolve();
     try {
-      while (!this.#closed) {
-        const [segment] = this.#segments;
-        if (segment === undefined) break;
-        if (this.#full) await this.#drain();
+      while (!this.isClosed) {
+        const [segment = this.#last] = this.segments;
+        if (this.#isFull) await this.#drain();
         else if (segment.type !== 'live') await this.#replay(segment);
         else if (!this.#advance(segment)) break;
       }
@@ -195,97 +179,94 @@ export class ConsumerQueue implements Consumer {
       this.fail(error);
     }
     // The pump checked the segments in this same tick, so nothing can have been added without starting it again.
-    this.#pumping = false;
+    this.#isPumping = false;
   }
 
   /** Sends the next part of the first segment, which is live. Returns `false` if nothing is left. */
   #advance(segment: LiveSegment): boolean {
-    if (segment.incomplete) {
-      const upTo = segment.to ?? this.#hub.offset;
-      this.#segments.unshift({ type: 'catch-up', from: segment.from, upTo });
-      segment.incomplete = false;
+    if (segment.needsCatchUp) {
+      const upTo = segment.to ?? this.hub.offset;
+      const wanted = this.live.filter(({ since }) => since <= segment.from);
+      this.segments.unshift({ type: 'catch-up', wanted, from: { type: 'offset', offset: segment.from }, upTo });
+      segment.needsCatchUp = false;
       segment.from = upTo;
-    } else if (!segment.empty) {
-      this.#send(segment.take(this.#hub.options.replayWriteBytes));
+    } else if (!segment.isEmpty) {
+      this.#send(segment.take(this.hub.options.replayWriteBytes));
     } else if (segment !== this.#last) {
-      this.#segments.shift();
+      this.segments.shift();
     } else {
-      this.#idle = true;
+      this.#isIdle = true;
       this.#flushed.wake();
       return false;
     }
     return true;
   }
 
-  async #replay(segment: ReplaySegment | CatchUpSegment): Promise<void> {
-    const asked = segment.type === 'replay' ? segment.subscription : undefined;
-    const wanted = segment.type === 'replay' ? [segment.subscription] : this.live.filter(({ since }) => since <= segment.from);
-    const from: ReplayFrom | undefined = segment.type === 'replay' ? segment.from : { type: 'offset', offset: segment.from };
-    const stopped = (): boolean => this.#closed || wanted.every((each) => each.closed);
+  async #replay(segment: ReplaySegment): Promise<void> {
+    const [asked] = segment.type === 'replay' ? segment.wanted : [];
+    const stopped = (): boolean => this.isClosed || segment.wanted.every((each) => each.closed);
     try {
-      for await (const step of from === undefined || stopped() ? [] : readReplay(this.#hub.options, from, segment.upTo, wanted)) {
+      for await (const step of readReplay(this.hub.options, segment)) {
         if (stopped()) break;
         if (step.type === 'events' && step.batch.deliveries.length > 0) this.#send([step]);
         if (step.type === 'exhausted' && asked !== undefined) this.#sendGap({ session: step.session, epoch: step.epoch, seq: step.seq }, asked);
         if (step.type === 'session-end' && asked?.live === true) this.addGap(step.session, asked, step.after && { after: step.after });
-        while (this.#full && !this.#closed) await this.#drain();
+        while (this.#isFull && !this.isClosed) await this.#drain();
         if (stopped()) break;
       }
     } catch (error) {
       const isEviction = isObject(error) && error.code === 'replay-evicted';
-      if (!stopped()) this.#owner.end(isEviction ? 'replay-evicted' : 'unavailable', isEviction ? undefined : error);
+      if (!stopped()) this.end(isEviction ? 'replay-evicted' : 'unavailable', isEviction ? undefined : error);
     }
-    this.#segments.shift();
-    if (asked !== undefined && !stopped()) this.#owner.replayed(asked);
+    this.segments.shift();
+    if (asked !== undefined && !stopped()) this.replayed(asked);
   }
 
   #send(batches: readonly QueuedBatch[]): void {
-    const [only] = batches;
-    if (only === undefined) return;
-    this.#write(batches.length === 1 ? only.batch : joinBatches(batches.map(({ batch }) => batch)));
+    this.#write(joinBatches(batches.map(({ batch }) => batch)));
     for (const queued of batches) this.#recordDelivered(queued);
   }
 
   #write(batch: DeliveryBatch): void {
     if (this.#hasGaps) this.#sendDueGaps(batch);
-    if (this.#closed) return;
+    if (this.isClosed) return;
     try {
-      if (this.#sink.write(batch)) return;
+      if (this.sink.write(batch)) return;
     } catch (error) {
       this.fail(error);
       return;
     }
-    this.#full = true;
-    this.#idle = false;
-    this.#startPump();
+    this.#isFull = true;
+    this.#isIdle = false;
+    void this.#pump();
   }
 
   #sendDueGaps(batch: DeliveryBatch): void {
     for (const { marker, subscription } of this.#gaps.due(batch.deliveries)) this.#sendGap(marker, subscription);
-    this.#hasGaps = !this.#gaps.empty;
+    this.#hasGaps = !this.#gaps.isEmpty;
   }
 
   #recordDelivered({ batch, sole, matched }: QueuedBatch): void {
-    if (this.#closed) return;
+    if (this.isClosed) return;
     this.#counters.delivered += batch.deliveries.length;
     const delivered = this.#delivered;
     if (delivered === undefined) return;
     if (sole !== undefined) {
-      if (!sole.closed) delivered.note(sole.id, batch.latest);
+      if (!sole.closed) delivered.record(sole.id, batch.latest);
       return;
     }
     for (const [i, { event }] of batch.deliveries.entries()) {
       const position = sourcePositionOf(event);
       if (position === undefined) continue;
-      for (const subscription of matched[i] ?? []) if (!subscription.closed) delivered.note(subscription.id, [position]);
+      for (const subscription of matched[i] ?? []) if (!subscription.closed) delivered.record(subscription.id, [position]);
     }
   }
 
   #sendGap(marker: Exhausted, subscription: LiveSubscription): void {
-    if (this.#closed || subscription.closed) return;
-    this.#hub.counters.gaps++;
+    if (this.isClosed || subscription.closed) return;
+    this.#counters.gaps++;
     try {
-      this.#sink.exhausted(marker, subscription.id);
+      this.sink.exhausted(marker, subscription.id);
     } catch (error) {
       this.fail(error);
     }
@@ -293,40 +274,34 @@ export class ConsumerQueue implements Consumer {
 
   /** Reduces the queue to its limit (AEP-0003 §8.4). */
   #enforceLimit(): void {
-    const { maxQueueBytes } = this.#hub.options;
-    let excess = this.queuedBytes - maxQueueBytes;
-    if (excess <= 0) return;
+    const excess = (): number => this.queuedBytes - this.hub.options.maxQueueBytes;
+    if (excess() <= 0) return;
     // The log can deliver these Events later, so this loses nothing. The first segment is being written: a catch-up would send it twice.
-    for (const segment of this.#segments.slice(1).reverse()) {
-      if (excess <= 0) return;
-      if (segment.type !== 'live' || segment.incomplete) continue;
-      segment.dropAdmitted();
-      excess = this.queuedBytes - maxQueueBytes;
+    for (const segment of this.segments.slice(1).reverse()) {
+      if (segment.type === 'live' && !segment.needsCatchUp && excess() > 0) segment.dropAdmitted();
     }
-    for (const segment of this.#segments) {
-      if (excess <= 0) return;
-      if (segment.type !== 'live') continue;
-      const dropped = segment.thin(segment.bytes - excess);
+    for (const segment of this.segments) {
+      if (segment.type !== 'live' || segment.isEmpty) continue;
+      const dropped = segment.thin(segment.bytes - excess());
       this.dropped += dropped;
       this.#counters.dropped += dropped;
-      excess = this.queuedBytes - maxQueueBytes;
     }
-    if (excess > 0) this.#owner.end('slow-consumer');
+    if (excess() > 0) this.end('slow-consumer');
   }
 
   async #drain(): Promise<void> {
     this.#startStallTimer();
-    await this.#sink.drained();
-    this.#full = false;
+    await this.sink.drained();
+    this.#isFull = false;
     this.#hasDrained = true;
     this.#stopStallTimer();
   }
 
   /** A replay drops nothing. So a consumer that accepts nothing is closed after a while (AEP-0003 §8.4). */
   #startStallTimer(): void {
-    const { replayStallMs } = this.#hub.options;
-    if (this.#segments.length === 1 || this.#closed) return;
-    this.#cancelStall ??= after(backgroundTimers, replayStallMs, () => this.#owner.end('replay-stalled'));
+    const { replayStallMs } = this.hub.options;
+    if (this.segments.length === 1 || this.isClosed) return;
+    this.#cancelStall ??= after(backgroundTimers, replayStallMs, () => this.end('replay-stalled'));
   }
 
   #stopStallTimer(): void {

@@ -1,6 +1,6 @@
 // Interfaces between the hub and its users: bindings, which are transports such as SSE, and the router of commands.
 import type { Principal } from '@aepkit/access';
-import type { Capture, Position, WireEvent } from '@aepkit/envelope';
+import type { Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
 
 import type { Admission, Exhausted } from './event-log.js';
 
@@ -31,6 +31,7 @@ export type CloseReason = 'shutdown' | 'slow-consumer' | 'replay-stalled' | 'rep
 
 /** The last position written for one session of one subscription (AEP-0003 §3.5). */
 export interface DeliveredPosition extends Position {
+  /** Id of the subscription. */
   readonly sub: string;
 }
 
@@ -60,7 +61,13 @@ export interface Ingress {
   readonly accepted?: () => void;
 }
 
-/** A duplex peer, as {@link Commands} gets it. */
+/** Result of a batch. */
+export interface IngestReceipt {
+  /** One per Event, in the same order. Empty for a command that another process did not confirm in time. */
+  readonly admissions: readonly Admission[];
+}
+
+/** A peer whose connection works in both directions (duplex), as {@link Commands} gets it. */
 export interface PeerConnection {
   readonly id: string;
   readonly principal: Principal;
@@ -152,14 +159,12 @@ export interface Subscription {
 export interface ConnectOptions {
   readonly sink: Sink;
   readonly principal: Principal;
-  /** Default: the role of `peer`, otherwise `consumer`. An `emitter` may not subscribe. */
-  readonly role?: 'emitter' | 'consumer' | 'both';
   /**
    * Remember the last position written per session, for `Sink.close`. Default true. `false` saves memory if the transport cannot report
    * them (SSE).
    */
   readonly positions?: boolean;
-  /** The peer, if the connection is duplex. It is passed to `Commands`. */
+  /** The peer, if the connection is duplex. It is passed to `Commands`. With the role `emitter` it may not subscribe. */
   readonly peer?: PeerConnection;
 }
 
@@ -190,4 +195,26 @@ export interface Connection {
   delivered(): readonly DeliveredPosition[];
   /** Call this when the peer has disconnected. The sink is not called afterwards. */
   close(): void;
+}
+
+/** Capabilities that the endpoint announces, both in `hello` and in discovery (AEP-0003 §3.4, §4). */
+export interface EndpointCapabilities {
+  readonly filters: readonly string[];
+  /** `buffer` counts Events per session. */
+  readonly replay: { readonly buffer: number; readonly all?: true };
+  readonly capture: readonly Capture[];
+  /** Present if the endpoint routes commands. */
+  readonly control?: JsonObject;
+  /** Present if the endpoint answers roster requests. */
+  readonly roster?: Record<string, never>;
+  readonly experimental: JsonObject;
+}
+
+/** Description of an endpoint for the discovery document and for `hello`. */
+export interface EndpointInfo {
+  readonly id: string;
+  /** Supported protocol versions. */
+  readonly versions: readonly string[];
+  readonly role: 'collector' | 'relay';
+  readonly capabilities: EndpointCapabilities;
 }

@@ -2,6 +2,7 @@
 import { comparePositions, headOf, isCommand, type Position, sessionKey, severityOf, type WireEvent } from '@aepkit/envelope';
 
 import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';
+import type { Admission } from './event-log.js';
 
 /** Memory that an Event in a queue needs besides its text, in bytes. */
 export const DELIVERY_OVERHEAD_BYTES = 128;
@@ -15,7 +16,7 @@ export interface SourcePosition extends Position {
 export class SharedDelivery implements Delivery {
   readonly event: WireEvent;
   /** The log can deliver the Event again, so a queue may drop it. */
-  readonly admitted: boolean;
+  readonly isInLog: boolean;
   /** Unique among the deliveries of a committed batch. */
   readonly number: number;
   /** Number of batches that contain it. Its frame is cached only if there is more than one. */
@@ -23,9 +24,9 @@ export class SharedDelivery implements Delivery {
   #bytes: number | undefined;
   #frames: Map<Encoder, Uint8Array> | undefined;
 
-  constructor(event: WireEvent, admitted: boolean, number = 0) {
+  constructor(event: WireEvent, admission: Admission | undefined, number = 0) {
     this.event = event;
-    this.admitted = admitted;
+    this.isInLog = admission === 'admitted';
     this.number = number;
   }
 
@@ -35,12 +36,13 @@ export class SharedDelivery implements Delivery {
   }
 
   /** Whether it may be dropped if the consumer is slow (AEP-0003 §8.4). Commands and acks may not. */
-  get droppable(): boolean {
+  get isDroppable(): boolean {
     const { event } = this.event;
     const severity = severityOf(event);
     return (severity === 'info' || severity === 'debug') && !event.type.startsWith('control.') && !isCommand(event.type);
   }
 
+  /** Returns the Event as the bytes that a binding sends. */
   frame(encoder: Encoder): Uint8Array {
     const cached = this.#frames?.get(encoder);
     if (cached !== undefined) return cached;
@@ -76,12 +78,12 @@ export class SharedBatch implements DeliveryBatch {
 
   /** The Events that must not be dropped. The batch itself if that is all of them. */
   get essential(): SharedBatch {
-    return (this.#essential ??= this.#part((delivery) => !delivery.droppable));
+    return (this.#essential ??= this.#part((delivery) => !delivery.isDroppable));
   }
 
   /** The Events that the log cannot deliver again. The batch itself if that is all of them. */
   get notInLog(): SharedBatch {
-    return (this.#notInLog ??= this.#part((delivery) => !delivery.admitted));
+    return (this.#notInLog ??= this.#part((delivery) => !delivery.isInLog));
   }
 
   encoded(encoder: Encoder): Uint8Array {
@@ -110,6 +112,7 @@ export class SharedBatch implements DeliveryBatch {
 
 /** Returns several batches as one write. Joins bytes that are encoded already, so sending a queue encodes nothing again. */
 export function joinBatches(parts: readonly SharedBatch[]): DeliveryBatch {
+  if (parts[0] !== undefined && parts.length === 1) return parts[0];
   return { deliveries: parts.flatMap((part) => part.deliveries), encoded: (encoder) => Buffer.concat(parts.map((part) => part.encoded(encoder))) };
 }
 
@@ -126,8 +129,7 @@ function latestOf(deliveries: readonly SharedDelivery[]): readonly SourcePositio
     if (position === undefined) continue;
     const key = sessionKey(position);
     const known = latest.get(key);
-    if (known !== undefined && comparePositions(position, known) < 0) continue;
-    latest.set(key, position);
+    if (known === undefined || comparePositions(position, known) >= 0) latest.set(key, position);
   }
   return [...latest.values()];
 }

@@ -2,41 +2,28 @@ import { isStatusError } from '@aepkit/envelope/internal';
 
 import type { Refused } from './contracts.js';
 
-/**
- * Code of a {@link HubError}. The set is closed, so callers can match on it.
- *
- * - `invalid-event`: an entry of the batch is not a `WireEvent`.
- * - `unauthorized`: the principal lacks the scope, or the role of the connection does not allow it (AEP-0003 §8).
- * - `command-refused`: the batch contains a command that cannot be sent this way, or that has no target (AEP-0004 §4.1).
- * - `invalid-filter`: `filter`, `from`, `capture` or `id` of a subscription is invalid (AEP-0003 §6.5).
- * - `limit-exceeded`: a limit of the endpoint was reached. The detail names it (AEP-0003 §6.5).
- * - `unavailable`: the log could not store the batch. Try again later.
- * - `overloaded`: too many bytes wait for their commit. Try again later.
- * - `closing`: the endpoint is shutting down.
- *
- * No Event of a rejected batch is stored or sent.
- */
-export type HubErrorCode =
-  | 'invalid-event'
-  | 'unauthorized'
-  | 'command-refused'
-  | 'invalid-filter'
-  | 'limit-exceeded'
-  | 'unavailable'
-  | 'overloaded'
-  | 'closing';
-
 /** HTTP status for each code (AEP-0003 §3.2, §3.3). */
-const STATUS: Readonly<Record<HubErrorCode, 400 | 403 | 503>> = {
+const STATUS = {
+  /** An entry of the batch is not a `WireEvent`. */
   'invalid-event': 400,
+  /** The principal lacks the scope, or the role of the connection does not allow it (AEP-0003 §8). */
   unauthorized: 403,
+  /** The batch contains a command that cannot be sent this way, or that has no target (AEP-0004 §4.1). */
   'command-refused': 403,
+  /** `filter`, `from`, `capture` or `id` of a subscription is invalid (AEP-0003 §6.5). */
   'invalid-filter': 400,
+  /** A limit of the endpoint was reached. The detail names it (AEP-0003 §6.5). */
   'limit-exceeded': 400,
+  /** The log could not store the batch. Try again later. */
   unavailable: 503,
+  /** Too many bytes wait for their commit. Try again later. */
   overloaded: 503,
+  /** The endpoint is shutting down. */
   closing: 503,
-};
+} as const;
+
+/** Code of a {@link HubError}. The set is closed, so callers can match on it. No Event of a rejected batch is stored or sent. */
+export type HubErrorCode = keyof typeof STATUS;
 
 /** Details of a {@link HubError}. */
 export interface HubErrorContext {

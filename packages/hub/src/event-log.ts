@@ -1,8 +1,8 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
-import type { Admission, ReplayBuffer, Replayed, ReplayHint } from '@aepkit/replay-buffer';
+import type { Admission, ReplayBuffer, Replayed, ReplayFrom, ReplayHint } from '@aepkit/replay-buffer';
 
 // All logs share these types with the replay buffer.
-export type { Admission, Replayed, ReplayHint };
+export type { Admission, Replayed, ReplayFrom, ReplayHint };
 
 /** Place of an Event in an {@link EventLog}. Offsets rise with each commit of the same log. Otherwise they are opaque. */
 export type LogOffset = number;
@@ -16,12 +16,6 @@ export interface CommittedBatch {
   /** The offset after this batch. A replay up to it includes the batch. */
   readonly offset: LogOffset;
 }
-
-/** Start of a replay: after the named positions, at the start of every stored session, or after an older offset. */
-export type ReplayFrom =
-  | { readonly type: 'positions'; readonly positions: readonly Position[] }
-  | { readonly type: 'all' }
-  | { readonly type: 'offset'; readonly offset: LogOffset };
 
 /** The earliest position that can be replayed, if the requested one has been evicted (AEP-0003 §5). */
 export type Exhausted = Position;
@@ -83,27 +77,24 @@ interface PendingAppend {
  */
 export function memoryLog(buffer: ReplayBuffer): EventLog {
   const listeners = new Set<(batch: CommittedBatch) => void>();
-  let waiting: PendingAppend[] = [];
+  const waiting: PendingAppend[] = [];
 
   const commit = (): void => {
-    const group = waiting;
-    waiting = [];
     const events: WireEvent[] = [];
     const admissions: Admission[] = [];
-    const answers: (() => void)[] = [];
-    for (const batch of group) {
+    for (const batch of waiting.splice(0)) {
       try {
         // `admit` throws only for a value that is not an Event. The hub has rejected such a batch before.
         const admitted = batch.events.map((wire) => buffer.admit(wire));
         for (const wire of batch.events) events.push(wire);
         for (const admission of admitted) admissions.push(admission);
-        answers.push(() => batch.resolve(admitted));
+        batch.resolve(admitted);
       } catch (error) {
-        answers.push(() => batch.reject(error));
+        batch.reject(error);
       }
     }
-    if (events.length > 0) for (const listener of [...listeners]) listener({ events, admissions, offset: buffer.order });
-    for (const answer of answers) answer();
+    // The callers of `append` continue only after this function, so the listeners come first.
+    if (events.length > 0) for (const listener of [...listeners]) listener({ events, admissions, offset: buffer.offset });
   };
 
   return {
@@ -118,12 +109,9 @@ export function memoryLog(buffer: ReplayBuffer): EventLog {
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
-    offset: () => buffer.order,
+    offset: () => buffer.offset,
     missed: (earliest) => buffer.missed(earliest),
-    replay(from, upTo, hint) {
-      if (from.type === 'offset') return toAsync(buffer.replay({ after: from.offset }, upTo, hint));
-      return toAsync(buffer.replay(from.type === 'all' ? 'all' : from, upTo, hint));
-    },
+    replay: (from, upTo, hint) => toAsync(buffer.replay(from, upTo, hint)),
   };
 }
 

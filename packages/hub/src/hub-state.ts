@@ -1,10 +1,10 @@
+// Options, counters and state that the hub shares with its connections.
 import type { JsonObject } from '@aepkit/envelope';
 import { checkDuration, resolveLimits } from '@aepkit/envelope/internal';
 
 import type { Commands, PeerConnection } from './contracts.js';
 import type { EventLog, LogOffset } from './event-log.js';
 import type { Fanout } from './fanout.js';
-import type { Counters } from './stats.js';
 
 const DEFAULT_LIMITS = {
   maxConnections: 10_000,
@@ -32,7 +32,7 @@ export interface HubOptions {
   readonly id: string;
   /** Role in the discovery document. Default `collector`. */
   readonly role?: 'collector' | 'relay';
-  /** Handles commands. Without it, every command is rejected, except those from a link, which are stored. */
+  /** Handles commands. Without it, every command is rejected, except those from an upstream, which are stored. */
   readonly commands?: Commands;
   /** Offer `from: "all"` (AEP-0003 §5). Default true. */
   readonly replayAll?: boolean;
@@ -65,6 +65,53 @@ export interface HubOptions {
 /** Every option with its default filled in. */
 export type ResolvedOptions = HubOptions & Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'onIncident'>>;
 
+/** The numbers that a hub counts as things happen, each at its start. */
+export const INITIAL_COUNTERS = {
+  /** Committed Events, duplicates included. */
+  ingested: 0,
+  /** This and the next three count committed Events by their `Admission`. */
+  admitted: 0,
+  duplicates: 0,
+  late: 0,
+  unbuffered: 0,
+  /** Batches that were rejected or could not be stored. */
+  rejected: 0,
+  /** Events written to sinks, replays included. An Event counts once per connection. */
+  delivered: 0,
+  /** `debug` and `info` Events dropped because a consumer was slow. */
+  dropped: 0,
+  /** Subscriptions that asked for stored Events. */
+  replays: 0,
+  /** Gap markers that were sent: a consumer has missed Events that cannot be replayed. */
+  gaps: 0,
+  /** Number of {@link HubIncident}s. */
+  incidents: 0,
+  /** Size of the Events that wait for their commit. It is the only one of these numbers that can decrease. */
+  uncommittedBytes: 0,
+  /** Closed connections by `CloseReason`. `peer`: the binding has closed it. */
+  closed: {
+    shutdown: 0,
+    'slow-consumer': 0,
+    'replay-stalled': 0,
+    'replay-evicted': 0,
+    unavailable: 0,
+    'replay-done': 0,
+    'internal-error': 0,
+    peer: 0,
+  },
+};
+
+/** See {@link INITIAL_COUNTERS}. */
+export type Counters = typeof INITIAL_COUNTERS;
+
+/** Counters and current sizes of a hub. */
+export interface HubStats extends Readonly<Counters> {
+  readonly connections: number;
+  readonly subscriptions: number;
+  /** Bytes that wait for consumers. Shared Events count once per consumer. */
+  readonly queuedBytes: number;
+}
+
 /** The state that all parts of a hub share. */
 export interface HubState {
   readonly options: ResolvedOptions;
@@ -94,7 +141,7 @@ export function notifyCommands(hub: HubState, peer: PeerConnection | undefined, 
 
 /** Fills in the defaults. Throws a `TypeError` or `RangeError` for invalid options. */
 export function resolveOptions(options: HubOptions): ResolvedOptions {
-  if (typeof options.id !== 'string' || options.id === '') throw new TypeError('id: a hub needs an identity');
+  if (typeof options.id !== 'string' || options.id === '') throw new TypeError('id must be a string that is not empty');
   return {
     ...options,
     ...resolveLimits(options, DEFAULT_LIMITS),

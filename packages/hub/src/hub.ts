@@ -1,14 +1,13 @@
-import { CAPTURES, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, within } from '@aepkit/envelope/internal';
+import { mayAccess } from '@aepkit/access/principal';
+import { CAPTURES, isCommand, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
+import { backgroundTimers, isObject, Wakeup, within } from '@aepkit/envelope/internal';
 
-import type { CloseReason, Connection, ConnectOptions, Ingress } from './contracts.js';
+import type { CloseReason, Connection, ConnectOptions, EndpointInfo, IngestReceipt, Ingress, PeerConnection, Refused, Routed } from './contracts.js';
 import { HubError } from './errors.js';
 import type { CommittedBatch, Exhausted } from './event-log.js';
 import { Fanout } from './fanout.js';
 import { HubConnection } from './hub-connection.js';
-import { type HubOptions, type HubState, notifyCommands, resolveOptions } from './hub-state.js';
-import { Ingest, type IngestReceipt } from './ingest.js';
-import { countCommit, type EndpointInfo, type HubStats, newCounters } from './stats.js';
+import { type HubOptions, type HubState, type HubStats, INITIAL_COUNTERS, notifyCommands, resolveOptions } from './hub-state.js';
 
 /**
  * The core of an endpoint. It stores Events in its log and sends them to the subscriptions that match, live or as a replay. A binding
@@ -22,18 +21,18 @@ import { countCommit, type EndpointInfo, type HubStats, newCounters } from './st
  */
 export class Hub {
   readonly #state: HubState;
-  readonly #ingest: Ingest;
+  readonly #allCommitted = new Wakeup();
   readonly #connections = new Map<string, HubConnection>();
-  readonly #unlisten: () => void;
-  readonly #unlistenReset: (() => void) | undefined;
+  readonly #removeCommitListener: () => void;
+  readonly #removeResetListener: (() => void) | undefined;
   #lastConnectionNumber = 0;
 
   /** Throws a `TypeError` or `RangeError` for invalid options. */
   constructor(options: HubOptions) {
-    this.#state = { options: resolveOptions(options), counters: newCounters(), fanout: new Fanout(), offset: options.log.offset(), closing: undefined };
-    this.#ingest = new Ingest(this.#state);
-    this.#unlisten = options.log.onCommit((batch) => this.#committed(batch));
-    this.#unlistenReset = options.log.onReset?.(() => this.#reset());
+    const counters = structuredClone(INITIAL_COUNTERS);
+    this.#state = { options: resolveOptions(options), counters, fanout: new Fanout(), offset: options.log.offset(), closing: undefined };
+    this.#removeCommitListener = options.log.onCommit((batch) => this.#committed(batch));
+    this.#removeResetListener = options.log.onReset?.(() => this.#reset());
   }
 
   /**
@@ -45,7 +44,21 @@ export class Hub {
    * `command-refused` if `commands` rejects a command later. In all cases no Event of the batch was sent to consumers.
    */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
-    return this.#ingest.ingest(events, from);
+    // Everything up to the append happens synchronously, so batches keep their order.
+    try {
+      const peer = from.via === 'connection' ? from.connection : undefined;
+      const bytes = this.#checkBatch(events, from, peer);
+      const routing = peer && this.#claimAndRoute(events, peer);
+      // Do not call `accepted` here, so that the next command of the sender cannot overtake this one.
+      if (routing !== undefined) return this.#routed(routing, bytes);
+      const append = async (): Promise<IngestReceipt> => ({ admissions: await this.#state.options.log.append(events) });
+      const receipt = events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
+      from.accepted?.();
+      return receipt;
+    } catch (error) {
+      this.#state.counters.rejected++;
+      throw error;
+    }
   }
 
   /**
@@ -58,7 +71,7 @@ export class Hub {
       throw new HubError('limit-exceeded', `more than ${String(this.#state.options.maxConnections)} connections`);
     }
     const id = options.peer?.id ?? `c${String(++this.#lastConnectionNumber)}`;
-    if (this.#connections.has(id)) throw new TypeError(`peer.id: ${id} is in use`);
+    if (this.#connections.has(id)) throw new TypeError(`peer.id: ${id} is in use. Give each connection its own id`);
     const connection = new HubConnection(id, options, this.#state, () => this.#connections.delete(id));
     this.#connections.set(id, connection);
     notifyCommands(this.#state, options.peer, (commands, peer) => commands.hello(peer));
@@ -101,8 +114,7 @@ export class Hub {
       queuedBytes += connection.queuedBytes;
       subscriptions += connection.subscriptions;
     }
-    const { counters } = this.#state;
-    return { ...counters, closed: { ...counters.closed }, connections: this.#connections.size, subscriptions, queuedBytes };
+    return { ...structuredClone(this.#state.counters), connections: this.#connections.size, subscriptions, queuedBytes };
   }
 
   /**
@@ -113,19 +125,70 @@ export class Hub {
     return (this.#state.closing ??= this.#shutDown(reason));
   }
 
-  /** Queues may have Events that the log has lost. Consumers resume, and get only what it has. */
-  #reset(): void {
-    this.#state.offset = this.#state.options.log.offset();
-    for (const connection of [...this.#connections.values()]) connection.end('unavailable');
+  /** Returns the size of the batch, or throws if it has to be rejected. Changes nothing. */
+  #checkBatch(events: readonly WireEvent[], { principal, via }: Ingress, peer: PeerConnection | undefined): number {
+    const { options, counters, closing } = this.#state;
+    if (closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down');
+    let bytes = 0;
+    for (const [index, wire] of events.entries()) {
+      if (!isWire(wire)) throw new HubError('invalid-event', 'the batch contains something that is not an Event. Pass results of parseEvent', { index });
+      if (isCommand(wire.event.type) && via !== 'link') {
+        // Commands need an authenticated duplex connection (AEP-0004 §4.1). Those from an upstream are only stored.
+        if (peer === undefined) throw new HubError('command-refused', 'commands are taken on a duplex connection only', { index });
+        if (options.commands === undefined) throw rejectedCommand('no-route', 'this endpoint routes no commands', index);
+        const mayControl = principal.authenticated && principal.scopes.has('control');
+        if (!mayControl) throw rejectedCommand('unauthorized', 'commands need authentication and the scope control', index);
+        // A command must be rejected before anything is passed on, and a batch is accepted whole or not at all.
+        if (events.length > 1) throw new HubError('command-refused', 'a batch must not contain a command. Send the command alone', { index });
+      } else {
+        if (!principal.scopes.has('emit')) throw new HubError('unauthorized', 'the scope emit is needed', { index });
+        if (!mayAccess(principal, wire.event)) throw new HubError('unauthorized', 'the token is restricted to other agents or sessions', { index });
+      }
+      bytes += wire.json.length;
+    }
+    // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always be rejected.
+    if (counters.uncommittedBytes > 0 && counters.uncommittedBytes + bytes > options.maxUncommittedBytes) {
+      throw new HubError('overloaded', `more than ${String(options.maxUncommittedBytes)} bytes wait for their commit`);
+    }
+    return bytes;
   }
 
-  async #shutDown(reason: CloseReason): Promise<void> {
-    const { closeTimeoutMs } = this.#state.options;
-    const flushed = this.#ingest.idle().then(() => Promise.all([...this.#connections.values()].map((each) => each.flushed())));
-    await within(backgroundTimers, closeTimeoutMs, flushed);
-    this.#unlisten();
-    this.#unlistenReset?.();
-    for (const connection of [...this.#connections.values()]) connection.end(reason);
+  /**
+   * Lets an emitter claim the sessions of its Events (AEP-0003 §4.1), and passes a command to its target. Returns a promise if the router stores
+   * the command. Otherwise `ingest` appends it in the same tick, unless it was rejected (AEP-0004 §4.5).
+   */
+  #claimAndRoute(events: readonly WireEvent[], peer: PeerConnection): Promise<Routed | Refused> | undefined {
+    for (const wire of events) {
+      if (peer.role !== 'consumer' && Object.hasOwn(wire.event, 'seq')) notifyCommands(this.#state, peer, (commands) => commands.seen(peer, wire));
+    }
+    const [first] = events;
+    const answer = first !== undefined && isCommand(first.event.type) ? this.#state.options.commands?.route(first, peer) : undefined;
+    if (answer instanceof Promise) return answer;
+    if (answer?.type === 'refused') throw rejectedCommand(answer.code, answer.detail);
+    return undefined;
+  }
+
+  /** Waits for a router that stores the command itself. */
+  async #routed(routing: Promise<Routed | Refused>, bytes: number): Promise<IngestReceipt> {
+    const answer = await this.#store(() => routing, bytes);
+    if (answer.type === 'routed') return { admissions: answer.admissions };
+    this.#state.counters.rejected++;
+    throw rejectedCommand(answer.code, answer.detail);
+  }
+
+  /** Runs a commit, and counts its bytes until it has ended. */
+  async #store<T>(commit: () => Promise<T>, bytes: number): Promise<T> {
+    const { counters } = this.#state;
+    counters.uncommittedBytes += bytes;
+    try {
+      return await commit();
+    } catch (error) {
+      counters.rejected++;
+      throw new HubError('unavailable', 'the log could not store the batch', { cause: error });
+    } finally {
+      counters.uncommittedBytes -= bytes;
+      if (counters.uncommittedBytes === 0) this.#allCommitted.wake();
+    }
   }
 
   /**
@@ -133,9 +196,33 @@ export class Hub {
    * was not matched for the new subscription. So the batch is in the replay, and is not sent live as well.
    */
   #committed(batch: CommittedBatch): void {
-    this.#state.fanout.run(batch, () => {
-      this.#state.offset = batch.offset;
-      countCommit(this.#state.counters, batch);
-    });
+    const { counters, fanout } = this.#state;
+    counters.ingested += batch.events.length;
+    for (const admission of batch.admissions) counters[admission === 'duplicate' ? 'duplicates' : admission]++;
+    this.#state.offset = batch.offset;
+    fanout.run(batch);
   }
+
+  /** Queues may have Events that the log has lost. Consumers resume, and get only what it has. */
+  #reset(): void {
+    this.#state.offset = this.#state.options.log.offset();
+    for (const connection of [...this.#connections.values()]) connection.end('unavailable');
+  }
+
+  async #shutDown(reason: CloseReason): Promise<void> {
+    const committed = this.#state.counters.uncommittedBytes === 0 ? Promise.resolve() : this.#allCommitted.wait();
+    const flushed = committed.then(() => Promise.all([...this.#connections.values()].map((each) => each.flushed())));
+    await within(backgroundTimers, this.#state.options.closeTimeoutMs, flushed);
+    this.#removeCommitListener();
+    this.#removeResetListener?.();
+    for (const connection of [...this.#connections.values()]) connection.end(reason);
+  }
+}
+
+function rejectedCommand(code: Refused['code'], detail: string, index = 0): HubError {
+  return new HubError('command-refused', detail, { index, refusal: { type: 'refused', code, detail } });
+}
+
+function isWire(wire: unknown): wire is WireEvent {
+  return isObject(wire) && typeof wire.json === 'string' && isObject(wire.event) && typeof wire.event.type === 'string';
 }

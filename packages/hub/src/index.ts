@@ -12,9 +12,12 @@ export type {
   Delivery,
   DeliveryBatch,
   Encoder,
+  EndpointCapabilities,
+  EndpointInfo,
   FilterRequest,
   FromRequest,
   Handed,
+  IngestReceipt,
   Ingress,
   PeerConnection,
   Refused,
@@ -26,6 +29,4 @@ export type {
 } from './contracts.js';
 export type { HubErrorCode, HubErrorContext } from './errors.js';
 export type { Admission, CommittedBatch, EventLog, Exhausted, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
-export type { HubIncident, HubOptions } from './hub-state.js';
-export type { IngestReceipt } from './ingest.js';
-export type { EndpointCapabilities, EndpointInfo, HubStats } from './stats.js';
+export type { HubIncident, HubOptions, HubStats } from './hub-state.js';

@@ -1,8 +1,6 @@
 import { type AepEvent, comparePositions, positionOf } from '@aepkit/envelope';
-import { isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
+import { BoundedMap, isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
 
-import type { Delivery } from './contracts.js';
-import type { Exhausted } from './event-log.js';
 import type { LiveSubscription } from './fanout.js';
 
 /** Condition on the Event that a marker waits for. */
@@ -23,10 +21,8 @@ export const MAX_GAP_LENGTH: number = 8 * 1024 * 1024;
  * Event. Otherwise the consumer would not notice the gap (AEP-0003 §5).
  */
 export class PendingGapMarkers {
-  readonly #bySession = new Map<string, Map<LiveSubscription, GapCondition>>();
+  readonly #bySession = new BoundedMap<Map<LiveSubscription, GapCondition>>(MAX_GAP_SESSIONS, { maxSize: MAX_GAP_LENGTH, canEvict: () => false });
   readonly #maxUncertain: number;
-  /** UTF-16 units of the names of the sessions. */
-  #length = 0;
   /** Number of markers with `after`. Only the next Event shows whether they are needed. */
   #uncertain = 0;
 
@@ -35,26 +31,23 @@ export class PendingGapMarkers {
     this.#maxUncertain = maxUncertain;
   }
 
-  get empty(): boolean {
+  get isEmpty(): boolean {
     return this.#bySession.size === 0;
   }
 
   /** Returns `false` if there is no room and a loss could go unnoticed. An upstream can name any number of sessions. */
   add(session: string, subscription: LiveSubscription, condition: GapCondition = {}): boolean {
-    const waiting = this.#bySession.get(session);
-    const known = waiting?.get(subscription);
+    const waiting = this.#bySession.get(session) ?? new Map<LiveSubscription, GapCondition>();
+    const known = waiting.get(subscription);
     const isUncertain = condition.after !== undefined;
-    if (isUncertain) {
-      if (known !== undefined || this.#uncertain >= this.#maxUncertain) return true;
-    } else if (known !== undefined && known.after === undefined && isEarlier(known.from, condition.from)) {
-      // The earlier loss comes first, and its marker covers the later one as well.
-      return true;
-    }
-    if (waiting === undefined && (this.#bySession.size >= MAX_GAP_SESSIONS || this.#length + session.length > MAX_GAP_LENGTH)) return isUncertain;
+    if (isUncertain && (known !== undefined || this.#uncertain >= this.#maxUncertain)) return true;
+    // The earlier loss comes first, and its marker covers the later one as well.
+    if (known !== undefined && known.after === undefined && isEarlier(known.from, condition.from)) return true;
+    // Without room, only an uncertain marker may be left out.
+    if (!this.#bySession.set(session, waiting, session.length)) return isUncertain;
     if (isUncertain) this.#uncertain++;
     else if (known?.after !== undefined) this.#uncertain--;
-    if (waiting === undefined) this.#length += session.length;
-    this.#bySession.set(session, (waiting ?? new Map<LiveSubscription, GapCondition>()).set(subscription, condition));
+    waiting.set(subscription, condition);
     return true;
   }
 
@@ -63,11 +56,10 @@ export class PendingGapMarkers {
     for (const { event } of deliveries.map((delivery) => delivery.event)) {
       if (this.#bySession.size === 0) break;
       const position = positionOf(event);
-      const waiting = position === undefined ? undefined : this.#bySession.get(position.session);
-      if (position === undefined || waiting === undefined) continue;
-      for (const [subscription, { from, after }] of waiting) {
+      if (position === undefined) continue;
+      for (const [subscription, { from, after }] of this.#bySession.get(position.session) ?? []) {
         if (from !== undefined && comparePositions(position, from) < 0) continue;
-        this.#delete(position.session, waiting, subscription);
+        this.#delete(position.session, subscription);
         if (after === undefined || isMissing(event, position, after)) yield { marker: position, subscription };
       }
     }
@@ -75,13 +67,14 @@ export class PendingGapMarkers {
 
   /** Removes the markers of a subscription that has ended. */
   remove(subscription: LiveSubscription): void {
-    for (const [session, waiting] of this.#bySession) this.#delete(session, waiting, subscription);
+    for (const session of [...this.#bySession.keys()]) this.#delete(session, subscription);
   }
 
-  #delete(session: string, waiting: Map<LiveSubscription, GapCondition>, subscription: LiveSubscription): void {
-    if (waiting.get(subscription)?.after !== undefined) this.#uncertain--;
-    waiting.delete(subscription);
-    if (waiting.size === 0 && this.#bySession.delete(session)) this.#length -= session.length;
+  #delete(session: string, subscription: LiveSubscription): void {
+    const waiting = this.#bySession.get(session);
+    if (waiting?.get(subscription)?.after !== undefined) this.#uncertain--;
+    waiting?.delete(subscription);
+    if (waiting?.size === 0) this.#bySession.delete(session);
   }
 }
 

@@ -6,12 +6,13 @@ import type { SourcePosition } from './delivery.js';
 
 /** Maximum number of further sources for one session name. */
 const MAX_SOURCES = 64;
-/** Sessions above `cap` that are tolerated until the silent ones are removed together. An LRU cache would slow each delivery. */
+/** Sessions above `maxSessions` that are tolerated until the silent ones are removed together. An LRU cache would slow each delivery. */
 const SLACK = 64;
 
 const latestFirst = (a: SessionEntry, b: SessionEntry): number => b.stamp - a.stamp;
 
 interface SessionEntry {
+  /** Id of the subscription. */
   readonly sub: string;
   readonly session: string;
   /** Order of the last write: higher is later. */
@@ -25,22 +26,22 @@ interface SessionEntry {
 }
 
 /**
- * The last position written per subscription and session, for `closing.delivered` (AEP-0003 §3.5). If there are more sessions than `cap`,
+ * The last position written per subscription and session, for `closing.delivered` (AEP-0003 §3.5). If there are more sessions than `maxSessions`,
  * those that were silent for longest are removed.
  */
 export class DeliveredPositions {
-  readonly #cap: number;
+  readonly #maxSessions: number;
   readonly #bySubscription = new Map<string, Map<string, SessionEntry>>();
   #stamp = 0;
   // The next Event usually belongs to the same session and subscription.
   #entry: SessionEntry | undefined;
 
-  constructor(cap: number) {
-    this.#cap = cap;
+  constructor(maxSessions: number) {
+    this.#maxSessions = maxSessions;
   }
 
   /** Records the highest position of each `(source, session)` that was written for a subscription. */
-  note(sub: string, latest: readonly SourcePosition[]): void {
+  record(sub: string, latest: readonly SourcePosition[]): void {
     for (const position of latest) {
       if (this.#entry?.sub !== sub || this.#entry.session !== position.session) this.#entry = this.#entryOf(sub, position);
       this.#entry.stamp = ++this.#stamp;
@@ -59,7 +60,7 @@ export class DeliveredPositions {
    */
   list(): readonly DeliveredPosition[] {
     const entries = [...this.#bySubscription.values()].flatMap((sessions) => [...sessions.values()]).sort(latestFirst);
-    return entries.slice(0, this.#cap).map((entry) => {
+    return entries.slice(0, this.#maxSessions).map((entry) => {
       const [{ epoch, seq } = entry] = [entry, ...(entry.others?.values() ?? [])].sort(comparePositions);
       return { sub: entry.sub, session: entry.session, epoch, seq };
     });
@@ -70,8 +71,8 @@ export class DeliveredPositions {
     if (sessions === undefined) this.#bySubscription.set(sub, (sessions = new Map<string, SessionEntry>()));
     const known = sessions.get(session);
     if (known !== undefined) return known;
-    if (sessions.size >= this.#cap + SLACK) {
-      for (const silent of [...sessions.values()].sort(latestFirst).slice(this.#cap)) sessions.delete(silent.session);
+    if (sessions.size >= this.#maxSessions + SLACK) {
+      for (const silent of [...sessions.values()].sort(latestFirst).slice(this.#maxSessions)) sessions.delete(silent.session);
     }
     const entry = { sub, session, source, epoch, seq, stamp: 0, others: undefined };
     sessions.set(session, entry);

@@ -9,66 +9,57 @@ import { type LiveSubscription, lower, type QueuedBatch, widest } from './fanout
 import type { ResolvedOptions } from './hub-state.js';
 
 /** One part of a consumer's queue. */
-export type Segment = LiveSegment | ReplaySegment | CatchUpSegment;
+export type Segment = LiveSegment | ReplaySegment;
 
-/** History for one subscription, up to the offset at which it was registered. */
+/** Events that are read from the log: the history that a subscription asked for, or a catch-up on those that a live segment dropped. */
 export interface ReplaySegment {
-  readonly type: 'replay';
-  readonly subscription: LiveSubscription;
+  readonly type: 'replay' | 'catch-up';
+  /** Subscriptions that get the Events. A replay has exactly one. */
+  readonly wanted: readonly LiveSubscription[];
+  /** `undefined`: nothing to read. */
   readonly from: ReplayFrom | undefined;
   readonly upTo: LogOffset;
 }
 
-/** Admitted Events that a live segment dropped, for the subscriptions that existed at `from`. */
-export interface CatchUpSegment {
-  readonly type: 'catch-up';
-  readonly from: LogOffset;
-  readonly upTo: LogOffset;
-}
-
-/** Live Events after the offset `from`. They wait for the segments before them. The owner limits the size. */
+/** Live Events after the offset `from`. They wait for the segments before them. The queue limits the size. */
 export class LiveSegment {
   readonly type = 'live';
   from: LogOffset;
   /** `undefined` for the last segment, to which live Events are added. */
   to: LogOffset | undefined;
   /** Its admitted Events were dropped: a catch-up reads them from the log, `from` to `to`. */
-  incomplete = false;
+  needsCatchUp = false;
   /** The oldest batches, from which `thin` has removed all droppable Events. */
   readonly #thinned = new Fifo<QueuedBatch>();
   readonly #batches = new Fifo<QueuedBatch>();
-  #bytes = 0;
+  /** Size of all Events in it, overhead included. */
+  bytes = 0;
 
   constructor(from: LogOffset) {
     this.from = from;
   }
 
-  /** Size of all Events in it, overhead included. */
-  get bytes(): number {
-    return this.#bytes;
-  }
-
-  get empty(): boolean {
-    return this.#bytes === 0;
+  get isEmpty(): boolean {
+    return this.bytes === 0;
   }
 
   push(queued: QueuedBatch): void {
-    const kept = this.incomplete ? withBatch(queued, queued.batch.notInLog) : queued;
+    const kept = this.needsCatchUp ? withBatch(queued, queued.batch.notInLog) : queued;
     if (kept === undefined) return;
     this.#batches.push(kept);
-    this.#bytes += kept.batch.bytes;
+    this.bytes += kept.batch.bytes;
   }
 
   /** Takes batches from the front: at least one, and more while they stay within `maxBytes`. */
   take(maxBytes: number): readonly QueuedBatch[] {
     const taken: QueuedBatch[] = [];
-    const before = this.#bytes;
+    const before = this.bytes;
     for (const batches of [this.#thinned, this.#batches]) {
       for (let queued = batches.first; queued !== undefined; queued = batches.first) {
-        if (taken.length > 0 && before - this.#bytes + queued.batch.bytes > maxBytes) return taken;
+        if (taken.length > 0 && before - this.bytes + queued.batch.bytes > maxBytes) return taken;
         batches.shift();
         taken.push(queued);
-        this.#bytes -= queued.batch.bytes;
+        this.bytes -= queued.batch.bytes;
       }
     }
     return taken;
@@ -77,12 +68,12 @@ export class LiveSegment {
   /** Drops `debug` and `info`, oldest first, until at most `target` bytes are left. Returns the number of dropped Events. */
   thin(target: number): number {
     let dropped = 0;
-    while (this.#bytes > target) {
+    while (this.bytes > target) {
       const queued = this.#batches.shift();
       if (queued === undefined) break;
       const { essential } = queued.batch;
       dropped += queued.batch.deliveries.length - essential.deliveries.length;
-      this.#bytes -= queued.batch.bytes - essential.bytes;
+      this.bytes -= queued.batch.bytes - essential.bytes;
       const rest = withBatch(queued, essential);
       if (rest !== undefined) this.#thinned.push(rest);
     }
@@ -91,7 +82,7 @@ export class LiveSegment {
 
   /** Drops the Events that the log can deliver again later, now and from now on. */
   dropAdmitted(): void {
-    this.incomplete = true;
+    this.needsCatchUp = true;
     for (const queued of this.take(Infinity)) this.push(queued);
   }
 
@@ -129,14 +120,15 @@ type ReplayStep = (QueuedBatch & { readonly type: 'events' }) | Exclude<Replayed
  * Reads a replay in batches of bounded size. Selects Events as fan-out would: once, at the widest ceiling of the subscriptions that match
  * (AEP-0003 §5, §6.5). Lets other work run between batches, also if the filters reject most Events. Throws the errors of the log.
  */
-export async function* readReplay(options: ResolvedOptions, from: ReplayFrom, upTo: LogOffset, wanted: readonly LiveSubscription[]): AsyncGenerator<ReplayStep> {
+export async function* readReplay(options: ResolvedOptions, { from, upTo, wanted }: ReplaySegment): AsyncGenerator<ReplayStep> {
+  if (from === undefined || wanted.every(({ closed }) => closed)) return;
   const sole = wanted.length === 1 ? wanted[0] : undefined;
   // A log may parse an Event only when it is read. The empty filter does not read it.
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];
   const matched: (readonly LiveSubscription[])[] = [];
   const take = (): ReplayStep => ({ type: 'events', batch: new SharedBatch(deliveries.splice(0)), sole, matched: matched.splice(0) });
-  let scanned = 0;
+  let scannedChars = 0;
   for await (const chunk of options.log.replay(from, upTo, hintOf(wanted))) {
     for (const step of chunk) {
       if (step.type !== 'event') {
@@ -147,12 +139,12 @@ export async function* readReplay(options: ResolvedOptions, from: ReplayFrom, up
       }
       const matching = wantsAll ? wanted : wanted.filter(({ closed, filter }) => !closed && filter.matches(step.event.event));
       if (matching.length > 0) {
-        deliveries.push(new SharedDelivery(lower(step.event, widest(matching)), true));
+        deliveries.push(new SharedDelivery(lower(step.event, widest(matching)), 'admitted'));
         if (sole === undefined) matched.push(matching);
       }
-      scanned += step.event.json.length;
-      if (scanned < options.replayWriteBytes) continue;
-      scanned = 0;
+      scannedChars += step.event.json.length;
+      if (scannedChars < options.replayWriteBytes) continue;
+      scannedChars = 0;
       yield take();
       await setImmediate();
     }

@@ -1,21 +1,18 @@
 import type { Principal, Restriction } from '@aepkit/access';
 import { compileFilter, type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
-import { captureRank, CAPTURES, parseJson, type Position } from '@aepkit/envelope';
+import { CAPTURES, parseJson, type Position } from '@aepkit/envelope';
 import { isCapture, isObject, lowestPositions, own } from '@aepkit/envelope/internal';
 
 import type { Ceiling, FilterRequest, SubscribeRequest } from './contracts.js';
 import { HubError } from './errors.js';
 import type { ReplayFrom } from './event-log.js';
+import { CEILINGS, type LiveSubscription } from './fanout.js';
 import type { ResolvedOptions } from './hub-state.js';
 
 /** A valid subscription request. */
-interface CheckedRequest {
-  readonly id: string;
-  readonly filter: Filter;
-  readonly ceiling: Ceiling;
+interface CheckedRequest extends Pick<LiveSubscription, 'id' | 'filter' | 'rank' | 'live'> {
   /** `undefined`: no replay. */
   readonly from: ReplayFrom | undefined;
-  readonly live: boolean;
 }
 
 /** Maximum length in UTF-16 units. */
@@ -31,9 +28,9 @@ const FROM_DEPTH = 8;
 export function checkRequest(request: SubscribeRequest, options: ResolvedOptions, principal: Principal): CheckedRequest {
   const id = checkId(request.id);
   const filter = restrict(request.filter === undefined ? MATCH_ALL : checkFilter(request.filter), principal.only);
-  const ceiling = lowestCeiling(checkCapture(request.capture), principal.ceiling);
+  const rank = Math.min(CEILINGS.indexOf(checkCapture(request.capture)), CEILINGS.indexOf(principal.ceiling));
   const from = withinFilter(checkFrom(request.from, options), filter);
-  return { id, filter, ceiling, from, live: request.live !== false };
+  return { id, filter, rank, from, live: request.live !== false };
 }
 
 function checkId(id: unknown): string {
@@ -67,11 +64,6 @@ function checkCapture(capture: unknown): Ceiling {
   if (capture === undefined || isCapture(capture)) return capture;
   // If an unknown ceiling were ignored, the consumer would get more than it asked for.
   throw new HubError('invalid-filter', `capture: expected one of ${CAPTURES.join(', ')}`);
-}
-
-function lowestCeiling(a: Ceiling, b: Ceiling): Ceiling {
-  if (a === undefined || b === undefined) return a ?? b;
-  return captureRank(a) < captureRank(b) ? a : b;
 }
 
 function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefined {

@@ -217,7 +217,7 @@ describe('stats', () => {
       duplicates: 1,
       late: 1,
       unbuffered: 1,
-      refused: 1,
+      rejected: 1,
       delivered: 6,
       dropped: 0,
       replays: 0,

@@ -112,7 +112,7 @@ describe('ingest', () => {
     const kept = buildWire({ session: 'after' });
     await publish(kept);
     expect(sink.ids).toEqual([kept.event.id]);
-    expect(hub.stats()).toMatchObject({ refused: 1, ingested: 1, uncommittedBytes: 0 });
+    expect(hub.stats()).toMatchObject({ rejected: 1, ingested: 1, uncommittedBytes: 0 });
   });
 
   it('hub calls `accepted` before `ingest` returns and before the commit', async () => {

@@ -8,7 +8,7 @@ import { LiveSegment } from '../src/segments.js';
 const [a, b] = [{ id: 'a' }, { id: 'b' }] as unknown as [LiveSubscription, LiveSubscription];
 
 function queued(events: readonly WireEvent[], admitted = true): QueuedBatch {
-  return { batch: new SharedBatch(events.map((event) => new SharedDelivery(event, admitted))), sole: a, matched: [] };
+  return { batch: new SharedBatch(events.map((event) => new SharedDelivery(event, admitted ? 'admitted' : 'late'))), sole: a, matched: [] };
 }
 
 function idsOf(batches: readonly QueuedBatch[]): string[] {
@@ -30,7 +30,7 @@ describe('a live segment', () => {
     const [next] = events.slice(1).map((event) => queued([event]).batch.bytes);
     expect(segment.take(2 * next!)).toHaveLength(2);
     got.push(...ids(events.slice(1, 3)));
-    while (!segment.empty) got.push(...idsOf(segment.take(10_000)));
+    while (!segment.isEmpty) got.push(...idsOf(segment.take(10_000)));
     expect(got).toEqual(ids(events));
     expect(segment.bytes).toBe(0);
     expect(segment.take(1)).toEqual([]);
@@ -56,7 +56,7 @@ describe('a live segment', () => {
     expect(segment.thin(0)).toBe(1);
     expect(idsOf(segment.take(Infinity))).toEqual(ids(loud.slice(0, 3)));
     expect(segment.thin(0)).toBe(0);
-    expect([segment.bytes, segment.empty]).toEqual([0, true]);
+    expect([segment.bytes, segment.isEmpty]).toEqual([0, true]);
   });
 
   it('LiveSegment drops the Events that the log can deliver again, and keeps the others in order', () => {

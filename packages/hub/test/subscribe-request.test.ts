@@ -133,7 +133,7 @@ describe('a subscription request', () => {
     const blind = hub.connect({ sink: new TestSink(), principal: principal('emit', 'control') });
     expect(() => blind.subscribe({ id: 's' })).toThrow(/^unauthorized/);
     expect(() => blind.roster()).toThrow(/^unauthorized/);
-    const emitter = hub.connect({ sink: new TestSink(), principal: EVERYTHING, role: 'emitter' });
+    const emitter = hub.connect({ sink: new TestSink(), principal: EVERYTHING, peer: { id: 'p', principal: EVERYTHING, role: 'emitter', send: () => true } });
     expect(() => emitter.subscribe({ id: 's' })).toThrow(/^unauthorized/);
     expect(() => emitter.roster()).toThrow(/^unauthorized/);
   });

@@ -43,15 +43,15 @@ export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
  * - `admitted`: stored, and part of replays.
  * - `duplicate`: an Event with the same `(source, id)` is stored already.
  * - `late`: not after the highest evicted position of its session, or evicted immediately.
- * - `unbuffered`: agent-scoped, a foreign-emitter Event of a session without stored Events, or larger than the buffer.
+ * - `unbuffered`: belongs to no session, is a command about a session without stored Events, or is larger than the buffer.
  */
 export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 
-/**
- * Start of a replay: the lowest position of every stored session, named positions, or an order number. With an order number the Events of
- * all sessions come in the order of arrival.
- */
-export type ReplayFrom = 'all' | { readonly positions: readonly Position[] } | { readonly after: number };
+/** Start of a replay: after the named positions, at the start of every stored session, or after an offset in the order of arrival. */
+export type ReplayFrom =
+  | { readonly type: 'positions'; readonly positions: readonly Position[] }
+  | { readonly type: 'all' }
+  | { readonly type: 'offset'; readonly offset: number };
 
 /** Names the Events that are wanted, so that a replay can read less. */
 export interface ReplayHint {
@@ -83,6 +83,6 @@ export class ReplayEvictedError extends Error {
   readonly code = 'replay-evicted';
 
   constructor() {
-    super('the next Event of this replay has been evicted');
+    super('the next Event of this replay has been evicted. Resume from the last position that you received');
   }
 }

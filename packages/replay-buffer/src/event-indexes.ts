@@ -1,4 +1,4 @@
-// Two indexes of the stored Events: by id, to find duplicates, and by order number, which counts Events as they arrive.
+// Two indexes of the stored Events: by id, to find duplicates, and by offset, which counts Events as they arrive.
 import { detached, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 
@@ -76,39 +76,40 @@ export class SourceIds {
 }
 
 function compareIds(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
 }
 
-/** Order numbers per chunk. Small, because a single remaining Event keeps its whole chunk in memory. */
+/** Offsets per chunk. Small, because a single remaining Event keeps its whole chunk in memory. */
 const CHUNK = 64;
 
-/** Stored Events by order number. The numbers increase by one, so the place of each Event is known and no search is needed. */
-export class AdmissionLog<T extends { readonly order: number }> {
+/** Stored Events by offset. The numbers increase by one, so the place of each Event is known and no search is needed. */
+export class AdmissionLog<T extends { readonly offset: number }> {
   readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
   size = 0;
 
   add(item: T): void {
-    const number = Math.floor(item.order / CHUNK);
+    const number = Math.floor(item.offset / CHUNK);
     let chunk = this.#chunks.get(number);
     if (chunk === undefined) this.#chunks.set(number, (chunk = { items: [], count: 0 }));
-    chunk.items[item.order % CHUNK] = item;
+    chunk.items[item.offset % CHUNK] = item;
     chunk.count += 1;
     this.size += 1;
   }
 
-  remove({ order }: T): void {
-    const number = Math.floor(order / CHUNK);
+  remove({ offset }: T): void {
+    const number = Math.floor(offset / CHUNK);
     const chunk = this.#chunks.get(number);
     if (chunk === undefined) return;
-    chunk.items[order % CHUNK] = undefined;
+    chunk.items[offset % CHUNK] = undefined;
     chunk.count -= 1;
     this.size -= 1;
     if (chunk.count === 0) this.#chunks.delete(number);
   }
 
-  /** Returns the first item after an order number, up to another. */
-  after(order: number, upTo: number): T | undefined {
-    for (let next = order + 1; next <= upTo; next++) {
+  /** Returns the first item after an offset, up to another. */
+  after(offset: number, upTo: number): T | undefined {
+    for (let next = offset + 1; next <= upTo; next++) {
       const chunk = this.#chunks.get(Math.floor(next / CHUNK));
       const item = chunk?.items[next % CHUNK];
       if (item !== undefined) return item;

@@ -17,11 +17,13 @@ export type StoredText = string | Uint8Array;
 
 /** Bytes that a `Uint8Array` needs besides its content. */
 const ARRAY_OVERHEAD_BYTES = 200;
+/** With one such character, a string needs two bytes for each. */
 const WIDE = /[\u0100-\uffff]/;
 const SCRATCH_CHARS = 16 * 1024;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+/** Reused for copies of short strings. A UTF-16 unit needs at most three bytes of UTF-8. */
 const scratch = new Uint8Array(3 * SCRATCH_CHARS);
 
 /**

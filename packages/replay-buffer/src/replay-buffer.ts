@@ -1,9 +1,18 @@
-import type { Position, WireEvent } from '@aepkit/envelope';
-import { lowestPositions } from '@aepkit/envelope/internal';
+import { comparePositions, type Position, positionOf, type WireEvent } from '@aepkit/envelope';
+import { BoundedMap, lowestPositions, type SeqPosition } from '@aepkit/envelope/internal';
 
-import { type Admission, type ReplayBufferOptions, type Replayed, type ReplayFrom, type ReplayHint, resolveOptions } from './contracts.js';
-import { Replay, type SessionStart } from './replay.js';
-import { Store } from './store.js';
+import { type Admission, type ReplayBufferOptions, type Replayed, type ReplayFrom, type ReplayHint, type ResolvedOptions, resolveOptions } from './contracts.js';
+import { AdmissionLog, SeenIds } from './event-indexes.js';
+import { ANCHOR_OVERHEAD_BYTES, detached, TypeNames } from './memory.js';
+import { Replay } from './replay.js';
+import { EvictedSessions, SessionBuffer, sessionBytes, type SessionGroup } from './session-buffer.js';
+import { ForeignEvent, type Owner, StoredEvent } from './stored-event.js';
+
+/** Stands for an unknown source. No Event has an empty one. */
+const NO_SOURCE = '';
+
+/** Part of `bytes` for the positions of evicted sessions. The rest is for Events. */
+const EVICTED_SHARE = 1 / 8;
 
 /** Current size of a {@link ReplayBuffer}. */
 export interface ReplayBufferStats {
@@ -27,60 +36,246 @@ export interface ReplayBufferStats {
  * @example
  * const buffer = new ReplayBuffer({ perSession: 1000 });
  * buffer.admit(wire);
- * for (const chunk of buffer.replay({ positions: [{ session: 's1', epoch: 0, seq: 7 }] }, buffer.order)) send(chunk);
+ * for (const chunk of buffer.replay({ type: 'positions', positions: [{ session: 's1', epoch: 0, seq: 7 }] }, buffer.offset)) send(chunk);
  */
 export class ReplayBuffer {
-  readonly #store: Store;
+  /** Number of Events that each session can replay. Announce it as `replay.buffer`. */
+  readonly perSession: number;
+  readonly #options: ResolvedOptions;
+  /** All buffers, by the name of their session. */
+  readonly #groups = new Map<string, SessionGroup>();
+  /** All buffers. The first one has had no new Event for longest. */
+  readonly #recency = new BoundedMap<SessionBuffer>(Infinity);
+  readonly #evicted: EvictedSessions;
+  readonly #log = new AdmissionLog<StoredEvent>();
+  readonly #ids = new SeenIds();
+  readonly #types = new TypeNames();
+  /** Result of the last search, since Events arrive in runs of one session. */
+  #latest: SessionBuffer | undefined;
+  #offset = 0;
+  /** Memory of the buffers and their Events. */
+  #bytes = 0;
 
   constructor(options: ReplayBufferOptions = {}) {
-    this.#store = new Store(resolveOptions(options));
+    this.#options = resolveOptions(options);
+    this.perSession = this.#options.perSession;
+    this.#evicted = new EvictedSessions(this.#options.evictedSessions, this.#options.bytes * EVICTED_SHARE);
   }
 
-  /** Number of Events that each session can replay. Announce it as `replay.buffer`. */
-  get perSession(): number {
-    return this.#store.options.perSession;
-  }
-
-  /** The highest order number so far, 0 at the start. Each admitted Event gets the next one. */
-  get order(): number {
-    return this.#store.order;
+  /** The highest offset so far, 0 at the start. Each admitted Event gets the next one. */
+  get offset(): number {
+    return this.#offset;
   }
 
   /** Stores an Event, or returns why it did not. The Event has to come from `parseEvent` or `wireEvent`. */
   admit(wire: WireEvent): Admission {
-    return this.#store.admit(wire);
+    const { event } = wire;
+    const session = Object.hasOwn(event, 'session') ? event.session : undefined;
+    if (session === undefined) return 'unbuffered';
+    if (this.#ids.has(event.source, event.id)) return 'duplicate';
+    const position = positionOf(event);
+    return position === undefined ? this.#admitForeign(session, wire) : this.#admitNumbered(session, position, wire);
   }
 
   /**
-   * Reads stored Events in chunks, up to an order number. New Events may be admitted between two chunks. Each requested session ends with a
-   * `session-end`, and so does each stored one for `'all'`. A replay in the order of arrival has only Events.
+   * Reads stored Events in chunks, up to an offset. New Events may be admitted between two chunks. Each requested session ends with a
+   * `session-end`, and so does each stored one for `all`. A replay in the order of arrival has only Events.
    *
    * @param hint sessions to read. Others return neither Events nor markers.
    * @throws ReplayEvictedError from the iterator, if its next Event was evicted between two chunks
    */
   replay(from: ReplayFrom, upTo: number, hint: ReplayHint = {}): Generator<readonly Replayed[], void, void> {
-    const replay = new Replay(this.#store, upTo, hint);
-    if (from === 'all') return replay.bySession(this.#storedSessions(hint.sessions));
-    return 'after' in from ? replay.byArrival(from.after) : replay.bySession(lowestPositions(from.positions));
+    const contents = { groups: this.#groups, evicted: this.#evicted, log: this.#log, chunk: this.#options.chunk };
+    const replay = new Replay(contents, Math.min(upTo, this.#offset), hint);
+    if (from.type === 'offset') return replay.byArrival(from.offset);
+    if (from.type === 'positions') return replay.bySession(lowestPositions(from.positions));
+    // Sessions that will be evicted first come first, so that fewer are lost during the replay.
+    const names = Array.from(this.#recency.values(), ({ group }) => group.name).filter((name) => hint.sessions?.has(name) !== false);
+    return replay.bySession(new Map(names.map((name) => [name, undefined])));
   }
 
   /**
    * Reports that the endpoint that fills this buffer no longer has the Events of a session before a position (AEP-0003 §5). They count as
    * evicted, stored or not, so a resume from before the position gets a gap marker.
    */
-  missed({ session, epoch, seq }: Position): void {
-    this.#store.missed(session, { epoch, seq });
+  missed({ session, ...position }: Position): void {
+    const evictedTo = previousPosition(position);
+    if (evictedTo === undefined) return;
+    const buffers = [...(this.#groups.get(session)?.buffers.values() ?? [])];
+    // Otherwise a replay would return the stored Events, and skip the missing ones silently.
+    for (const buffer of buffers) this.#evictBefore(buffer, position, evictedTo);
+    // The source is unknown until the next Event of the session.
+    if (buffers.length === 0) this.#evicted.remember(session, NO_SOURCE, evictedTo);
   }
 
+  /** Returns the current size. */
   stats(): ReplayBufferStats {
-    const { recency, log, bytes, evictedEvents } = this.#store;
-    return { sessions: recency.size, events: log.size, bytes, evicted: evictedEvents };
+    return { sessions: this.#recency.size, events: this.#log.size, bytes: this.#totalBytes, evicted: this.#offset - this.#log.size };
   }
 
-  /** Sessions that will be evicted first come first, so that fewer are lost during the replay. */
-  #storedSessions(wanted: ReadonlySet<string> | undefined): Iterable<SessionStart> {
-    const names = new Set<string>();
-    for (const { group } of this.#store.recency.values()) if (wanted === undefined || wanted.has(group.name)) names.add(group.name);
-    return [...names].map((name) => [name, undefined] as const);
+  get #totalBytes(): number {
+    return this.#bytes + this.#ids.bytes + this.#evicted.bytes;
   }
+
+  #admitNumbered(session: string, position: SeqPosition, wire: WireEvent): Admission {
+    const { source } = wire.event;
+    const known = this.#find(session, source);
+    const evictedTo = known === undefined ? this.#evicted.get(session, source) : known.evictedTo;
+    // If such a late Event were stored, replays would start before a gap (AEP-0003 §5).
+    if (evictedTo !== undefined && comparePositions(position, evictedTo) <= 0) return 'late';
+    if (known !== undefined && known.events.size >= this.perSession && isBelow(position, known.events.first)) {
+      // It would be evicted first. It is never replayed, so it counts as evicted for consumers that resume from before it.
+      known.raiseEvicted(position);
+      return 'late';
+    }
+    const owner = known?.owner ?? { session: this.#groups.get(session)?.name ?? detached(session), source: detached(source) };
+    const event = new StoredEvent(owner, position, this.#offset + 1, wire, this.#options.copy, this.#types.of(wire.event.type));
+    if (event.bytes + sessionBytes(owner) > this.#options.bytes * (1 - EVICTED_SHARE)) {
+      // An Event that is too large counts as evicted, with all before it. Otherwise a replay would return those and skip it silently.
+      if (known === undefined) this.#evicted.remember(session, source, position);
+      else this.#evictBefore(known, position, position);
+      return 'unbuffered';
+    }
+    const buffer = known ?? this.#createBuffer(owner, wire, position);
+    this.#recency.touch(buffer.key);
+    buffer.events.add(event);
+    this.#ids.add(source, event.id);
+    this.#bytes += event.bytes;
+    if (buffer.events.size > this.perSession) this.#evictLowest(buffer);
+    this.#makeRoom(buffer);
+    return event.isStored ? this.#recordAdmitted(event) : 'late';
+  }
+
+  /** Stores an Event without a position, such as a command. An anchor places it after the latest Event of the session. */
+  #admitForeign(session: string, wire: WireEvent): Admission {
+    const group = this.#groups.get(session);
+    if (group === undefined) return 'unbuffered';
+    const { source } = wire.event;
+    const event = new ForeignEvent({ session: group.name, source: detached(source) }, { epoch: 0, seq: 0 }, this.#offset + 1, wire, this.#options.copy);
+    const owners = [...group.buffers.values()];
+    const cost = event.bytes + owners.length * ANCHOR_OVERHEAD_BYTES;
+    if (cost > this.#options.bytes * (1 - EVICTED_SHARE)) return 'unbuffered';
+    this.#ids.add(source, event.id);
+    this.#bytes += cost;
+    const anchors = event.anchorAt(owners.flatMap(({ events }) => events.last ?? []));
+    for (const [index, buffer] of owners.entries()) {
+      const anchor = anchors[index];
+      if (anchor !== undefined) buffer.anchors.add(anchor);
+      if (buffer.anchors.size > this.perSession) this.#removeLowestAnchor(buffer);
+    }
+    this.#makeRoomForForeign(group);
+    return event.isStored ? this.#recordAdmitted(event) : 'unbuffered';
+  }
+
+  #find(session: string, source: string): SessionBuffer | undefined {
+    const latest = this.#latest;
+    if (latest?.owner.source === source && latest.owner.session === session) return latest;
+    return (this.#latest = this.#groups.get(session)?.buffers.get(source));
+  }
+
+  #recordAdmitted(event: StoredEvent): Admission {
+    this.#offset = event.offset;
+    this.#log.add(event);
+    return 'admitted';
+  }
+
+  #createBuffer(owner: Owner, wire: WireEvent, position: SeqPosition): SessionBuffer {
+    const { session, source } = owner;
+    const [oldest] = this.#recency.values();
+    if (this.#recency.size >= this.#options.sessions && oldest !== undefined) this.#evictWhole(oldest);
+    const evictedOffset = this.#evicted.offset(session);
+    const group = this.#groups.get(session) ?? { name: session, buffers: new Map<string, SessionBuffer>(), evictedOffset };
+    const buffer = new SessionBuffer(group, owner, this.#evicted.take(session, source), wire.event, position);
+    this.#groups.set(group.name, group);
+    group.buffers.set(source, buffer);
+    this.#recency.set(buffer.key, buffer);
+    this.#bytes += sessionBytes(owner);
+    return buffer;
+  }
+
+  /** Evicts the Events before a position, and marks all positions up to `evictedTo` as evicted. */
+  #evictBefore(buffer: SessionBuffer, position: SeqPosition, evictedTo: SeqPosition): void {
+    while (isBelow(buffer.events.first, position)) this.#evictLowest(buffer);
+    buffer.raiseEvicted(evictedTo);
+    if (buffer.events.size === 0) this.#evictWhole(buffer);
+  }
+
+  /** Evicts the sessions without new Events for longest, but never the one being written. */
+  #makeRoom(writing: SessionBuffer): void {
+    while (this.#totalBytes > this.#options.bytes) {
+      const [oldest] = this.#recency.values();
+      if (oldest !== undefined && oldest !== writing) this.#evictWhole(oldest);
+      else this.#evictLowest(writing);
+      if (writing.events.size === 0) {
+        this.#evictWhole(writing);
+        return;
+      }
+    }
+  }
+
+  /** New commands about a session evict older commands about it, but never Events of the session itself. */
+  #makeRoomForForeign(group: SessionGroup): void {
+    for (const buffer of this.#recency.values()) {
+      if (this.#totalBytes <= this.#options.bytes) return;
+      if (buffer.group !== group) this.#evictWhole(buffer);
+    }
+    while (this.#totalBytes > this.#options.bytes) {
+      const [oldest] = [...group.buffers.values()].flatMap(({ anchors }) => anchors.first?.event ?? []).sort((a, b) => a.offset - b.offset);
+      if (oldest === undefined) return;
+      // Anchors are in the order of arrival, so the oldest Event is the first in every session where it is anchored.
+      for (const buffer of group.buffers.values()) if (buffer.anchors.first?.event === oldest) this.#removeLowestAnchor(buffer);
+    }
+  }
+
+  #evictLowest(buffer: SessionBuffer): void {
+    const event = buffer.events.shift();
+    if (event === undefined) return;
+    buffer.raiseEvicted(event);
+    this.#release(event);
+    // An anchored Event is evicted with its position, unless another Event has the same one.
+    while (isBelow(buffer.anchors.first, buffer.events.first)) this.#removeLowestAnchor(buffer);
+  }
+
+  #removeLowestAnchor(buffer: SessionBuffer): void {
+    const anchor = buffer.anchors.shift();
+    if (anchor === undefined) return;
+    this.#bytes -= ANCHOR_OVERHEAD_BYTES;
+    anchor.isStored = false;
+    if (anchor.event.last === undefined) this.#release(anchor.event);
+  }
+
+  #evictWhole(buffer: SessionBuffer): void {
+    const { group, owner } = buffer;
+    const { last } = buffer.events;
+    if (last !== undefined) buffer.raiseEvicted(last);
+    for (const event of buffer.events) this.#release(event);
+    while (buffer.anchors.size > 0) this.#removeLowestAnchor(buffer);
+    this.#recency.delete(buffer.key);
+    if (this.#latest === buffer) this.#latest = undefined;
+    this.#bytes -= sessionBytes(owner);
+    group.buffers.delete(owner.source);
+    if (group.buffers.size === 0) this.#groups.delete(group.name);
+    if (buffer.evictedTo !== undefined) this.#evicted.remember(group.name, owner.source, buffer.evictedTo, group.evictedOffset);
+  }
+
+  #release(event: StoredEvent): void {
+    this.#bytes -= event.bytes;
+    this.#ids.delete(event.owner.source, event.id);
+    event.release();
+    // An Event that is evicted by its own admission has no offset yet.
+    if (event.offset > this.#offset) return;
+    this.#log.remove(event);
+    const group = this.#groups.get(event.owner.session);
+    if (group !== undefined) group.evictedOffset = Math.max(group.evictedOffset, event.offset);
+  }
+}
+
+/** Returns the highest position before another one, or `undefined` if there is none. */
+function previousPosition({ epoch, seq }: SeqPosition): SeqPosition | undefined {
+  if (seq > 0) return { epoch, seq: seq - 1 };
+  return epoch > 0 ? { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER } : undefined;
+}
+
+function isBelow(position: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
+  return position !== undefined && other !== undefined && comparePositions(position, other) < 0;
 }

@@ -2,15 +2,22 @@ import { comparePositions } from '@aepkit/envelope';
 import type { SeqPosition } from '@aepkit/envelope/internal';
 
 import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.js';
+import type { AdmissionLog } from './event-indexes.js';
+import type { EvictedSessions, SessionGroup } from './session-buffer.js';
 import type { SortedList } from './sorted-list.js';
-import type { Store } from './store.js';
 import { type Anchor, compareOrdered, type Ordered, type StoredEvent } from './stored-event.js';
 
 /** A chunk ends after this much text, in UTF-16 units. */
 const CHUNK_TEXT_LENGTH = 256 * 1024;
 
-/** A session, and the position after which it is wanted. `undefined`: all of it. */
-export type SessionStart = readonly [session: string, after: SeqPosition | undefined];
+/** The parts of a `ReplayBuffer` that a replay reads. */
+interface Contents {
+  readonly groups: ReadonlyMap<string, SessionGroup>;
+  readonly evicted: EvictedSessions;
+  readonly log: AdmissionLog<StoredEvent>;
+  /** Maximum number of steps in a chunk. */
+  readonly chunk: number;
+}
 
 /** One sorted list that a replay merges with others. */
 interface SortedRun {
@@ -19,17 +26,17 @@ interface SortedRun {
   next: StoredEvent | Anchor | undefined;
 }
 
-/** Reads stored Events in chunks, up to an order number. Events can be admitted and evicted between two chunks, but not within one. */
+/** Reads stored Events in chunks, up to an offset. Events can be admitted and evicted between two chunks, but not within one. */
 export class Replay {
-  readonly #store: Store;
+  readonly #contents: Contents;
   readonly #upTo: number;
   readonly #sessions: ReadonlySet<string> | undefined;
   readonly #steps: Replayed[] = [];
   #textLength = 0;
 
-  constructor(store: Store, upTo: number, { sessions }: ReplayHint) {
-    this.#store = store;
-    this.#upTo = Math.min(upTo, store.order);
+  constructor(contents: Contents, upTo: number, { sessions }: ReplayHint) {
+    this.#contents = contents;
+    this.#upTo = upTo;
     this.#sessions = sessions;
   }
 
@@ -37,9 +44,9 @@ export class Replay {
   *byArrival(after: number): Generator<readonly Replayed[], void, void> {
     let last = after;
     while (last < this.#upTo) {
-      const event = this.#store.log.after(last, this.#upTo);
-      if (event?.order !== last + 1 && this.#mayHaveLost(last)) break;
-      last = event?.order ?? this.#upTo;
+      const event = this.#contents.log.after(last, this.#upTo);
+      if (event?.offset !== last + 1 && this.#mayHaveLost(last)) break;
+      last = event?.offset ?? this.#upTo;
       if (event !== undefined && this.#sessions?.has(event.owner.session) !== false) this.#add(event);
       if (this.#isFull()) yield this.#take();
     }
@@ -50,8 +57,10 @@ export class Replay {
   /**
    * Returns Events session by session, each in the order of positions. Missing Events of a session are determined when its turn comes. So its
    * marker covers Events that were evicted while other sessions were read.
+   *
+   * @param starts sessions, each with the position after which it is wanted. `undefined`: all of it
    */
-  *bySession(starts: Iterable<SessionStart>): Generator<readonly Replayed[], void, void> {
+  *bySession(starts: ReadonlyMap<string, SeqPosition | undefined>): Generator<readonly Replayed[], void, void> {
     for (const [session, after] of starts) {
       if (this.#sessions?.has(session) === false) this.#steps.push({ type: 'session-end', session });
       else yield* this.#session(session, after);
@@ -61,18 +70,21 @@ export class Replay {
   }
 
   *#session(session: string, after: SeqPosition | undefined): Generator<readonly Replayed[], void, void> {
-    const buffers = [...(this.#store.groups.get(session)?.buffers.values() ?? [])];
+    const buffers = [...(this.#contents.groups.get(session)?.buffers.values() ?? [])];
     const compare = (item: SeqPosition): number => (after === undefined ? 1 : comparePositions(item, after));
     const events = (upTo: number): SortedRun[] => buffers.map((buffer) => startRun(buffer.events, (event) => compare(event) <= 0, upTo));
-    const hasGap = after !== undefined && this.#store.hasGapAfter(session, after);
+    const evicted = this.#contents.evicted.positions(session);
+    const hasGap = after !== undefined && (buffers.some((buffer) => buffer.hasGapAfter(after)) || evicted.some((position) => compare(position) > 0));
     // If no Event is within the bound of the replay, the marker names a later one.
     const first = hasGap ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))?.next : undefined;
     if (first !== undefined) this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
     // An anchor at the requested position comes after it.
     yield* this.#merge([...events(this.#upTo), ...buffers.map(({ anchors }) => startRun(anchors, (anchor) => compare(anchor) < 0, this.#upTo))]);
+    const isKnown = this.#contents.groups.has(session) || this.#contents.evicted.positions(session).length > 0;
     const end = { type: 'session-end', session } as const;
     if (hasGap && first === undefined) this.#steps.push({ ...end, gap: true });
-    else this.#steps.push(after === undefined || this.#store.isKnown(session) ? end : { ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } });
+    else if (after === undefined || isKnown) this.#steps.push(end);
+    else this.#steps.push({ ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } });
   }
 
   /** Merges the buffers of one session name by position (AEP-0003 §5), together with their anchored Events. */
@@ -88,9 +100,11 @@ export class Replay {
     }
   }
 
-  /** Also true if a wanted session lost only Events outside this replay, but never false if it lost one inside. */
+  /** Whether a wanted session has lost an Event after an offset. If in doubt, it returns true. */
   #mayHaveLost(after: number): boolean {
-    return this.#sessions === undefined || [...this.#sessions].some((session) => this.#store.evictedOrder(session) > after);
+    const { groups, evicted } = this.#contents;
+    const hasLost = (session: string): boolean => Math.max(groups.get(session)?.evictedOffset ?? 0, evicted.offset(session)) > after;
+    return this.#sessions === undefined || [...this.#sessions].some(hasLost);
   }
 
   #add(stored: StoredEvent): void {
@@ -100,7 +114,7 @@ export class Replay {
   }
 
   #isFull(): boolean {
-    return this.#steps.length >= this.#store.options.chunk || this.#textLength >= CHUNK_TEXT_LENGTH;
+    return this.#steps.length >= this.#contents.chunk || this.#textLength >= CHUNK_TEXT_LENGTH;
   }
 
   #take(): readonly Replayed[] {
@@ -117,7 +131,7 @@ function startRun(list: SortedRun['list'], isBefore: (item: Ordered) => boolean,
 /** An Event with several anchors is returned at the highest one. */
 function nextWanted(items: SortedRun['items'], upTo: number): SortedRun['next'] {
   let item = items.next().value;
-  while (item !== undefined && (item.order > upTo || ('event' in item && item.event.last !== item))) item = items.next().value;
+  while (item !== undefined && (item.offset > upTo || ('event' in item && item.event.last !== item))) item = items.next().value;
   return item;
 }
 

@@ -9,14 +9,13 @@ import { type Anchor, compareOrdered, type Owner, type StoredEvent } from './sto
 export interface SessionGroup {
   readonly name: string;
   readonly buffers: Map<string, SessionBuffer>;
-  /** Highest order number of an evicted Event with this session name, or 0. */
-  evictedOrder: number;
+  /** Highest offset of an evicted Event with this session name, or 0. */
+  evictedOffset: number;
 }
 
 /** Stored Events of one `(source, session)`. Never empty. */
 export class SessionBuffer {
   readonly group: SessionGroup;
-  readonly source: string;
   /** Unique among all buffers. */
   readonly key: string;
   readonly owner: Owner;
@@ -25,21 +24,15 @@ export class SessionBuffer {
   readonly anchors: SortedList<Anchor> = new SortedList<Anchor>(compareOrdered);
   /** The highest evicted position. */
   evictedTo: SeqPosition | undefined;
-  readonly #startKnown: boolean;
+  readonly #isStartKnown: boolean;
 
   constructor(group: SessionGroup, owner: Owner, evictedTo: SeqPosition | undefined, first: AepEvent, position: SeqPosition) {
     this.group = group;
-    this.source = owner.source;
     this.key = sessionKey(owner);
     this.owner = owner;
     this.evictedTo = evictedTo;
     // Nothing can precede such an Event. If it was the first one, no Event before it is missing (AEP-0003 §5).
-    this.#startKnown = first.type === 'session.started' || (position.epoch === 0 && position.seq === 0);
-  }
-
-  /** Memory of the buffer itself, in bytes. */
-  get bytes(): number {
-    return sessionBytes(this.group.name, this.source);
+    this.#isStartKnown = first.type === 'session.started' || (position.epoch === 0 && position.seq === 0);
   }
 
   /** Marks positions up to this one as evicted. The limit never decreases. */
@@ -56,18 +49,19 @@ export class SessionBuffer {
   hasGapAfter(position: SeqPosition): boolean {
     if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;
     const { first } = this.events;
-    return !this.#startKnown && first !== undefined && comparePositions(position, first) < 0 && !isNextPosition(first, position);
+    return !this.#isStartKnown && first !== undefined && comparePositions(position, first) < 0 && !isNextPosition(first, position);
   }
 }
 
 /** Memory of one `(source, session)`, in bytes. */
-export function sessionBytes(session: string, source: string): number {
+export function sessionBytes({ session, source }: Owner): number {
   return SESSION_OVERHEAD_BYTES + 2 * (session.length + source.length);
 }
 
 interface EvictedSession {
   readonly bySource: Map<string, SeqPosition>;
-  order: number;
+  /** Highest offset of its Events. */
+  offset: number;
 }
 
 /**
@@ -78,10 +72,11 @@ export class EvictedSessions {
   readonly #maxSessions: number;
   readonly #maxBytes: number;
   readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
+  /** Number of positions, one for each `(source, session)`. */
   #size = 0;
   bytes = 0;
-  /** Highest order number among the sessions that were dropped from this list. */
-  #forgottenOrder = 0;
+  /** Highest offset among the sessions that were dropped from this list. */
+  #forgottenOffset = 0;
 
   constructor(maxSessions: number, maxBytes: number) {
     this.#maxSessions = maxSessions;
@@ -93,32 +88,27 @@ export class EvictedSessions {
     return this.#sessions.get(session)?.bySource.get(source);
   }
 
-  /** Whether a position is remembered for this session name. */
-  has(session: string): boolean {
-    return this.#sessions.has(session);
-  }
-
   /** Returns the highest evicted positions of one session name. */
-  positions(session: string): Iterable<SeqPosition> {
-    return this.#sessions.get(session)?.bySource.values() ?? [];
+  positions(session: string): readonly SeqPosition[] {
+    return [...(this.#sessions.get(session)?.bySource.values() ?? [])];
   }
 
-  /** Returns an order number that no evicted Event of the session exceeds. */
-  order(session: string): number {
-    return Math.max(this.#sessions.get(session)?.order ?? 0, this.#forgottenOrder);
+  /** Returns an offset that no evicted Event of the session exceeds. */
+  offset(session: string): number {
+    return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
   }
 
   /** Remembers a position, unless a higher one is known. */
-  remember(session: string, source: string, position: SeqPosition, order = 0): void {
+  remember(session: string, source: string, position: SeqPosition, offset = 0): void {
     const before = this.get(session, source);
     if (before !== undefined && comparePositions(before, position) >= 0) return;
-    const known = this.#sessions.get(session) ?? { bySource: new Map<string, SeqPosition>(), order: 0 };
+    const known = this.#sessions.get(session) ?? { bySource: new Map<string, SeqPosition>(), offset: 0 };
     if (before === undefined) {
       this.#size += 1;
       this.bytes += costOf(session, source);
     }
     known.bySource.set(detached(source), { epoch: position.epoch, seq: position.seq });
-    known.order = Math.max(known.order, order);
+    known.offset = Math.max(known.offset, offset);
     this.#sessions.set(detached(session), known);
     // One is kept even if its name alone exceeds the limit.
     while (this.#size > this.#maxSessions || (this.bytes > this.#maxBytes && this.#size > 1)) this.#forgetFirst();
@@ -139,7 +129,7 @@ export class EvictedSessions {
   #forgetFirst(): void {
     const [session = ''] = this.#sessions.keys();
     const [source = ''] = this.#sessions.get(session)?.bySource.keys() ?? [];
-    this.#forgottenOrder = this.order(session);
+    this.#forgottenOffset = this.offset(session);
     this.take(session, source);
   }
 }

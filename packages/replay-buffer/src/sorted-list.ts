@@ -71,6 +71,7 @@ export class SortedList<T> {
     return chunk[index] === item;
   }
 
+  /** Finds the first item for which `isBefore` is false: the number of its chunk, that chunk, and its index there. */
   #locate(isBefore: (item: T) => boolean): { number: number; chunk: T[]; index: number } {
     const number = lowerBound(this.#chunks, (items) => isBefore(items.at(-1) as T));
     const chunk = this.#chunks[number] ?? [];
@@ -80,7 +81,7 @@ export class SortedList<T> {
   #insert(item: T): void {
     const { number, chunk, index } = this.#locate((other) => this.#compare(other, item) < 0);
     chunk.splice(index, 0, item);
-    if (chunk.length > CHUNK_ITEMS) this.#chunks.splice(number + 1, 0, chunk.splice(CHUNK_ITEMS >>> 1));
+    if (chunk.length > CHUNK_ITEMS) this.#chunks.splice(number + 1, 0, chunk.splice(CHUNK_ITEMS / 2));
   }
 
   /** Iterates in order. The list must not change meanwhile. */
@@ -89,13 +90,13 @@ export class SortedList<T> {
   }
 }
 
+/** Returns the index of the first item for which `isBefore` is false. */
 function lowerBound<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0;
   let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    const item = items[middle];
-    if (item !== undefined && isBefore(item)) low = middle + 1;
+    if (isBefore(items[middle] as T)) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -6,14 +6,14 @@ import { detached, EVENT_OVERHEAD_BYTES, restoreText, type StoredText, storeText
 /** An item in the order of a session. */
 export interface Ordered extends SeqPosition {
   /** Order of arrival. Decides between two Events at one position (AEP-0001 §7.2). */
-  readonly order: number;
+  readonly offset: number;
   /** `false` after it was evicted. */
   readonly isStored: boolean;
 }
 
 /** Compares by position, then by arrival. */
 export function compareOrdered(a: Ordered, b: Ordered): number {
-  return a.epoch - b.epoch || a.seq - b.seq || a.order - b.order;
+  return a.epoch - b.epoch || a.seq - b.seq || a.offset - b.offset;
 }
 
 /** Longer ids are copied, because searching the text for them takes too long. */
@@ -31,20 +31,23 @@ export class StoredEvent implements Ordered {
   readonly id: string;
   readonly epoch: number;
   readonly seq: number;
-  readonly order: number;
+  readonly offset: number;
   /** Memory that it needs, in bytes. */
   readonly bytes: number;
   isStored = true;
   #text: StoredText;
   readonly #type: string | undefined;
 
-  /** @param type type of the Event. Without it, the Event is parsed when it is read. */
-  constructor(owner: Owner, position: SeqPosition, order: number, wire: WireEvent, copy: boolean, type?: string) {
+  /**
+   * @param copy see `ReplayBufferOptions.copy`
+   * @param type type of the Event. Without it, each replay has to parse the Event
+   */
+  constructor(owner: Owner, position: SeqPosition, offset: number, wire: WireEvent, copy: boolean, type?: string) {
     const { text, bytes } = storeText(wire.json, copy);
     this.owner = owner;
     this.epoch = position.epoch;
     this.seq = position.seq;
-    this.order = order;
+    this.offset = offset;
     // An id that is a part of the stored text needs no memory of its own.
     const { id } = wire.event;
     const at = copy && typeof text === 'string' && id.length <= ID_CHARS_TO_SEEK ? text.indexOf(id) : -1;
@@ -86,7 +89,7 @@ class ReplayedEvent implements WireEvent {
   }
 }
 
-/** Place of a foreign-emitter Event in the session of one owner: after the highest position at its arrival (AEP-0003 §5). */
+/** Place of a {@link ForeignEvent} in the session of one owner: after the highest position at its arrival (AEP-0003 §5). */
 export interface Anchor extends Ordered {
   isStored: boolean;
   readonly event: ForeignEvent;
@@ -102,7 +105,7 @@ export class ForeignEvent extends StoredEvent {
 
   /** Creates one anchor per position. */
   anchorAt(positions: readonly SeqPosition[]): readonly Anchor[] {
-    const anchors = positions.map(({ epoch, seq }) => ({ epoch, seq, order: this.order, isStored: true, event: this }));
+    const anchors = positions.map(({ epoch, seq }) => ({ epoch, seq, offset: this.offset, isStored: true, event: this }));
     this.#anchors = anchors.toSorted(compareOrdered);
     return anchors;
   }

@@ -1,8 +1,11 @@
-import { parseEvent, type Position, type WireEvent } from '@aepkit/envelope';
-import type { Replayed, ReplayBuffer, ReplayFrom, ReplayHint } from '../src/index.js';
+import { parseEvent, type WireEvent } from '@aepkit/envelope';
+
+import type { ReplayBuffer, Replayed, ReplayFrom, ReplayHint } from '../src/index.js';
 
 /** Members that differ from the defaults. `undefined` removes one. */
 export type Members = Readonly<Record<string, unknown>> & { readonly session?: string | undefined };
+
+export const ALL = { type: 'all' } as const;
 
 let made = 0;
 
@@ -33,8 +36,8 @@ export function range(from: number, to: number): number[] {
   return Array.from({ length: to - from + 1 }, (_, index) => from + index);
 }
 
-export function at(seq: number, session = 's', epoch = 0): { readonly positions: readonly Position[] } {
-  return { positions: [{ session, epoch, seq }] };
+export function at(seq: number, session = 's', epoch = 0): ReplayFrom {
+  return { type: 'positions', positions: [{ session, epoch, seq }] };
 }
 
 /**
@@ -54,7 +57,7 @@ export function word(step: Replayed): string {
   }
 }
 
-export function steps(buffer: ReplayBuffer, from: ReplayFrom, upTo: number = buffer.order, hint?: ReplayHint): Replayed[] {
+export function steps(buffer: ReplayBuffer, from: ReplayFrom, upTo: number = buffer.offset, hint?: ReplayHint): Replayed[] {
   // Stored Events are parsed when they are read, so compare plain objects.
   return [...buffer.replay(from, upTo, hint)].flat().map((step) => (step.type === 'event' ? { ...step, event: { event: step.event.event, json: step.event.json } } : step));
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+
 import { ReplayBuffer } from '../src/index.js';
-import { at, fill, range, steps, wire, words } from './events.js';
+import { ALL, at, fill, range, steps, wire, words } from './events.js';
 
 describe('a position older than the buffer', () => {
   it('replay sends a marker with the next position before the Events of a session if the position was evicted [B-099, B-100, B-045]', () => {
@@ -62,7 +63,7 @@ describe('a session that was joined midway', () => {
     expect(words(buffer, at(98))).toBe('!s 0:100 0:100 0:101 .s');
     expect(words(buffer, at(99))).toBe('0:100 0:101 .s');
     expect(words(buffer, at(100))).toBe('0:101 .s');
-    expect(words(buffer, 'all')).toBe('0:100 0:101 .s');
+    expect(words(buffer, ALL)).toBe('0:100 0:101 .s');
   });
 
   it('replay sends a marker if the position is in an earlier epoch than the first Event', () => {
@@ -116,7 +117,7 @@ describe('two sources that share a session name', () => {
 
   it('replay merges two sources of one session name by position', () => {
     const buffer = both();
-    expect(words(buffer, 'all')).toBe('0:0 0:0 0:1 0:2 0:2 0:3 0:4 .s');
+    expect(words(buffer, ALL)).toBe('0:0 0:0 0:1 0:2 0:2 0:3 0:4 .s');
     expect(words(buffer, at(1))).toBe('0:2 0:2 0:3 0:4 .s');
   });
 
@@ -157,7 +158,7 @@ describe('a session that was evicted whole', () => {
   it("replay reports no gap if the position covers all evicted Events, or for 'all'", () => {
     const buffer = gone();
     expect(steps(buffer, at(5))).toEqual([{ type: 'session-end', session: 's' }]);
-    expect(words(buffer, 'all')).toBe('0:0 .other');
+    expect(words(buffer, ALL)).toBe('0:0 .other');
   });
 
   it('replay sends the marker as soon as the session has Events again', () => {

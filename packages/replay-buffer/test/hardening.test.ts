@@ -1,7 +1,8 @@
 import { parseEvent } from '@aepkit/envelope';
 import { describe, expect, it, vi } from 'vitest';
+
 import { ReplayBuffer } from '../src/index.js';
-import { at, command, fill, ids, range, steps, wire, words } from './events.js';
+import { ALL, at, command, fill, ids, range, steps, wire, words } from './events.js';
 
 describe('hostile names', () => {
   const names = ['__proto__', 'constructor', 'toString', 'a:0:1', 'a\u0000b', 'a\nb', '../../x', ' ', '\ud83d\ude00', 'é', 'e\u0301', 'x'.repeat(5000)];
@@ -21,7 +22,7 @@ describe('hostile names', () => {
     const buffer = new ReplayBuffer();
     for (const [seq, id] of names.entries()) expect(buffer.admit(wire({ id, seq }))).toBe('admitted');
     for (const [seq, id] of names.entries()) expect(buffer.admit(wire({ id, seq }))).toBe('duplicate');
-    expect(ids(buffer, 'all')).toEqual(names);
+    expect(ids(buffer, ALL)).toEqual(names);
   });
 
   it('buffer treats names with JSON escapes as the same names', () => {
@@ -29,7 +30,7 @@ describe('hostile names', () => {
     const text = '{"aep":"0.1","id":"\\u0069d-\\u2026","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/s","agent":"a","session":"\\u0073","seq":3}';
     expect(buffer.admit(parseEvent(text))).toBe('admitted');
     expect(buffer.admit(wire({ id: 'id-…', session: 's', source: 'aep://h/s' }))).toBe('duplicate');
-    expect(steps(buffer, 'all')[0]).toEqual({ type: 'event', event: parseEvent(text) });
+    expect(steps(buffer, ALL)[0]).toEqual({ type: 'event', event: parseEvent(text) });
   });
 });
 
@@ -45,7 +46,7 @@ describe('content', () => {
     for (const copy of [true, false]) {
       const buffer = new ReplayBuffer({ copy });
       buffer.admit(came);
-      const [step] = steps(buffer, 'all');
+      const [step] = steps(buffer, ALL);
       expect(step).toEqual({ type: 'event', event: { event: came.event, json: came.json } });
     }
   });
@@ -55,9 +56,9 @@ describe('content', () => {
     const came = wire({ id: 'x', data: { n: 1 } });
     buffer.admit(came);
     (came.event.data as { n: number }).n = 2;
-    const [step] = steps(buffer, 'all');
+    const [step] = steps(buffer, ALL);
     expect(step?.type === 'event' && step.event.event.data).toEqual({ n: 1 });
-    const [again] = steps(buffer, 'all');
+    const [again] = steps(buffer, ALL);
     expect(again).not.toBe(step);
   });
 
@@ -72,7 +73,7 @@ describe('content', () => {
       const agent = wire({ type: 'agent.idle', session: undefined, seq: undefined });
       expect(buffer.admit({ json: agent.json, event: JSON.parse(agent.json) })).toBe('unbuffered');
       expect(buffer.admit(command({ id: 'c' }))).toBe('admitted');
-      expect(steps(buffer, 'all')).toHaveLength(3);
+      expect(steps(buffer, ALL)).toHaveLength(3);
       expect(steps(buffer, at(1))).toHaveLength(2);
     } finally {
       for (const name of ['session', 'seq', 'epoch']) Reflect.deleteProperty(prototype, name);
@@ -106,19 +107,19 @@ describe('bounds', () => {
     fill(buffer, range(0, 9));
     buffer.admit(command());
     expect(buffer.stats()).toEqual({ sessions: 0, events: 0, bytes: 0, evicted: 0 });
-    expect(words(buffer, 'all')).toBe('');
+    expect(words(buffer, ALL)).toBe('');
   });
 
   it('buffer limits the size of a chunk', () => {
     const buffer = new ReplayBuffer({ chunk: 16 });
     for (let index = 0; index < 50; index++) fill(buffer, [0], { session: `s${index}` });
-    for (const chunk of buffer.replay('all', buffer.order)) expect(chunk.length).toBeLessThanOrEqual(18);
+    for (const chunk of buffer.replay(ALL, buffer.offset)) expect(chunk.length).toBeLessThanOrEqual(18);
   });
 
   it('replay throws if it refers to an evicted Event', () => {
     const buffer = new ReplayBuffer({ sessions: 1, chunk: 1 });
     fill(buffer, range(0, 3));
-    const readers = range(0, 4).map(() => buffer.replay('all', buffer.order));
+    const readers = range(0, 4).map(() => buffer.replay(ALL, buffer.offset));
     for (const reader of readers) reader.next();
     fill(buffer, [0], { session: 'other' });
     for (const reader of readers) expect(() => reader.next()).toThrow();
@@ -133,7 +134,7 @@ describe('work', () => {
     const parse = vi.spyOn(JSON, 'parse');
     try {
       expect(words(buffer, at(4999))).toBe('0:5000 .s');
-      expect(words(buffer, { after: buffer.order - 1 })).toBe('0:5000');
+      expect(words(buffer, { type: 'offset', offset: buffer.offset - 1 })).toBe('0:5000');
       expect(parse).toHaveBeenCalledTimes(2);
     } finally {
       parse.mockRestore();

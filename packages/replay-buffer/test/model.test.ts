@@ -1,8 +1,9 @@
 import type { Position } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ReplayBuffer, ReplayEvictedError, type Replayed } from '../src/index.js';
-import { wire, word, words } from './events.js';
+
+import { ReplayBuffer, type Replayed, ReplayEvictedError, type ReplayFrom } from '../src/index.js';
+import { ALL, wire, word, words } from './events.js';
 import { Model } from './model.js';
 
 const SESSIONS = ['a', 'b', 'c'];
@@ -27,11 +28,11 @@ const run = fc.record({
 });
 const foreign = fc.record({ kind: fc.constant('foreign' as const), session: fc.constantFrom(...SESSIONS, 'd'), source: fc.constantFrom('aep://h/x', SOURCES[0]!), id: fc.nat(60), pad: fc.constantFrom(0, 300) });
 const positions = fc.array(fc.record({ session: fc.constantFrom(...SESSIONS, 'd'), epoch: fc.nat(2), seq: fc.nat(14) }), { minLength: 1, maxLength: 3 });
-const from = fc.oneof(fc.constant('all' as const), positions.map((list) => ({ positions: list })), fc.nat(30).map((after) => ({ after })));
+const from = fc.oneof(fc.constant(ALL), positions.map((list) => ({ type: 'positions' as const, positions: list })), fc.nat(30).map((offset) => ({ type: 'offset' as const, offset })));
 const start = fc.record({ kind: fc.constant('start' as const), from, upTo: fc.oneof(fc.constant(Infinity), fc.nat(40)) });
 const pull = fc.record({ kind: fc.constant('pull' as const), replay: fc.nat(3), steps: fc.integer({ min: 1, max: 6 }) });
 const missed = fc.record({ kind: fc.constant('missed' as const), session: fc.constantFrom(...SESSIONS, 'd'), epoch: fc.nat(1), seq: fc.nat(14) });
-const look = fc.record({ kind: fc.constant('look' as const), from: fc.oneof(fc.constant('all' as const), positions.map((list) => ({ positions: list }))) });
+const look = fc.record({ kind: fc.constant('look' as const), from: fc.oneof(fc.constant(ALL), positions.map((list) => ({ type: 'positions' as const, positions: list }))) });
 const action = fc.oneof({ weight: 5, arbitrary: sequenced }, { weight: 3, arbitrary: run }, { weight: 2, arbitrary: foreign }, { weight: 2, arbitrary: start }, { weight: 4, arbitrary: pull }, { weight: 2, arbitrary: look }, { weight: 1, arbitrary: missed });
 
 const options = fc.record({
@@ -119,12 +120,12 @@ describe('a replay buffer', () => {
               expect(words(buffer, each.from)).toBe(expectedWords(model, each.from));
               break;
             case 'start': {
-              const upTo = Math.min(each.upTo, buffer.order);
+              const upTo = Math.min(each.upTo, buffer.offset);
               const expected =
-                each.from === 'all'
+                each.from.type === 'all'
                   ? bySession(model.sessions().map((session) => [session, undefined]), upTo)
-                  : 'after' in each.from
-                    ? byOrder(each.from.after, upTo)
+                  : each.from.type === 'offset'
+                    ? byOrder(each.from.offset, upTo)
                     : bySession(lowest(each.from.positions), upTo);
               replays.push({ real: buffer.replay(each.from, each.upTo), expected });
               break;
@@ -148,7 +149,7 @@ describe('a replay buffer', () => {
               break;
             }
           }
-          expect(buffer.order).toBe(model.order);
+          expect(buffer.offset).toBe(model.order);
           expect(buffer.stats()).toEqual({ sessions: model.buffers.length, events: model.held.length, bytes: model.bytes, evicted: model.evicted });
         }
       }),
@@ -170,7 +171,7 @@ describe('a replay buffer', () => {
             if (replay === undefined) {
               wanted = model.held.filter(({ order, wire: { event } }) => order > after && event.session === 'a').map(({ wire: { event } }) => event.id);
               const complete = model.held.filter(({ order }) => order > after).length === Math.max(0, model.order - after);
-              replay = buffer.replay({ after }, buffer.order, hint);
+              replay = buffer.replay({ type: 'offset', offset: after }, buffer.offset, hint);
               if (!complete) wanted = undefined;
               got = [];
             }
@@ -202,8 +203,8 @@ describe('a replay buffer', () => {
   }, 60_000);
 });
 
-function expectedWords(model: Model, from: 'all' | { readonly positions: readonly Position[] }): string {
-  const expected = bySession(from === 'all' ? model.sessions().map((session) => [session, undefined]) : lowest(from.positions), Infinity);
+function expectedWords(model: Model, from: Exclude<ReplayFrom, { type: 'offset' }>): string {
+  const expected = bySession(from.type === 'all' ? model.sessions().map((session) => [session, undefined]) : lowest(from.positions), Infinity);
   const all: string[] = [];
   for (;;) {
     const step = expected(model);

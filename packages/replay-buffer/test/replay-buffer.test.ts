@@ -1,19 +1,20 @@
 import { describe, expect, it } from 'vitest';
+
 import { ReplayBuffer } from '../src/index.js';
-import { at, command, fill, ids, range, steps, wire, words } from './events.js';
+import { ALL, at, command, fill, ids, range, steps, wire, words } from './events.js';
 
 describe('order', () => {
   it('replay is sorted by (epoch, seq), whatever the order of arrival [E-078, E-081]', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, [0, 1, 5, 3, 2, 9, 4]);
-    expect(words(buffer, 'all')).toBe('0:0 0:1 0:2 0:3 0:4 0:5 0:9 .s');
+    expect(words(buffer, ALL)).toBe('0:0 0:1 0:2 0:3 0:4 0:5 0:9 .s');
   });
 
   it('buffer compares epoch before seq [B-165, E-081]', () => {
     const buffer = new ReplayBuffer();
     const big = Number.MAX_SAFE_INTEGER;
     for (const [epoch, seq] of [[1_767_225_600_001, 0], [1_767_225_600_000, big], [1_767_225_600_000, big - 1], [0, big], [0, 0]] as const) buffer.admit(wire({ epoch, seq }));
-    expect(words(buffer, 'all')).toBe(`0:0 0:${big} 1767225600000:${big - 1} 1767225600000:${big} 1767225600001:0 .s`);
+    expect(words(buffer, ALL)).toBe(`0:0 0:${big} 1767225600000:${big - 1} 1767225600000:${big} 1767225600001:0 .s`);
     expect(words(buffer, at(big - 1, 's', 1_767_225_600_000))).toBe(`1767225600000:${big} 1767225600001:0 .s`);
   });
 
@@ -65,7 +66,7 @@ describe('a resume', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, range(0, 3));
     expect(steps(buffer, at(7, 'other'))).toEqual([{ type: 'session-end', session: 'other', gap: true, after: { epoch: 0, seq: 7 } }]);
-    expect(words(buffer, { positions: [] })).toBe('');
+    expect(words(buffer, { type: 'positions', positions: [] })).toBe('');
   });
 
   it('replay returns sessions in the requested order, and starts at the lower position if one is named twice', () => {
@@ -73,7 +74,7 @@ describe('a resume', () => {
     fill(buffer, range(0, 3), { session: 'a' });
     fill(buffer, range(0, 3), { session: 'b' });
     const positions = [{ session: 'b', epoch: 0, seq: 2 }, { session: 'a', epoch: 0, seq: 2 }, { session: 'b', epoch: 0, seq: 1 }];
-    expect(words(buffer, { positions })).toBe('0:2 0:3 .b 0:3 .a');
+    expect(words(buffer, { type: 'positions', positions })).toBe('0:2 0:3 .b 0:3 .a');
   });
 
   it('replay finds a position near the end of a long session', () => {
@@ -96,20 +97,20 @@ describe('replay of all', () => {
     const buffer = new ReplayBuffer({ perSession: 2 });
     fill(buffer, range(0, 3), { session: 'a' });
     fill(buffer, range(0, 1), { session: 'b' });
-    expect(words(buffer, 'all')).toBe('0:2 0:3 .a 0:0 0:1 .b');
+    expect(words(buffer, ALL)).toBe('0:2 0:3 .a 0:0 0:1 .b');
   });
 
   it("replay of 'all' has no markers, even after evictions [B-106]", () => {
     const buffer = new ReplayBuffer({ perSession: 2, sessions: 2 });
     for (const session of ['a', 'b', 'c']) fill(buffer, range(5, 9), { session });
-    expect(words(buffer, 'all')).toBe('0:8 0:9 .b 0:8 0:9 .c');
+    expect(words(buffer, ALL)).toBe('0:8 0:9 .b 0:8 0:9 .c');
   });
 
   it("replay of 'all' leaves out sessions that were evicted completely [B-105]", () => {
     const buffer = new ReplayBuffer({ sessions: 1 });
     fill(buffer, [0], { session: 'a' });
     fill(buffer, [0], { session: 'b' });
-    expect(words(buffer, 'all')).toBe('0:0 .b');
+    expect(words(buffer, ALL)).toBe('0:0 .b');
   });
 });
 
@@ -119,7 +120,7 @@ describe('returned Events', () => {
     const members = { seq: 1, note: 'x', data: { text: 'é … 🚀 事件 \u0001', nested: { n: [1, 1e3, null, true] } } };
     const came = [wire(members), wire({ seq: 2 }), command({ id: 'c' })];
     for (const each of came) buffer.admit(each);
-    expect(steps(buffer, 'all').filter((step) => step.type === 'event').map((step) => step.event)).toEqual(came);
+    expect(steps(buffer, ALL).filter((step) => step.type === 'event').map((step) => step.event)).toEqual(came);
   });
 
   it('replay ends at the requested order number', () => {
@@ -130,14 +131,14 @@ describe('returned Events', () => {
     fill(buffer, [3, 1.5 * 2 + 1]);
     buffer.admit(command());
     expect(words(buffer, at(0), order)).toBe('0:1 0:2 .s');
-    expect(words(buffer, 'all', 0)).toBe('.s');
+    expect(words(buffer, ALL, 0)).toBe('.s');
     expect(words(buffer, at(0), Infinity).split(' ')).toHaveLength(6);
   });
 
   it('replay ends where it was requested, even if Events arrive before it is read', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, [0, 1]);
-    const replay = buffer.replay('all', Infinity);
+    const replay = buffer.replay(ALL, Infinity);
     fill(buffer, [2]);
     expect([...replay].flat()).toHaveLength(3);
   });
@@ -148,26 +149,26 @@ describe('returned Events', () => {
     fill(buffer, [4, 5], { session: 'b' });
     const positions = [{ session: 'a', epoch: 0, seq: 1 }, { session: 'b', epoch: 0, seq: 1 }];
     const hint = { sessions: new Set(['b', 'c']) };
-    expect(words(buffer, { positions }, buffer.order, hint)).toBe('.a !b 0:5 0:5 .b');
-    expect(words(buffer, 'all', buffer.order, hint)).toBe('0:5 .b');
-    expect(words(buffer, { after: 3 }, buffer.order, hint)).toBe('0:5');
-    expect(words(buffer, { after: 1 }, 2, hint)).toBe('');
+    expect(words(buffer, { type: 'positions', positions }, buffer.offset, hint)).toBe('.a !b 0:5 0:5 .b');
+    expect(words(buffer, ALL, buffer.offset, hint)).toBe('0:5 .b');
+    expect(words(buffer, { type: 'offset', offset: 3 }, buffer.offset, hint)).toBe('0:5');
+    expect(words(buffer, { type: 'offset', offset: 1 }, 2, hint)).toBe('');
   });
 
   it('replay limits the text of each chunk', () => {
     const buffer = new ReplayBuffer();
     for (let seq = 0; seq < 6; seq += 1) buffer.admit(wire({ seq, subject: 'x'.repeat(100_000) }));
-    expect([...buffer.replay('all', buffer.order)].map((chunk) => chunk.filter(({ type }) => type === 'event').length)).toEqual([3, 3, 0]);
-    expect([...buffer.replay({ after: 0 }, buffer.order)].map((chunk) => chunk.length)).toEqual([3, 3]);
+    expect([...buffer.replay(ALL, buffer.offset)].map((chunk) => chunk.filter(({ type }) => type === 'event').length)).toEqual([3, 3, 0]);
+    expect([...buffer.replay({ type: 'offset', offset: 0 }, buffer.offset)].map((chunk) => chunk.length)).toEqual([3, 3]);
   });
 
   it('replay limits the steps of each chunk', () => {
     const buffer = new ReplayBuffer({ chunk: 4 });
     fill(buffer, range(0, 5), { session: 'a' });
     fill(buffer, range(0, 1), { session: 'b' });
-    expect([...buffer.replay('all', buffer.order)].map((chunk) => chunk.length)).toEqual([4, 4, 2]);
-    expect([...buffer.replay({ after: 0 }, buffer.order)].map((chunk) => chunk.length)).toEqual([4, 4]);
-    expect([...new ReplayBuffer().replay('all', 0)]).toEqual([]);
+    expect([...buffer.replay(ALL, buffer.offset)].map((chunk) => chunk.length)).toEqual([4, 4, 2]);
+    expect([...buffer.replay({ type: 'offset', offset: 0 }, buffer.offset)].map((chunk) => chunk.length)).toEqual([4, 4]);
+    expect([...new ReplayBuffer().replay(ALL, 0)]).toEqual([]);
   });
 
   it('stats() returns the number of sessions, Events and evictions', () => {
@@ -178,6 +179,6 @@ describe('returned Events', () => {
     fill(buffer, [0], { session: 't' });
     expect(buffer.stats()).toEqual({ sessions: 2, events: 5, bytes: expect.any(Number), evicted: 2 });
     expect(buffer.perSession).toBe(3);
-    expect(buffer.order).toBe(7);
+    expect(buffer.offset).toBe(7);
   });
 });

@@ -11,29 +11,29 @@ describe('a replay in order of admission', () => {
   it('replay returns the Events of all sessions between two order numbers', () => {
     const buffer = new ReplayBuffer({ chunk: 2 });
     fill(buffer, [5, 3], { session: 'a' });
-    const mark = buffer.order;
+    const mark = buffer.offset;
     fill(buffer, [9, 1], { session: 'b' });
     buffer.admit(command({ id: 'c', session: 'b' }));
     fill(buffer, [4], { session: 'a' });
-    expect(words(buffer, { after: 0 })).toBe('0:5 0:3 0:9 0:1 c 0:4');
-    expect(words(buffer, { after: mark })).toBe('0:9 0:1 c 0:4');
-    expect(words(buffer, { after: mark }, mark + 2)).toBe('0:9 0:1');
-    expect(words(buffer, { after: buffer.order })).toBe('');
-    expect(words(buffer, { after: 99 })).toBe('');
+    expect(words(buffer, { type: 'offset', offset: 0 })).toBe('0:5 0:3 0:9 0:1 c 0:4');
+    expect(words(buffer, { type: 'offset', offset: mark })).toBe('0:9 0:1 c 0:4');
+    expect(words(buffer, { type: 'offset', offset: mark }, mark + 2)).toBe('0:9 0:1');
+    expect(words(buffer, { type: 'offset', offset: buffer.offset })).toBe('');
+    expect(words(buffer, { type: 'offset', offset: 99 })).toBe('');
   });
 
   it('replay returns each admitted Event once', () => {
     const buffer = new ReplayBuffer();
     const came = [wire({ id: 'x' }), wire({ id: 'x' }), wire({ id: 'y', seq: 1 }), wire({ type: 'agent.started', session: undefined, seq: undefined }), command({ session: 'none' }), command({ id: 'c' })];
-    const orders = came.map((each) => [buffer.admit(each), buffer.order]);
+    const orders = came.map((each) => [buffer.admit(each), buffer.offset]);
     expect(orders).toEqual([['admitted', 1], ['duplicate', 1], ['admitted', 2], ['unbuffered', 2], ['unbuffered', 2], ['admitted', 3]]);
-    expect(ids(buffer, { after: 0 })).toEqual(['x', 'y', 'c']);
+    expect(ids(buffer, { type: 'offset', offset: 0 })).toEqual(['x', 'y', 'c']);
   });
 
   it('replay ends where it was requested while Events are added', () => {
     const buffer = new ReplayBuffer({ chunk: 2 });
     fill(buffer, range(0, 2));
-    const replay = buffer.replay({ after: 0 }, Infinity);
+    const replay = buffer.replay({ type: 'offset', offset: 0 }, Infinity);
     expect(next(replay)).toBe('0:0 0:1');
     fill(buffer, [3, 4]);
     expect([next(replay), next(replay)]).toEqual(['0:2', 'done']);
@@ -43,19 +43,19 @@ describe('a replay in order of admission', () => {
     const buffer = new ReplayBuffer({ perSession: 2, chunk: 10 });
     fill(buffer, [0], { session: 'a' });
     fill(buffer, range(0, 2), { session: 'b' });
-    const replay = buffer.replay({ after: 0 }, buffer.order);
+    const replay = buffer.replay({ type: 'offset', offset: 0 }, buffer.offset);
     expect(next(replay)).toBe('0:0');
     expect(() => next(replay)).toThrow(ReplayEvictedError);
-    expect(words(buffer, { after: 2 })).toBe('0:1 0:2');
+    expect(words(buffer, { type: 'offset', offset: 2 })).toBe('0:1 0:2');
   });
 
   it('replay throws if the last Event was evicted', () => {
     const buffer = new ReplayBuffer({ sessions: 1 });
     fill(buffer, [0, 1], { session: 'a' });
-    const mark = buffer.order;
+    const mark = buffer.offset;
     fill(buffer, [0], { session: 'b' });
-    expect(() => words(buffer, { after: 0 }, mark)).toThrow(ReplayEvictedError);
-    expect(words(buffer, { after: mark })).toBe('0:0');
+    expect(() => words(buffer, { type: 'offset', offset: 0 }, mark)).toThrow(ReplayEvictedError);
+    expect(words(buffer, { type: 'offset', offset: mark })).toBe('0:0');
   });
 
   it('replay ignores evictions in sessions that are not wanted', () => {
@@ -64,7 +64,7 @@ describe('a replay in order of admission', () => {
     fill(buffer, range(0, 9), { session: 'b' });
     fill(buffer, [1], { session: 'a' });
     fill(buffer, [0], { session: 'c' });
-    const only = (session: string) => words(buffer, { after: 0 }, buffer.order, { sessions: new Set([session]) });
+    const only = (session: string) => words(buffer, { type: 'offset', offset: 0 }, buffer.offset, { sessions: new Set([session]) });
     expect(only('a')).toBe('0:0 0:1');
     expect(() => only('b')).toThrow(ReplayEvictedError);
     // `a` has lost nothing, `d` never had Events, and later `b` is forgotten.
@@ -81,7 +81,7 @@ describe('a replay in order of admission', () => {
     fill(buffer, [0], { session: 'b' });
     fill(buffer, [1], { session: 'a' });
     const hint = { sessions: new Set(['a']) };
-    expect(() => words(buffer, { after: 0 }, buffer.order, hint)).toThrow(ReplayEvictedError);
-    expect(words(buffer, { after: 1 }, buffer.order, hint)).toBe('0:1');
+    expect(() => words(buffer, { type: 'offset', offset: 0 }, buffer.offset, hint)).toThrow(ReplayEvictedError);
+    expect(words(buffer, { type: 'offset', offset: 1 }, buffer.offset, hint)).toBe('0:1');
   });
 });

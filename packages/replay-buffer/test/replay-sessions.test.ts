@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ReplayBuffer, ReplayEvictedError, type Replayed } from '../src/index.js';
-import { at, command, fill, range, wire, word, words } from './events.js';
+
+import { ReplayBuffer, type Replayed, ReplayEvictedError } from '../src/index.js';
+import { ALL, at, command, fill, range, wire, word, words } from './events.js';
 
 function next(replay: Iterator<readonly Replayed[], void, void>): string {
   const { done, value } = replay.next();
@@ -11,7 +12,7 @@ describe('a replay under writers', () => {
   it('replay returns its Events in order while others are added [B-215]', () => {
     const buffer = new ReplayBuffer({ chunk: 2 });
     fill(buffer, [0, 10, 20, 30]);
-    const replay = buffer.replay('all', buffer.order);
+    const replay = buffer.replay(ALL, buffer.offset);
     const got = [next(replay)];
     fill(buffer, [5, 15, 25, 40, 0]);
     got.push(next(replay));
@@ -23,7 +24,7 @@ describe('a replay under writers', () => {
   it('replay continues if Events are evicted that it has returned already', () => {
     const buffer = new ReplayBuffer({ chunk: 2, perSession: 4 });
     fill(buffer, range(0, 3));
-    const replay = buffer.replay('all', buffer.order);
+    const replay = buffer.replay(ALL, buffer.offset);
     expect(next(replay)).toBe('0:0 0:1');
     fill(buffer, [4, 5]);
     expect(next(replay)).toBe('0:2 0:3');
@@ -34,7 +35,7 @@ describe('a replay under writers', () => {
   it('replay throws if its next Event was evicted, and never skips one [B-218]', () => {
     const buffer = new ReplayBuffer({ chunk: 2, perSession: 4 });
     fill(buffer, range(0, 3));
-    const replay = buffer.replay('all', buffer.order);
+    const replay = buffer.replay(ALL, buffer.offset);
     expect(next(replay)).toBe('0:0 0:1');
     fill(buffer, [4, 5, 6]);
     expect(() => next(replay)).toThrow(ReplayEvictedError);
@@ -46,7 +47,7 @@ describe('a replay under writers', () => {
     for (const back of [false, true]) {
       const buffer = new ReplayBuffer({ chunk: 1, sessions: 1 });
       fill(buffer, range(0, 3));
-      const replay = buffer.replay('all', buffer.order);
+      const replay = buffer.replay(ALL, buffer.offset);
       expect(next(replay)).toBe('0:0');
       fill(buffer, [0], { session: 'other' });
       if (back) fill(buffer, range(4, 9));
@@ -58,7 +59,7 @@ describe('a replay under writers', () => {
     const buffer = new ReplayBuffer({ chunk: 1, perSession: 2 });
     fill(buffer, [0]);
     buffer.admit(command({ id: 'c1' }));
-    const replay = buffer.replay('all', buffer.order);
+    const replay = buffer.replay(ALL, buffer.offset);
     expect(next(replay)).toBe('0:0');
     for (const id of ['c2', 'c3']) buffer.admit(command({ id }));
     expect(() => next(replay)).toThrow(ReplayEvictedError);
@@ -69,7 +70,7 @@ describe('a replay under writers', () => {
     fill(buffer, range(0, 1), { session: 'a' });
     fill(buffer, range(0, 1), { session: 'b' });
     const positions = ['a', 'b'].map((session) => ({ session, epoch: 0, seq: 0 }));
-    const replay = buffer.replay({ positions }, buffer.order);
+    const replay = buffer.replay({ type: 'positions', positions }, buffer.offset);
     expect(next(replay)).toBe('0:1');
     fill(buffer, range(2, 3), { session: 'b' });
     expect([next(replay), next(replay)]).toEqual(['.a', '!b 0:2 .b']);
@@ -81,7 +82,7 @@ describe('a replay under writers', () => {
     fill(buffer, range(0, 1), { session: 'a' });
     fill(buffer, range(0, 1), { session: 'b' });
     const positions = ['b', 'a'].map((session) => ({ session, epoch: 0, seq: 0 }));
-    const replay = buffer.replay({ positions }, buffer.order);
+    const replay = buffer.replay({ type: 'positions', positions }, buffer.offset);
     expect(next(replay)).toBe('0:1');
     fill(buffer, [0], { session: 'c' });
     expect([next(replay), next(replay), next(replay)]).toEqual(['.b', '.a?', 'done']);
@@ -91,7 +92,7 @@ describe('a replay under writers', () => {
     const buffer = new ReplayBuffer({ chunk: 1, perSession: 2 });
     fill(buffer, range(0, 1), { session: 'a' });
     fill(buffer, range(0, 1), { session: 'b' });
-    const replay = buffer.replay('all', buffer.order);
+    const replay = buffer.replay(ALL, buffer.offset);
     expect(next(replay)).toBe('0:0');
     fill(buffer, [2], { session: 'b' });
     expect([next(replay), next(replay), next(replay), next(replay)]).toEqual(['0:1', '.a', '0:1', '.b']);
@@ -100,7 +101,7 @@ describe('a replay under writers', () => {
   it('a replay can be abandoned at any time', () => {
     const buffer = new ReplayBuffer({ chunk: 1 });
     fill(buffer, range(0, 9));
-    for (const chunk of buffer.replay('all', buffer.order)) if (chunk.some((step) => word(step) === '0:3')) break;
+    for (const chunk of buffer.replay(ALL, buffer.offset)) if (chunk.some((step) => word(step) === '0:3')) break;
     expect(buffer.admit(wire({ seq: 10 }))).toBe('admitted');
   });
 });
@@ -109,7 +110,7 @@ describe('many readers', () => {
   it('replays do not affect each other', () => {
     const buffer = new ReplayBuffer({ chunk: 3 });
     fill(buffer, range(0, 20));
-    const replays = range(0, 9).map((seq) => buffer.replay(at(seq), buffer.order));
+    const replays = range(0, 9).map((seq) => buffer.replay(at(seq), buffer.offset));
     const got = replays.map(() => [] as string[]);
     for (let turn = 0; turn < 10; turn++) {
       for (const [index, replay] of replays.entries()) got[index]!.push(next(replay));

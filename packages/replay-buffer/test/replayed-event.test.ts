@@ -1,9 +1,10 @@
 import { headOf } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+
 import { ReplayBuffer } from '../src/index.js';
 import { TypeNames } from '../src/memory.js';
-import { command, wire } from './events.js';
+import { ALL, command, wire } from './events.js';
 
 it('replayed Events have the head that their text says, parsed or not', () => {
   const members = fc.record({
@@ -20,10 +21,10 @@ it('replayed Events have the head that their text says, parsed or not', () => {
         buffer.admit(wire(each));
         if (at % 5 === 4) buffer.admit(command({ session: each.session }));
       }
-      for (const from of ['all', { after: 0 }] as const) {
+      for (const from of [ALL, { type: 'offset', offset: 0 }] as const) {
         let events = 0;
         try {
-          for (const chunk of buffer.replay(from, buffer.order)) {
+          for (const chunk of buffer.replay(from, buffer.offset)) {
             for (const step of chunk) {
               if (step.type !== 'event') continue;
               const { event, json } = step.event;
@@ -54,6 +55,6 @@ it('TypeNames stores one string per type, up to its limits', () => {
 it('buffer returns Events of more types than it stores', () => {
   const buffer = new ReplayBuffer({});
   for (let seq = 0; seq < 1_100; seq += 1) buffer.admit(wire({ seq, type: `x.acme.a.b${seq}` }));
-  const types = [...buffer.replay('all', buffer.order)].flat().flatMap((step) => (step.type === 'event' ? headOf(step.event).type : []));
+  const types = [...buffer.replay(ALL, buffer.offset)].flat().flatMap((step) => (step.type === 'event' ? headOf(step.event).type : []));
   expect(types).toEqual(Array.from({ length: 1_100 }, (_, seq) => `x.acme.a.b${seq}`));
 });

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+
 import { ReplayBuffer } from '../src/index.js';
 import { EVENT_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES, SOURCE_OVERHEAD_BYTES } from '../src/memory.js';
-import { at, command, fill, ids, range, wire, words } from './events.js';
+import { ALL, at, command, fill, ids, range, wire, words } from './events.js';
 
 describe('dedupe', () => {
   it('buffer stores only the first copy of a (source, id) [B-109, E-083]', () => {
@@ -11,8 +12,8 @@ describe('dedupe', () => {
     expect(buffer.admit(wire({ id: 'x', seq: 1, data: { copy: 2 } }))).toBe('duplicate');
     expect(buffer.admit(wire({ id: 'x', seq: 7 }))).toBe('duplicate');
     expect(buffer.admit(wire({ id: 'x', seq: 1, session: 'other', source: 'aep://h/s' }))).toBe('duplicate');
-    expect(words(buffer, 'all')).toBe('0:1 .s');
-    expect(buffer.order).toBe(1);
+    expect(words(buffer, ALL)).toBe('0:1 .s');
+    expect(buffer.offset).toBe(1);
   });
 
   it('buffer never compares ids alone [B-111, E-083]', () => {
@@ -55,7 +56,7 @@ describe('what has no place in a history', () => {
     expect(buffer.admit(command())).toBe('unbuffered');
     fill(buffer, [0]);
     expect(buffer.admit(command({ session: 'other' }))).toBe('unbuffered');
-    expect(words(buffer, 'all')).toBe('0:0 .s');
+    expect(words(buffer, ALL)).toBe('0:0 .s');
   });
 });
 
@@ -63,7 +64,7 @@ describe('the depth of a session', () => {
   it.each([1, 2, 5])('buffer stores exactly the last %i Events of a session [B-213]', (perSession) => {
     const buffer = new ReplayBuffer({ perSession });
     fill(buffer, range(0, 9));
-    expect(words(buffer, 'all')).toBe([...range(10 - perSession, 9).map((seq) => `0:${seq}`), '.s'].join(' '));
+    expect(words(buffer, ALL)).toBe([...range(10 - perSession, 9).map((seq) => `0:${seq}`), '.s'].join(' '));
   });
 
   it('is not exceeded by one nor missed by one', () => {
@@ -78,13 +79,13 @@ describe('the depth of a session', () => {
     const buffer = new ReplayBuffer({ perSession: 2 });
     for (const source of ['aep://h/1', 'aep://h/2']) fill(buffer, range(0, 3), { source });
     fill(buffer, range(0, 3), { session: 't' });
-    expect(words(buffer, 'all')).toBe('0:2 0:2 0:3 0:3 .s 0:2 0:3 .t');
+    expect(words(buffer, ALL)).toBe('0:2 0:2 0:3 0:3 .s 0:2 0:3 .t');
   });
 
   it('buffer evicts the lowest position, not the oldest arrival', () => {
     const buffer = new ReplayBuffer({ perSession: 3 });
     fill(buffer, [10, 11, 5, 12]);
-    expect(words(buffer, 'all')).toBe('0:10 0:11 0:12 .s');
+    expect(words(buffer, ALL)).toBe('0:10 0:11 0:12 .s');
   });
 
   it('buffer does not store backfill at or below the evicted position', () => {
@@ -92,8 +93,8 @@ describe('the depth of a session', () => {
     fill(buffer, [1, 5, 9, 10]);
     expect([0, 4, 5].map((seq) => buffer.admit(wire({ seq })))).toEqual(['late', 'late', 'late']);
     expect(buffer.admit(wire({ seq: 7 }))).toBe('late');
-    expect(words(buffer, 'all')).toBe('0:9 0:10 .s');
-    expect(buffer.order).toBe(4);
+    expect(words(buffer, ALL)).toBe('0:9 0:10 .s');
+    expect(buffer.offset).toBe(4);
   });
 
   it('buffer treats backfill below a full session as evicted', () => {
@@ -114,7 +115,7 @@ describe('the number of sessions', () => {
     fill(buffer, range(0, 3), { session: 'b' });
     fill(buffer, [4], { session: 'a' });
     fill(buffer, [0], { session: 'c' });
-    expect(words(buffer, 'all')).toBe('0:0 0:1 0:2 0:3 0:4 .a 0:0 .c');
+    expect(words(buffer, ALL)).toBe('0:0 0:1 0:2 0:3 0:4 .a 0:0 .c');
     expect(buffer.stats()).toMatchObject({ sessions: 2, events: 6, evicted: 4 });
   });
 
@@ -126,14 +127,14 @@ describe('the number of sessions', () => {
     expect(buffer.admit(wire({ session: 'a', id: 'a0' }))).toBe('duplicate');
     expect(buffer.admit(command({ session: 'a' }))).toBe('admitted');
     fill(buffer, [0], { session: 'c' });
-    expect(words(buffer, 'all')).toBe('0:0 .b 0:0 .c');
+    expect(words(buffer, ALL)).toBe('0:0 .b 0:0 .c');
     expect(buffer.stats().events).toBe(2);
   });
 
   it('buffer counts two sources of one session name as two sessions', () => {
     const buffer = new ReplayBuffer({ sessions: 2 });
     for (const [seq, source] of ['aep://h/1', 'aep://h/2', 'aep://h/3'].entries()) fill(buffer, [seq], { source });
-    expect(words(buffer, 'all')).toBe('0:1 0:2 .s');
+    expect(words(buffer, ALL)).toBe('0:1 0:2 .s');
     expect(buffer.stats().sessions).toBe(2);
   });
 });
@@ -165,7 +166,7 @@ describe('bytes', () => {
     const each = 3 * (wire({ seq: 0, session: 'a', id: 'e000' }).json.length + EVENT_OVERHEAD_BYTES) + names('a');
     const buffer = new ReplayBuffer({ bytes: 3 * each });
     for (const session of ['a', 'b', 'c', 'd']) fill(buffer, range(0, 2), { session });
-    expect(words(buffer, 'all')).toBe('0:0 0:1 0:2 .c 0:0 0:1 0:2 .d');
+    expect(words(buffer, ALL)).toBe('0:0 0:1 0:2 .c 0:0 0:1 0:2 .d');
     expect(buffer.stats().bytes).toBeLessThanOrEqual(3 * each);
   });
 
@@ -173,7 +174,7 @@ describe('bytes', () => {
     const one = wire({ seq: 100, id: 'e000' }).json.length + EVENT_OVERHEAD_BYTES;
     const buffer = new ReplayBuffer({ bytes: names('s') + 10 * one });
     fill(buffer, range(100, 199));
-    const held = words(buffer, 'all').split(' ');
+    const held = words(buffer, ALL).split(' ');
     expect(held.slice(-2)).toEqual(['0:199', '.s']);
     expect(held.length).toBeGreaterThan(8);
     expect(buffer.admit(wire({ seq: 100 }))).toBe('late');
@@ -184,7 +185,7 @@ describe('bytes', () => {
     const one = wire({ seq: 100, id: wire().event.id }).json.length + EVENT_OVERHEAD_BYTES;
     const buffer = new ReplayBuffer({ bytes: names('s') + 5 * one });
     fill(buffer, range(100, 110));
-    const [lowest] = words(buffer, 'all').split(' ');
+    const [lowest] = words(buffer, ALL).split(' ');
     const seq = Number(lowest?.slice(2));
     const roomy = new ReplayBuffer({ bytes: names('s') + 5 * one });
     fill(roomy, range(100, 104));
@@ -219,7 +220,7 @@ describe('a command', () => {
     fill(buffer, [2]);
     buffer.admit(command({ id: 'c2' }));
     buffer.admit(command({ id: 'c3', type: 'attention.routed', source: 'aep://h/router' }));
-    expect(words(buffer, 'all')).toBe('0:0 0:1 c1 0:2 c2 c3 .s');
+    expect(words(buffer, ALL)).toBe('0:0 0:1 c1 0:2 c2 c3 .s');
     expect(words(buffer, at(0))).toBe('0:1 c1 0:2 c2 c3 .s');
     expect(words(buffer, at(1))).toBe('c1 0:2 c2 c3 .s');
     expect(words(buffer, at(2))).toBe('c2 c3 .s');
@@ -238,14 +239,14 @@ describe('a command', () => {
     fill(buffer, [0, 5]);
     buffer.admit(command({ id: 'c1' }));
     fill(buffer, [3, 9, 5]);
-    expect(words(buffer, 'all')).toBe('0:0 0:3 0:5 c1 0:5 0:9 .s');
+    expect(words(buffer, ALL)).toBe('0:0 0:3 0:5 c1 0:5 0:9 .s');
   });
 
   it('buffer counts commands separately, and evicts only older commands for them', () => {
     const buffer = new ReplayBuffer({ perSession: 3 });
     fill(buffer, [0, 1, 2]);
     for (const id of ['c1', 'c2', 'c3', 'c4', 'c5']) expect(buffer.admit(command({ id }))).toBe('admitted');
-    expect(words(buffer, 'all')).toBe('0:0 0:1 0:2 c3 c4 c5 .s');
+    expect(words(buffer, ALL)).toBe('0:0 0:1 0:2 c3 c4 c5 .s');
     expect(words(buffer, at(0))).toBe('0:1 0:2 c3 c4 c5 .s');
   });
 
@@ -254,9 +255,9 @@ describe('a command', () => {
     fill(buffer, [0]);
     buffer.admit(command({ id: 'c1' }));
     fill(buffer, [0, 1]);
-    expect(words(buffer, 'all')).toBe('c1 0:0 0:1 .s');
+    expect(words(buffer, ALL)).toBe('c1 0:0 0:1 .s');
     fill(buffer, [2]);
-    expect(words(buffer, 'all')).toBe('0:1 0:2 .s');
+    expect(words(buffer, ALL)).toBe('0:1 0:2 .s');
     expect(buffer.admit(command({ id: 'c1' }))).toBe('admitted');
   });
 
@@ -265,12 +266,12 @@ describe('a command', () => {
     fill(buffer, [0, 1], { source: 'aep://h/1' });
     fill(buffer, [7], { source: 'aep://h/2' });
     buffer.admit(command({ id: 'c' }));
-    expect(words(buffer, 'all')).toBe('0:0 0:1 0:7 c .s');
+    expect(words(buffer, ALL)).toBe('0:0 0:1 0:7 c .s');
     expect(words(buffer, at(5))).toBe('!s 0:7 0:7 c .s');
     fill(buffer, [8, 9], { source: 'aep://h/2' });
-    expect(words(buffer, 'all')).toBe('0:0 0:1 c 0:8 0:9 .s');
+    expect(words(buffer, ALL)).toBe('0:0 0:1 c 0:8 0:9 .s');
     fill(buffer, [2, 3], { source: 'aep://h/1' });
-    expect(words(buffer, 'all')).toBe('0:2 0:3 0:8 0:9 .s');
+    expect(words(buffer, ALL)).toBe('0:2 0:3 0:8 0:9 .s');
     expect(buffer.stats().events).toBe(4);
   });
 
@@ -281,18 +282,18 @@ describe('a command', () => {
     fill(buffer, [0, 1, 2], { data: pad });
     for (let index = 0; index < 30; index++) expect(buffer.admit(command({ id: `c${index}`, data: pad }))).toBe('admitted');
     expect(buffer.stats().bytes).toBeLessThanOrEqual(15_000);
-    const held = words(buffer, 'all');
+    const held = words(buffer, ALL);
     expect(held).toMatch(/^0:0 0:1 0:2 c\d\d .* c28 c29 \.s$/);
     expect(buffer.admit(command({ data: { pad: 'x'.repeat(15_000) } }))).toBe('unbuffered');
-    expect(words(buffer, 'all')).toBe(held);
+    expect(words(buffer, ALL)).toBe(held);
   });
 
   it('buffer rejects a command that would only fit without the Events of its session', () => {
     const buffer = new ReplayBuffer({ bytes: 10_000 });
     fill(buffer, range(0, 20), { data: { pad: 'x'.repeat(400) } });
-    const held = ids(buffer, 'all');
+    const held = ids(buffer, ALL);
     expect(buffer.admit(command({ id: 'c', data: { pad: 'x'.repeat(6000) } }))).toBe('unbuffered');
-    expect(ids(buffer, 'all')).toEqual(held);
+    expect(ids(buffer, ALL)).toEqual(held);
     expect(buffer.admit(command({ id: 'c', data: { pad: 'x'.repeat(6000) } }))).toBe('unbuffered');
   });
 });
