@@ -61,7 +61,7 @@ function rangeOf(header: string, sender: Principal): { readonly note: string; re
   return { note: noteOf(id, sender), after: Number(after), through: Number(through) };
 }
 
-/** With the name of the token, no sender can change the offset of another. */
+/** With the name of the token, no sender can change the offset of another. `rescueHistory` knows these notes by their first words. */
 function noteOf(id: string, { name }: Principal): string {
   return `received from ${id} ${name}`;
 }

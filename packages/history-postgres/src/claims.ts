@@ -1,3 +1,4 @@
+// A claim says which connection receives the commands for a session. A replica is one of the processes that share the database.
 import { randomUUID } from 'node:crypto';
 
 import type { Claims, Router } from '@aepkit/control';
@@ -9,6 +10,7 @@ import type { Query } from './database.js';
 /** SQL for the time before which heartbeats and mail no longer count. Only the clock of the database is used. */
 export const RECENT = "now() - interval '5 seconds'";
 
+/** Writes the heartbeat of a process and its changed claims. A row without `json` is removed. */
 const WRITE = `
   WITH given AS (SELECT * FROM unnest($2::text[], $3::bigint[], $4::text[]) AS given (connection, version, json)),
     heartbeat AS (INSERT INTO replicas VALUES ($1, now()) ON CONFLICT (replica) DO UPDATE SET at = now()),
@@ -16,6 +18,7 @@ const WRITE = `
   INSERT INTO claims SELECT connection, $1, version, json FROM given WHERE json IS NOT NULL
   ON CONFLICT (connection) DO UPDATE SET version = excluded.version, json = excluded.json`;
 
+/** Returns the rows whose version differs from the known one. Those that have ended have no `json`. */
 const DIFFERENCES = `
   SELECT connection, live.version, json FROM unnest($1::text[], $2::bigint[]) AS known (connection, version)
   FULL JOIN (SELECT connection, version, json FROM claims JOIN replicas USING (replica) WHERE at > ${RECENT}) AS live USING (connection)

@@ -5,7 +5,7 @@ import pg from 'pg';
 
 const CONNECT_MS = 5000;
 const STATEMENT_MS = 30_000;
-const READERS = 5;
+const POOL_CONNECTIONS = 5;
 /** Size after which a page of Events ends, in bytes. */
 const PAGE_BYTES = 262_144;
 
@@ -14,9 +14,9 @@ export type Query = <Row>(sql: string, ...values: readonly unknown[]) => Promise
 
 /** Connections to a database. */
 export interface Database {
-  /** For questions. They can take long. */
+  /** For queries and edits, which can take long. */
   readonly read: Query;
-  /** For the log. Questions cannot use up these connections. */
+  /** For the log. Queries cannot use up these connections. */
   readonly log: Query;
   /** Listens for `NOTIFY aepkit`, unless it does already. Call it from time to time, since connections break. */
   listen(onNotice: (payload: string | undefined) => void): void;
@@ -40,7 +40,7 @@ export function connect(url: URL, password: string | undefined): Database {
     query_timeout: STATEMENT_MS + CONNECT_MS,
   };
   // The next query replaces an idle connection that broke.
-  const createPool = (): pg.Pool => new pg.Pool({ ...config, max: READERS }).on('error', () => undefined);
+  const createPool = (): pg.Pool => new pg.Pool({ ...config, max: POOL_CONNECTIONS }).on('error', () => undefined);
   const [readers, writers] = [createPool(), createPool()];
   const queryOn = (pool: pg.Pool): Query => async <Row>(sql: string, ...values: readonly unknown[]) => {
     try {
@@ -103,8 +103,21 @@ export function jsonb(value: unknown): string {
 }
 
 /** Limits the size of the answer to an ordered query with a column `json`. */
-export function page(sql: string): string {
+export function limitBytes(sql: string): string {
   return `SELECT * FROM (
     SELECT *, coalesce(sum(octet_length(json)) OVER (ROWS UNBOUNDED PRECEDING), 0) - coalesce(octet_length(json), 0) AS earlier FROM (${sql}) AS found
   ) AS sized WHERE earlier < ${PAGE_BYTES}`;
+}
+
+/** Returns a number that fits into `bigint`, also for `Infinity`. */
+export function sqlInteger(value: number): number {
+  if (Number.isNaN(value)) throw new RangeError('times and limits must be numbers');
+  return Math.ceil(Math.min(Math.max(value, Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER));
+}
+
+/** Joins the conditions that have a value with `AND`. Each `?` stands for the value of its condition. */
+export function conditions(parts: Readonly<Record<string, unknown>>): { sql: string; values: unknown[] } {
+  const given = Object.entries(parts).filter(([, value]) => value !== undefined && value !== null);
+  const numbered = given.map(([sql], index) => sql.replaceAll('?', () => `$${index + 1}`));
+  return { sql: ['true', ...numbered].join(' AND '), values: given.map(([, value]) => (typeof value === 'number' ? sqlInteger(value) : value)) };
 }

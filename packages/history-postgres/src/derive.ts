@@ -1,14 +1,15 @@
-import { addEvent, type Change, emptyActivity, isNext, type SessionActivity, textOfEvent, type Turn, type Usage } from '@aepkit/activity';
+import { addEvent, emptyActivity, isNext, type SessionActivity, textOfEvent, type Turn, type Usage } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import { recencyOf } from '@aepkit/history/internal';
+import { recencyOf, SEQUENCED, TIME_COLUMNS } from '@aepkit/history/internal';
 
-import { jsonb, page, type Query } from './database.js';
+import { jsonb, limitBytes, type Query } from './database.js';
 import { folded } from './search.js';
 import type { Head } from './shared-log.js';
 
 const STEP_EVENTS = 500;
 const TOKENS = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens'] as const;
 
+/** A row of the table `facts`: a turn, call, request or usage. */
 interface Fact {
   readonly session: number;
   readonly kind: string;
@@ -17,13 +18,13 @@ interface Fact {
   readonly data: object;
 }
 
-interface Stored {
+interface StoredActivity {
   readonly activity: SessionActivity;
   /** An Event came too late, so the session is read again from its start. */
   behind: boolean;
 }
 
-/** It writes nothing if the revision has changed since the step began, or if a failover has lost the Events that it has read. */
+/** Stores a step. It writes nothing if the revision has changed since the step began, or if a failover has lost the Events that it has read. */
 const SAVE = `
   WITH won AS (
     UPDATE state SET derived = $3, revision = aep_after(revision) + jsonb_array_length($4)
@@ -41,8 +42,8 @@ const SAVE = `
   INSERT INTO search SELECT given.* FROM won, jsonb_populate_recordset(NULL::search, $7) AS given`;
 
 /**
- * Reads some Events into activities and the search. Returns false if another process does this work. Its lease only saves work: a step of a process
- * that was frozen meanwhile changes nothing.
+ * Reads some Events into activities and the search. Returns false if another process does this work. A lease says which one does it. If a
+ * process continues after its lease has ended, {@link SAVE} ignores its outdated step.
  */
 export async function derive(query: Query, worker: string, head: Head): Promise<boolean> {
   const lease = "UPDATE state SET worker = $1, lease = now() + interval '3 s' WHERE worker = $1 OR lease < now() RETURNING derived, revision";
@@ -57,9 +58,10 @@ export async function derive(query: Query, worker: string, head: Head): Promise<
   return true;
 }
 
+/** Collects the changes of one step in memory, so that one statement can store them. */
 class Step {
   readonly #query: Query;
-  readonly #sessions = new Map<number, Stored>();
+  readonly #sessions = new Map<number, StoredActivity>();
   readonly #cleared = new Set<number>();
   readonly #facts = new Map<string, Fact>();
   readonly #search: object[] = [];
@@ -72,13 +74,13 @@ class Step {
   async read(after: number, upTo: number): Promise<number> {
     const sql = `SELECT pos, session, kind, time, json FROM events WHERE pos > $1 AND pos <= $2
       AND NOT EXISTS (SELECT FROM deleted WHERE session = events.session) ORDER BY pos`;
-    const rows = await this.#query<{ pos: number; session: number; kind: number; time: number; json: string }>(page(sql), after, upTo);
-    await this.#load('session = ANY ($1)', rows.filter(({ kind, session }) => kind === 0 && !this.#sessions.has(session)).map(({ session }) => session));
+    const rows = await this.#query<{ pos: number; session: number; kind: number; time: number; json: string }>(limitBytes(sql), after, upTo);
+    await this.#load('session = ANY ($1)', rows.filter(({ kind, session }) => kind === SEQUENCED && !this.#sessions.has(session)).map(({ session }) => session));
     for (const { pos, session, kind, time, json } of rows) {
       const event = JSON.parse(json) as AepEvent;
       const text = textOfEvent(event)?.text;
-      this.#search.push({ pos, recency: recencyOf(time) + (pos % 2 ** 32), text: text && folded(text) });
-      if (kind !== 0) continue;
+      this.#search.push({ pos, recency: recencyOf(time, pos), text: text && folded(text) });
+      if (kind !== SEQUENCED) continue;
       const empty = (): SessionActivity => emptyActivity(event.source, event.session ?? '');
       const stored = this.#sessions.get(session) ?? { activity: empty(), behind: false };
       const isLate = !isNext(stored.activity, event);
@@ -89,14 +91,14 @@ class Step {
     return rows.at(-1)?.pos ?? upTo;
   }
 
-  /** Reads some Events of a session that is behind. */
+  /** Reads some Events of a session again that had a late Event. */
   async readAgain(upTo: number): Promise<void> {
     await this.#load('behind LIMIT 1');
     for (const [session, stored] of this.#sessions) {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
-      const sql = `SELECT epoch, seq, json FROM events WHERE session = $1 AND kind = 0 AND (epoch, seq) > ($2, $3) AND pos <= $4
+      const sql = `SELECT epoch, seq, json FROM events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
         ORDER BY epoch, seq LIMIT ${STEP_EVENTS}`;
-      const rows = await this.#query<{ epoch: number; seq: number; json: string }>(page(sql), session, epoch, seq, upTo);
+      const rows = await this.#query<{ epoch: number; seq: number; json: string }>(limitBytes(sql), session, epoch, seq, upTo);
       const events = rows.map(({ json, ...position }) => ({ ...position, event: JSON.parse(json) as AepEvent }));
       // Two Events at one position break the rules. Their ids order them.
       events.sort((a, b) => a.epoch - b.epoch || a.seq - b.seq || (a.event.id < b.event.id ? -1 : 1));
@@ -126,7 +128,8 @@ class Step {
         continue;
       }
       const data = change.kind === 'usage' ? await this.#addToOldTurn(session, change.row) : change.row;
-      this.#put({ session, kind: `${change.kind}s`, number: data.number, time: timeOf(change), data });
+      const kind = `${change.kind}s` as const;
+      this.#put({ session, kind, number: data.number, time: Number(Reflect.get(data, TIME_COLUMNS[kind])), data });
     }
   }
 
@@ -151,9 +154,4 @@ class Step {
   #put(fact: Fact): void {
     this.#facts.set(`${fact.session} ${fact.kind} ${fact.number}`, fact);
   }
-}
-
-function timeOf({ kind, row }: Exclude<Change, { kind: 'failure' }>): number {
-  if (kind === 'usage') return row.time;
-  return kind === 'request' ? row.askedAt : row.startedAt;
 }

@@ -1,13 +1,11 @@
 import { checkLimit } from '@aepkit/envelope/internal';
 import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@aepkit/history';
+import { QUIET_MS } from '@aepkit/history/internal';
 
-import { escaped, type Query } from './database.js';
-import { whole } from './queries.js';
+import { escaped, type Query, sqlInteger } from './database.js';
 
 /** Sessions that one statement deletes. Commits wait for it. */
 const STEP_SESSIONS = 20;
-/** For their size, sessions are deleted only after this time without an Event. */
-const QUIET_MS = 3_600_000;
 
 /** Deletes sessions. With `keepAfter` it is for a retention: pinned sessions stay, and those with Events after that offset. */
 export async function deleteSessions(query: Query, keys: readonly number[], keepAfter?: number): Promise<Deleted> {
@@ -28,7 +26,7 @@ export async function deleteSessions(query: Query, keys: readonly number[], keep
 export async function prune(query: Query, { before = -Infinity, maxBytes = Infinity, keepAfter = Infinity }: Retention, offset: number): Promise<Deleted> {
   const sql = `SELECT session FROM (SELECT session, last_time, pinned, sum(bytes) OVER (ORDER BY pinned DESC, last_time DESC) AS size FROM sessions) AS sized
     WHERE NOT pinned AND (last_time < $1 OR size > $2 AND last_time < $3) ORDER BY last_time`;
-  const old = await query<{ session: number }>(sql, whole(before), whole(checkLimit('maxBytes', maxBytes)), Date.now() - QUIET_MS);
+  const old = await query<{ session: number }>(sql, sqlInteger(before), sqlInteger(checkLimit('maxBytes', maxBytes)), Date.now() - QUIET_MS);
   return await deleteSessions(query, old.map(({ session }) => session), Math.min(keepAfter, offset));
 }
 
@@ -39,7 +37,7 @@ export async function tidy(query: Query): Promise<void> {
   for (const table of ['replicas', 'mail']) await query(`DELETE FROM ${table} WHERE at < now() - interval '1 minute'`);
 }
 
-/** Changes marks of a session. Like all that write, it locks `state` first. */
+/** Changes marks of a session. It locks `state` first, as the other statements do, so that they cannot deadlock. */
 export async function mark(query: Query, session: number, { name, pinned, seenAt }: Partial<SessionMarks>): Promise<void> {
   const sql = `WITH changed AS (UPDATE state SET revision = aep_after(revision) RETURNING revision),
       reported AS (UPDATE activities SET revision = changed.revision FROM changed WHERE session = $1)

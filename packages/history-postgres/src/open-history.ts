@@ -2,14 +2,15 @@ import { randomUUID } from 'node:crypto';
 import { once, setMaxListeners } from 'node:events';
 
 import type { RouterOptions } from '@aepkit/control';
-import { checkLimit, delay, systemTimers, withDeadline } from '@aepkit/envelope/internal';
-import { DEFAULT_BUFFER_EVENTS, DEFAULT_SESSIONS, type History } from '@aepkit/history';
+import { delay, resolveLimits, systemTimers, withDeadline } from '@aepkit/envelope/internal';
+import type { History, HistoryOptions } from '@aepkit/history';
+import { REPLAY_LIMITS } from '@aepkit/history/internal';
 import type { Commands } from '@aepkit/hub';
 
-import { checkDurability, connect, type Database, escaped } from './database.js';
+import { checkDurability, connect, type Database, escaped, sqlInteger } from './database.js';
 import { derive } from './derive.js';
 import { deleteSessions, mark, prune, setNote, tidy } from './edits.js';
-import { changes, event, events, gaps, rows, sessions, whole } from './queries.js';
+import { changes, event, events, gaps, rows, sessions } from './queries.js';
 import { deletedPosition, replay } from './replay.js';
 import { migrate } from './schema.js';
 import { search } from './search.js';
@@ -18,15 +19,11 @@ import { SharedRouter } from './shared-router.js';
 import { tools, usage, waits } from './trends.js';
 
 /** Options of {@link openPostgresHistory}. */
-export interface PostgresOptions {
+export interface PostgresOptions extends Pick<HistoryOptions, 'buffer' | 'sessions'> {
   /** Address of a database that aepkit has for itself, without the password: `postgres://aepkit@db.example/aepkit?sslmode=verify-full`. */
   readonly url: string;
   /** Default: the variable `PGPASSWORD`. */
   readonly password?: string | undefined;
-  /** Events that each session can replay. Default 10,000. */
-  readonly buffer?: number;
-  /** Sessions that a replay of everything covers. Default 1,000. */
-  readonly sessions?: number;
   /** Called once when work in the background begins to fail. It is tried again each second. */
   readonly onError?: (error: unknown) => void;
   /** Called with advice if the server could lose acknowledged Events. That is checked at the start and every ten minutes. */
@@ -75,8 +72,8 @@ export async function openPostgresHistory(options: PostgresOptions): Promise<Pos
 
 /** Opens the history in a database. */
 export async function historyOn(db: Database, options: PostgresOptions): Promise<PostgresHistory> {
-  const { buffer = DEFAULT_BUFFER_EVENTS, sessions: replayed = DEFAULT_SESSIONS } = options;
-  const limits = { buffer: whole(checkLimit('buffer', buffer)), sessions: whole(checkLimit('sessions', replayed)) };
+  const { buffer, sessions: replayedSessions } = resolveLimits(options, REPLAY_LIMITS);
+  const limits = { buffer: sqlInteger(buffer), sessions: sqlInteger(replayedSessions) };
   const { read } = db;
   await migrate(db.log);
   const [head] = await read<{ id: string }>('SELECT id FROM head');
@@ -93,6 +90,7 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
   const following = follow(db, log, closing.signal, onNotice, options);
   let closed: Promise<void> | undefined;
 
+  /** Waits for a change, then tells the other processes, and the listeners of this one. */
   const announced = async <T>(edit: Promise<T>): Promise<T> => {
     const result = await edit;
     log.notify();

@@ -1,53 +1,22 @@
-import type { SessionActivity } from '@aepkit/activity';
 import { checkLimit } from '@aepkit/envelope/internal';
 import type { Changes, EventGap, EventQuery, RowQuery, Rows, SessionQuery, SessionSummary, StoredEvent } from '@aepkit/history';
-import { LogEvent } from '@aepkit/history/internal';
+import { LogEvent, SEQUENCED, summaryOf, type SummaryRow, UNANCHORED } from '@aepkit/history/internal';
 
-import { digestOf, escaped, page, type Query, unescaped } from './database.js';
+import { conditions, digestOf, escaped, limitBytes, type Query, sqlInteger, unescaped } from './database.js';
 
 const PAGE_EVENTS = 256;
 
 /** Condition for a row of `activities`: its agent works in a folder, or below it. */
 export const IN_FOLDER = "(starts_with(folder || '/', ? || '/') OR starts_with(folder, ? || '\\'))";
 
-/** Returns a number that fits into `bigint`, also for `Infinity`. */
-export function whole(value: number): number {
-  if (Number.isNaN(value)) throw new RangeError('times and limits must be numbers');
-  return Math.ceil(Math.min(Math.max(value, Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER));
-}
-
-/** Builds a condition of those parts that have a value. `?` stands for the value of its part. */
-export class Conditions {
-  sql = 'true';
-  readonly values: unknown[] = [];
-
-  constructor(parts: Readonly<Record<string, unknown>>) {
-    for (const [sql, value] of Object.entries(parts)) this.add(sql, value);
-  }
-
-  add(sql: string, value: unknown): void {
-    if (value === undefined || value === null) return;
-    const place = this.values.push(typeof value === 'number' ? whole(value) : value);
-    this.sql += ` AND ${sql.replaceAll('?', () => `$${place}`)}`;
-  }
-}
-
 const SUMMARIES = `SELECT session AS key, source, name AS session, agent, first_time AS "firstTime", last_time AS "lastTime", events AS count,
     last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned,
     greatest(seen_at, (SELECT value FROM notes WHERE name = 'seenAt')) AS "seenAt"
   FROM sessions LEFT JOIN activities USING (session)`;
 
-type SummaryRow = Omit<SessionSummary, 'activity' | 'marks'> & { json: string | null; label: string | null; pinned: boolean; seenAt: number };
-
-function summaryOf({ json, label, pinned, seenAt, ...row }: SummaryRow): SessionSummary {
-  const names = { source: unescaped(row.source), session: unescaped(row.session), agent: unescaped(row.agent) };
-  const activity = json === null ? undefined : (JSON.parse(json) as SessionActivity);
-  return { ...row, ...names, activity, marks: { name: label && unescaped(label), pinned, seenAt } };
-}
-
 /** See `History.sessions` in `@aepkit/history`, as for the functions below. */
 export async function sessions(query: Query, { before, limit = 100, ...wanted }: SessionQuery = {}): Promise<SessionSummary[]> {
-  const where = new Conditions({
+  const where = conditions({
     'source = ?': escaped(wanted.source),
     'name_key = ?': digestOf(wanted.session),
     'starts_with(name, ?)': escaped(wanted.prefix),
@@ -57,21 +26,21 @@ export async function sessions(query: Query, { before, limit = 100, ...wanted }:
     '(last_time, session) < ((?::bigint[])[1], (?)[2])': before && [before.lastTime, before.key],
     [IN_FOLDER]: wanted.folder,
   });
-  const sql = `${SUMMARIES} WHERE ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ${whole(checkLimit('limit', limit, 0))}`;
-  return (await query<SummaryRow>(sql, ...where.values)).map(summaryOf);
+  const sql = `${SUMMARIES} WHERE ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ${sqlInteger(checkLimit('limit', limit, 0))}`;
+  return (await query<SummaryRow>(sql, ...where.values)).map((row) => summaryOf(row, unescaped));
 }
 
 /** Returns the sessions that changed between two revisions. */
 export async function changes(query: Query, after: number, upTo: number, limit = 100): Promise<Changes> {
   const range = 'WHERE revision > $1 AND revision <= $2';
-  const found = await query<SummaryRow>(`${SUMMARIES} ${range} ORDER BY activities.revision LIMIT $3`, after, upTo, whole(checkLimit('limit', limit)));
+  const found = await query<SummaryRow>(`${SUMMARIES} ${range} ORDER BY activities.revision LIMIT $3`, after, upTo, sqlInteger(checkLimit('limit', limit)));
   const deleted = await query<{ session: number }>(`SELECT session FROM deleted ${range}`, after, upTo);
-  return { sessions: found.map(summaryOf), deleted: deleted.map(({ session }) => session), revision: found[limit - 1]?.revision ?? upTo };
+  return { sessions: found.map((row) => summaryOf(row, unescaped)), deleted: deleted.map(({ session }) => session), revision: found[limit - 1]?.revision ?? upTo };
 }
 
 /** Returns turns, calls, requests or usages. */
 export async function rows<Row>(query: Query, table: keyof Rows, { columns, order, limit = 100, ...wanted }: RowQuery<PropertyKey> = {}): Promise<Row[]> {
-  const where = new Conditions({
+  const where = conditions({
     'kind = ?': table,
     'session = ?': wanted.session,
     "(data ->> 'turn')::bigint = ?": wanted.turn,
@@ -82,7 +51,7 @@ export async function rows<Row>(query: Query, table: keyof Rows, { columns, orde
     [order === 'descending' ? 'number < ?' : 'number > ?']: wanted.after,
   });
   const by = `${wanted.session === undefined ? 'time' : 'number'} ${order === 'descending' ? 'DESC' : 'ASC'}`;
-  const sql = `SELECT session, data FROM facts WHERE ${where.sql} ORDER BY ${by} LIMIT ${whole(checkLimit('limit', limit, 0))}`;
+  const sql = `SELECT session, data FROM facts WHERE ${where.sql} ORDER BY ${by} LIMIT ${sqlInteger(checkLimit('limit', limit, 0))}`;
   const found = await query<{ session: number; data: object }>(sql, ...where.values);
   return found.map(({ session, data }) => Object.fromEntries(Object.entries({ session, ...data }).filter(([name]) => columns?.includes(name) !== false)) as Row);
 }
@@ -90,19 +59,19 @@ export async function rows<Row>(query: Query, table: keyof Rows, { columns, orde
 /** Returns Events. Each statement looks at a bounded number of them, whether they match or not. */
 export async function* events(query: Query, { session, after, order, limit = Infinity, ...wanted }: EventQuery = {}): AsyncGenerator<StoredEvent> {
   let left = checkLimit('limit', limit, 0);
-  const filter = new Conditions({ 'source_key = ?': digestOf(wanted.source), 'time >= ?': wanted.since, 'time < ?': wanted.until, 'type = ANY (?)': wanted.types });
+  const filter = conditions({ 'source_key = ?': digestOf(wanted.source), 'time >= ?': wanted.since, 'time < ?': wanted.until, 'type = ANY (?)': wanted.types });
   const [sign, direction, start] = order === 'descending' ? ['<', 'DESC', Number.MAX_SAFE_INTEGER] : ['>', 'ASC', -1];
   const select = `SELECT epoch, seq, pos, CASE WHEN ${filter.sql} THEN json END AS json FROM events`;
   const byPosition = `ORDER BY epoch ${direction}, seq ${direction}, pos ${direction} LIMIT ${PAGE_EVENTS}`;
-  let last: { epoch: number; seq: number; pos: number } | undefined = { epoch: start, seq: start, pos: whole(after ?? start) };
+  let last: { epoch: number; seq: number; pos: number } | undefined = { epoch: start, seq: start, pos: sqlInteger(after ?? start) };
   if (session !== undefined && after !== undefined) [last] = await query<typeof last>('SELECT epoch, seq, pos FROM events WHERE pos = $1', after);
   if (last === undefined) throw new RangeError('after must be the offset of a stored Event');
   while (last !== undefined && left > 0) {
     const inLog = `${select} WHERE pos ${sign} ${last.pos} ORDER BY pos ${direction} LIMIT ${PAGE_EVENTS}`;
-    const inSession = `SELECT e.* FROM sessions AS s, generate_series(0, 2) AS each, LATERAL (
+    const inSession = `SELECT e.* FROM sessions AS s, generate_series(${SEQUENCED}, ${UNANCHORED}) AS each, LATERAL (
       ${select} WHERE session = s.session AND kind = each AND (epoch, seq, pos) ${sign} (${last.epoch}, ${last.seq}, ${last.pos}) ${byPosition}
     ) AS e WHERE name_key = '${digestOf(session)}' ${byPosition}`;
-    const found: { epoch: number; seq: number; pos: number; json: string | null }[] = await query(page(session === undefined ? inLog : inSession), ...filter.values);
+    const found: { epoch: number; seq: number; pos: number; json: string | null }[] = await query(limitBytes(session === undefined ? inLog : inSession), ...filter.values);
     for (const { json, pos } of found) if (json !== null && left-- > 0) yield new LogEvent(json, pos);
     last = found.at(-1);
   }
@@ -110,7 +79,7 @@ export async function* events(query: Query, { session, after, order, limit = Inf
 
 /** Returns the Event with an id. Without a source: from any source. */
 export async function event(query: Query, source: string | undefined, id: string): Promise<StoredEvent | undefined> {
-  const where = new Conditions({ 'id_key = ?': digestOf(id), 'source_key = ?': digestOf(source) });
+  const where = conditions({ 'id_key = ?': digestOf(id), 'source_key = ?': digestOf(source) });
   const [row] = await query<{ pos: number; json: string }>(`SELECT pos, json FROM events WHERE ${where.sql} LIMIT 1`, ...where.values);
   return row && new LogEvent(row.json, row.pos);
 }
@@ -118,6 +87,6 @@ export async function event(query: Query, source: string | undefined, id: string
 /** Returns where Events of a session are missing. */
 export function gaps(query: Query, session: number): Promise<EventGap[]> {
   const steps = `SELECT lag(time) OVER positions AS since, time AS until, seq - lag(seq) OVER positions - 1 AS events
-    FROM events WHERE session = $1 AND kind = 0 WINDOW positions AS (PARTITION BY epoch ORDER BY seq, pos)`;
+    FROM events WHERE session = $1 AND kind = ${SEQUENCED} WINDOW positions AS (PARTITION BY epoch ORDER BY seq, pos)`;
   return query(`SELECT * FROM (${steps}) AS steps WHERE events > 0 ORDER BY since LIMIT 100`, session);
 }

@@ -1,22 +1,27 @@
 import { lowestPositions, type SeqPosition } from '@aepkit/envelope/internal';
-import { endOfUnknown, evictedError, highest, isExhausted, LogEvent, type ReplayBounds, type ReplayWindow, type RowPosition, runsOf } from '@aepkit/history/internal';
+import { ANCHORED, endOfUnknown, evictedError, highest, isExhausted, LogEvent, type ReplayBounds, type ReplayWindow, type RowPosition, runsOf, SEQUENCED } from '@aepkit/history/internal';
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
 
-import { digestOf, page, type Query, unescaped } from './database.js';
+import { digestOf, limitBytes, type Query, unescaped } from './database.js';
 
 const PAGE_EVENTS = 256;
 
+/** Returns SQL for the place of one Event of the session `s`: the next one after skipping some in this order. */
 const landmark = (kind: number, order: string, skipped: string): string => `(
   SELECT json_build_object('epoch', epoch, 'seq', seq, 'offset', pos) FROM (
     SELECT epoch, seq, pos FROM events WHERE session = s.session AND kind = ${kind} AND pos <= $2
     ORDER BY epoch ${order}, seq ${order}, pos ${order} OFFSET ${skipped} LIMIT 1
   ) AS one)`;
 
-const WINDOWS = `SELECT session, CASE WHEN NOT start_known THEN ${landmark(0, 'ASC', '0')} END AS "unknownBefore", ${landmark(1, 'DESC', '$3')} AS "evictedForeign",
-    CASE WHEN events >= $3 THEN ${landmark(0, 'DESC', '$3 - 1')} END AS first, CASE WHEN events > $3 THEN ${landmark(0, 'DESC', '$3')} END AS evicted
+/** Returns a {@link ReplayWindow} for each source. Takes the digest of a name, the highest offset, and the replay depth. */
+const WINDOWS = `SELECT session, CASE WHEN NOT start_known THEN ${landmark(SEQUENCED, 'ASC', '0')} END AS "unknownBefore",
+    ${landmark(ANCHORED, 'DESC', '$3')} AS "evictedForeign",
+    CASE WHEN events >= $3 THEN ${landmark(SEQUENCED, 'DESC', '$3 - 1')} END AS first,
+    CASE WHEN events > $3 THEN ${landmark(SEQUENCED, 'DESC', '$3')} END AS evicted
   FROM sessions AS s WHERE name_key = $1 AND source IS NOT NULL AND first_pos <= $2`;
 
-const MERGE = page(`
+/** Returns the next Events of several sorted runs in one order. Takes the runs, the highest offset, and the number of Events. */
+const MERGE = limitBytes(`
   SELECT e.* FROM json_to_recordset($1) AS run (session bigint, kind smallint, epoch bigint, seq bigint, "offset" bigint), LATERAL (
     SELECT epoch, seq, pos AS offset, json FROM events
     WHERE session = run.session AND kind = run.kind AND (epoch, seq, pos) > (run.epoch, run.seq, run.offset) AND pos <= $2 ORDER BY 1, 2, 3 LIMIT $3
@@ -40,7 +45,7 @@ export async function deletedPosition(query: Query, name: string): Promise<SeqPo
 }
 
 async function* replayLog(query: Query, from: number, { upTo, wanted }: ReplayBounds): AsyncGenerator<readonly Replayed[]> {
-  const sql = page(`SELECT pos, CASE WHEN admission = 'admitted' AND ($3::uuid[] IS NULL OR session IN (SELECT session FROM sessions WHERE name_key = ANY ($3)))
+  const sql = limitBytes(`SELECT pos, CASE WHEN admission = 'admitted' AND ($3::uuid[] IS NULL OR session IN (SELECT session FROM sessions WHERE name_key = ANY ($3)))
     THEN json END AS json FROM events WHERE pos > $1 AND pos <= $2 ORDER BY pos LIMIT ${PAGE_EVENTS}`);
   const names = wanted === undefined ? null : Array.from(wanted, digestOf);
   for (let after = from; after < upTo; ) {
@@ -56,7 +61,7 @@ async function* replaySession(query: Query, session: string, after: SeqPosition 
   const windows = isWanted ? await query<ReplayWindow>(WINDOWS, digestOf(session), upTo, buffer) : [];
   let runs = windows.flatMap((window) => runsOf(window, after));
   if (after !== undefined && windows.some((window) => isExhausted(window, after))) {
-    const earliest = await query<RowPosition>(MERGE, JSON.stringify(runs.filter(({ kind }) => kind === 0)), upTo, 1);
+    const earliest = await query<RowPosition>(MERGE, JSON.stringify(runs.filter(({ kind }) => kind === SEQUENCED)), upTo, 1);
     yield earliest.map(({ epoch, seq }) => ({ type: 'exhausted', session, epoch, seq }));
   }
   while (runs.length > 0) {

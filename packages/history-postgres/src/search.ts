@@ -1,16 +1,17 @@
-import { checkLimit } from '@aepkit/envelope/internal';
 import type { SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
-import { LogEvent, matchOf, recencyOf, SearchWords } from '@aepkit/history/internal';
+import { LogEvent, matchOf, planSearch } from '@aepkit/history/internal';
 
-import { jsonb, page, type Query } from './database.js';
-import { Conditions, IN_FOLDER } from './queries.js';
+import { conditions, jsonb, limitBytes, type Query } from './database.js';
+import { IN_FOLDER } from './queries.js';
 
-/** A page ends after this many steps. A step looks at this many Events, and reads up to this many of them. */
+/** A page covers at most this many steps, and this many entries of the index. A step reads at most this many Events. */
 const PAGE_STEPS = 10;
-const STEP_ENTRIES = 200_000;
+const PAGE_ENTRIES = 200_000;
 const STEP_EVENTS = 500;
-const HOUR = 2 ** 32;
 
+const OF_FOLDER = `session IN (SELECT session FROM activities WHERE ${IN_FOLDER})`;
+
+/** Finds the call and the turn of each hit. `+ 0` keeps PostgreSQL from using the index of that column. */
 const CONTEXT = `SELECT
   (SELECT data FROM facts WHERE kind = 'calls' AND session + 0 = hit.session
      AND (md5(data ->> 'startEvent') = md5(hit.id) OR md5(data ->> 'endEvent') = md5(hit.id)) LIMIT 1) || owner AS call,
@@ -25,21 +26,21 @@ export function folded(text: string): string {
 
 /** See `History.search` in `@aepkit/history`. */
 export async function search(query: Query, wanted: SearchQuery): Promise<SearchPage> {
-  const { limit = 50, since, until } = wanted;
-  checkLimit('limit', limit);
-  const words = wanted.text === undefined ? undefined : new SearchWords(wanted.text);
-  const floor = recencyOf(since ?? 0);
-  let before = Math.min(wanted.before ?? Infinity, recencyOf(until ?? Infinity) + HOUR);
+  const { words, limit, floor, top } = planSearch(wanted);
+  const filter = { 'session = ?': wanted.session, 'time >= ?': wanted.since, 'time < ?': wanted.until, [OF_FOLDER]: wanted.folder };
+  let before = top;
   const hits: SearchHit[] = [];
   let looked = 0;
-  const skip = `SELECT recency FROM search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${STEP_ENTRIES} LIMIT 1`;
+  const skip = `SELECT recency FROM search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
   const end = (await query<{ recency: number }>(skip, before, floor))[0]?.recency ?? floor;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
-    const where = new Conditions({ 'recency < ?': before, 'recency >= ?': end, 'session = ?': wanted.session, 'time >= ?': since, 'time < ?': until });
-    where.add(`session IN (SELECT session FROM activities WHERE ${IN_FOLDER})`, wanted.folder);
-    for (const word of words?.words ?? []) where.add('text LIKE ?', `%${folded(word).replace(/[\\%_]/g, '\\$&')}%`);
+    const where = conditions({ ...filter, 'recency < ?': before, 'recency >= ?': end });
+    for (const word of words?.words ?? []) {
+      where.values.push(`%${folded(word).replace(/[\\%_]/g, '\\$&')}%`);
+      where.sql += ` AND text LIKE $${where.values.length}`;
+    }
     const sql = `SELECT recency, pos, session, time, json FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
-    const rows = await query<{ recency: number; pos: number; session: number | null; time: number; json: string }>(page(sql), ...where.values);
+    const rows = await query<{ recency: number; pos: number; session: number | null; time: number; json: string }>(limitBytes(sql), ...where.values);
     looked += rows.length;
     const last = rows.at(-1);
     if (last === undefined) return { hits, looked, next: end === floor ? undefined : end };

@@ -1,28 +1,25 @@
 import { EventEmitter } from 'node:events';
 
 import { epochOf, type WireEvent } from '@aepkit/envelope';
-import { coalesced, Fifo, serial, timeMs } from '@aepkit/envelope/internal';
+import { coalesced, serial, timeMs } from '@aepkit/envelope/internal';
 import { HistoryError } from '@aepkit/history';
-import { LogEvent } from '@aepkit/history/internal';
+import { BatchQueue, LogEvent } from '@aepkit/history/internal';
 import type { Admission, CommittedBatch } from '@aepkit/hub';
 
-import { digestOf, escaped, page, type Query } from './database.js';
+import { digestOf, escaped, limitBytes, type Query } from './database.js';
 
-/** A group is full when it has this many Events, or characters. */
-const GROUP_EVENTS = 1000;
-const GROUP_CHARS = 4 * 1024 ** 2;
+/** Maximum number of Events in one read of new commits. */
+const FEED_EVENTS = 1000;
 
 /** The end of the log, as the database reports it. */
 export interface Head {
+  /** Offset of the last commit. */
   readonly pos: number;
+  /** Random id of that commit. After a failover another commit can have its offset, but not its tag. */
   readonly tag: string;
   readonly revision: number;
   /** Offset up to which activities and the search are complete. -1 while a session is read again. */
   readonly derived: number;
-}
-
-interface Waiting extends PromiseWithResolvers<readonly Admission[]> {
-  readonly events: readonly WireEvent[];
 }
 
 interface Commit {
@@ -31,9 +28,10 @@ interface Commit {
   readonly previous_tag: string;
 }
 
+/** The head, and the Event at the offset `at` if there is a new one. `intact`: the database still has the commits that were named. */
 type FeedRow = Head & { readonly intact: boolean; readonly at: number; readonly admission: Admission; readonly json: string | null };
 
-/** Types of the lists of {@link columnsOf}. Each is sent as one string, which is faster than an array. No value is empty or has the character 30. */
+/** Types of the lists of {@link columnsOf}. Each is sent as one string, which is faster than an array. Character 30 separates the values, and an empty one is NULL. */
 const COLUMN_TYPES = ['uuid', 'uuid', 'uuid', 'text', 'text', 'text', 'bigint', 'bigint', 'bigint', 'text', 'text'];
 const COMMIT = `SELECT to_json(admissions) AS admissions, commit_tag, previous_tag
   FROM aep_commit($1, ${COLUMN_TYPES.map((type, index) => `string_to_array($${index + 2}, chr(30), '')::${type}[]`).join(', ')})`;
@@ -42,10 +40,10 @@ const COMMIT = `SELECT to_json(admissions) AS admissions, commit_tag, previous_t
 const FEED = `
   SELECT last.pos, tag, revision, CASE WHEN EXISTS (SELECT FROM activities WHERE behind) THEN -1 ELSE derived END AS derived,
     ARRAY(SELECT tag FROM commits WHERE tag = ANY ($2::uuid[])) @> $2 AS intact, at, admission, json
-  FROM (SELECT pos, tag FROM commits ORDER BY pos DESC LIMIT 1) AS last CROSS JOIN (SELECT * FROM state LIMIT 1) AS state LEFT JOIN (${page(`
-    (SELECT pos AS at, admission, json FROM events WHERE pos > $1 ORDER BY pos LIMIT ${GROUP_EVENTS})
-    UNION ALL (SELECT pos, 'duplicate', json FROM repeats WHERE pos > $1 ORDER BY pos LIMIT ${GROUP_EVENTS})
-    ORDER BY at LIMIT ${GROUP_EVENTS}`)}) AS feed ON true ORDER BY at`;
+  FROM (SELECT pos, tag FROM commits ORDER BY pos DESC LIMIT 1) AS last CROSS JOIN (SELECT * FROM state LIMIT 1) AS state LEFT JOIN (${limitBytes(`
+    (SELECT pos AS at, admission, json FROM events WHERE pos > $1 ORDER BY pos LIMIT ${FEED_EVENTS})
+    UNION ALL (SELECT pos, 'duplicate', json FROM repeats WHERE pos > $1 ORDER BY pos LIMIT ${FEED_EVENTS})
+    ORDER BY at LIMIT ${FEED_EVENTS}`)}) AS feed ON true ORDER BY at`;
 
 /**
  * A log that several processes write. Each one emits all commits in the order of the database.
@@ -62,7 +60,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   beforeCommit: () => Promise<void> = () => Promise.resolve();
   readonly #query: Query;
   readonly #buffer: number;
-  readonly #waiting = new Fifo<Waiting>();
+  readonly #waiting = new BatchQueue();
   readonly #writes = serial();
   readonly #reads = serial();
   /** Resolves when all that is committed now was emitted. */
@@ -77,11 +75,9 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
 
   /** Resolves when the batch is committed and emitted. After a rejection it may be stored anyway, and sending it again is harmless. */
   append(events: readonly WireEvent[]): Promise<readonly Admission[]> {
-    if (events.length === 0) return Promise.resolve([]);
-    const batch = { events, ...Promise.withResolvers<readonly Admission[]>() };
-    this.#waiting.push(batch);
+    // The commit starts only after this function has returned.
     void this.#writes(() => this.#commit());
-    return batch.promise;
+    return this.#waiting.add(events);
   }
 
   /** Wakes the other processes. Inside a commit, it would take a lock of the whole server. They also poll, so it may fail. */
@@ -95,7 +91,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   }
 
   async #commit(): Promise<void> {
-    const group = this.#takeGroup();
+    const group = this.#waiting.takeGroup();
     if (group.length === 0) return;
     const events = group.flatMap((batch) => batch.events);
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
@@ -124,19 +120,6 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     }
   }
 
-  #takeGroup(): readonly Waiting[] {
-    const group: Waiting[] = [];
-    let [events, chars] = [0, 0];
-    while (events < GROUP_EVENTS && chars < GROUP_CHARS) {
-      const batch = this.#waiting.shift();
-      if (batch === undefined) break;
-      group.push(batch);
-      events += batch.events.length;
-      for (const { json } of batch.events) chars += json.length;
-    }
-    return group;
-  }
-
   /** Emits all that is committed now. With the tag of a commit, it rejects if the database has lost that one, or the last known one. */
   async #read(...tags: readonly string[]): Promise<void> {
     let target: number | undefined;
@@ -163,6 +146,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   }
 }
 
+/** Returns the lists that `aep_commit` takes, each with one value per Event. */
 function columnsOf(wires: readonly WireEvent[]): unknown[][] {
   const events = wires.map(({ event }) => event);
   return [
@@ -177,7 +161,7 @@ function columnsOf(wires: readonly WireEvent[]): unknown[][] {
   ];
 }
 
-/** A group has few different names. */
+/** Hashes each name only once, since a group has few different ones. */
 function digestsOf(names: readonly (string | undefined)[]): unknown[] {
   const digests = new Map(Array.from(new Set(names), (name) => [name, digestOf(name)]));
   return names.map((name) => digests.get(name));

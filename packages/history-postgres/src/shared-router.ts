@@ -16,6 +16,7 @@ const TAKE_MAIL = `WITH taken AS (DELETE FROM mail WHERE replica = $1 RETURNING 
 const MOVED: Refused = { type: 'refused', code: 'no-route', detail: 'the session has moved to another connection. Send the command again' };
 
 type Answer = Routed | Refused;
+/** A message to another process, through the table `mail`. `probe` asks it to check that a connection is alive. */
 type Mail =
   | { readonly type: 'command'; readonly id: string; readonly replyTo: string; readonly command: string; readonly from: string }
   | { readonly type: 'answer'; readonly id: string; readonly answer: Answer }

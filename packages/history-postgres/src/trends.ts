@@ -1,12 +1,12 @@
 import type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from '@aepkit/history';
+import { LONG_REQUEST_STEP, QUARTER_MS, TOKENS } from '@aepkit/history/internal';
 
-import { escaped, type Query, unescaped } from './database.js';
-import { Conditions, whole } from './queries.js';
+import { conditions, escaped, type Query, sqlInteger, unescaped } from './database.js';
 
 const STEP_SESSIONS = 100;
-const TOKENS = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens', 'cacheWrite1hTokens'];
 const IN_STEP = 'session = ANY ($1) AND time >= $2 AND time < $3';
 
+/** Returns SQL that reads a number from a row of `facts`. */
 const number = (member: string): string => `(data ->> '${member}')::float8`;
 
 /** Groups as in `@aepkit/history`: by 15 minutes, so that each belongs to one day in any time zone, and by size, since long requests cost more. */
@@ -15,7 +15,7 @@ const USAGE = `
     SELECT session, (data ->> 'turn')::bigint AS turn, data ->> 'model' AS model, data ->> 'currency' AS currency, min(time) AS time,
       ${['requests', 'cost', ...TOKENS].map((name) => `sum(${number(name)}) AS "${name}"`).join(', ')}
     FROM facts WHERE kind = 'usages' AND ${IN_STEP}
-    GROUP BY 1, 2, 3, 4, floor(time / 900000), data ->> 'cost' IS NULL, greatest(1, floor(${number('inputTokens')} / greatest(${number('requests')}, 1) / 100000))
+    GROUP BY 1, 2, 3, 4, floor(time / ${QUARTER_MS}), data ->> 'cost' IS NULL, greatest(1, floor(${number('inputTokens')} / greatest(${number('requests')}, 1) / ${LONG_REQUEST_STEP}))
     UNION ALL
     SELECT session, number, NULL, NULL, time, NULL, NULL, ${TOKENS.map(() => 0).join(', ')}
     FROM facts WHERE kind = 'turns' AND ${IN_STEP} AND ${number('inputTokens')} = 0 AND ${number('outputTokens')} = 0
@@ -36,7 +36,7 @@ export function waits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
 
 /** Adds up the calls of a period by tool. */
 export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> {
-  const where = new Conditions({ ...sessionsOf(period), 'time >= ?': period.since, 'time < ?': period.until });
+  const where = conditions({ ...sessionsOf(period), 'time >= ?': period.since, 'time < ?': period.until });
   const sql = `SELECT data ->> 'tool' AS tool, count(*) AS calls, count(*) FILTER (WHERE data ->> 'outcome' = 'failed') AS failed,
       coalesce(sum(${number('ms')}), 0) AS ms, percentile_disc(0.5) WITHIN GROUP (ORDER BY ${number('ms')}) AS "medianMs"
     FROM facts JOIN sessions USING (session) JOIN activities USING (session) WHERE kind = 'calls' AND ${where.sql} GROUP BY 1 ORDER BY ms DESC, calls DESC`;
@@ -47,13 +47,14 @@ function sessionsOf({ since, until, agent, folder, session }: PeriodQuery): Reco
   return { 'last_time >= ?': since, 'first_time < ?': until, 'agent = ?': escaped(agent), 'folder = ?': folder, 'session = ?': session };
 }
 
+/** Runs a statement for the sessions of a period, some at a time, and adds its session to each row. */
 async function* bySession<Row extends SessionOfPeriod>(query: Query, sql: string, period: PeriodQuery): AsyncGenerator<Row> {
   for (let after: number | undefined = 0; after !== undefined; ) {
-    const where: Conditions = new Conditions({ ...sessionsOf(period), 'session > ?': after });
+    const where = conditions({ ...sessionsOf(period), 'session > ?': after });
     const next = `SELECT session, agent, folder FROM sessions JOIN activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
     const found: SessionOfPeriod[] = await query(next, ...where.values);
     const sessions = new Map(found.map((each) => [each.session, { ...each, agent: unescaped(each.agent) }]));
-    for (const row of await query<Row>(sql, [...sessions.keys()], whole(period.since), whole(period.until))) yield { ...row, ...sessions.get(row.session) };
+    for (const row of await query<Row>(sql, [...sessions.keys()], sqlInteger(period.since), sqlInteger(period.until))) yield { ...row, ...sessions.get(row.session) };
     after = found[STEP_SESSIONS - 1]?.session;
   }
 }

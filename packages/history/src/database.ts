@@ -1,4 +1,6 @@
 /* oxlint-disable typescript/no-unnecessary-type-parameters -- only the caller knows what its SQL returns */
+import { fdatasync, fstatSync, openSync } from 'node:fs';
+import { performance } from 'node:perf_hooks';
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 
 import { checkLimit } from '@aepkit/envelope/internal';
@@ -6,12 +8,12 @@ import { checkLimit } from '@aepkit/envelope/internal';
 import { HistoryError, NO_SHARED_MEMORY } from './errors.js';
 import type { HistoryOptions } from './options.js';
 
-/** Few system calls per commit, and still little to write for a single Event. */
+/** Size of a page of the file. It means few system calls per commit, and still little to write for a single Event. */
 export const PAGE_BYTES = 8192;
 /** Longest wait for another program that uses the file, in milliseconds. */
-export const BUSY_TIMEOUT_MS = 5000;
+const BUSY_TIMEOUT_MS = 5000;
 /** Size of the write-ahead log at which the writer moves its content into the database, between two commits. */
-export const CHECKPOINT_BYTES: number = 16 * 1024 ** 2;
+const CHECKPOINT_BYTES = 16 * 1024 ** 2;
 /** Writing needs few pages, at the ends of the trees. A larger cache costs fresh memory for each: with 64 MiB inserts took three times as long. */
 const WRITER_CACHE_KIB = 16 * 1024;
 const READER_CACHE_KIB = 4 * 1024;
@@ -152,4 +154,36 @@ export function withDatabase<T>(path: string, use: (db: Database) => T, options:
   } finally {
     db.close();
   }
+}
+
+/** The write-ahead log is synced after this much work of the thread, so that a checkpoint finds little left to wait for. */
+const SYNC_WORK_MS = 30;
+/** Above this size a checkpoint waits for readers. */
+const MAX_WAL_BYTES = 4 * CHECKPOINT_BYTES;
+/** Our own readers need less. A reader of another program may stay, and must not stop the commits. */
+const READER_WAIT_MS = 50;
+
+/**
+ * Returns a function that keeps the write-ahead log small, by moving its content into the database. Call that after the answers have left, so that
+ * only the next commit waits for the disk. The end of the thread closes the file.
+ */
+export function createCheckpoint(db: Database, path: string): () => void {
+  const file = openSync(`${path}-wal`, 'r+');
+  const workedMs = (): number => performance.eventLoopUtilization().active;
+  let syncAt = SYNC_WORK_MS;
+  return () => {
+    if (workedMs() > syncAt) {
+      syncAt = Infinity;
+      // It may fail: the checkpoint syncs anyway, and then has more to do.
+      fdatasync(file, () => (syncAt = workedMs() + SYNC_WORK_MS));
+    }
+    // SQLite cuts the file back to this size when the log starts over.
+    const { size } = fstatSync(file);
+    if (size <= CHECKPOINT_BYTES) return;
+    const pages = db.get<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(PASSIVE)');
+    // The log starts over only when no reader uses it.
+    if (size > MAX_WAL_BYTES && pages?.log === pages?.checkpointed) {
+      db.exec(`PRAGMA busy_timeout = ${READER_WAIT_MS}; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+    }
+  };
 }

@@ -4,9 +4,9 @@ import { rmSync, statSync } from 'node:fs';
 import type { Database } from './database.js';
 import { clearDerived } from './derive.js';
 import { HistoryError, historyError } from './errors.js';
-import { fromTop, hashOf, NEWEST } from './positions.js';
+import { hashOf, NEWEST, nthHighest } from './positions.js';
 import { copiesOf } from './prepare-file.js';
-import { ANCHORED, NOBODY, SEQUENCED, stateOf } from './schema.js';
+import { ANCHORED, NO_SOURCE, SEQUENCED, stateOf } from './schema.js';
 
 /** Events that one step deletes. */
 const STEP_EVENTS = 200;
@@ -31,13 +31,14 @@ export interface Retention {
 
 /** Sessions that one step of a retention deletes: few, so that the size is not missed by much. */
 const STEP_SESSIONS = 20;
-/** For their size, sessions are deleted only after this time without an Event. */
-const QUIET_MS = 3_600_000;
+/** To save space, a session is deleted only after this time without an Event. */
+export const QUIET_MS = 3_600_000;
 
 /** Returns the keys of some sessions that a retention does not keep, the oldest first. Empty: all others stay. */
 export function expiredSessions(db: Database, { before = -NEWEST, maxBytes = Infinity, keepAfter = NEWEST }: Retention): readonly number[] {
   // Space of deleted Events is free for new ones.
   const bytes = db.value('SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size') ?? 0;
+  // Each `+` keeps SQLite from using the index of that column.
   const sql = `SELECT session FROM sessions WHERE last_time < :before AND pinned = 0 AND +last_offset <= :keepAfter
       AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND +offset > :keepAfter)
     ORDER BY last_time LIMIT ${STEP_SESSIONS}`;
@@ -45,15 +46,14 @@ export function expiredSessions(db: Database, { before = -NEWEST, maxBytes = Inf
   return Array.from(db.arrays<[number]>(sql, limits), ([key]) => key);
 }
 
-/**
- * Removes sessions from all lists. Call it in a transaction, and then {@link finishDeletion}.
- *
- * @param erase whether their text must be nowhere in the file
- */
-export function startDeletion(db: Database, sessions: readonly number[], erase: boolean): Deleted {
+/** `request`: the text of the sessions must be nowhere in the file. `retention`: only their space is needed. */
+export type DeleteReason = 'request' | 'retention';
+
+/** Removes sessions from all lists. Call it in a transaction, and then {@link finishDeletion}. */
+export function startDeletion(db: Database, sessions: readonly number[], reason: DeleteReason): Deleted {
   const deleted = { sessions: 0, events: 0 };
   // No later Event may get the offset of a deleted one.
-  db.run('UPDATE state SET lastOffset = ?, revision = revision + 1, erase = max(erase, ?)', stateOf(db).offset, Number(erase));
+  db.run('UPDATE state SET lastOffset = ?, revision = revision + 1, erase = max(erase, ?)', stateOf(db).offset, Number(reason === 'request'));
   for (const session of sessions) {
     const [row] = db.arrays<[Uint8Array, number, number]>('SELECT CAST(name AS BLOB), events, last_time FROM sessions WHERE session = ?', session);
     if (row === undefined) continue;
@@ -61,10 +61,10 @@ export function startDeletion(db: Database, sessions: readonly number[], erase: 
     deleted.sessions += 1;
     deleted.events += events;
     // An old session may have continued, with Events that are still in flight. A retention must not reject those.
-    const time = Math.max(lastTime, erase ? Date.now() : 0);
-    const { epoch = 0, seq = 0 } = fromTop(db, session, SEQUENCED, 1) ?? {};
+    const time = Math.max(lastTime, reason === 'request' ? Date.now() : 0);
+    const { epoch = 0, seq = 0 } = nthHighest(db, session, SEQUENCED, 1) ?? {};
     // Foreign-emitter Events without an anchor have a row of their own.
-    const rows = `sessions WHERE session = ? OR (name = CAST(? AS TEXT) AND source = ${NOBODY})`;
+    const rows = `sessions WHERE session = ? OR (name = CAST(? AS TEXT) AND source = ${NO_SOURCE})`;
     const lastOffset = 'SELECT ifnull(max(offset), 0) FROM events WHERE session = sessions.session';
     db.run(`INSERT INTO deleted SELECT session, ?, ?, ?, ?, (${lastOffset}), revision, 0 FROM state, ${rows}`, hashOf(name), time, epoch, seq, session, name);
     db.run(`DELETE FROM ${rows}`, session, name);
@@ -103,6 +103,7 @@ function mergeIndex(db: Database, pages: number): boolean {
   const changes = (): number => db.value('SELECT total_changes()') ?? 0;
   const before = changes();
   db.run("INSERT INTO texts (texts, rank) VALUES ('merge', ?)", pages);
+  // The command itself counts as one change.
   return changes() - before > 1;
 }
 

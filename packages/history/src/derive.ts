@@ -9,7 +9,7 @@ import { DERIVED_TABLES, SEQUENCED, type State, stateOf } from './schema.js';
 /** `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index of words. */
 export type Derived = 'rows' | 'search';
 
-/** Events between two looks at the clock, and characters for the index of words, which take about 3 ms. */
+/** A step checks the clock after each page. A page has this many Events, or this many characters for the index of words (about 3 ms). */
 const PAGE_EVENTS = 100;
 const PAGE_CHARS = 32 * 1024;
 /** With it, each character of a text begins a group of three. That is how words of one or two characters are found. */
@@ -42,7 +42,7 @@ export function deriveSome(db: Database, part: Derived, upTo: number, ms: number
   });
 }
 
-interface Stored {
+interface StoredActivity {
   activity: SessionActivity;
   behind: number;
 }
@@ -51,7 +51,7 @@ interface Stored {
 class Step {
   readonly #db: Database;
   readonly #state: State;
-  readonly #sessions = new Map<number, Stored>();
+  readonly #sessions = new Map<number, StoredActivity>();
   /** Rows to write, with their session. An Event often changes the row of the one before. */
   readonly #changes = new Map<Change['row'], readonly [session: number, change: Change]>();
 
@@ -140,7 +140,7 @@ class Step {
     this.#changes.clear();
   }
 
-  #load(session: number): Stored | undefined {
+  #load(session: number): StoredActivity | undefined {
     if (this.#sessions.has(session)) return this.#sessions.get(session);
     const row = this.#db.get<{ json: string; behind: number }>('SELECT json, behind FROM activities WHERE session = ?', session);
     return row && { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };

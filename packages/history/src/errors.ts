@@ -24,62 +24,38 @@ export class HistoryError extends Error {
   }
 }
 
-// Result codes of SQLite (sqlite.org/rescode.html).
-const BUSY = 5;
-const READONLY = 8;
-const IOERR = 10;
-const CORRUPT = 11;
-const FULL = 13;
-const CANTOPEN = 14;
-const NOTADB = 26;
-const IOERR_SHMOPEN = 4618;
-const IOERR_SHMSIZE = 4874;
-const IOERR_SHMLOCK = 5130;
-const IOERR_SHMMAP = 5386;
-
+/** Problems that SQLite reports, each with its remedy. Compare them with the result of {@link problemOf}. */
+export const BUSY = 'another program uses the file. Close it and try again';
 const DISK_FULL = 'the disk is full, or the file has reached its maximum size. Free some space';
-const NOT_WRITABLE = 'the file cannot be written. Check the permissions of the file and its folder';
+export const NOT_WRITABLE = 'the file cannot be written. Check the permissions of the file and its folder';
 /** Network drives and some mounts of containers. */
 export const NO_SHARED_MEMORY = 'the file system has no shared memory, which SQLite needs. Use a folder on a local disk, or a named volume of a container';
 export const DAMAGED = 'the file is damaged. Stop the program that uses it. Then save what is readable with "aep rescue", or restore a backup with "aep restore"';
 
-/** Advice for people, by extended or primary result code. SQLite itself calls most of these a "disk I/O error". */
-const ADVICE: Readonly<Record<number, string>> = {
-  [BUSY]: 'another program uses the file. Close it and try again',
-  [READONLY]: NOT_WRITABLE,
-  [CANTOPEN]: NOT_WRITABLE,
-  [IOERR]: 'the disk does not work. Use a folder on another disk',
-  [IOERR_SHMOPEN]: NO_SHARED_MEMORY,
-  [IOERR_SHMLOCK]: NO_SHARED_MEMORY,
-  [IOERR_SHMMAP]: NO_SHARED_MEMORY,
-  [IOERR_SHMSIZE]: DISK_FULL,
-  [FULL]: DISK_FULL,
-  [CORRUPT]: DAMAGED,
-  [NOTADB]: DAMAGED,
+/** Problems by the result codes of SQLite (sqlite.org/rescode.html). SQLite itself calls most of these a "disk I/O error". */
+const PROBLEMS: Readonly<Record<number, string>> = {
+  5: BUSY,
+  8: NOT_WRITABLE, // READONLY
+  10: 'the disk does not work. Use a folder on another disk', // IOERR
+  11: DAMAGED, // CORRUPT
+  13: DISK_FULL,
+  14: NOT_WRITABLE, // CANTOPEN
+  26: DAMAGED, // NOTADB
+  4618: NO_SHARED_MEMORY, // IOERR_SHMOPEN
+  4874: DISK_FULL, // IOERR_SHMSIZE
+  5130: NO_SHARED_MEMORY, // IOERR_SHMLOCK
+  5386: NO_SHARED_MEMORY, // IOERR_SHMMAP
 };
 
-/** Returns the extended result code if `node:sqlite` threw the error. */
-function resultCode(error: unknown): number | undefined {
-  return error instanceof Error && 'errcode' in error && typeof error.errcode === 'number' ? error.errcode : undefined;
-}
-
 /** Returns whether `node:sqlite` threw the error. */
-export function isSqliteError(error: unknown): boolean {
-  return resultCode(error) !== undefined;
+export function isSqliteError(error: unknown): error is { readonly errcode: number } {
+  return error instanceof Error && 'errcode' in error && typeof error.errcode === 'number';
 }
 
-/** Returns whether another connection has the lock. */
-export function isBusy(error: unknown): boolean {
-  return primary(resultCode(error)) === BUSY;
-}
-
-/** Returns whether a file, or one beside it, could not be opened or created. */
-export function isUnopenable(error: unknown): boolean {
-  return [CANTOPEN, READONLY].includes(primary(resultCode(error)));
-}
-
-function primary(code = 0): number {
-  return code & 0xff;
+/** Returns the problem that an error of SQLite stands for. Undefined if we have no remedy for it. */
+export function problemOf(error: unknown): string | undefined {
+  // The lowest byte of an exact code is the general one.
+  return isSqliteError(error) ? (PROBLEMS[error.errcode] ?? PROBLEMS[error.errcode & 0xff]) : undefined;
 }
 
 /**
@@ -88,10 +64,10 @@ function primary(code = 0): number {
  */
 export function historyError(error: unknown, path: string): HistoryError {
   if (error instanceof HistoryError) return error;
-  const code = resultCode(error);
   const text = error instanceof Error ? error.message : String(error);
-  const advice = ADVICE[code ?? 0] ?? ADVICE[primary(code)];
-  return new HistoryError(advice === DAMAGED ? 'corrupt' : 'unavailable', advice === undefined ? `${path}: ${text}` : `${path}: ${advice} (${text})`, { cause: error });
+  const problem = problemOf(error);
+  const message = problem === undefined ? `${path}: ${text}` : `${path}: ${problem} (${text})`;
+  return new HistoryError(problem === DAMAGED ? 'corrupt' : 'unavailable', message, { cause: error });
 }
 
 /** Returns the error for a call after `close`. */

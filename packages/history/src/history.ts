@@ -1,11 +1,10 @@
 import type { Position } from '@aepkit/envelope';
 import type { EventLog, LogOffset } from '@aepkit/hub';
-import type { RowQuery, Rows, StoredRow } from './activity-queries.js';
+
 import type { Deleted, Retention } from './deletion.js';
-import type { EventGap, EventQuery } from './event-queries.js';
-import type { StoredEvent } from './log-event.js';
+import type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
 import type { SearchPage, SearchQuery } from './search-queries.js';
-import type { Changes, SessionMarks, SessionQuery, SessionSummary } from './session-queries.js';
+import type { Changes, RowQuery, Rows, SessionMarks, SessionQuery, SessionSummary, StoredRow } from './session-queries.js';
 import type { PeriodQuery, ToolTotals, TurnUsage, Wait } from './trend-queries.js';
 
 /** Size of a store, and its work since it was opened. */
@@ -83,7 +82,10 @@ export interface History extends EventLog, HistoryReader {
   prune(retention: Retention): Promise<Deleted>;
   /** Changes marks of a session, by its {@link SessionSummary.key}. {@link changes} reports it. */
   mark(session: number, marks: Partial<SessionMarks>): Promise<void>;
-  /** Stores a whole number beside the Events, such as the offset that a reader has reached. Backups have it as well. */
+  /**
+   * Stores a whole number beside the Events, such as the offset that a reader has reached. Backups have it as well. If a note says that Events
+   * have arrived, begin its name with `received from `. A rescue that loses Events removes such notes.
+   */
   setNote(name: string, value: number): Promise<void>;
   /** Returns the size of the history. Rejects with HistoryError `corrupt` once the file is known to be damaged. */
   stats(): Promise<HistoryStats>;

@@ -1,20 +1,16 @@
-export { backupHistory, restoreHistory } from './backup.js';
+export { backupHistory, rescueHistory, restoreHistory } from './backup.js';
 export { HistoryError } from './errors.js';
 export { openHistory } from './open-history.js';
-export { rescueHistory } from './rescue.js';
 export { readHistory } from './read-history.js';
-export { DEFAULT_BUFFER_EVENTS, DEFAULT_SESSIONS } from './options.js';
 
-export type { HistoryErrorCode } from './errors.js';
-export type { RowQuery, Rows, StoredRow } from './activity-queries.js';
+export type { Rescued } from './backup.js';
 export type { Deleted, Retention } from './deletion.js';
-export type { EventGap, EventQuery } from './event-queries.js';
+export type { HistoryErrorCode } from './errors.js';
+export type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
 export type { History, HistoryReader, HistoryStats } from './history.js';
-export type { StoredEvent } from './log-event.js';
-export type { Changes, SessionMarks, SessionQuery, SessionSummary } from './session-queries.js';
 export type { HistoryOptions } from './options.js';
-export type { Rescued } from './rescue.js';
+export type { ReadOnlyHistory } from './read-history.js';
 export type { SearchHit, SearchPage, SearchQuery } from './search-queries.js';
 export type { Excerpt } from './search-words.js';
+export type { Changes, RowQuery, Rows, SessionMarks, SessionQuery, SessionSummary, StoredRow } from './session-queries.js';
 export type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from './trend-queries.js';
-export type { ReadOnlyHistory } from './read-history.js';

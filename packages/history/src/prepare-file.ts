@@ -6,9 +6,10 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { makeFolder } from '@aepkit/spool/files';
 
 import { Database, withDatabase } from './database.js';
-import { DAMAGED, HistoryError, historyError, isBusy, withFileErrors } from './errors.js';
+import { BUSY, DAMAGED, HistoryError, historyError, problemOf, withFileErrors } from './errors.js';
 import { APPLICATION_ID, latestVersion, migrate, type Migration, MIGRATIONS, SCHEMA_VERSION } from './schema.js';
 
+/** First bytes of every SQLite file. */
 const MAGIC = 'SQLite format 3\0';
 
 /** Creates the file and its folder if needed, readable by their owner only. Returns the path with symbolic links resolved. */
@@ -40,7 +41,7 @@ export function lockFile(path: string): () => void {
     db.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
     db?.close();
-    if (isBusy(error)) throw new HistoryError('locked', `${path} is already open, in this process or another one`, { cause: error });
+    if (problemOf(error) === BUSY) throw new HistoryError('locked', `${path} is already open, in this process or another one. Close it there first`, { cause: error });
     throw historyError(error, file);
   }
   return () => db.close();
@@ -64,7 +65,7 @@ export function prepareFile(path: string, migrations: readonly Migration[] = MIG
   try {
     withDatabase(path, (db) => migrate(db, found, migrations));
   } catch (error) {
-    throw new HistoryError('migration-failed', `${path} could not be upgraded and is unchanged (schema ${found}): ${(error as Error).message}`, { cause: error });
+    throw new HistoryError('migration-failed', `${path} could not be upgraded and is unchanged (schema ${found}): ${(error as Error).message}. Use the earlier version, and report this`, { cause: error });
   }
   return backup;
 }

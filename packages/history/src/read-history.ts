@@ -2,10 +2,9 @@ import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
-import { rows } from './activity-queries.js';
 import { type Database, openReader, openWriter } from './database.js';
 import { type Derived, deriveSome, isDerived } from './derive.js';
-import { HistoryError, isBusy, isUnopenable, withFileErrors } from './errors.js';
+import { BUSY, HistoryError, NOT_WRITABLE, problemOf, withFileErrors } from './errors.js';
 import { event, events, gaps } from './event-queries.js';
 import type { HistoryReader } from './history.js';
 import { deletedPosition } from './positions.js';
@@ -13,7 +12,7 @@ import { hasContent, schemaVersionOf, sizeOf } from './prepare-file.js';
 import { Reader } from './reader.js';
 import { SCHEMA_VERSION, stateOf } from './schema.js';
 import { search } from './search-queries.js';
-import { changes, sessions } from './session-queries.js';
+import { changes, rows, sessions } from './session-queries.js';
 import { tools, usage, waits } from './trend-queries.js';
 
 /** Length of a step that derives Events, and of the pause after it, in which a running collector can commit. */
@@ -100,9 +99,9 @@ function openReadable(path: string): Database {
   try {
     return openReader(path);
   } catch (error) {
-    // It throws a better error than SQLite. But it releases the locks of this process, so it must not come first.
-    if (!isBusy(error)) hasContent(path);
-    if (!isUnopenable(error) || sizeOf(`${path}-wal`) > 0) throw error;
+    // `hasContent` throws a better error than SQLite. But it releases the locks of this process, so it must not come first.
+    if (problemOf(error) !== BUSY) hasContent(path);
+    if (problemOf(error) !== NOT_WRITABLE || sizeOf(`${path}-wal`) > 0) throw error;
     return openReader(new URL('?immutable=1', pathToFileURL(path)));
   }
 }

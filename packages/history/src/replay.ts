@@ -3,11 +3,11 @@ import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
 
 import { conditions, type Database, IN_LIST } from './database.js';
 import { evictedError } from './errors.js';
-import { LogEvent } from './log-event.js';
-import { deletedPosition, fromTop, keysOf, START } from './positions.js';
+import { LogEvent } from './event-queries.js';
+import { deletedPosition, keysOf, nthHighest, START } from './positions.js';
 import type { Read } from './reader.js';
 import { endOfUnknown, isExhausted, type ReplayBounds, type ReplayRun, type ReplayWindow, runsOf } from './replay-rules.js';
-import { ANCHORED, NOBODY, SEQUENCED } from './schema.js';
+import { ANCHORED, NO_SOURCE, SEQUENCED } from './schema.js';
 import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
 
 /** One of the sources that share the name of a session. */
@@ -19,7 +19,7 @@ interface Owner {
 }
 
 const OWNERS = `SELECT session, uri AS source, events, start_known AS startKnown FROM sessions JOIN sources USING (source)
-  WHERE name = ? AND sessions.source <> ${NOBODY} AND first_offset <= ? ORDER BY session`;
+  WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
 
 /** Reads stored Events for a consumer (AEP-0003 §5). See `EventLog.replay` in `@aepkit/hub`. Throws `replay-evicted` if some of them are deleted. */
@@ -80,13 +80,13 @@ function* openSession(db: Database, session: string, owners: readonly Owner[], a
 
 /** Landmarks below the position change nothing, and are left out. So a consumer that missed little costs little. */
 function windowOf(db: Database, { session, events, startKnown }: Owner, after: SeqPosition | undefined, { buffer, upTo }: ReplayBounds): ReplayWindow {
-  const hasForeign = fromTop(db, session, ANCHORED, 1, after, upTo) !== undefined;
+  const hasForeign = nthHighest(db, session, ANCHORED, 1, after, upTo) !== undefined;
   return {
     session,
     unknownBefore: startKnown === 1 ? undefined : db.get(EARLIEST, session, upTo),
-    first: hasForeign ? fromTop(db, session, SEQUENCED, buffer, after, upTo) : undefined,
-    evicted: events > buffer ? fromTop(db, session, SEQUENCED, buffer + 1, after, upTo) : undefined,
-    evictedForeign: hasForeign ? fromTop(db, session, ANCHORED, buffer + 1, after, upTo) : undefined,
+    first: hasForeign ? nthHighest(db, session, SEQUENCED, buffer, after, upTo) : undefined,
+    evicted: events > buffer ? nthHighest(db, session, SEQUENCED, buffer + 1, after, upTo) : undefined,
+    evictedForeign: hasForeign ? nthHighest(db, session, ANCHORED, buffer + 1, after, upTo) : undefined,
   };
 }
 

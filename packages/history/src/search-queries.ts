@@ -2,13 +2,12 @@ import { textOfEvent, type TextPlace } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { checkLimit, own } from '@aepkit/envelope/internal';
 
-import type { StoredRow } from './activity-queries.js';
 import { conditions, type Database } from './database.js';
-import { LogEvent, type StoredEvent } from './log-event.js';
+import { LogEvent, type StoredEvent } from './event-queries.js';
 import { NEWEST } from './positions.js';
 import type { Read } from './reader.js';
 import { type Excerpt, SearchWords } from './search-words.js';
-import { IN_FOLDER } from './session-queries.js';
+import { IN_FOLDER, type StoredRow } from './session-queries.js';
 
 /** Conditions of {@link History.search}. An Event has to meet all of them. */
 export interface SearchQuery {
@@ -45,7 +44,7 @@ export interface SearchHit {
   readonly found: (Excerpt & { readonly place: TextPlace }) | undefined;
 }
 
-/** Events that were found, the newest first. It can have less than `limit` of them, or none, although there are more. */
+/** Events that were found, the newest first. It can have fewer than `limit` of them, or none, although there are more. */
 export interface SearchPage {
   readonly hits: readonly SearchHit[];
   /** Number of Events that were checked for this page. Those that an index rules out do not count. */
@@ -64,7 +63,7 @@ const STEP_CHARS = 1024 ** 2;
 const RECENT_TURNS = 20;
 const HOUR_MS = 3_600_000;
 /** Distance between two hours in `events.recency`. The rest of that number is the offset. */
-const HOUR = 2 ** 32;
+const RECENCY_PER_HOUR = 2 ** 32;
 
 type Candidate = readonly [recency: number, offset: number, session: number | null, time: number, json: string | null];
 
@@ -72,23 +71,28 @@ type Candidate = readonly [recency: number, offset: number, session: number | nu
 const newestBetween = (column: string): string => `${column} < CAST(? AS INTEGER) AND ${column} >= CAST(? AS INTEGER) ORDER BY ${column} DESC`;
 
 const ALL = `FROM events WHERE ${newestBetween('recency')}`;
-const MATCHING = `FROM texts CROSS JOIN events ON offset = texts.rowid % ${HOUR} WHERE texts MATCH ? AND ${newestBetween('texts.rowid')}`;
+const MATCHING = `FROM texts CROSS JOIN events ON offset = texts.rowid % ${RECENCY_PER_HOUR} WHERE texts MATCH ? AND ${newestBetween('texts.rowid')}`;
 /** With the plus, SQLite does not read all calls of the session. */
 const CALL = 'SELECT * FROM calls WHERE +session = ? AND (startEvent = ? OR endEvent = ?)';
 const TURN = `SELECT * FROM (SELECT * FROM turns WHERE session = ? AND startedAt <= ? ORDER BY startedAt DESC LIMIT ${RECENT_TURNS}) WHERE ifnull(run = ?, 1)`;
 
+/** Checks a query. Returns its words, and the range of `events.recency` to read: from below `top` down to `floor`. Throws RangeError. */
+export function planSearch(query: SearchQuery): { words: SearchWords | undefined; limit: number; floor: number; top: number } {
+  const { text, since = 0, until = NEWEST, before = NEWEST, limit = DEFAULT_LIMIT } = query;
+  const words = text === undefined ? undefined : new SearchWords(text);
+  return { words, limit: checkLimit('limit', limit), floor: recencyOf(since), top: Math.min(before, recencyOf(until) + RECENCY_PER_HOUR) };
+}
+
 /** See {@link History.search}. */
 export function* search(db: Database, query: SearchQuery): Read<never, SearchPage> {
-  const { text, session, folder, since, until, limit = DEFAULT_LIMIT } = query;
-  checkLimit('limit', limit);
-  const words = text === undefined ? undefined : new SearchWords(text);
+  const { session, folder, since, until } = query;
+  const { words, limit, floor, top } = planSearch(query);
   const match = words?.match((from) => db.value('SELECT term FROM trigrams WHERE term >= ? LIMIT 1', from));
   const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
   const where = conditions({ 'session = ?': session, 'time >= ?': since, 'time < ?': until, [inFolder]: folder });
   const sql = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL) ${match === undefined ? ALL : MATCHING} LIMIT ${STEP_EVENTS}`;
   const values = match === undefined ? where.values : [...where.values, match];
-  const floor = recencyOf(since ?? 0);
-  let before = Math.min(query.before ?? NEWEST, recencyOf(until ?? NEWEST) + HOUR);
+  let before = top;
   const hits: SearchHit[] = [];
   let looked = 0;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
@@ -104,6 +108,7 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
       chars += json.length;
       if (chars >= STEP_CHARS) break;
     }
+    // If no limit has ended the step, it has read its whole range.
     if (looked - lookedBefore < STEP_EVENTS && chars < STEP_CHARS) {
       if (end === floor) return { hits, looked, next: undefined };
       before = end;
@@ -133,7 +138,7 @@ export function matchOf(event: AepEvent, { agent, tool, matches }: SearchQuery, 
   return matches?.(event) === false ? undefined : { found: text && excerpt && { ...excerpt, place: text.place } };
 }
 
-/** Returns the lowest `events.recency` of the hour of a time. */
-export function recencyOf(time: number): number {
-  return Math.min(Math.max(Math.trunc(time / HOUR_MS), 0), 2 ** 20 - 1) * HOUR;
+/** Returns `events.recency` of an Event, see `schema.ts`. Without an offset: the lowest one in the hour of this time. */
+export function recencyOf(time: number, offset = 0): number {
+  return Math.min(Math.max(Math.trunc(time / HOUR_MS), 0), 2 ** 20 - 1) * RECENCY_PER_HOUR + (offset % RECENCY_PER_HOUR);
 }

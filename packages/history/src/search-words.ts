@@ -6,11 +6,13 @@ export interface Excerpt {
 }
 
 const MAX_CHARS = 1000;
-/** More of them hardly exclude another Event. */
+/** Limits of a query for the index, which has trigrams: groups of three characters. More conditions would hardly exclude another Event. */
 const MAX_TRIGRAMS = 40;
 const MAX_SHORT_WORDS = 3;
 /** A short word that begins more groups than this is common, so reading all Events soon finds it. */
 const MAX_ENDINGS = 100;
+const PHRASE_OR_WORD = /"([^"]+)"?|[^\s"]+/g;
+/** Length of an excerpt, and of its part before the first word. */
 const EXCERPT_CHARS = 200;
 const CHARS_BEFORE = 60;
 
@@ -23,7 +25,8 @@ export class SearchWords {
   /** Throws RangeError. */
   constructor(text: string) {
     if (text.length > MAX_CHARS) throw new RangeError(`the text to search for has at most ${MAX_CHARS} characters`);
-    const words = Array.from(text.replace(/[\s\0]+/g, ' ').normalize().matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, phrase]) => phrase ?? word).filter((word) => word !== ' ');
+    const normalized = text.replace(/[\s\0]+/g, ' ').normalize();
+    const words = Array.from(normalized.matchAll(PHRASE_OR_WORD), ([word, phrase]) => phrase ?? word).filter((word) => word !== ' ');
     if (words.length === 0) throw new RangeError('there is no word to search for');
     this.words = words;
     const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
@@ -32,7 +35,7 @@ export class SearchWords {
   }
 
   /**
-   * Returns the query for the index, which has groups of three characters. Undefined: the index is no help, so read all Events.
+   * Returns the query for the index, which has groups of three characters. Undefined: the index cannot help, so read all Events.
    *
    * @param firstFrom returns the first group in the index that is not before a string
    */
@@ -48,6 +51,7 @@ export class SearchWords {
     if (!this.#patterns.every((pattern) => pattern.test(text))) return undefined;
     const from = Math.max(0, text.search(this.#any) - CHARS_BEFORE);
     const to = from + EXCERPT_CHARS;
+    // The cut may have split a character at either end.
     const part = text.slice(from, to).replace(/^[\uDC00-\uDFFF]|[\uD800-\uDBFF]$/g, '');
     const excerpt = `${from > 0 ? '…' : ''}${part}${to < text.length ? '…' : ''}`;
     return { text: excerpt, matches: Array.from(excerpt.matchAll(this.#any), ({ 0: word, index }) => [index, index + word.length] as const) };

@@ -1,7 +1,7 @@
-import type { SessionActivity } from '@aepkit/activity';
+import type { Call, Request, SessionActivity, Turn, Usage } from '@aepkit/activity';
 import type { LogOffset } from '@aepkit/hub';
 
-import { conditions, type Database, sqlLimit } from './database.js';
+import { conditions, type Database, IN_LIST, sqlLimit } from './database.js';
 import { NEWEST } from './positions.js';
 import { stateOf } from './schema.js';
 
@@ -76,24 +76,24 @@ const DEFAULT_LIMIT = 100;
 export const IN_FOLDER = `substr((activities.json ->> '$.folder') || '/', 1, length(?) + 1) IN (? || '/', ? || '\\')`;
 
 /** Names are JSON, because Node 22 ends a string at U+0000. */
-const SUMMARY = `session AS key, json_object('source', uri, 'session', name, 'agent', agent) AS names, first_time AS firstTime, last_time AS lastTime,
-  events AS count, last_type AS lastType, ended, last_offset AS offset, json, ifnull(revision, 0) AS revision,
-  label, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seenAt`;
+const SUMMARY = `session AS key, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label,
+  first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
+  ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seenAt`;
 
-type Names = Pick<SessionSummary, 'source' | 'session' | 'agent'>;
-
-interface SummaryRow extends Omit<SessionSummary, keyof Names | 'ended' | 'activity' | 'marks'> {
-  readonly names: string;
-  readonly ended: 0 | 1;
+/** A {@link SessionSummary} as the tables of a store have it. `json` is the activity, and `label` the name that a person gave. */
+export interface SummaryRow extends Omit<SessionSummary, 'ended' | 'activity' | 'marks'> {
+  readonly ended: boolean | number;
   readonly json: string | null;
   readonly label: string | null;
-  readonly pinned: 0 | 1;
+  readonly pinned: boolean | number;
   readonly seenAt: number;
 }
 
-function summaryOf({ names, json, label, pinned, seenAt, ...row }: SummaryRow): SessionSummary {
+/** Returns the summary of a row. `decode` returns a name as it was before the store escaped it. */
+export function summaryOf({ json, label, pinned, seenAt, ...row }: SummaryRow, decode: (name: string) => string): SessionSummary {
+  const names = { source: decode(row.source), session: decode(row.session), agent: decode(row.agent) };
   const activity = json === null ? undefined : (JSON.parse(json) as SessionActivity);
-  return { ...(JSON.parse(names) as Names), ...row, ended: row.ended === 1, activity, marks: { name: label, pinned: pinned === 1, seenAt } };
+  return { ...row, ...names, ended: Boolean(row.ended), activity, marks: { name: label && decode(label), pinned: Boolean(pinned), seenAt } };
 }
 
 /** See {@link History.sessions}. */
@@ -102,14 +102,15 @@ export function sessions(db: Database, { before, limit = DEFAULT_LIMIT, ...wante
     'session = ?': wanted.key,
     'uri = ?': wanted.source,
     'name = ?': wanted.session,
+    // A range up to the last character of Unicode. Unlike LIKE, it uses the index.
     'name >= ? AND name < ? || char(1114111)': wanted.prefix,
     'first_time >= ?': wanted.since,
     'last_time < ?': wanted.until,
     [IN_FOLDER]: wanted.folder,
   });
   const sql = `SELECT ${SUMMARY} FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)
-    WHERE (last_time, session) < (?, ?) AND ${where.sql} ORDER BY last_time DESC, session DESC LIMIT ?`;
-  return db.all<SummaryRow>(sql, before?.lastTime ?? NEWEST, before?.key ?? NEWEST, ...where.values, sqlLimit(limit)).map(summaryOf);
+    WHERE (last_time, session) < (?, ?) AND ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ?`;
+  return db.all<SummaryRow>(sql, before?.lastTime ?? NEWEST, before?.key ?? NEWEST, ...where.values, sqlLimit(limit)).map((row) => summaryOf(row, JSON.parse));
 }
 
 /** See {@link History.changes}. */
@@ -118,5 +119,59 @@ export function changes(db: Database, after: number, limit: number = DEFAULT_LIM
     WHERE activities.revision > ? ORDER BY activities.revision LIMIT ?`;
   const found = db.all<SummaryRow>(sql, after, sqlLimit(limit, 1));
   const deleted = Array.from(db.arrays<[number]>('SELECT session FROM deleted WHERE revision > ?', after), ([key]) => key);
-  return { sessions: found.map(summaryOf), deleted, revision: found[limit - 1]?.revision ?? stateOf(db).revision };
+  return { sessions: found.map((row) => summaryOf(row, JSON.parse)), deleted, revision: found[limit - 1]?.revision ?? stateOf(db).revision };
+}
+
+/** Rows by their table. */
+export interface Rows {
+  readonly turns: Readonly<Turn>;
+  readonly calls: Readonly<Call>;
+  readonly requests: Readonly<Request>;
+  readonly usages: Readonly<Usage>;
+}
+
+/** A row with the {@link SessionSummary.key} of its session. */
+export type StoredRow<Table extends keyof Rows> = Rows[Table] & { readonly session: number };
+
+/** Conditions of {@link History.rows}. A row has to meet all of them. */
+export interface RowQuery<Column = string> {
+  /** Columns to read. Default: all. */
+  readonly columns?: readonly Column[] | undefined;
+  /** Rows of one session, by `number`. Default: all sessions, by time. */
+  readonly session?: number | undefined;
+  /** Rows of one turn of that session. */
+  readonly turn?: number | undefined;
+  /** Calls with this input. */
+  readonly inputDigest?: string | undefined;
+  /** Outcomes of turns, calls and requests. */
+  readonly outcomes?: readonly string[] | undefined;
+  /** Earliest start, in milliseconds since 1970. */
+  readonly since?: number | undefined;
+  /** Rows that started before this time, in milliseconds since 1970. */
+  readonly until?: number | undefined;
+  /** For the next page in a session: `number` of the last row on this one. */
+  readonly after?: number | undefined;
+  /** Default `ascending`. */
+  readonly order?: 'ascending' | 'descending' | undefined;
+  /** Default 100. */
+  readonly limit?: number | undefined;
+}
+
+/** The column of each table that has the time at which a row starts. */
+export const TIME_COLUMNS = { turns: 'startedAt', calls: 'startedAt', requests: 'askedAt', usages: 'time' } as const;
+
+/** See {@link History.rows}. */
+export function rows<Row>(db: Database, table: keyof Rows, { columns, order, limit = DEFAULT_LIMIT, ...wanted }: RowQuery<PropertyKey> = {}): Row[] {
+  const start = TIME_COLUMNS[table];
+  const where = conditions({
+    'session = ?': wanted.session,
+    'turn = ?': wanted.turn,
+    'inputDigest = ?': wanted.inputDigest,
+    [`outcome ${IN_LIST}`]: wanted.outcomes,
+    [`${start} >= ?`]: wanted.since,
+    [`${start} < ?`]: wanted.until,
+    [order === 'descending' ? 'number < ?' : 'number > ?']: wanted.after,
+  });
+  const by = `${wanted.session === undefined ? start : 'number'} ${order === 'descending' ? 'DESC' : 'ASC'}`;
+  return db.all(`SELECT ${columns?.join(', ') ?? '*'} FROM ${table} WHERE ${where.sql} ORDER BY ${by} LIMIT ?`, ...where.values, sqlLimit(limit));
 }

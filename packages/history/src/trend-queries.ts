@@ -1,11 +1,11 @@
-import type { Tokens } from '@aepkit/activity';
+import type { Request, Usage } from '@aepkit/activity';
 
 import { conditions, type Database } from './database.js';
 import type { Read } from './reader.js';
 
 /** Period and sessions for {@link History.usage}, {@link History.waits} and {@link History.tools}. */
 export interface PeriodQuery {
-  /** Begin of the period, in milliseconds since 1970. */
+  /** Start of the period, in milliseconds since 1970. */
   readonly since: number;
   /** End of the period, in milliseconds since 1970. The period does not include it. */
   readonly until: number;
@@ -17,7 +17,7 @@ export interface PeriodQuery {
   readonly session?: number;
 }
 
-/** The session that a number belongs to. */
+/** The session that a row of a report belongs to. */
 export interface SessionOfPeriod {
   /** {@link SessionSummary.key} */
   readonly session: number;
@@ -26,30 +26,15 @@ export interface SessionOfPeriod {
 }
 
 /** Tokens that a turn used with one model, within 15 minutes. Turns without tokens are there as well. */
-export interface TurnUsage extends SessionOfPeriod, Readonly<Tokens> {
-  /** `Turn.number`. Null: outside of turns. */
-  readonly turn: number | null;
+export interface TurnUsage extends SessionOfPeriod, Omit<Usage, 'number' | 'run'> {
   /** Calls in the whole turn. */
   readonly calls: number;
   /** Time of the first use, in milliseconds since 1970. */
   readonly time: number;
-  readonly model: string | null;
-  /** Requests to the model. Null: unknown. */
-  readonly requests: number | null;
-  /** Part of `cacheWriteTokens` that the cache stores for an hour. */
-  readonly cacheWrite1hTokens: number;
-  /** Cost as the agent states it, and its currency (ISO 4217). */
-  readonly cost: number | null;
-  readonly currency: string | null;
 }
 
 /** A question of an agent, and how long it waited. Times are in milliseconds since 1970. */
-export interface Wait extends SessionOfPeriod {
-  readonly askedAt: number;
-  readonly settledAt: number | null;
-  readonly expiresAt: number | null;
-  readonly outcome: string;
-}
+export type Wait = SessionOfPeriod & Readonly<Pick<Request, 'askedAt' | 'settledAt' | 'expiresAt' | 'outcome'>>;
 
 /** All calls of one tool. */
 export interface ToolTotals {
@@ -66,13 +51,14 @@ export interface ToolTotals {
 const STEP_ROWS = 10_000;
 const STEP_SESSIONS = 100;
 /** All time zones differ by a multiple of this, so each 15 minutes belong to one day. */
-const QUARTER_MS = 900_000;
+export const QUARTER_MS = 900_000;
 /** Some models cost more if a request has more than 200,000 tokens. From there on, requests are added up by their size in steps of this. */
-const LONG_REQUEST_STEP = 100_000;
-/** Lengths of calls are counted in classes, of which each is 6 % longer than the one before. */
-const CLASSES = 40;
+export const LONG_REQUEST_STEP = 100_000;
+/** For the median, durations are counted in a histogram with this many buckets per power of ten. Each is 6 % wider than the one before. */
+const BUCKETS = 40;
 
-const TOKENS = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens', 'cacheWrite1hTokens'];
+/** Counts of tokens that a usage has. */
+export const TOKENS: readonly string[] = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens', 'cacheWrite1hTokens'];
 
 const USAGE = `SELECT turn, min(time) AS time, model, currency, ${['requests', 'cost', ...TOKENS].map((name) => `sum(${name}) AS ${name}`).join(', ')},
     ifnull((SELECT calls FROM turns WHERE session = :session AND number = turn), 0) AS calls
@@ -106,7 +92,7 @@ export function* tools(db: Database, query: PeriodQuery): Read<never, readonly T
     keys.add(session);
     yield;
   }
-  const totals = new Map<string, { calls: number; failed: number; ms: number; lengths: number[] }>();
+  const totals = new Map<string, { calls: number; failed: number; ms: number; histogram: number[] }>();
   const between = 'FROM calls WHERE startedAt >= ? AND startedAt < ?';
   for (let { since } = query; since < query.until; ) {
     const next = db.value(`SELECT startedAt ${between} ORDER BY startedAt LIMIT 1 OFFSET ${STEP_ROWS}`, since, query.until) ?? query.until;
@@ -116,18 +102,18 @@ export function* tools(db: Database, query: PeriodQuery): Read<never, readonly T
     for (const [session, name, ms, failed] of calls) {
       if (!keys.has(session)) continue;
       let tool = totals.get(name);
-      if (tool === undefined) totals.set(name, (tool = { calls: 0, failed: 0, ms: 0, lengths: [] }));
+      if (tool === undefined) totals.set(name, (tool = { calls: 0, failed: 0, ms: 0, histogram: [] }));
       tool.calls += 1;
       tool.failed += failed;
       if (ms === null) continue;
       tool.ms += ms;
-      const length = Math.floor(Math.log10(Math.max(1, ms)) * CLASSES);
-      tool.lengths[length] = (tool.lengths[length] ?? 0) + 1;
+      const bucket = Math.floor(Math.log10(Math.max(1, ms)) * BUCKETS);
+      tool.histogram[bucket] = (tool.histogram[bucket] ?? 0) + 1;
     }
     since = until;
     yield;
   }
-  return Array.from(totals, ([tool, { lengths, ...sums }]) => ({ tool, ...sums, medianMs: medianOf(lengths) })).sort((a, b) => b.ms - a.ms || b.calls - a.calls);
+  return Array.from(totals, ([tool, { histogram, ...sums }]) => ({ tool, ...sums, medianMs: medianOf(histogram) })).sort((a, b) => b.ms - a.ms || b.calls - a.calls);
 }
 
 function* sessionsOf(db: Database, { since, until, agent, folder, session }: PeriodQuery): Generator<SessionOfPeriod> {
@@ -146,9 +132,10 @@ function* withSession<Row extends SessionOfPeriod>(owner: SessionOfPeriod, rows:
   yield;
 }
 
-function medianOf(lengths: readonly number[]): number | null {
-  const half = lengths.reduce((sum, count) => sum + count, 0) / 2;
+/** Returns the middle of the bucket that has the median, in milliseconds. Empty buckets are holes in the array. */
+function medianOf(histogram: readonly number[]): number | null {
+  const half = histogram.reduce((sum, count) => sum + count, 0) / 2;
   let seen = 0;
-  const found = lengths.findIndex((count) => (seen += count || 0) >= half && half > 0);
-  return found < 0 ? null : Math.round(10 ** ((found + 0.5) / CLASSES));
+  const found = histogram.findIndex((count) => (seen += count || 0) >= half && half > 0);
+  return found < 0 ? null : Math.round(10 ** ((found + 0.5) / BUCKETS));
 }

@@ -1,7 +1,10 @@
-import { chmodSync, existsSync, openSync, closeSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import { chmodSync, closeSync, existsSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs';
+
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
+import { PAGE_BYTES, withDatabase } from '../src/database.js';
+import { startDeletion } from '../src/deletion.js';
 import { backupHistory, openHistory, rescueHistory, restoreHistory } from '../src/index.js';
 import { at, query, testStore } from './support.js';
 
@@ -75,4 +78,43 @@ it('a rescue saves what is readable of a damaged history, which then works again
   expect((await history.search({ text: 'word' })).hits).toHaveLength(50);
   // Deleted sessions stay deleted, and known Events are known.
   expect(await history.append([prompt(0, 's0'), (await query(history))[0]!])).toEqual(['duplicate', 'duplicate']);
+});
+
+/** Erases the last page of a table. */
+function damageEnd(path: string, table: string): void {
+  const page = withDatabase(path, (db) => db.value("SELECT pageno FROM dbstat WHERE name = ? AND pagetype = 'leaf' ORDER BY path DESC", table));
+  writeFileSync(path, readFileSync(path).fill(0, (page! - 1) * PAGE_BYTES, page! * PAGE_BYTES));
+}
+
+it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'notes'])('a rescue keeps the readable marks, notes and deletions if the end of %s is damaged', async (table) => {
+  await using store = await testStore();
+  const events = Array.from({ length: 600 }, (_, index) => prompt(0, `s${index}`));
+  await store.history.append(events);
+  await store.history.mark(1, { name: 'Shop', pinned: true, seenAt: 9 });
+  await store.history.delete(Array.from({ length: 200 }, (_, index) => index + 2));
+  for (const name of ['seenAt', 'sent to team', 'received from laptop']) await store.history.setNote(name, 7);
+  await store.history.close();
+  damageEnd(store.path, table);
+  const { lost } = rescueHistory(store.path);
+  const history = await store.reopen();
+  expect(history.offset()).toBe(600);
+  expect(await history.sessions({ key: 1 })).toMatchObject([{ marks: { name: 'Shop', pinned: true } }]);
+  expect(await history.append([events[1]!])).toEqual(['duplicate']);
+  if (table === 'notes') return;
+  expect([await history.note('seenAt'), await history.note('sent to team')]).toEqual([7, 7]);
+  // Without `state`, deleted Events count as lost.
+  expect(lost > 0).toBe(table === 'events' || table === 'state');
+  expect(await history.note('received from laptop')).toBe(lost > 0 ? undefined : 7);
+});
+
+it('a deletion that was interrupted before a rescue still removes its text from the file', async () => {
+  await using store = await testStore();
+  await store.history.append([prompt(0, 'a-secret'), prompt(0, 'other')]);
+  await store.history.close();
+  withDatabase(store.path, (db) => startDeletion(db, [1], 'request'));
+  rescueHistory(store.path);
+  // It waits for the deletion that continues at the start.
+  await (await store.reopen()).prune({});
+  await store.history.close();
+  expect(readFileSync(store.path).includes('a-secret')).toBe(false);
 });

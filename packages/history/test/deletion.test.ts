@@ -48,7 +48,7 @@ itWithFile('a deletion continues after a crash', async () => {
   await fill(store.history, SECRET, SECRET);
   await store.history.close();
   withDatabase(store.path, (db) => {
-    startDeletion(db, [1], true);
+    startDeletion(db, [1], 'request');
     finishDeletion(db, store.path).next();
   });
   const history = await store.reopen();

@@ -73,7 +73,7 @@ describe('events', () => {
     expect(await ids(store.history, { session: 's1', source: 'aep://test/2', order: 'descending' })).toBe('2:2 2:1 2:0');
   });
 
-  itWithFile('can be left in the middle, and looks at long stretches step by step', async () => {
+  itWithFile('a query for Events can end early, and reads a long log in steps', async () => {
     await using store = await testStore();
     for (let first = 0; first < 3000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
     let seen = 0;

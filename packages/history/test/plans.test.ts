@@ -36,7 +36,7 @@ it('no query scans all Events or sessions to find a few', async () => {
   for (const query of [{}, { key: 1 }, { session: 's1' }, { prefix: 's' }]) await history.sessions(query);
   for (const query of [{}, { session: 's1', after: 1 }, { session: 's1', order: 'descending' } as const]) await Array.fromAsync(history.events(query));
   await Promise.all([history.search({}), history.search({ text: 'word' }), history.changes(0), history.gaps(1), history.has(undefined, 'e'), history.event('s', 'e')]);
-  startDeletion(db, [1], false);
+  startDeletion(db, [1], 'retention');
   const { plans } = db;
   db.close();
   expect(plans.filter((plan) => plan.startsWith('SEARCH')).length).toBeGreaterThan(20);

@@ -22,7 +22,7 @@ it('replayLog returns Events older than the buffer, but no late, duplicate or un
   expect(await told(store.history, { type: 'offset', offset: 0 })).toEqual(['s1 0:5', 's1 0:6', 's1 0:7', 's1 0:8']);
 });
 
-itWithFile('reads long stretches that nobody wants step by step', async () => {
+itWithFile('replayLog skips many unwanted Events in steps', async () => {
   await using store = await testStore();
   for (let first = 0; first < 3000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
   await store.history.append([at(0, OTHER)]);

@@ -108,7 +108,7 @@ describe('search', () => {
     expect(await found(store.history, { outcomes: ['completed'] })).toEqual(['d', 'c']);
   });
 
-  itWithFile('ends a page after bounded work', async () => {
+  itWithFile('search ends a page after bounded work', async () => {
     await using store = await testStore();
     for (let from = 0; from < 21_000; from += 3000) await store.history.append(Array.from({ length: 3000 }, (_, index) => prompt(from + index, from + index === 0 ? 'да' : 'no')));
     const { hits, next } = await store.history.search({ text: 'да' });

@@ -141,14 +141,14 @@ export class Hub {
         // A command must be rejected before anything is passed on, and a batch is accepted whole or not at all.
         if (events.length > 1) throw new HubError('command-refused', 'a batch must not contain a command. Send the command alone', { index });
       } else {
-        if (!principal.scopes.has('emit')) throw new HubError('unauthorized', 'the scope emit is needed', { index });
+        if (!principal.scopes.has('emit')) throw new HubError('unauthorized', 'the scope emit is needed. Use a token that has it', { index });
         if (!mayAccess(principal, wire.event)) throw new HubError('unauthorized', 'the token is restricted to other agents or sessions', { index });
       }
       bytes += wire.json.length;
     }
     // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always be rejected.
     if (counters.uncommittedBytes > 0 && counters.uncommittedBytes + bytes > options.maxUncommittedBytes) {
-      throw new HubError('overloaded', `more than ${String(options.maxUncommittedBytes)} bytes wait for their commit`);
+      throw new HubError('overloaded', `more than ${String(options.maxUncommittedBytes)} bytes wait for their commit. Try again later`);
     }
     return bytes;
   }

@@ -1,6 +1,8 @@
 import { type AepEvent, comparePositions, positionOf } from '@aepkit/envelope';
 import { BoundedMap, isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
 
+import type { Delivery } from './contracts.js';
+import type { Exhausted } from './event-log.js';
 import type { LiveSubscription } from './fanout.js';
 
 /** Condition on the Event that a marker waits for. */

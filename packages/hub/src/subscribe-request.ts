@@ -72,7 +72,7 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
   if (isObject(from) && typeof from.text === 'string') value = from.text === 'all' ? 'all' : parsePositions(from.text);
   else if (isObject(from) && Object.hasOwn(from, 'value')) value = from.value;
   if (value === 'all') {
-    if (!options.replayAll) throw new HubError('invalid-filter', 'from: "all" is not offered here');
+    if (!options.replayAll) throw new HubError('invalid-filter', 'from: "all" is not offered here. Name positions instead');
     return { type: 'all' };
   }
   if (!Array.isArray(value)) throw new HubError('invalid-filter', 'from: expected "all" or an array of positions');

@@ -170,9 +170,9 @@ describe('a session that was evicted whole', () => {
 
   it('replay names an Event after its bound if there is none within it', () => {
     const buffer = gone();
-    const { order } = buffer;
+    const { offset } = buffer;
     fill(buffer, [6, 7]);
-    expect(words(buffer, at(2), order)).toBe('!s 0:6 .s');
+    expect(words(buffer, at(2), offset)).toBe('!s 0:6 .s');
   });
 
   it('buffer does not store evicted Events again', () => {

@@ -123,14 +123,14 @@ describe('returned Events', () => {
     expect(steps(buffer, ALL).filter((step) => step.type === 'event').map((step) => step.event)).toEqual(came);
   });
 
-  it('replay ends at the requested order number', () => {
+  it('replay ends at the requested offset', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, [0, 1, 2]);
-    const { order } = buffer;
-    expect(order).toBe(3);
+    const { offset } = buffer;
+    expect(offset).toBe(3);
     fill(buffer, [3, 1.5 * 2 + 1]);
     buffer.admit(command());
-    expect(words(buffer, at(0), order)).toBe('0:1 0:2 .s');
+    expect(words(buffer, at(0), offset)).toBe('0:1 0:2 .s');
     expect(words(buffer, ALL, 0)).toBe('.s');
     expect(words(buffer, at(0), Infinity).split(' ')).toHaveLength(6);
   });

@@ -8,7 +8,7 @@ function next(replay: Iterator<readonly Replayed[], void, void>): string {
 }
 
 describe('a replay in order of admission', () => {
-  it('replay returns the Events of all sessions between two order numbers', () => {
+  it('replay returns the Events of all sessions between two offsets', () => {
     const buffer = new ReplayBuffer({ chunk: 2 });
     fill(buffer, [5, 3], { session: 'a' });
     const mark = buffer.offset;

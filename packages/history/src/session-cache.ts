@@ -2,7 +2,7 @@ import { comparePositions } from '@aepkit/envelope';
 import type { SeqPosition } from '@aepkit/envelope/internal';
 
 import type { Database } from './database.js';
-import { fromTop, hashOf, START } from './positions.js';
+import { hashOf, nthHighest, START } from './positions.js';
 import { SEQUENCED } from './schema.js';
 
 /** Characters in the cache before it starts over, and what an entry costs besides its name. */
@@ -31,7 +31,7 @@ const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, 
   VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?) RETURNING session`;
 
 /** The writer's cache of sources and sessions. Replace it between transactions: if it is full, after a rollback, and after a deletion. */
-export class Sessions {
+export class SessionCache {
   readonly #db: Database;
   readonly #sources = new Map<string, number>();
   readonly #names = new Map<string, Named>();
@@ -63,7 +63,7 @@ export class Sessions {
     if (named === undefined) {
       named = { bySource: new Map(), deletedAt: this.#db.value('SELECT max(time) FROM deleted WHERE name = ?', hashOf(name)) };
       for (const [source, key, events] of this.#db.arrays<[number, number, number]>('SELECT source, session, events FROM sessions WHERE name = ?', name)) {
-        named.bySource.set(source, { key, events, highest: fromTop(this.#db, key, SEQUENCED, 1), lateBelow: undefined });
+        named.bySource.set(source, { key, events, highest: nthHighest(this.#db, key, SEQUENCED, 1), lateBelow: undefined });
       }
       this.#names.set(name, named);
       this.#chars += name.length + ENTRY_CHARS * (1 + named.bySource.size);
