@@ -1,5 +1,5 @@
 import type { Resolved } from './resolve.js';
-import { rulesOf, type Setting, type Settings } from './setting.js';
+import type { Setting, Settings } from './setting.js';
 import { settingGroups } from './settings.js';
 
 const INTRODUCTION = `# Settings
@@ -25,7 +25,7 @@ export function settingsReference(): string {
 
 function table(settings: Settings): string {
   const rows = Object.entries(settings).map(([key, setting]) => {
-    const range = setting.type === 'integer' ? ` ${setting.min} to ${setting.max}${setting.unit === undefined ? '' : ` ${setting.unit}`}.` : '';
+    const range = setting.range === undefined ? '' : ` ${withUnit(setting.range, setting)}.`;
     const cells = [`\`${key}\``, setting.flag === false ? '' : `\`${flagUsage(key, setting)}\``, `\`${setting.env}\``, defaultText(setting), `${setting.help}${range}`];
     return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
   });
@@ -34,23 +34,26 @@ function table(settings: Settings): string {
 
 /** Returns a flag as a usage text shows it, such as `--port <n>`. */
 export function flagUsage(key: string, setting: Setting): string {
-  return setting.default === false ? `--${key}` : `--${key} <${rulesOf(setting).placeholder}>`;
+  return setting.default === false ? `--${key}` : `--${key} <${setting.placeholder}>`;
 }
 
 /** Returns the help text of a flag, with its default. */
 export function flagHelp(setting: Setting): string {
-  const shown = setting.type === 'boolean' ? '' : defaultText(setting).replaceAll('`', '');
-  return `${setting.help.replace(/\.$/, '')}${shown === '' ? '' : ` (default: ${shown}${setting.type === 'integer' && setting.unit !== undefined ? ` ${setting.unit}` : ''})`}`;
+  const shown = typeof setting.default === 'boolean' ? '' : defaultText(setting).replaceAll('`', '');
+  const help = setting.help.replace(/\.$/, '');
+  return shown === '' ? help : `${help} (default: ${withUnit(shown, setting)})`;
 }
+
+const withUnit = (amount: string, { unit }: Setting): string => (unit === undefined ? amount : `${amount} ${unit}`);
 
 /** Returns the values in force and where they come from, one line each: `port = 8787 (default)`. Secrets show as `(set)`. */
 export function describeSettings<T extends Settings>(settings: T, { values, origins }: Resolved<T>): string {
   return Object.entries(settings)
     .map(([key, setting]) => {
       const value: unknown = values[key];
-      const isSecret = (setting.type === 'string' && setting.secret === true) || [value].flat().some(hasPassword);
-      const shown = value === undefined ? '(none)' : isSecret ? '(set)' : JSON.stringify(value);
-      return `${key} = ${shown} (${origins[key] ?? 'default'})`;
+      const isSecret = setting.secret === true || [value].flat().some(hasPassword);
+      const shown = isSecret ? '(set)' : JSON.stringify(value);
+      return `${key} = ${value === undefined ? '(none)' : shown} (${origins[key] ?? 'default'})`;
     })
     .join('\n');
 }

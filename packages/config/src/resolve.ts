@@ -2,7 +2,7 @@ import { closestMatch } from 'leven';
 import { parse, TomlError } from 'smol-toml';
 
 import { ConfigError, type ConfigOrigin } from './errors.js';
-import { rulesOf, type Setting, type Settings, type Values } from './setting.js';
+import type { Setting, Settings, Values } from './setting.js';
 import { settingGroups } from './settings.js';
 
 /** Where values come from. A flag beats the environment, the environment beats the file, the file beats the default. */
@@ -11,7 +11,7 @@ export interface Sources {
   readonly flags?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Text of the settings file (TOML), and its name for messages. */
-  readonly file?: { readonly text: string; readonly name: string };
+  readonly file?: { readonly text: string; readonly name: string } | undefined;
 }
 
 /** Values in force. */
@@ -91,11 +91,10 @@ function placeOf(key: string, file: Sources['file']): string {
 
 /** A file has types of its own. Flags and variables are strings. */
 function readValue(key: string, setting: Setting, given: unknown, origin: ConfigOrigin, file: Sources['file']): unknown {
-  const { expected, parseText, isValid } = rulesOf(setting);
-  const value = origin === 'file' || typeof given !== 'string' ? given : parseText(given);
-  if (isValid(value)) return value;
+  const value = origin === 'file' || typeof given !== 'string' ? given : setting.parseText(given);
+  if (setting.isValid(value)) return value;
   const name = { flag: `--${key}`, environment: setting.env, file: `${key}${placeOf(key, file)}`, default: key }[origin];
-  throw new ConfigError('invalid-value', key, origin, `${name} must be ${expected}`);
+  throw new ConfigError('invalid-value', key, origin, `${name} must be ${setting.expected}`);
 }
 
 /** Returns the most similar name, if `given` looks like a typing error. */

@@ -1,100 +1,84 @@
-interface SettingBase {
+// The types of settings. Each function adds the rules of its type to a row of the table in `settings.ts`.
+
+/** The members that every row of the table can have. */
+export interface Row {
   /** One or two sentences for people. */
   readonly help: string;
-  /** Environment variable. */
-  readonly env: string;
+  /** Environment variable. Default: `AEP_` and the key, such as `AEP_LOG_LEVEL`. */
+  readonly env?: string;
   /** Default: true. A secret has no flag, because other users can see command lines. Neither has a setting that is for later runs. */
   readonly flag?: false;
+  /** Whether the value is never shown. Default: false. */
+  readonly secret?: true;
   /** Default as people read it, if it depends on the machine. */
   readonly defaultText?: string;
-}
-
-/** A whole number from `min` to `max`. */
-export interface IntegerSetting extends SettingBase {
-  readonly type: 'integer';
-  readonly default: number;
-  readonly min: number;
-  readonly max: number;
+  /** Unit of a number. */
   readonly unit?: string;
 }
 
-/** A string that is not empty. */
-export interface StringSetting extends SettingBase {
-  readonly type: 'string';
-  readonly default: string | undefined;
-  /** Whether its value is never shown. */
-  readonly secret?: true;
-}
-
-/** True or false. */
-export interface BooleanSetting extends SettingBase {
-  readonly type: 'boolean';
-  readonly default: boolean;
-}
-
-/** One of several words. */
-export interface ChoiceSetting<T extends string = string> extends SettingBase {
-  readonly type: 'choice';
+/** A setting with values of the type `T`. */
+export interface Setting<T = unknown> extends Row {
   readonly default: T;
-  readonly values: readonly T[];
-}
-
-/** Several strings. In a flag or a variable, commas separate them. */
-export interface ListSetting extends SettingBase {
-  readonly type: 'list';
-  readonly default: readonly string[];
-}
-
-/** One row of the table of settings. */
-export type Setting = IntegerSetting | StringSetting | BooleanSetting | ChoiceSetting | ListSetting;
-
-/** Rows by key. The key is the name in the file and of the flag. */
-export type Settings = Readonly<Record<string, Setting>>;
-
-interface ValueTypes<S extends Setting> {
-  integer: number;
-  boolean: boolean;
-  list: readonly string[];
-  choice: S extends ChoiceSetting<infer T> ? T : never;
-  string: S['default'] extends string ? string : string | undefined;
-}
-
-/** Values of settings, by key. */
-export type Values<T extends Settings> = { readonly [K in keyof T]: ValueTypes<T[K]>[T[K]['type']] };
-
-/** Rules for the values of a setting. */
-export interface ValueRules {
   /** Name of the value in a usage text. */
   readonly placeholder: string;
   /** End of the sentence "… must be". */
   readonly expected: string;
+  /** Limits of a number, such as `0 to 65535`. */
+  readonly range?: string;
   /** Reads the string of a flag or a variable. */
   readonly parseText: (text: string) => unknown;
   readonly isValid: (value: unknown) => boolean;
 }
 
+/** Settings by key. The key is the name in the file and of the flag. */
+export type Settings = Readonly<Record<string, Setting & { readonly env: string }>>;
+
+/** Values of settings, by key. */
+export type Values<T extends Settings> = { readonly [K in keyof T]: T[K]['default'] };
+
+/** Adds the name of its environment variable to each setting, and returns the same table. */
+export function withVariables<T extends Record<string, Setting>>(table: T) {
+  for (const [key, setting] of Object.entries(table)) Object.assign(setting, { env: setting.env ?? `AEP_${key.toUpperCase().replaceAll('-', '_')}` });
+  return table as { readonly [K in keyof T]: T[K] & { readonly env: string } };
+}
+
+/** A whole number, by default from 0 to a billion. */
+export function integer({ min = 0, max = 1_000_000_000, ...row }: Row & { default: number; min?: number; max?: number }): Setting<number> {
+  const range = `${min} to ${max}`;
+  const parseText = (text: string): unknown => (/^\d{1,16}$/.test(text) ? Number(text) : text);
+  const isValid = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max;
+  return { ...row, placeholder: 'n', range, expected: `a whole number from ${range}`, parseText, isValid };
+}
+
 const SWITCHES: Readonly<Record<string, boolean>> = { true: true, 1: true, yes: true, on: true, false: false, 0: false, no: false, off: false };
 
-const isText = (value: unknown): boolean => typeof value === 'string' && value !== '' && !value.includes('\0');
-const parseList = (text: string): string[] => text.split(',').map((item) => item.trim());
+/** True or false. */
+export function boolean(row: Row & { default: boolean }): Setting<boolean> {
+  return { ...row, placeholder: 'true|false', expected: 'true or false', parseText: (text) => SWITCHES[text], isValid: (value) => typeof value === 'boolean' };
+}
 
-/** Returns the rules for the type of a setting. */
-export function rulesOf(setting: Setting): ValueRules {
-  switch (setting.type) {
-    case 'integer':
-      return {
-        placeholder: 'n',
-        expected: `a whole number from ${setting.min} to ${setting.max}`,
-        parseText: (text) => (/^\d{1,16}$/.test(text) ? Number(text) : text),
-        isValid: (value) => Number.isSafeInteger(value) && Number(value) >= setting.min && Number(value) <= setting.max,
-      };
-    case 'boolean':
-      return { placeholder: 'true|false', expected: 'true or false', parseText: (text) => SWITCHES[text], isValid: (value) => typeof value === 'boolean' };
-    case 'choice':
-      return { placeholder: setting.values.join('|'), expected: `one of ${setting.values.join(', ')}`, parseText: String, isValid: (value) => setting.values.includes(value as string) };
-    case 'list':
-      return { placeholder: 'a,b', expected: 'a list of strings that are not empty', parseText: parseList, isValid: (value) => Array.isArray(value) && value.every(isText) };
-    case 'string':
-      return { placeholder: 'text', expected: 'a string that is not empty', parseText: String, isValid: isText };
-  }
+/** One of several words. */
+export function choice<const T extends string>({ values, ...row }: Row & { values: readonly T[]; default: NoInfer<T> }): Setting<T> {
+  return { ...row, placeholder: values.join('|'), expected: `one of ${values.join(', ')}`, parseText: String, isValid: (value) => values.includes(value as T) };
+}
+
+const isText = (value: unknown): boolean => typeof value === 'string' && value !== '' && !value.includes('\0');
+
+/** A string that is not empty. Without a default, its value can be undefined. */
+export function string(row: Row & { default: string }): Setting<string>;
+export function string(row: Row): Setting<string | undefined>;
+export function string(row: Row): Setting {
+  return { default: undefined, ...row, placeholder: 'text', expected: 'a string that is not empty', parseText: String, isValid: isText };
+}
+
+/** A folder whose default depends on the user. `findDefault` runs at each use, because the environment can change. */
+export function folder(findDefault: () => string, row: Row): Setting<string> {
+  return Object.defineProperty(string({ ...row, default: '', defaultText: 'a folder per user' }), 'default', { get: findDefault });
+}
+
+/** Several strings, by default none. In a flag or a variable, commas separate them. */
+export function list(row: Row & { default?: readonly string[] }): Setting<readonly string[]> {
+  const parseText = (text: string): string[] => text.split(',').map((item) => item.trim());
+  const isValid = (value: unknown): boolean => Array.isArray(value) && value.every(isText);
+  return { default: [], ...row, placeholder: 'a,b', expected: 'a list of strings that are not empty', parseText, isValid };
 }

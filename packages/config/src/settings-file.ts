@@ -27,15 +27,15 @@ export function configPath({ config, userConfig, env = {} }: SettingSources): st
  */
 export function loadSettings<const T extends Settings>(settings: T, sources: SettingSources): Resolved<T> {
   const name = configPath(sources);
-  const text = name === undefined ? undefined : readText(name, name === sources.userConfig);
-  return resolveSettings(settings, name === undefined || text === undefined ? sources : { ...sources, file: { name, text } });
+  return resolveSettings(settings, { ...sources, file: name === undefined ? undefined : { name, text: readText(name, sources) } });
 }
 
-function readText(name: string, mayBeMissing: boolean): string | undefined {
+/** The user's own file may not exist. It then counts as empty. */
+function readText(name: string, { userConfig }: SettingSources): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(name));
   } catch (error) {
-    if (mayBeMissing && (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if (name === userConfig && (error as NodeJS.ErrnoException).code === 'ENOENT') return '';
     throw new ConfigError('unreadable-file', '', 'file', `cannot read the settings file ${name}: ${(error as Error).message}`);
   }
 }
@@ -49,12 +49,13 @@ export type SettingChanges = Readonly<Record<string, string | number | boolean |
  * @throws {@link ConfigError} for a file or a value that is not valid, and if a value cannot be replaced without touching others.
  */
 export function changeSettings(settings: Settings, file: { readonly text: string; readonly name: string }, changes: SettingChanges): string {
+  // Throws if the file was invalid before the change.
   resolveSettings(settings, { file });
   const eol = file.text.includes('\r\n') ? '\r\n' : '\n';
   let { text } = file;
   for (const [key, value] of Object.entries(changes)) {
     const line = stringify({ [key]: value }).trim();
-    // A value in one line, and the comment after it.
+    // Matches `key = value` in one line, each with or without quotes. A comment after it stays.
     const old = new RegExp(`^[ \\t]*(?:${key}|"${key}"|'${key}')[ \\t]*=[ \\t]*(?:"(?:[^"\\\\\\n]|\\\\.)*"|'[^'\\n]*'|[^"'#\\s]+)(?=[ \\t]*(?:#.*)?\\r?$)`, 'm');
     if (old.test(text)) text = text.replace(old, () => line);
     else text += `${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;

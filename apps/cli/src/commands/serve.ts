@@ -46,7 +46,7 @@ function serverCommand(name: string, settings: Settings, run: (sources: SettingS
     if (setting.flag === false) continue;
     const option = new Option(flagUsage(key, setting), flagHelp(setting));
     // If a flag is repeated, its values are joined.
-    if (setting.type === 'list') option.argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), ...text.split(',').map((item) => item.trim())]);
+    if (Array.isArray(setting.default)) option.argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), ...text.split(',').map((item) => item.trim())]);
     keys.set(option.attributeName(), key);
     command.addOption(option);
   }
