@@ -3,7 +3,7 @@ import type { Capture } from '@aepkit/envelope';
 import { AccessConfigError } from './errors.js';
 import { isLoopback, originKey, parseAddress, type ParsedHost, parseHost } from './host.js';
 import type { Scope } from './principal.js';
-import type { TokenEntry } from './tokens.js';
+import { isScopeList, type TokenEntry } from './tokens.js';
 
 /** Scopes that a caller without a token can have. */
 const ANONYMOUS_SCOPES: readonly Scope[] = ['emit', 'observe'];
@@ -45,10 +45,11 @@ export interface AccessOptions {
 
 /** {@link AccessOptions} with their defaults, without the tokens. */
 export interface ResolvedAccess {
+  /** Address that the server binds to. */
   readonly bound: ParsedHost;
   /** Address and port, for errors. */
   readonly place: string;
-  readonly proxied: boolean;
+  readonly hasTlsProxy: boolean;
   readonly publicHosts: ReadonlySet<string>;
   readonly publicOrigins: ReadonlySet<string>;
   readonly allowedOrigins: ReadonlySet<string>;
@@ -66,16 +67,16 @@ function webUrl(text: string): URL | undefined {
   return /^https?:$/.test(url.protocol) && url.username === '' && url.password === '' ? url : undefined;
 }
 
-function publicUrl(text: string, index: number, authenticated: boolean): { host: string; origin: string } {
+function publicUrl(text: string, index: number, servesOthers: boolean): { host: string; origin: string } {
   const url = webUrl(text);
   const host = url && parseHost(url.host);
   const origin = url && originKey(url.origin);
   if (!host || origin === undefined) {
-    throw new AccessConfigError('invalid-url', `publicUrls[${index}] is not an absolute http or https URL`);
+    throw new AccessConfigError('invalid-url', `publicUrls[${index}] must be an absolute http or https URL`);
   }
   // With a public URL, other machines can reach the endpoint, whatever its address is (AEP-0003 §8.1).
   if (!isLoopback(host) && !host.name.endsWith('.localhost')) {
-    if (!authenticated) throw new AccessConfigError('token-required', `publicUrls[${index}] is not on this machine: configure a token`);
+    if (!servesOthers) throw new AccessConfigError('token-required', `publicUrls[${index}] is not on this machine: configure a token`);
     if (url.protocol !== 'https:') throw new AccessConfigError('tls-required', `publicUrls[${index}] is not on this machine: use https`);
   }
   return { host: host.name, origin };
@@ -84,15 +85,15 @@ function publicUrl(text: string, index: number, authenticated: boolean): { host:
 function allowedOrigin(text: string, index: number): string {
   // URL converts host names with non-ASCII characters.
   const url = webUrl(text);
-  const bare = url?.pathname === '/' && url.search === '' && url.hash === '';
-  const key = typeof text === 'string' ? originKey(bare ? url.origin : text) : undefined;
-  if (key === undefined) throw new AccessConfigError('invalid-origin', `allowedOrigins[${index}] is not one origin, such as https://console.example`);
+  const isOrigin = url?.pathname === '/' && url.search === '' && url.hash === '';
+  const key = typeof text === 'string' ? originKey(isOrigin ? url.origin : text) : undefined;
+  if (key === undefined) throw new AccessConfigError('invalid-origin', `allowedOrigins[${index}] must be one origin, such as https://console.example`);
   return key;
 }
 
 function anonymousScopes({ anonymous, tokens = [] }: AccessOptions): readonly Scope[] {
   if (anonymous === undefined) return tokens.length > 0 ? [] : ANONYMOUS_SCOPES;
-  if (!Array.isArray(anonymous) || !anonymous.every((scope: unknown) => ANONYMOUS_SCOPES.some((known) => known === scope))) {
+  if (!isScopeList(anonymous, ANONYMOUS_SCOPES)) {
     throw new AccessConfigError('invalid-scope', `anonymous: the possible scopes are ${ANONYMOUS_SCOPES.join(', ')}. Control always needs a token`);
   }
   return ANONYMOUS_SCOPES.filter((scope) => anonymous.includes(scope));
@@ -101,14 +102,14 @@ function anonymousScopes({ anonymous, tokens = [] }: AccessOptions): readonly Sc
 /** Checks the options and fills in defaults. Throws {@link AccessConfigError}. */
 export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const bound = typeof options.host === 'string' ? parseAddress(options.host) : undefined;
-  if (!bound) throw new AccessConfigError('invalid-host', 'host is not a name or an address to bind to');
+  if (!bound) throw new AccessConfigError('invalid-host', 'host must be a name or an IP address without a port, such as 127.0.0.1');
   const anonymous = anonymousScopes(options);
   // If some callers need no token, other machines must not reach the endpoint (AEP-0003 §8.1).
   const servesOthers = (options.tokens?.length ?? 0) > 0 && anonymous.length === 0;
-  const proxied = options.tlsTerminatedByProxy === true;
+  const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) {
     if (!servesOthers) throw new AccessConfigError('token-required', 'a host other than loopback needs a token, always');
-    if (options.tls !== true && !proxied) {
+    if (options.tls !== true && !hasTlsProxy) {
       throw new AccessConfigError('tls-required', 'a host other than loopback needs TLS: set tls, or tlsTerminatedByProxy where a proxy does it');
     }
   }
@@ -116,7 +117,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
   return {
     bound,
     place: `${bound.kind === 'ipv6' ? `[${bound.name}]` : bound.name}${options.port === undefined ? '' : `:${options.port}`}`,
-    proxied,
+    hasTlsProxy,
     publicHosts: new Set(urls.map((url) => url.host)),
     publicOrigins: new Set(urls.map((url) => url.origin)),
     allowedOrigins: new Set((options.allowedOrigins ?? []).map(allowedOrigin)),

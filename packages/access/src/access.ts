@@ -73,18 +73,17 @@ export class Access {
    */
   admit(request: RequestInfo, scope: Scope, options: AdmitOptions = {}): Principal {
     const principal = this.authenticate(request, options);
-    if (!principal.scopes.has(scope) && !(scope === 'metrics' && principal.scopes.has('observe'))) {
-      if (scope === 'owner') throw new AccessError('insufficient-scope', 'only the owner of this endpoint may do this, on the machine where it runs');
-      throw new AccessError('insufficient-scope', `${principal.authenticated ? 'this token' : 'a caller without a token'} has no right to ${scope === 'metrics' ? 'read metrics' : scope}`);
-    }
-    return principal;
+    if (principal.scopes.has(scope) || (scope === 'metrics' && principal.scopes.has('observe'))) return principal;
+    if (scope === 'owner') throw new AccessError('insufficient-scope', 'only the owner of this endpoint may do this, on the machine where it runs');
+    const caller = principal.authenticated ? 'this token' : 'a caller without a token';
+    throw new AccessError('insufficient-scope', `${caller} has no right to ${scope === 'metrics' ? 'read metrics' : scope}`);
   }
 
   /** Like {@link Access.admit}, for a route that needs no scope. */
   authenticate(request: RequestInfo, options: AdmitOptions = {}): Principal {
     this.checkOrigin(request);
-    if (!this.#looksAtTokens(request)) return this.#anonymous;
-    const token = this.#tokenOf(request, options.queryToken === true);
+    if (!this.#mustCheckToken(request)) return this.#anonymous;
+    const token = this.#tokenOf(request, options);
     const principal = this.#tokens.find(token) ?? this.#findToken(token);
     if (!principal) throw new AccessError('invalid-token', 'the token is not known');
     return principal.scopes.has('owner') && !isLocal(request) ? withoutOwner(principal) : principal;
@@ -116,12 +115,12 @@ export class Access {
   }
 
   /** If a token is sent, it is checked, even if the caller does not need one. A wrong token must not count as an anonymous caller. */
-  #looksAtTokens(request: RequestInfo): boolean {
+  #mustCheckToken(request: RequestInfo): boolean {
     if (this.#tokens.size === 0) return this.#access.servesOthers;
     return this.#access.anonymous.length === 0 || headerOf(request, 'authorization') !== undefined || request.queryToken !== undefined;
   }
 
-  #tokenOf(request: RequestInfo, routeTakesQuery: boolean): string {
+  #tokenOf(request: RequestInfo, route: AdmitOptions): string {
     // The header counts, even if its token is invalid.
     const header = headerOf(request, 'authorization');
     if (header !== undefined) {
@@ -131,7 +130,7 @@ export class Access {
     }
     const token = request.queryToken;
     if (token === undefined) throw new AccessError('missing-token', 'a bearer token is needed');
-    if (!routeTakesQuery || !this.#access.queryTokens) {
+    if (route.queryToken !== true || !this.#access.queryTokens) {
       throw new AccessError('query-token-not-allowed', 'the token has to come in the Authorization header');
     }
     if (!isTokenText(token)) throw new AccessError('invalid-token', 'access_token is not a bearer token');

@@ -57,7 +57,7 @@ export class AccessError extends Error {
  */
 export function streamRejection(thrown: unknown): RouteError {
   if (thrown instanceof RouteError) return thrown;
-  if (!(thrown instanceof AccessError)) return new RouteError(500, 'internal-error', 'The request failed.');
+  if (!(thrown instanceof AccessError)) return new RouteError(500, 'internal-error', 'the endpoint failed; its log says why');
   const { status, code, message, wwwAuthenticate } = thrown;
   return new RouteError(status, 'unauthorized', message, wwwAuthenticate === undefined ? {} : { 'WWW-Authenticate': wwwAuthenticate }, { code });
 }

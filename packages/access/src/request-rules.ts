@@ -22,7 +22,7 @@ const PROXY_HEADERS: ReadonlySet<string> = new Set([
   'fastly-client-ip',
 ]);
 
-/** Longer strings are not remembered. */
+/** {@link rememberLast} does not remember longer strings. */
 const MAX_CHARS = 512;
 
 const hostOf: (text: string) => ParsedHost | undefined = rememberLast(parseHost);
@@ -49,7 +49,7 @@ function isProxied(request: RequestInfo): boolean {
  * Returns whether the page comes from this endpoint. Host and port must be equal: another port is another web application.
  */
 function isSameOrigin(key: string | undefined, host: ParsedHost, request: RequestInfo, access: ResolvedAccess): boolean {
-  return key === webOriginKey(request.encrypted ? 'https' : 'http', host) || (access.proxied && key === webOriginKey('https', host));
+  return key === webOriginKey(request.encrypted ? 'https' : 'http', host) || (access.hasTlsProxy && key === webOriginKey('https', host));
 }
 
 /** Returns whether this is an address of ours that DNS rebinding cannot imitate. */
@@ -67,8 +67,8 @@ export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess)
   // Through a proxy, other machines can reach a loopback address, so they need a token.
   if (!access.servesOthers && isProxied(request)) throw new AccessError('proxied-without-token', 'no token is configured, and the request was not made on this machine');
   const host = hostOf(headerOf(request, 'host') ?? '');
-  const own = host !== undefined && isOwnHost(host, access);
-  if (!host || !(own || access.publicHosts.has(host.name))) {
+  const isOwn = host !== undefined && isOwnHost(host, access);
+  if (!host || !(isOwn || access.publicHosts.has(host.name))) {
     throw new AccessError('host-not-allowed', `the Host header names neither loopback, nor ${access.place}, nor a configured public URL`);
   }
   const origin = headerOf(request, 'origin');
@@ -80,7 +80,7 @@ export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess)
   }
   const key = originKey(origin);
   if (key !== undefined && (access.publicOrigins.has(key) || access.allowedOrigins.has(key))) return;
-  if (own && isSameOrigin(key, host, request, access)) return;
+  if (isOwn && isSameOrigin(key, host, request, access)) return;
   throw new AccessError('origin-not-allowed', 'the Origin header names another site; configured are public URLs and allowed origins');
 }
 

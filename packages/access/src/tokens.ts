@@ -1,6 +1,6 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 
-import { AccessConfigError, AccessError } from './errors.js';
+import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './errors.js';
 import { type Principal, type Restriction, type Scope, SCOPES } from './principal.js';
 
 /** Minimum length of a token in characters. */
@@ -27,11 +27,12 @@ export interface TokenEntry {
 
 // RFC 6750 §2.1, b64token. It has no comma, so two joined headers are rejected.
 const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
+/** Spaces that are accepted between `Bearer` and a token of the maximum length. */
 const MAX_SPACES = 8;
 
 /** Returns whether a string has the form of a bearer token. */
 export function isTokenText(text: string): boolean {
-  return text.length > 0 && text.length <= MAX_TOKEN_CHARS && TOKEN.test(text);
+  return text.length <= MAX_TOKEN_CHARS && TOKEN.test(text);
 }
 
 /** Returns the token of an `Authorization` header. Undefined unless it is exactly one bearer token. */
@@ -62,33 +63,27 @@ export const ANONYMOUS = 'anonymous';
 /** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
 export function hashToken(token: string, place: string, line?: number): string {
   if (HASHED.test(token)) return token;
-  if (token.length < MIN_TOKEN_CHARS || !isTokenText(token)) {
-    throw new AccessConfigError(
-      'invalid-token',
-      `${place}: a token has ${MIN_TOKEN_CHARS} to 1024 characters of A-Z a-z 0-9 . _ ~ + / - and "=" at the end`,
-      line,
-    );
-  }
-  return `sha256:${hash('sha256', token)}`;
+  if (token.length >= MIN_TOKEN_CHARS && isTokenText(token)) return `sha256:${hash('sha256', token)}`;
+  const rule = `a token has ${MIN_TOKEN_CHARS} to ${MAX_TOKEN_CHARS} characters of A-Z a-z 0-9 . _ ~ + / - and "=" at the end`;
+  throw new AccessConfigError('invalid-token', `${place}: ${rule}`, line);
 }
 
 /** Checks an entry. `place` names it in errors. Errors quote no member, because a user may have swapped the columns. */
 export function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
-  const { name, token, only, expiresAt, rate } = entry;
-  const scopes: unknown = entry.scopes;
-  if (typeof name !== 'string' || !NAME.test(name) || name === ANONYMOUS) {
-    throw new AccessConfigError('invalid-name', `${place}: a name has 1 to 64 characters of A-Z a-z 0-9 . _ - and is not "anonymous"`, line);
-  }
-  if (!Array.isArray(scopes) || scopes.length === 0 || !scopes.every((scope: unknown) => TOKEN_SCOPES.some((known) => known === scope))) {
-    throw new AccessConfigError('invalid-scope', `${place}: scopes are one or more of ${TOKEN_SCOPES.join(', ')}`, line);
-  }
-  if (typeof token !== 'string') throw new AccessConfigError('invalid-token', `${place}: a token is a string`, line);
-  const invalid = (rule: string): AccessConfigError => new AccessConfigError('invalid-limit', `${place}: ${rule}`, line);
-  if (!Object.values(only ?? {}).every(isValueList)) throw invalid(`name 1 to ${MAX_RESTRICTED_VALUES} agents or sessions, each in full and without "*"`);
-  if (expiresAt !== undefined && Number.isNaN(new Date(expiresAt).getTime())) throw invalid('expires must be a time such as 2030-01-31T08:00:00Z');
-  if (rate !== undefined && !(Number.isSafeInteger(rate) && rate > 0)) throw invalid('rate must be a whole number of at least 1');
-  return { ...entry, token: hashToken(token, place, line), scopes: TOKEN_SCOPES.filter((scope) => entry.scopes.includes(scope)) };
+  const { name, token, scopes, only, expiresAt, rate } = entry;
+  const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError => new AccessConfigError(code, `${place}: ${rule}`, line);
+  const isName = typeof name === 'string' && NAME.test(name) && name !== ANONYMOUS;
+  if (!isName) throw invalid('invalid-name', 'a name has 1 to 64 characters of A-Z a-z 0-9 . _ - and is not "anonymous"');
+  if (!isScopeList(scopes, TOKEN_SCOPES) || scopes.length === 0) throw invalid('invalid-scope', `scopes are one or more of ${TOKEN_SCOPES.join(', ')}`);
+  if (typeof token !== 'string') throw invalid('invalid-token', 'a token is a string');
+  if (!Object.values(only ?? {}).every(isValueList)) throw invalid('invalid-limit', `name 1 to ${MAX_RESTRICTED_VALUES} agents or sessions, each in full and without "*"`);
+  if (expiresAt !== undefined && Number.isNaN(new Date(expiresAt).getTime())) throw invalid('invalid-limit', 'expires must be a time such as 2030-01-31T08:00:00Z');
+  if (rate !== undefined && !(Number.isSafeInteger(rate) && rate > 0)) throw invalid('invalid-limit', 'rate must be a whole number of at least 1');
+  return { ...entry, token: hashToken(token, place, line), scopes: TOKEN_SCOPES.filter((scope) => scopes.includes(scope)) };
 }
+
+/** Returns whether a value is a list that has only allowed scopes. */
+export const isScopeList = (value: unknown, allowed: readonly Scope[]): boolean => Array.isArray(value) && value.every((scope: Scope) => allowed.includes(scope));
 
 /** The values become part of filters, which allow no `*` there. */
 function isValueList(values: unknown): boolean {
@@ -154,6 +149,7 @@ export class TokenTable {
    */
   find(token: string): Principal | undefined {
     const presented = hash('sha256', token, 'buffer');
+    // Tokens are numbered from 1, and at most one matches. Arithmetic finds its number without a branch.
     let found = 0;
     let number = 0;
     for (const { digest } of this.#all) {

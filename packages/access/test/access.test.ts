@@ -18,15 +18,15 @@ describe('with tokens', () => {
   });
 
   it('rejects a missing or wrong token with 401, and a missing scope with 403 [B-027]', () => {
-    const refusals = [request(), request(bearer('wrong-token-0123456789')), request(bearer(EMIT))].map((facts) => {
+    const rejections = [request(), request(bearer('wrong-token-0123456789')), request(bearer(EMIT))].map((info) => {
       try {
-        guarded.admit(facts, 'observe');
+        guarded.admit(info, 'observe');
       } catch (error) {
         if (error instanceof AccessError) return [error.code, error.status, error.wwwAuthenticate];
       }
       return undefined;
     });
-    expect(refusals).toEqual([
+    expect(rejections).toEqual([
       ['missing-token', 401, 'Bearer'],
       ['invalid-token', 401, 'Bearer'],
       ['insufficient-scope', 403, undefined],
@@ -42,8 +42,8 @@ describe('with tokens', () => {
   });
 
   it('accepts requests through a proxy if they have a token', () => {
-    const facts = { headers: { ...bearer(ALL).headers, 'x-forwarded-for': '203.0.113.7' } };
-    expect(verdict(() => guarded.admit(request(facts), 'observe'))).toBe('passes');
+    const info = { headers: { ...bearer(ALL).headers, 'x-forwarded-for': '203.0.113.7' } };
+    expect(verdict(() => guarded.admit(request(info), 'observe'))).toBe('passes');
   });
 
   it('accepts a token that was configured by its hash', () => {
@@ -118,11 +118,11 @@ describe('without tokens', () => {
     ['true-client-ip', '203.0.113.7'],
     ['x-client-ip', '127.0.0.1'],
   ])('rejects a request with the proxy header %s: %s [B-172]', (name, value) => {
-    const facts = request({ headers: { [name]: value } });
-    expect(verdict(() => open.admit(facts, 'observe'))).toBe('proxied-without-token 403');
-    expect(verdict(() => open.admit({ ...facts, headerNames: ['host', name] }, 'observe'))).toBe('proxied-without-token 403');
-    expect(verdict(() => open.checkOrigin(facts))).toBe('proxied-without-token 403');
-    expect(verdict(() => open.checkDiscovery(facts))).toBe('proxied-without-token 403');
+    const info = request({ headers: { [name]: value } });
+    expect(verdict(() => open.admit(info, 'observe'))).toBe('proxied-without-token 403');
+    expect(verdict(() => open.admit({ ...info, headerNames: ['host', name] }, 'observe'))).toBe('proxied-without-token 403');
+    expect(verdict(() => open.checkOrigin(info))).toBe('proxied-without-token 403');
+    expect(verdict(() => open.checkDiscovery(info))).toBe('proxied-without-token 403');
   });
 
   it('rejects a client on another machine [B-172]', () => {

@@ -42,9 +42,9 @@ describe('the option anonymous with tokens', () => {
     ['no bearer token', { headers: { authorization: 'Basic abc' } }],
     ['an empty header', { headers: { authorization: '' } }],
     ['two tokens', { headers: { authorization: `Bearer ${ALL}, Bearer ${ALL}` } }],
-  ])('rejects %s, even if no token is needed [B-027]', (_, facts) => {
-    for (const scope of ['emit', 'observe', 'control'] as const) expect(verdict(() => mixed.admit(request(facts), scope))).toBe('invalid-token 401');
-    expect(verdict(() => mixed.authenticate(request(facts)))).toBe('invalid-token 401');
+  ])('rejects %s, even if no token is needed [B-027]', (_, info) => {
+    for (const scope of ['emit', 'observe', 'control'] as const) expect(verdict(() => mixed.admit(request(info), scope))).toBe('invalid-token 401');
+    expect(verdict(() => mixed.authenticate(request(info)))).toBe('invalid-token 401');
   });
 
   it('rejects a wrong token in the URL, and any token in the URL on other routes', () => {
@@ -55,9 +55,9 @@ describe('the option anonymous with tokens', () => {
   });
 
   it('rejects requests from other machines, with and without a token [B-172]', () => {
-    for (const facts of [{ headers: { 'x-forwarded-for': '203.0.113.7' } }, { headers: { forwarded: 'for=203.0.113.7', ...bearer(ALL).headers } }, { ...bearer(ALL), remoteAddress: '203.0.113.7' }]) {
-      expect(verdict(() => mixed.admit(request(facts), 'observe'))).toBe('proxied-without-token 403');
-      expect(verdict(() => mixed.checkOrigin(request(facts)))).toBe('proxied-without-token 403');
+    for (const info of [{ headers: { 'x-forwarded-for': '203.0.113.7' } }, { headers: { forwarded: 'for=203.0.113.7', ...bearer(ALL).headers } }, { ...bearer(ALL), remoteAddress: '203.0.113.7' }]) {
+      expect(verdict(() => mixed.admit(request(info), 'observe'))).toBe('proxied-without-token 403');
+      expect(verdict(() => mixed.checkOrigin(request(info)))).toBe('proxied-without-token 403');
     }
   });
 

@@ -27,7 +27,7 @@ describe('secrets', () => {
   it('never appear in an AccessError [B-175]', () => {
     const endpoint = access({ tokens: TOKENS });
     const secret = 'SECRET-token-0123456789';
-    const facts = [
+    const info = [
       request(bearer(secret)),
       request({ headers: { authorization: `Basic ${secret}` } }),
       request({ headers: { authorization: `Bearer ${secret} ${secret}` } }),
@@ -36,7 +36,7 @@ describe('secrets', () => {
       request({ host: secret }),
       request({ headers: { origin: `http://${secret}`, ...bearer(secret).headers } }),
     ];
-    for (const one of facts) {
+    for (const one of info) {
       for (const queryToken of [true, false]) {
         let caught: unknown;
         try {
@@ -91,12 +91,12 @@ describe('hostile requests', () => {
     fc.assert(
       fc.property(maybe, maybe, maybe, maybe, fc.boolean(), (host, origin, authorization, queryToken, encrypted) => {
         const headers: Record<string, string | undefined> = { host, origin, authorization };
-        const facts: RequestInfo = { header: (name) => headers[name], queryToken, encrypted };
+        const info: RequestInfo = { header: (name) => headers[name], queryToken, encrypted };
         for (const endpoint of endpoints) {
-          const first = verdict(() => endpoint.admit(facts, 'observe', { queryToken: true }));
-          expect(verdict(() => endpoint.admit(facts, 'observe', { queryToken: true }))).toBe(first);
+          const first = verdict(() => endpoint.admit(info, 'observe', { queryToken: true }));
+          expect(verdict(() => endpoint.admit(info, 'observe', { queryToken: true }))).toBe(first);
         }
-        if (verdict(() => endpoints[0]!.checkOrigin(facts)) === 'passes') {
+        if (verdict(() => endpoints[0]!.checkOrigin(info)) === 'passes') {
           expect(host).toMatch(/^(?:localhost|127\.\d+\.\d+\.\d+|\[[0-9a-f:.]+\])(?::\d+)?$/i);
           if (origin !== undefined) expect(new URL(origin).host).toBe(new URL(`http://${host!}`).host);
         }

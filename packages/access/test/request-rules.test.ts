@@ -88,16 +88,16 @@ const PAIRS: readonly (readonly [string | null, string | undefined, string])[] =
   ['localhost:4000', `http://${'x'.repeat(100_000)}`, NO_ORIGIN],
 ];
 
-function facts(host: string | null, origin: string | undefined, encrypted = false) {
+function info(host: string | null, origin: string | undefined, encrypted = false) {
   return request({ host, encrypted, headers: { authorization: `Bearer ${ALL}`, ...(origin === undefined ? {} : { origin }) } });
 }
 
 describe('Host and Origin', () => {
   it.each(PAIRS)('Access with Host %j and Origin %j on a loopback address: %s', (host, origin, expected) => {
     for (const endpoint of [access(), access({ tokens: TOKENS })]) {
-      expect(verdict(() => endpoint.admit(facts(host, origin), 'observe'))).toBe(expected);
-      expect(verdict(() => endpoint.checkOrigin(facts(host, origin)))).toBe(expected);
-      expect(verdict(() => endpoint.checkDiscovery(facts(host, origin)))).toBe(expected);
+      expect(verdict(() => endpoint.admit(info(host, origin), 'observe'))).toBe(expected);
+      expect(verdict(() => endpoint.checkOrigin(info(host, origin)))).toBe(expected);
+      expect(verdict(() => endpoint.checkDiscovery(info(host, origin)))).toBe(expected);
     }
   });
 
@@ -109,22 +109,22 @@ describe('Host and Origin', () => {
 
   it('Access accepts the address of the server, but not similar ones', () => {
     const endpoint = access({ host: '192.168.1.5', port: 4000, tokens: TOKENS, tls: true });
-    expect(verdict(() => endpoint.checkOrigin(facts('192.168.1.5:4000', 'https://192.168.1.5:4000', true)))).toBe('passes');
-    expect(verdict(() => endpoint.checkOrigin(facts('192.168.1.5:4000', 'http://192.168.1.5:4000', true)))).toBe(NO_ORIGIN);
-    expect(verdict(() => endpoint.checkOrigin(facts('192.168.1.6:4000', undefined, true)))).toBe(NO_HOST);
+    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.5:4000', 'https://192.168.1.5:4000', true)))).toBe('passes');
+    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.5:4000', 'http://192.168.1.5:4000', true)))).toBe(NO_ORIGIN);
+    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.6:4000', undefined, true)))).toBe(NO_HOST);
     const named = access({ host: 'Box.lan', tokens: TOKENS, tls: true });
-    expect(verdict(() => named.checkOrigin(facts('box.lan:4000', undefined, true)))).toBe('passes');
-    expect(verdict(() => named.checkOrigin(facts('xbox.lan:4000', undefined, true)))).toBe(NO_HOST);
+    expect(verdict(() => named.checkOrigin(info('box.lan:4000', undefined, true)))).toBe('passes');
+    expect(verdict(() => named.checkOrigin(info('xbox.lan:4000', undefined, true)))).toBe(NO_HOST);
     const kelvin = access({ host: 'k.lan', tokens: TOKENS, tls: true });
-    expect(verdict(() => kelvin.checkOrigin(facts('\u212A.lan', undefined, true)))).toBe(NO_HOST);
+    expect(verdict(() => kelvin.checkOrigin(info('\u212A.lan', undefined, true)))).toBe(NO_HOST);
   });
 
   it.each(['0.0.0.0', '::'])('a server on %s accepts all IP addresses as Host, but only configured names', (host) => {
     const endpoint = access({ host, tokens: TOKENS, tlsTerminatedByProxy: true, publicUrls: ['https://aep.example'] });
-    expect(verdict(() => endpoint.checkOrigin(facts('192.168.1.5:4000', 'http://192.168.1.5:4000')))).toBe('passes');
-    expect(verdict(() => endpoint.checkOrigin(facts('[fd00::5]:4000', undefined)))).toBe('passes');
-    expect(verdict(() => endpoint.checkOrigin(facts('evil.example:4000', 'http://evil.example:4000')))).toBe(NO_HOST);
-    expect(verdict(() => endpoint.checkOrigin(facts('aep.example', 'https://aep.example')))).toBe('passes');
+    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.5:4000', 'http://192.168.1.5:4000')))).toBe('passes');
+    expect(verdict(() => endpoint.checkOrigin(info('[fd00::5]:4000', undefined)))).toBe('passes');
+    expect(verdict(() => endpoint.checkOrigin(info('evil.example:4000', 'http://evil.example:4000')))).toBe(NO_HOST);
+    expect(verdict(() => endpoint.checkOrigin(info('aep.example', 'https://aep.example')))).toBe('passes');
   });
 });
 
@@ -133,21 +133,21 @@ describe('a public URL', () => {
 
   it('allows its host with any port, because some proxies remove the port', () => {
     for (const host of ['aep.example', 'aep.example:8443', 'AEP.example:80']) {
-      expect(verdict(() => endpoint.checkOrigin(facts(host, undefined)))).toBe('passes');
+      expect(verdict(() => endpoint.checkOrigin(info(host, undefined)))).toBe('passes');
     }
-    expect(verdict(() => endpoint.checkOrigin(facts('x.aep.example', undefined)))).toBe(NO_HOST);
+    expect(verdict(() => endpoint.checkOrigin(info('x.aep.example', undefined)))).toBe(NO_HOST);
   });
 
   it('allows pages of its origin, whatever Host the proxy sends', () => {
     for (const host of ['aep.example', '127.0.0.1:4000']) {
-      expect(verdict(() => endpoint.checkOrigin(facts(host, 'https://aep.example:8443')))).toBe('passes');
-      expect(verdict(() => endpoint.checkOrigin(facts(host, 'https://aep.example')))).toBe(NO_ORIGIN);
-      expect(verdict(() => endpoint.checkOrigin(facts(host, 'http://aep.example:8443')))).toBe(NO_ORIGIN);
+      expect(verdict(() => endpoint.checkOrigin(info(host, 'https://aep.example:8443')))).toBe('passes');
+      expect(verdict(() => endpoint.checkOrigin(info(host, 'https://aep.example')))).toBe(NO_ORIGIN);
+      expect(verdict(() => endpoint.checkOrigin(info(host, 'http://aep.example:8443')))).toBe(NO_ORIGIN);
     }
   });
 
   it('does not allow pages of another port', () => {
-    expect(verdict(() => endpoint.checkOrigin(facts('aep.example:9999', 'https://aep.example:9999')))).toBe(NO_ORIGIN);
+    expect(verdict(() => endpoint.checkOrigin(info('aep.example:9999', 'https://aep.example:9999')))).toBe(NO_ORIGIN);
   });
 });
 
@@ -165,18 +165,18 @@ describe('allowed origins', () => {
     ['chrome-extension://abcdefg', NO_ORIGIN],
     ['https://xn--bcher-kva.example', 'passes'],
   ])('%s: %s', (origin, expected) => {
-    expect(verdict(() => endpoint.checkOrigin(facts('localhost:4000', origin)))).toBe(expected);
-    expect(endpoint.crossOrigin(facts('localhost:4000', origin))).toBe(expected === 'passes' ? origin : undefined);
+    expect(verdict(() => endpoint.checkOrigin(info('localhost:4000', origin)))).toBe(expected);
+    expect(endpoint.crossOrigin(info('localhost:4000', origin))).toBe(expected === 'passes' ? origin : undefined);
   });
 
   it('do not change which Host is accepted', () => {
-    expect(verdict(() => endpoint.checkOrigin(facts('console.example', 'https://console.example')))).toBe(NO_HOST);
+    expect(verdict(() => endpoint.checkOrigin(info('console.example', 'https://console.example')))).toBe(NO_HOST);
   });
 
   it('are the only ones that crossOrigin returns', () => {
-    expect(endpoint.crossOrigin(facts('localhost:4000', 'http://localhost:4000'))).toBeUndefined();
-    expect(endpoint.crossOrigin(facts('localhost:4000', undefined))).toBeUndefined();
-    expect(access().crossOrigin(facts('localhost:4000', 'null'))).toBeUndefined();
+    expect(endpoint.crossOrigin(info('localhost:4000', 'http://localhost:4000'))).toBeUndefined();
+    expect(endpoint.crossOrigin(info('localhost:4000', undefined))).toBeUndefined();
+    expect(access().crossOrigin(info('localhost:4000', 'null'))).toBeUndefined();
   });
 });
 

@@ -19,15 +19,15 @@ export interface Facts {
 }
 
 /** Returns a request, by default to `localhost:4000`. `host: null` leaves the header out. */
-export function request(facts: Facts = {}): RequestInfo {
-  const headers = new Map(Object.entries(facts.headers ?? {}));
-  const host = facts.host === undefined ? 'localhost:4000' : facts.host;
+export function request(info: Facts = {}): RequestInfo {
+  const headers = new Map(Object.entries(info.headers ?? {}));
+  const host = info.host === undefined ? 'localhost:4000' : info.host;
   if (host !== null) headers.set('host', host);
   return {
     header: (name) => headers.get(name) ?? null,
-    encrypted: facts.encrypted ?? false,
-    ...(facts.queryToken === undefined ? {} : { queryToken: facts.queryToken }),
-    ...(facts.remoteAddress === undefined ? {} : { remoteAddress: facts.remoteAddress }),
+    encrypted: info.encrypted ?? false,
+    ...(info.queryToken === undefined ? {} : { queryToken: info.queryToken }),
+    ...(info.remoteAddress === undefined ? {} : { remoteAddress: info.remoteAddress }),
   };
 }
 
