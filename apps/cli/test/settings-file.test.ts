@@ -32,3 +32,16 @@ it.runIf(process.platform === 'linux')('a collector does not start with a broken
   const call = '{"session_id":"s","hook_event_name":"SessionStart"}';
   expect(await aep.run(['hook', 'claude-code'], { input: call })).toMatchObject({ code: 0, stdout: '', stderr: '' });
 });
+
+it('a collector whose output is redirected prints no key, but a command that prints one', { timeout: 60_000 }, async () => {
+  await using home = await tempDir();
+  const aep = aepIn(home.path);
+  const args = ['collector', '--data', home.file('my history')];
+  const collector = aep.start([...args, '--port', '0'], { npm_command: 'start' });
+  const [advice, AEP_DATA = ''] = await collector.output(/with a key, run: AEP_DATA="(.+)" npx --no aep console\n/);
+  expect((await aep.run(['console'], { env: { AEP_DATA } })).stdout).toContain('#code=');
+  const second = await aep.run(args, { env: { npm_command: 'start' } });
+  expect(second.stderr).toContain(advice);
+  await collector.stop();
+  expect(second.stderr + (await collector.exit).stderr).not.toContain('#code=');
+});

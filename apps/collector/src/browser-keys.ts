@@ -3,7 +3,7 @@ import { createPublicKey, verify } from 'node:crypto';
 import { EndpointError } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
 import { ignoreErrors, serial } from '@aepkit/envelope/internal';
-import { errorCode, readPrivateFile, replaceFile } from '@aepkit/spool/files';
+import { orMissing, readPrivateFile, replaceFile } from '@aepkit/spool/files';
 
 import { Secrets } from './secrets.js';
 
@@ -62,10 +62,7 @@ export class BrowserKeys {
 
   /** Reads the keys. Rejects if other users can read or change the file, or if it is damaged. */
   static async load(file: string): Promise<BrowserKeys> {
-    const text = await readPrivateFile(file, MAX_FILE_BYTES).catch((error: unknown) => {
-      if (errorCode(error) === 'ENOENT') return '[]';
-      throw error;
-    });
+    const text = (await orMissing(readPrivateFile(file, MAX_FILE_BYTES))) ?? '[]';
     const keys = ignoreErrors((): unknown => JSON.parse(text));
     if (Array.isArray(keys)) return new BrowserKeys(file, keys as BrowserKey[]);
     throw new EndpointError('data-unusable', `${file} is damaged. Delete it, and let your browsers in again with: aep console`);
@@ -78,11 +75,11 @@ export class BrowserKeys {
 
   /** Returns a new code. A browser can trade it for a key once. */
   createCode(token: string | null): { readonly code: string; readonly expiresAt: number } {
-    // People copy it as part of an address, so it is short.
+    // People copy it as part of an address, so it has only 16 bytes.
     return { code: this.#codes.create(token, 16), expiresAt: Date.now() + CODE_MS };
   }
 
-  /** Stores the key of a browser. Returns undefined if the code is wrong, was used or has expired, or if the key is not one. */
+  /** Stores the key of a browser. Returns undefined if the code is wrong, was used or has expired, or if the public key is invalid. */
   async add(code: string, { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>): Promise<BrowserKey | undefined> {
     const token = isPublicKey(publicKey) ? this.#codes.take(code) : undefined;
     if (token === undefined) return undefined;

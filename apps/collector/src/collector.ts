@@ -3,31 +3,28 @@ import { join, resolve } from 'node:path';
 
 import { HookError, nodePath, writeHookFolder } from '@aepkit/agents/hooks';
 import { collectorSettings, type CollectorValues, ConfigError, configPath, loadSettings, resolveSettings, type SettingSources } from '@aepkit/config';
-import { type Endpoint, EndpointError, type EndpointLog, RouteError, runEndpoint, SILENT_LOG, startEndpoint } from '@aepkit/endpoint';
+import { type Endpoint, EndpointError, type EndpointLog, explained, RouteError, runEndpoint, SILENT_LOG, startEndpoint } from '@aepkit/endpoint';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { createId } from '@aepkit/envelope';
-import { type History, HistoryError, openHistory } from '@aepkit/history';
-import { makeFolder, readPrivateFile } from '@aepkit/spool/files';
+import { createId, type Position, positionOf } from '@aepkit/envelope';
+import { type History, type HistoryReader, openHistory, type SessionSummary } from '@aepkit/history';
+import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/spool/files';
 
-import { agentsRoute } from './api/agents-route.js';
-import { createApi } from './api/api.js';
+import { createApi, readError } from './api/api.js';
 import { retention } from './api/deletion-routes.js';
+import { importRoutes } from './api/export-import-routes.js';
 import { keyRoutes } from './api/key-routes.js';
 import { historyRoutes } from './api/routes.js';
-import { setupRoutes } from './api/setup-routes.js';
+import { agentsRoute, setupRoutes } from './api/setup-routes.js';
 import { BrowserKeys } from './browser-keys.js';
 import { consolePage, pageAddress } from './console.js';
 import { browserKeyFile, historyFile, ownerTokenFile, tokenFile } from './data-folder.js';
 import { loadHooks } from './hooks.js';
 import { hookFolders } from './hooks/socket.js';
-import { importRoutes } from './import-routes.js';
 import { createLiveSettings, LIVE_KEYS } from './live-settings.js';
-import { notifications } from './notify/routes.js';
-import { readError } from './read-error.js';
+import { notifications } from './notify/notifier.js';
 import { findCollector, stopCollector } from './running-collector.js';
-import { storedPositions } from './stored-positions.js';
 import { loadUplink } from './uplink/centre.js';
-import { uplink } from './uplink/uplink.js';
+import { uplink } from './uplink/sender.js';
 
 /** A running collector. */
 export interface Collector extends Endpoint {
@@ -77,20 +74,17 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
     // Only routes of the owner change settings and hooks, so their errors may name files.
     readError: (error) => (error instanceof HookError || error instanceof ConfigError ? new RouteError(409, error.code, error.message) : readError(error)),
     open: async () => {
-      const { id, history, keys } = await openData(data, values, log);
+      const { id, history, browserKeys } = await explained('data-unusable', `cannot use the data folder ${data}`, () => openData(values, log), whyUnusable);
       // One process has to number all hook calls of a session, so collectors that share a database take none.
-      const local = values.store === undefined ? [setupRoutes(settings, program?.hookCommand), hooks(history)] : [agentsRoute()];
+      const local = values.store === undefined ? [setupRoutes, hooks] : [agentsRoute];
+      const plugins = [consolePage, importRoutes, uplink, historyRoutes, retention, keyRoutes, ...local, notifications, () => settings];
       if (history.backup !== undefined) log.info({ copy: history.backup }, 'the history was upgraded; delete this copy of the old one when you no longer need it');
       return {
         id,
         events: history,
         sessions: REPLAYED_SESSIONS,
         positions: () => storedPositions(history),
-        plugins: [
-          consolePage,
-          ...createApi([importRoutes(history), uplink(history, centre, values['shutdown-ms']), historyRoutes(history), retention(history, values, centre), keyRoutes(keys, values['public-url']), ...local, notifications(history, settings)]),
-          () => settings,
-        ],
+        plugins: createApi({ history, settings, browserKeys, centre, hookCommand: program?.hookCommand }, plugins),
         check: () => history.sync?.() ?? history.stats(),
         bytes: () => history.stats().then(({ databaseBytes, walBytes }) => databaseBytes + walBytes),
         close: () => history.close(),
@@ -115,12 +109,12 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
   const other = await findCollector(wanted.data, program.hookCommand);
   if (other?.isOutdated === true) await stopCollector(wanted.data);
   else if (other !== undefined) {
-    const isMet = (key: string): boolean => key === 'data' || (key === 'port' && String(wanted.port) === new URL(other.url).port);
-    const ignored = Object.keys(program.sources.flags ?? {}).filter((key) => !isMet(key)).map((key) => `--${key}`);
+    const isInForce = (key: string): boolean => key === 'data' || (key === 'port' && String(wanted.port) === new URL(other.url).port);
+    const ignored = Object.keys(program.sources.flags ?? {}).filter((key) => !isInForce(key)).map((key) => `--${key}`);
     const stop = program.sources.flags?.data === undefined ? 'aep stop' : `aep stop --data ${wanted.data}`;
     const advice = `Stop it first: ${stop}. To run a second collector, name another folder with --data`;
     if (ignored.length > 0) throw new EndpointError('data-unusable', `cannot apply ${ignored.join(', ')}: aepkit runs already (${other.url}). ${advice}`);
-    process.stderr.write(`${await greeting('aepkit runs already', other)}It runs as process ${other.pid}. To stop it: ${stop}\n`);
+    process.stderr.write(`${await greeting('aepkit runs already', wanted.data, other.url, program.sources)}It runs as process ${other.pid}. To stop it: ${stop}\n`);
     return 0;
   }
   const start = async (values: CollectorValues, log: EndpointLog): Promise<Collector> => {
@@ -132,60 +126,81 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
     }
     return collector;
   };
-  const describe = ({ data }: Collector): string => `history in ${wanted.store ?? data}`;
-  const greet = async ({ url, data }: Collector): Promise<string> => `${await greeting('aepkit runs', (await readOwnerToken(ownerTokenFile(data), { url })) ?? { url })}Press Ctrl-C to stop it.\n`;
+  const describe = ({ data }: Collector): string => `history in ${wanted.store ?? data}\n${keyAdvice(data, program.sources)}`;
+  const greet = async ({ url, data }: Collector): Promise<string> => `${await greeting('aepkit runs', data, url, program.sources)}Press Ctrl-C to stop it.\n`;
   return await runEndpoint({ name: 'collector', settings: collectorSettings, liveKeys: LIVE_KEYS, start, describe, greet }, program.sources);
 }
 
-/** Returns the address of the page for a person at a terminal. Its code lets one browser in. A log does not get that code. */
-async function greeting(state: string, { url, token }: { readonly url: string; readonly token?: string }): Promise<string> {
-  const address = token === undefined || !process.stderr.isTTY ? new URL('/', url).href : await pageAddress({ url, token }).catch(() => new URL('/', url).href);
+/** Returns the address of the page for a person at a terminal. Its code lets one browser in. A log gets the way to such an address instead. */
+async function greeting(state: string, data: string, url: string, sources: SettingSources): Promise<string> {
+  const owner = process.stderr.isTTY ? await readOwnerToken(ownerTokenFile(data)) : undefined;
+  const address = owner && (await pageAddress(owner).catch(() => undefined));
+  if (address === undefined) return `${state} at ${url}. ${keyAdvice(data, sources)}\n`;
   return `\n${state}. Open this address to see your agents:\n\n  ${address}\n\n`;
 }
 
-async function openData(folder: string, values: CollectorValues, log: EndpointLog): Promise<{ readonly id: string; readonly history: History; readonly keys: BrowserKeys }> {
-  try {
-    makeFolder(folder);
-    const id = await endpointId(folder);
-    const keys = await BrowserKeys.load(browserKeyFile(folder));
-    if (values.store !== undefined) return { keys, ...(await openDatabase(values.store, values, log)) };
-    const history = await openHistory({
-      path: historyFile(folder),
-      buffer: values.buffer,
-      sessions: REPLAYED_SESSIONS,
-      synchronous: values.synchronous === 'full' ? 'FULL' : 'NORMAL',
-    });
-    return { id, history, keys };
-  } catch (error) {
-    if (error instanceof EndpointError) throw error;
-    const detail = error instanceof HistoryError && error.code === 'locked' ? 'another collector uses it; stop that one, or name another folder with --data' : error instanceof Error ? error.message : String(error);
-    throw new EndpointError('data-unusable', `cannot use the data folder ${folder}: ${detail}`, { cause: error });
-  }
+/** Returns the advice that replaces the code of the page in a log. */
+function keyAdvice(data: string, { flags, config, env = {} }: SettingSources): string {
+  // `aep console` finds a collector by its data folder, and does not know the flags of this run.
+  const variable = (flags?.data ?? config ?? env.AEP_DATA) === undefined ? '' : `AEP_DATA="${resolve(data)}" `;
+  // After `npm start` or `npx`, the command is not on the user's PATH.
+  const aep = env.npm_command === undefined ? 'aep' : 'npx --no aep';
+  return `The page needs a key, which is never logged. For an address with a key, run: ${variable}${aep} console`;
 }
 
-async function openDatabase(url: string, values: CollectorValues, log: EndpointLog): Promise<{ readonly id: string; readonly history: History }> {
+async function openData(values: CollectorValues, log: EndpointLog): Promise<{ id: string; history: History; browserKeys: BrowserKeys }> {
+  const { data, store, buffer } = values;
+  makeFolder(data);
+  const id = await endpointId(data);
+  const browserKeys = await BrowserKeys.load(browserKeyFile(data));
+  if (store === undefined) {
+    const synchronous = values.synchronous === 'full' ? 'FULL' : 'NORMAL';
+    return { id, browserKeys, history: await openHistory({ path: historyFile(data), buffer, sessions: REPLAYED_SESSIONS, synchronous }) };
+  }
+  const withAdvice = (error: Error): string => `${error.message}. Check store and store-password-file`;
+  const history = await explained('data-unusable', 'cannot use the database', () => openDatabase(store, values, log), withAdvice);
+  return { id: history.id, browserKeys, history };
+}
+
+function whyUnusable(error: Error): string {
+  return errorCode(error) === 'locked' ? 'another collector uses it; stop that one, or name another folder with --data' : error.message;
+}
+
+async function openDatabase(url: string, { buffer, 'store-password-file': file }: CollectorValues, log: EndpointLog) {
   const { openPostgresHistory } = await import('@aepkit/history-postgres');
-  const { buffer, 'store-password-file': file } = values;
   const onError = (error: unknown): void => log.error({ err: error }, 'the database does not work. The collector tries again each second');
-  try {
-    const password = file === undefined ? undefined : (await readPrivateFile(file)).replace(/\r?\n$/, '');
-    const history = await openPostgresHistory({ url, password, buffer, sessions: REPLAYED_SESSIONS, onError, onWarning: (message) => log.warn({}, message) });
-    return { id: history.id, history };
-  } catch (error) {
-    throw new EndpointError('data-unusable', `cannot use the database: ${(error as Error).message}. Check store and store-password-file`, { cause: error });
-  }
+  const password = file === undefined ? undefined : (await readPrivateFile(file)).replace(/\r?\n$/, '');
+  return await openPostgresHistory({ url, password, buffer, sessions: REPLAYED_SESSIONS, onError, onWarning: (message) => log.warn({}, message) });
 }
 
-/** Returns the id of the endpoint with this data folder. It is created once and stored, so that other endpoints recognise it. */
+/** Returns the id of the endpoint with this data folder, a ULID. It is created once and stored, so that other endpoints recognise it. */
 async function endpointId(folder: string): Promise<string> {
   const file = join(folder, 'endpoint-id');
-  try {
-    const text = (await readFile(file, 'utf8')).trim();
-    if (/^[0-9A-HJKMNP-TV-Z]{26}$/.test(text)) return text;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-  }
+  const stored = (await orMissing(readFile(file, 'utf8')))?.trim() ?? '';
+  if (/^[0-9A-HJKMNP-TV-Z]{26}$/.test(stored)) return stored;
   const id = createId();
   await writeFile(file, `${id}\n`, { mode: 0o600 });
   return id;
+}
+
+const PAGE_SESSIONS = 1000;
+
+/** Returns the position of the last stored Event of each session. */
+async function storedPositions(history: HistoryReader): Promise<(Position & { readonly source: string })[]> {
+  const positions = [];
+  let before: SessionSummary | undefined;
+  do {
+    const page = await history.sessions({ limit: PAGE_SESSIONS, before });
+    for (const { source, session } of page) {
+      for await (const { event } of history.events({ source, session, order: 'descending' })) {
+        const position = positionOf(event);
+        // Events without a position can follow the last one that has one.
+        if (position === undefined) continue;
+        positions.push({ source, ...position });
+        break;
+      }
+    }
+    before = page[PAGE_SESSIONS - 1];
+  } while (before !== undefined);
+  return positions;
 }

@@ -8,121 +8,122 @@ import type { CollectorValues } from '@aepkit/config';
 import { hookFolder } from '@aepkit/config/folders';
 import type { HookAdapter } from '@aepkit/emitter/hooks';
 import { RouteError } from '@aepkit/endpoint';
-import type { History } from '@aepkit/history';
 
-import { agentsRoute } from './api/agents-route.js';
 import type { ApiPlugin } from './api/api.js';
-import { transcriptRoutes } from './api/transcript-routes.js';
+import { agentsRoute, transcriptRoutes } from './api/setup-routes.js';
 import { createApprovals } from './hooks/approvals.js';
 import { type CommandSettings, writeCommandSettings } from './hooks/command-settings.js';
 import { createHookIngest } from './hooks/ingest.js';
-import { createHookKeys } from './hooks/keys.js';
 import { LargeCalls } from './hooks/large-calls.js';
 import { PROOF_HEADER } from './hooks/proof.js';
-import { hookRoute } from './hooks/route.js';
+import { createHookKeys, hookRoute } from './hooks/route.js';
 import { approvalTimes, captureOf, captureVariables } from './hooks/settings.js';
-import { type CloseSocket, hookFolders, openHookSocket } from './hooks/socket.js';
+import { hookFolders, openHookSocket } from './hooks/socket.js';
 import { HookSpools, spoolFolders } from './hooks/spools.js';
 import type { LiveSettings } from './live-settings.js';
-import { followTurns } from './transcripts/followed-turns.js';
 import { createImports } from './transcripts/import-job.js';
-import { createLiveTokens } from './transcripts/live-tokens.js';
+import { createLiveTokens, followTurns } from './transcripts/live-transcripts.js';
 
 /**
- * Loads the adapters and checks the settings of hook calls. The result creates the plug-in: `POST /hooks/{agent}`, calls that waited in spools,
+ * Loads the adapters and checks the settings of hook calls. Returns the plug-in for `POST /hooks/{agent}`, calls that waited in spools,
  * and permission prompts that wait for an answer.
  *
  * @throws EndpointError `config-unreadable`
  */
-export async function loadHooks(settings: LiveSettings, startCommand: CommandSettings['start']): Promise<(history: History) => ApiPlugin> {
+export async function loadHooks(settings: LiveSettings, startCommand: CommandSettings['start']): Promise<ApiPlugin> {
   const values = settings.current();
   const capture = captureOf(values);
   const times = approvalTimes(values.hold, [...AGENTS.keys()]);
   const definitions = await Promise.all([...AGENTS.values()].map(async (load) => (await load()).adapter));
-  return (history) =>
-    (endpoint) => {
-      const { id, hub, log, route } = endpoint;
-      for (const variable of values['redact-env']) {
-        if ((process.env[variable] ?? '') === '') log.warn({ variable }, 'redact-env names a variable that is not set, so its value cannot be removed from content');
-      }
-      const host = hostname() || 'localhost';
-      let options = { host, ...capture };
-      const adapters = new Map(definitions.map((definition) => [definition.agent, definition.create(options)]));
-      let folders: readonly string[] = [];
-      const informCommands = async ({ autostart, ...current }: CollectorValues): Promise<void> => {
-        const known: CommandSettings = { env: captureVariables(current), ...(autostart && startCommand !== undefined ? { start: startCommand } : {}) };
-        await Promise.all(folders.map((folder) => writeCommandSettings(folder, known)));
-      };
-      settings.onChange(async (changed) => {
-        options = { host, ...captureOf(changed) };
-        // Their sessions are restored from the history.
-        for (const definition of definitions) adapters.set(definition.agent, definition.create(options));
-        await informCommands(changed);
-      });
-      const lastCalls = new Map<string, number>();
-      const refused = new Map<string, number>();
-      const onRejected = (agent: string): void => {
-        if (adapters.has(agent)) refused.set(agent, (refused.get(agent) ?? 0) + 1);
-      };
-      const hookIngest = createHookIngest({ adapters, history, hub, onRejected, onStored: ({ agent }) => void lastCalls.set(agent, Date.now()) });
-      const onLost = (count: number, reason: string): void => {
-        countLostCalls(hookFolder(values.data), count, reason);
-      };
-      const spools = new HookSpools({ hookIngest, log, onLost });
-      const createAdapter = (agent: string): HookAdapter | undefined => definitions.find((definition) => definition.agent === agent)?.create({ ...options, namedRuns: true });
-      const transcripts = { createAdapter, hookIngest, history, ahead: () => spools.ahead() };
-      const imports = createImports(values.data, transcripts, log);
-      const liveTokens = followTurns(createLiveTokens(transcripts, log), transcripts, log);
-      agentsRoute({
-        of(agent) {
-          const { capture, 'capture-category': categories } = settings.current();
-          return { lastCallAt: lastCalls.get(agent) ?? null, refused: refused.get(agent) ?? 0, holdMs: times.get(agent) ?? 0, capture, categories };
-        },
-        waiting: () => spools.waiting(),
-      })(endpoint);
-      transcriptRoutes(imports, settings)(endpoint);
-      const approvals = createApprovals({ hub, hookIngest, times, instance: id, log });
-      const largeCalls = new LargeCalls();
-      const keys = createHookKeys(() => endpoint.access.tokenHashes(), values['public-url']);
-
-      route('/hooks/:agent', ['GET'], 'open', (c) => {
-        const proof = keys.answer(c.req.header(PROOF_HEADER) ?? '', c.req.header('host') ?? '');
-        if (proof === undefined) throw new RouteError(403, 'not-proven', `${PROOF_HEADER} has to prove that the sender knows a secret of this collector and means its port; other ports belong in public-url`);
-        return new Response(null, { status: 204, headers: { [PROOF_HEADER]: proof, 'cache-control': 'no-store' } });
-      });
-
-      const onUnreadable = (agent: string, reason: string): void => {
-        onRejected(agent);
-        onLost(1, `a call of ${agent} was unreadable`);
-        log.warn({ agent, reason }, 'a hook call is lost: it cannot be read');
-      };
-      const take = hookRoute({ settings, adapters, hookIngest, spools, approvals, largeCalls, liveTokens, onUnreadable });
-      route('/hooks/:agent', ['POST'], 'emit', take);
-      let sockets: readonly (CloseSocket | undefined)[] = [];
-
-      return {
-        async start(url) {
-          folders = hookFolders(values.data, url);
-          if (values.spool !== 'off') void spools.watch([...folders.map((folder) => join(folder, 'spool')), ...spoolFolders(url, values)]);
-          // Last: a call that comes before the spools are known would overtake those that wait in them.
-          sockets = await Promise.all(folders.map((folder) => openHookSocket(folder, take, log)));
-          await informCommands(settings.current()).catch((error: unknown) => {
-            log.warn({ err: error }, 'cannot write the settings for hook commands: calls that wait have names and numbers only');
-          });
-          await keys.write(url).catch((error: unknown) => {
-            log.error({ err: error }, 'cannot write the key for hook commands: they do not recognise this collector, and put their calls into the spool');
-          });
-        },
-        async close() {
-          // First: later calls wait in the spool.
-          const closed = Promise.all(sockets.map(async (close) => close?.()));
-          // Agents that wait then ask in their own terminal.
-          approvals.close();
-          await Promise.all([imports.stop(), liveTokens.close()]);
-          await closed;
-          await keys.remove();
-          await Promise.all([spools.close(), largeCalls.close()]);
-        },
-      };
+  return (collector) => {
+    const { id, access, hub, history, log, route } = collector;
+    for (const variable of values['redact-env']) {
+      if ((process.env[variable] ?? '') === '') log.warn({ variable }, 'redact-env names a variable that is not set, so its value cannot be removed from content');
+    }
+    const host = hostname() || 'localhost';
+    let options = { host, ...capture };
+    const adapters = new Map(definitions.map((definition) => [definition.agent, definition.create(options)]));
+    let folders: readonly string[] = [];
+    /** Writes the settings that hook commands obey while no collector runs. */
+    const informCommands = async ({ autostart, ...current }: CollectorValues): Promise<void> => {
+      const known: CommandSettings = { env: captureVariables(current), ...(autostart && startCommand !== undefined ? { start: startCommand } : {}) };
+      await Promise.all(folders.map((folder) => writeCommandSettings(folder, known)));
     };
+    settings.onChange(async (changed) => {
+      options = { host, ...captureOf(changed) };
+      // The new adapters restore their sessions from the history.
+      for (const definition of definitions) adapters.set(definition.agent, definition.create(options));
+      await informCommands(changed);
+    });
+
+    const lastCalls = new Map<string, number>();
+    const rejected = new Map<string, number>();
+    const onRejected = (agent: string): void => {
+      if (adapters.has(agent)) rejected.set(agent, (rejected.get(agent) ?? 0) + 1);
+    };
+    const hookIngest = createHookIngest({ adapters, history, hub, onRejected, onStored: ({ agent }) => void lastCalls.set(agent, Date.now()) });
+    const onLost = (count: number, reason: string): void => {
+      countLostCalls(hookFolder(values.data), count, reason);
+    };
+    const spools = new HookSpools({ hookIngest, log, onLost });
+
+    const createAdapter = (agent: string): HookAdapter | undefined => definitions.find((definition) => definition.agent === agent)?.create({ ...options, namedRuns: true });
+    const transcripts = { createAdapter, hookIngest, history, flushSpools: () => spools.flush() };
+    const imports = createImports(values.data, transcripts, log);
+    const liveTokens = followTurns(createLiveTokens(transcripts, log), transcripts, log);
+    transcriptRoutes(collector, imports);
+
+    agentsRoute(collector, async () => {
+      const { capture, 'capture-category': categories } = settings.current();
+      const spooled = await spools.waiting().catch(() => undefined);
+      return (agent) => {
+        const waiting = spooled && (spooled.get(agent) ?? 0);
+        return { lastCallAt: lastCalls.get(agent) ?? null, refused: rejected.get(agent) ?? 0, holdMs: times.get(agent) ?? 0, capture, categories, waiting };
+      };
+    });
+
+    const approvals = createApprovals({ hub, hookIngest, times, instance: id, log });
+    const largeCalls = new LargeCalls();
+    const keys = createHookKeys(() => access.tokenHashes(), values['public-url']);
+
+    route('/hooks/:agent', ['GET'], 'open', (c) => {
+      const proof = keys.answer(c.req.header(PROOF_HEADER) ?? '', c.req.header('host') ?? '');
+      if (proof === undefined) throw new RouteError(403, 'not-proven', `${PROOF_HEADER} has to prove that the sender knows a secret of this collector and means its port; other ports belong in public-url`);
+      return new Response(null, { status: 204, headers: { [PROOF_HEADER]: proof, 'cache-control': 'no-store' } });
+    });
+
+    const onUnreadable = (agent: string, reason: string): void => {
+      onRejected(agent);
+      onLost(1, `a call of ${agent} was unreadable`);
+      log.warn({ agent, reason }, 'a hook call is lost: it cannot be read');
+    };
+    const take = hookRoute({ settings, adapters, hookIngest, spools, approvals, largeCalls, liveTokens, onUnreadable });
+    route('/hooks/:agent', ['POST'], 'emit', take);
+    let closeSockets: Awaited<ReturnType<typeof openHookSocket>>[] = [];
+
+    return {
+      async start(url) {
+        folders = hookFolders(values.data, url);
+        if (values.spool !== 'off') void spools.watch([...folders.map((folder) => join(folder, 'spool')), ...spoolFolders(url, values)]);
+        // Last: a call that comes before the spools are known would overtake those that wait in them.
+        closeSockets = await Promise.all(folders.map((folder) => openHookSocket(folder, take, log)));
+        await informCommands(settings.current()).catch((error: unknown) => {
+          log.warn({ err: error }, 'cannot write the settings for hook commands: calls that wait have names and numbers only');
+        });
+        await keys.write(url).catch((error: unknown) => {
+          log.error({ err: error }, 'cannot write the key for hook commands: they do not recognise this collector, and put their calls into the spool');
+        });
+      },
+      async close() {
+        // First: later calls wait in the spool.
+        const closed = Promise.all(closeSockets.map(async (close) => close?.()));
+        // Agents that wait then ask in their own terminal.
+        approvals.close();
+        await Promise.all([imports.stop(), liveTokens.close()]);
+        await closed;
+        await keys.remove();
+        await Promise.all([spools.close(), largeCalls.close()]);
+      },
+    };
+  };
 }

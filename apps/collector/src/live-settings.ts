@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { readSettings, replaceSettings } from '@aepkit/agents/hooks';
 import { changeSettings, collectorSettings, type CollectorValues, configPath, loadSettings, type SettingChanges, type SettingSources } from '@aepkit/config';
 import type { Chosen } from '@aepkit/console/schemas';
-import { type EndpointLog, type Lifecycle, RouteError } from '@aepkit/endpoint';
+import { type EndpointLog, RouteError } from '@aepkit/endpoint';
 import { serial } from '@aepkit/envelope/internal';
 
 import { CAPTURE_KEYS } from './hooks/settings.js';
@@ -20,21 +20,10 @@ export const LIVE_KEYS: readonly (keyof CollectorValues)[] = [...CAPTURE_KEYS, .
 export const CHOICES = ['capture', 'autostart'] as const;
 
 /** The settings of a collector. Some of them can change while it runs: by set-up, or because the settings file was edited. */
-export interface LiveSettings extends Lifecycle {
-  /** Returns the settings in force. */
-  current(): CollectorValues;
-  /** Calls `apply` for each change. If it throws, the change does not count. */
-  onChange(apply: (values: CollectorValues) => void | Promise<void>): void;
-  /** Reads the settings file now, and applies it. Rejects with ConfigError. */
-  reload(): Promise<void>;
-  /** Returns the settings that set-up asks for. */
-  choices(): Chosen;
-  /** Writes settings into the file and applies them. Throws RouteError `setting-fixed` if a flag or a variable beats the file. */
-  choose(changes: SettingChanges): Promise<void>;
-}
+export type LiveSettings = ReturnType<typeof createLiveSettings>;
 
 /** Creates {@link LiveSettings}. Without `sources` the settings never change. Throws ConfigError. */
-export function createLiveSettings(values: CollectorValues, sources: SettingSources | undefined, log: EndpointLog): LiveSettings {
+export function createLiveSettings(values: CollectorValues, sources: SettingSources | undefined, log: EndpointLog) {
   checkNotifySettings(values);
   const file = sources && configPath(sources);
   const listeners: ((values: CollectorValues) => void | Promise<void>)[] = [];
@@ -58,15 +47,20 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
   };
 
   return {
+    /** Returns the settings in force. */
     current: () => current,
-    onChange: (apply) => void listeners.push(apply),
+    /** Calls `apply` for each change. If it throws, the change does not count. */
+    onChange: (apply: (typeof listeners)[number]) => void listeners.push(apply),
+    /** Reads the settings file now, and applies it. Rejects with ConfigError. */
     reload,
-    choices() {
+    /** Returns the settings that set-up asks for. */
+    choices(): Chosen {
       const origins = sources && loadSettings(collectorSettings, sources).origins;
       const choice = <Key extends keyof Chosen>(key: Key) => ({ value: current[key], origin: origins?.[key] ?? ('flag' as const) });
       return { capture: choice('capture'), autostart: choice('autostart') };
     },
-    async choose(changes) {
+    /** Writes settings into the file and applies them. Throws RouteError `setting-fixed` if a flag or a variable beats the file. */
+    async choose(changes: SettingChanges): Promise<void> {
       if (sources === undefined || file === undefined) throw new RouteError(409, 'setting-fixed', 'this collector has no settings file');
       const { origins } = loadSettings(collectorSettings, sources);
       const fixed = CHOICES.find((key) => key in changes && ['flag', 'environment'].includes(origins[key]));

@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 
-/** Time after which other work has its turn, in milliseconds. */
+/** Time after which other work can run, in milliseconds. */
 const SLICE_MS = 2;
 
-/** Lets hook calls and the page have their turn during long work. */
+/** Lets hook calls and the page be served during long work. */
 export class Slices {
   #start = performance.now();
 

@@ -2,18 +2,13 @@
 import { existsSync, rmSync } from 'node:fs';
 
 import type { Principal } from '@aepkit/access';
-import { EndpointError, errorResponse } from '@aepkit/endpoint';
-import { backupHistory, HistoryError, readHistory, type ReadOnlyHistory, type Rescued, rescueHistory, restoreHistory } from '@aepkit/history';
-import { Hono } from 'hono';
+import { createApp, explained } from '@aepkit/endpoint';
+import { backupHistory, readHistory, type ReadOnlyHistory, type Rescued, rescueHistory, restoreHistory } from '@aepkit/history';
+import { errorCode } from '@aepkit/spool/files';
 
-import { routeAdder } from './api/api.js';
-import { afterCatchingUp } from './api/caught-up.js';
-import { findRoutes } from './api/find-routes.js';
-import { seenRoute } from './api/marks-routes.js';
-import { sessionRoutes } from './api/session-routes.js';
-import { trendRoutes } from './api/trend-routes.js';
+import { readError, routeAdder } from './api/api.js';
+import { afterCatchingUp, readingRoutes } from './api/routes.js';
 import { historyFile, importedFile } from './data-folder.js';
-import { readError } from './read-error.js';
 
 export type { Rescued, ReadOnlyHistory } from '@aepkit/history';
 
@@ -23,11 +18,7 @@ export type { Rescued, ReadOnlyHistory } from '@aepkit/history';
  * @throws EndpointError `data-unusable`
  */
 export function openData(folder: string): ReadOnlyHistory {
-  try {
-    return readHistory(historyFile(folder));
-  } catch (error) {
-    throw unusable(`cannot read the data folder ${folder}`, error);
-  }
+  return withData(`cannot read the data folder ${folder}`, () => readHistory(historyFile(folder)));
 }
 
 /** Longest time to derive what a collector has left undone, in milliseconds. The next command continues. */
@@ -45,9 +36,9 @@ const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenti
  */
 export async function askData(folder: string, path: string): Promise<Response> {
   const history = openData(folder);
-  const app = new Hono().onError((error, c) => errorResponse(c, error, readError));
+  const app = createApp(readError);
   const api = routeAdder((pattern, _methods, _scope, handle) => app.get(pattern, (c) => handle(c, OWNER)));
-  for (const add of [sessionRoutes, findRoutes, trendRoutes, seenRoute]) add(afterCatchingUp(api, history, CATCH_UP_MS), history);
+  readingRoutes(afterCatchingUp(api, history, CATCH_UP_MS), history);
   try {
     return await app.request(path);
   } finally {
@@ -57,33 +48,27 @@ export async function askData(folder: string, path: string): Promise<Response> {
 
 /** Copies the history of a data folder to a new file, whether or not a collector uses it. Rejects with EndpointError `data-unusable`. */
 export async function backupData(folder: string, file: string): Promise<void> {
-  try {
+  await withData('cannot make a backup', async () => {
     if (!existsSync(historyFile(folder))) throw new Error(`${folder} has no history. Name another folder with --data. For PostgreSQL, use pg_dump`);
     await backupHistory(historyFile(folder), file);
-  } catch (error) {
-    throw unusable('cannot make a backup', error);
-  }
+  });
 }
 
 /** Puts a backup in the place of the history, and returns where the old one is now. Throws EndpointError `data-unusable`. */
 export function restoreData(folder: string, file: string): string | undefined {
-  try {
+  return withData('cannot restore', () => {
     forgetImports(folder);
     return restoreHistory(historyFile(folder), file);
-  } catch (error) {
-    throw unusable('cannot restore', error);
-  }
+  });
 }
 
 /** Saves what is readable of a damaged history. Throws EndpointError `data-unusable`. */
 export function rescueData(folder: string): Rescued {
-  try {
+  return withData('cannot rescue the history', () => {
     if (!existsSync(historyFile(folder))) throw new Error(`${folder} has no history. Name another folder with --data`);
     forgetImports(folder);
     return rescueHistory(historyFile(folder));
-  } catch (error) {
-    throw unusable('cannot rescue the history', error);
-  }
+  });
 }
 
 /** The history may lack sessions that were imported, so the next import has to read all transcripts. */
@@ -91,8 +76,7 @@ function forgetImports(folder: string): void {
   rmSync(importedFile(folder), { force: true });
 }
 
-function unusable(action: string, error: unknown): EndpointError {
-  const isLocked = error instanceof HistoryError && error.code === 'locked';
-  const detail = isLocked ? 'a collector uses it. Run aep stop first' : error instanceof Error ? error.message : String(error);
-  return new EndpointError('data-unusable', `${action}: ${detail}`, { cause: error });
+/** Runs work on a data folder. Its errors become EndpointError `data-unusable`. */
+function withData<T>(problem: string, work: () => T): T {
+  return explained('data-unusable', problem, work, (error) => (errorCode(error) === 'locked' ? 'a collector uses it. Run aep stop first' : error.message));
 }

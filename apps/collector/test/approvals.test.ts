@@ -181,7 +181,7 @@ describe('a permission prompt that waits', () => {
       expect(request?.data?.respond_via).toEqual(['control']);
       const outcome = await fixture.answer(request!, given);
       expect(outcome).toMatchObject({ type: 'accepted' });
-      expect(await answer()).toEqual({ held: 'answered', decision: { behavior, ...(message === undefined ? {} : { message }) } });
+      expect(await answer()).toEqual({ outcome: 'answered', decision: { behavior, ...(message === undefined ? {} : { message }) } });
       const [, command, ack, answered, resolved] = fixture.events;
       expect(types(fixture.events)).toEqual(['attention.requested', 'control.attention.respond', 'control.accepted', 'attention.answered', 'attention.resolved']);
       expect([ack?.cause, answered?.cause, resolved?.cause]).toEqual([command?.id, command?.id, answered?.id]);
@@ -197,7 +197,7 @@ describe('a permission prompt that waits', () => {
         if (event.type === 'attention.requested') setImmediate(() => void fixture.send(fixture.sender.respond(event, { option: 'allow' }).wire));
       };
       const { answer } = await fixture.hold();
-      expect(await answer()).toMatchObject({ held: 'answered' });
+      expect(await answer()).toMatchObject({ outcome: 'answered' });
     });
   });
 
@@ -207,7 +207,7 @@ describe('a permission prompt that waits', () => {
         const { request, answer } = await fixture.hold(asks({ tool_input: { command: 'echo AKIAIOSFODNN7EXAMPLE hunter-two' } }));
         expect(await fixture.answer(request!, { option: 'perhaps' })).toMatchObject({ type: 'rejected' });
         expect(await fixture.answer(request!, { option: 'deny', text: 'AKIAIOSFODNN7EXAMPLE is no hunter-two' })).toMatchObject({ type: 'accepted' });
-        expect(await answer()).toMatchObject({ held: 'answered', decision: { behavior: 'deny', message: 'AKIAIOSFODNN7EXAMPLE is no hunter-two' } });
+        expect(await answer()).toMatchObject({ outcome: 'answered', decision: { behavior: 'deny', message: 'AKIAIOSFODNN7EXAMPLE is no hunter-two' } });
         const made = fixture.events.filter(({ agent }) => agent === 'claude-code');
         expect(made).toHaveLength(5);
         expect(made.flatMap((event) => [...validatePayload(event), ...checkEmission(event)]).filter(({ severity }) => severity === 'error')).toEqual([]);
@@ -229,7 +229,7 @@ describe('a permission prompt that waits', () => {
       expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
       const values = { 1: '2', 2: ['1', '2'] };
       expect(await fixture.answer(request!, { values } as never)).toMatchObject({ type: 'accepted' });
-      expect(await answer()).toEqual({ held: 'answered', decision: { behavior: 'allow', values } });
+      expect(await answer()).toEqual({ outcome: 'answered', decision: { behavior: 'allow', values } });
       expect(fixture.events.find(({ type }) => type === 'attention.answered')?.data).toMatchObject({ answer: { values }, via: 'control' });
     });
   });
@@ -300,13 +300,13 @@ describe('a session that is resumed', () => {
       if (before) {
         const { request, answer } = await fixture.hold();
         expect(await fixture.answer(request!, { option: 'deny' })).toMatchObject({ type: 'accepted' });
-        expect(await answer()).toMatchObject({ held: 'answered' });
+        expect(await answer()).toMatchObject({ outcome: 'answered' });
       }
       await fixture.take(ends);
       await fixture.take(begins('resume'));
       const { request, answer } = await fixture.hold();
       expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'accepted' });
-      expect(await answer()).toMatchObject({ held: 'answered', decision: { behavior: 'allow' } });
+      expect(await answer()).toMatchObject({ outcome: 'answered', decision: { behavior: 'allow' } });
       expect(types(fixture.events).filter((type) => type === 'session.started' || type === 'session.ended')).toEqual(['session.started', 'session.ended', 'session.started']);
     });
   });
@@ -323,7 +323,7 @@ describe('the wait of a permission prompt', () => {
       await fixture.clock.advance(ms - 1);
       expect(await answer()).toBeUndefined();
       await fixture.clock.advance(1);
-      expect(await answer()).toEqual({ held: 'expired' });
+      expect(await answer()).toEqual({ outcome: 'expired' });
       const [timeout, again] = fixture.events.slice(-2);
       expect(timeout).toMatchObject({ type: 'attention.timeout', subject: request!.id, cause: request!.id });
       // The agent asks in its terminal now.
@@ -340,7 +340,7 @@ describe('the wait of a permission prompt', () => {
       await fixture.take({ ...CALL, hook_event_name: 'PreToolUse', tool_use_id: 'u' });
       const { request, answer } = await fixture.hold();
       await fixture.take({ ...CALL, hook_event_name: 'PostToolUse', tool_use_id: 'u', tool_response: 'done' });
-      expect(await answer()).toEqual({ held: 'released' });
+      expect(await answer()).toEqual({ outcome: 'released' });
       await fixture.clock.advance(100_000);
       await settle();
       expect(fixture.events.filter(({ subject, type }) => subject === request!.id && /resolved|timeout/.test(type))).toHaveLength(1);
@@ -358,7 +358,7 @@ describe('the wait of a permission prompt', () => {
       expect(await answer()).toBeUndefined();
       gate.resolve(undefined);
       await sent;
-      expect(await answer()).toMatchObject({ held: 'answered' });
+      expect(await answer()).toMatchObject({ outcome: 'answered' });
       expect(types(fixture.events)).not.toContain('attention.timeout');
     });
   });
@@ -370,7 +370,7 @@ describe('the wait of a permission prompt', () => {
       fixture.gate = gate.promise;
       const ended = fixture.take({ session_id: 's', hook_event_name: 'SessionEnd' });
       await fixture.clock.advance(60_000);
-      expect(await answer()).toEqual({ held: 'expired' });
+      expect(await answer()).toEqual({ outcome: 'expired' });
       gate.resolve(undefined);
       await ended;
       await settle();
@@ -382,7 +382,7 @@ describe('the wait of a permission prompt', () => {
     await bench(async (fixture) => {
       const { answer } = await fixture.hold();
       await fixture.take({ session_id: 's', hook_event_name: 'SessionEnd' });
-      expect(await answer()).toEqual({ held: 'released' });
+      expect(await answer()).toEqual({ outcome: 'released' });
       expect(types(fixture.events)).toContain('attention.resolved');
     });
   });
@@ -394,7 +394,7 @@ describe('the wait of a permission prompt', () => {
     await bench(async (fixture) => {
       const { pending, request, answer } = await fixture.hold(asks({ turn_id: 'x' }), { agent });
       pending?.abandon();
-      expect(await answer()).toEqual({ held: 'released' });
+      expect(await answer()).toEqual({ outcome: 'released' });
       expect(types(fixture.events)).toEqual(['attention.requested', ...ends]);
       expect(await fixture.answer(request!, { option: 'allow' })).toMatchObject({ type: 'rejected', reason: 'invalid' });
       expect(fixture.clock.pending()).toBe(0);
@@ -405,7 +405,7 @@ describe('the wait of a permission prompt', () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       fixture.approvals.close();
-      expect(await answer()).toEqual({ held: 'released' });
+      expect(await answer()).toEqual({ outcome: 'released' });
       expect(await fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire)).toBe('no-route');
       expect(fixture.approvals.deadline('claude-code', 1000)).toBeUndefined();
       expect(fixture.clock.pending()).toBe(0);
@@ -426,7 +426,7 @@ describe('a log that fails', () => {
       fixture.failing = false;
       await fixture.send(wire);
       expect(await outcome).toMatchObject({ type: 'accepted' });
-      expect(await answer()).toMatchObject({ held: 'answered' });
+      expect(await answer()).toMatchObject({ outcome: 'answered' });
       const seqs = fixture.events.flatMap(({ seq }) => (seq === undefined ? [] : [seq]));
       expect(seqs).toEqual([0, 1, 2, 3]);
     });
@@ -438,7 +438,7 @@ describe('a log that fails', () => {
       fixture.failing = true;
       await fixture.send(fixture.sender.respond(request!, { option: 'allow' }).wire);
       await fixture.clock.advance(60_000);
-      expect(await answer()).toEqual({ held: 'expired' });
+      expect(await answer()).toEqual({ outcome: 'expired' });
     });
   });
 });

@@ -49,7 +49,7 @@ it('a collector with invalid capture settings does not start', async () => {
 it('capture settings report a variable with a secret that is not set', async () => {
   await using dir = await tempDir();
   const warned: object[] = [];
-  const log = { info: () => undefined, debug: () => undefined, error: () => undefined, warn: (facts: object) => void warned.push(facts) };
+  const log = { info: () => undefined, debug: () => undefined, error: () => undefined, warn: (info: object) => void warned.push(info) };
   const collector = await startCollector({ port: 0, data: dir.path, spool: 'off', 'redact-env': ['AEPKIT_NOT_SET', 'PATH'] }, log);
   await collector.close();
   expect(warned).toEqual([{ variable: 'AEPKIT_NOT_SET' }]);

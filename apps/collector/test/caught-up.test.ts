@@ -5,7 +5,7 @@ import { HistoryError, type HistoryReader } from '@aepkit/history';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { afterCatchingUp } from '../src/api/caught-up.js';
+import { afterCatchingUp } from '../src/api/routes.js';
 import { historyFile } from '../src/data-folder.js';
 import { startCollector } from '../src/index.js';
 import { askData } from '../src/stored-events.js';

@@ -3,7 +3,7 @@ import { chmod, writeFile } from 'node:fs/promises';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { EXPORT_PAGE_CHARS, EXPORT_PAGE_SCAN, exportPage } from '../src/api/export-route.js';
+import { EXPORT_PAGE_CHARS, EXPORT_PAGE_SCAN, exportPage } from '../src/api/export-import-routes.js';
 import { startCollector } from '../src/index.js';
 import { openData } from '../src/stored-events.js';
 import { ndjson, post, readReplay } from './support.js';

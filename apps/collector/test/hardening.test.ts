@@ -16,8 +16,8 @@ const logged: unknown[] = [];
 const log: EndpointLog = {
   info: () => undefined,
   debug: () => undefined,
-  warn: (facts, message) => void logged.push([facts, message]),
-  error: (facts, message) => void logged.push([facts, message]),
+  warn: (info, message) => void logged.push([info, message]),
+  error: (info, message) => void logged.push([info, message]),
 };
 let dir: Awaited<ReturnType<typeof tempDir>>;
 let collector: Collector;
@@ -236,7 +236,7 @@ describe('a data folder in a bad state', () => {
     db.exec(await readFile(new URL('../../../packages/history/test/fixtures/schema-1.sql', import.meta.url), 'utf8'));
     db.close();
     const messages: unknown[] = [];
-    const upgraded = await startCollector({ port: 0, data: folder.path }, { ...log, info: (facts) => void messages.push(facts) });
+    const upgraded = await startCollector({ port: 0, data: folder.path }, { ...log, info: (info) => void messages.push(info) });
     expect(messages).toEqual([{ copy: folder.file('history.sqlite.v1.bak') }]);
     expect((await readReplay(upgraded.url)).data).toHaveLength(16);
     await upgraded.close();

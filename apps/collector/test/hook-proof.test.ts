@@ -5,8 +5,8 @@ import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { createHookKeys } from '../src/hooks/keys.js';
 import { hookKeyFile, hookProof, isSameProof, PROOF_HEADER } from '../src/hooks/proof.js';
+import { createHookKeys } from '../src/hooks/route.js';
 import { startCollector } from '../src/index.js';
 
 const [nonce, host, secret] = ['01K00000000000000000000001', 'events.example:81', 'a-token-of-the-owner'];

@@ -188,7 +188,7 @@ it('parameters are rejected if they are not what the description says', async ()
   for (const [name, { parameters }] of operations) {
     for (const parameter of parameters.filter(({ schema }) => schema.type === 'integer' || schema.enum !== undefined)) {
       const response = await send(name, parameter.in === 'path' ? { path: { ...path, [parameter.name]: 'x' } } : { path, query: `${parameter.name}=x` });
-      expect([name, parameter.name, response.status, await response.json()]).toMatchObject([name, parameter.name, 400, { error: 'invalid-parameter', detail: expect.stringContaining(`${parameter.name} is `) as string }]);
+      expect([name, parameter.name, response.status, await response.json()]).toMatchObject([name, parameter.name, 400, { error: 'invalid-parameter', detail: expect.stringContaining(`${parameter.name} must be `) as string }]);
     }
   }
 });

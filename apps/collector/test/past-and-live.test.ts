@@ -6,9 +6,9 @@ import { copyTranscripts, readRecording, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { createHookIngest } from '../src/hooks/ingest.js';
-import { followTurns } from '../src/transcripts/followed-turns.js';
 import { FROM_TRANSCRIPTS } from '../src/transcripts/import-file.js';
 import { createImports } from '../src/transcripts/import-job.js';
+import { followTurns } from '../src/transcripts/live-transcripts.js';
 
 vi.setConfig({ testTimeout: 60_000 });
 const PATIENT = { timeout: 40_000 };
@@ -24,7 +24,7 @@ async function machine(agent: string, variable: string, folder: string) {
   const live = adapter.create({ host: 'box' });
   const ingest = async (events: readonly WireEvent[]) => ({ admissions: await history.append(events) });
   const hookIngest = createHookIngest({ adapters: new Map([[agent, live]]), history, hub: { ingest } });
-  const parts = { createAdapter: () => adapter.create({ host: 'box', namedRuns: true }), hookIngest, history, ahead: () => Promise.resolve() };
+  const parts = { createAdapter: () => adapter.create({ host: 'box', namedRuns: true }), hookIngest, history, flushSpools: () => Promise.resolve() };
   const followed = followTurns({ hookCalled: () => undefined, close: () => Promise.resolve() }, parts, SILENT_LOG);
   onTestFinished(async () => {
     await followed.close();

@@ -155,7 +155,7 @@ const REFUSED: readonly RefusedBatch[] = [
   ['another version', () => ndjson(buildSession(1, { session: 'refused' })), { 'aep-version': '1.0' }, 426, undefined],
 ];
 
-describe('a refused batch', () => {
+describe('a rejected batch', () => {
   it.each(REFUSED)('a request with %s is rejected, and nothing is stored', async (_, body, headers, status, code) => {
     const response = await post(collector.url, body(), headers);
     expect(response.status).toBe(status);

@@ -16,10 +16,10 @@ import { launchCollector } from './support.js';
 
 const TAKEN: RecordsTaken = { events: [], known: 0, rejected: [] };
 
-function logOf(): { log: EndpointLog; said: [string, object][] } {
-  const said: [string, object][] = [];
-  const say = (facts: object, message: string): void => void said.push([message, facts]);
-  return { log: { info: say, warn: say, error: say, debug: say }, said };
+function logOf(): { log: EndpointLog; logged: [string, object][] } {
+  const logged: [string, object][] = [];
+  const write = (info: object, message: string): void => void logged.push([message, info]);
+  return { log: { info: write, warn: write, error: write, debug: write }, logged };
 }
 
 async function until(condition: () => boolean): Promise<void> {
@@ -44,7 +44,7 @@ describe('hook calls that wait', () => {
     const takeAll = (records: readonly unknown[]): Promise<RecordsTaken> => (got.push(...records), Promise.resolve(TAKEN));
     const early = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
     void early.watch([path]);
-    await early.ahead();
+    await early.flush();
     expect(hasLines(path)).toBe(false);
     const spool = await openSpool({ path });
     await spool.append([{ text: '1' }, { text: '2' }]);
@@ -53,7 +53,7 @@ describe('hook calls that wait', () => {
     await spool.append([{ text: '3' }]);
     const late = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
     void late.watch([path]);
-    await late.ahead();
+    await late.flush();
     expect(got).toEqual([1, 2, 3]);
     await late.close();
   });
@@ -63,14 +63,14 @@ describe('hook calls that wait', () => {
     const path = dir.file('s');
     const spool = await openSpool({ path });
     await spool.append([{ text: '1' }]);
-    const { log, said } = logOf();
+    const { log, logged } = logOf();
     let tries = 0;
     const takeAll = (): Promise<RecordsTaken> => ((tries += 1) < 4 ? Promise.reject(new Error('the disk is full')) : Promise.resolve(TAKEN));
     const spools = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
     void spools.watch([path]);
-    for (const _try of [2, 3, 4]) await spools.ahead();
+    for (const _try of [2, 3, 4]) await spools.flush();
     await spools.close();
-    expect([await spool.isEmpty(), said.map(([message]) => message)]).toEqual([true, ['cannot take hook calls from the spool; trying again', 'stored hook calls that had waited']]);
+    expect([await spool.isEmpty(), logged.map(([message]) => message)]).toEqual([true, ['cannot take hook calls from the spool; trying again', 'stored hook calls that had waited']]);
   });
 
   it('invalid spooled calls are dropped, and the log names them without their content', async () => {
@@ -80,17 +80,17 @@ describe('hook calls that wait', () => {
     await spool.append([{ text: '{"secret"' }]);
     await spool.append([{ text: '2' }]);
     await spool.append([{ text: '3' }]);
-    const { log, said } = logOf();
+    const { log, logged } = logOf();
     const got: unknown[] = [];
     const rejected = { ...TAKEN, rejected: [{ index: 0, error: Object.assign(new Error('$: must be an object'), { code: 'invalid-record' }) as never }] };
     const spools = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll: (records) => (got.push(...records), Promise.resolve(rejected)) }, log });
     void spools.watch([path]);
-    await spools.ahead();
+    await spools.flush();
     await spools.close();
     expect([got, await spool.stats()]).toEqual([[undefined, 2], { lines: 0, bytes: 0, dropped: 0 }]);
-    expect(said.map(([message]) => message)).toEqual(['a hook call is lost: it cannot be read', 'stored hook calls that had waited', 'hook calls are lost: the spool was full']);
-    expect(said[2]?.[1]).toMatchObject({ dropped: 1 });
-    expect(JSON.stringify(said)).not.toContain('secret');
+    expect(logged.map(([message]) => message)).toEqual(['a hook call is lost: it cannot be read', 'stored hook calls that had waited', 'hook calls are lost: the spool was full']);
+    expect(logged[2]?.[1]).toMatchObject({ dropped: 1 });
+    expect(JSON.stringify(logged)).not.toContain('secret');
   });
 
   it('direct calls wait in order, for a limited time, while another process delivers spooled calls', async () => {
@@ -106,7 +106,7 @@ describe('hook calls that wait', () => {
     void spools.watch([path]);
     expect(await spools.waiting()).toEqual(new Map([['codex', 1]]));
     const order: number[] = [];
-    const direct = [1, 2].map((call) => spools.ahead().then(() => order.push(call)));
+    const direct = [1, 2].map((call) => spools.flush().then(() => order.push(call)));
     await direct[0];
     held.resolve(undefined);
     await other;

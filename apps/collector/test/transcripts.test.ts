@@ -18,7 +18,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 
 import { createHookIngest } from '../src/hooks/ingest.js';
 import { createImports, type Imports } from '../src/transcripts/import-job.js';
-import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-tokens.js';
+import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-transcripts.js';
 
 const RECORDED = recordingsOf(adapter.agent);
 const SESSION = 'a0000000-0000-4000-8000-00000000000a';
@@ -58,7 +58,7 @@ async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, 
   const options = { host: 'box', ceiling: 'redacted' } as const;
   const ingest = async (events: readonly WireEvent[]) => ({ admissions: await history.append(events) });
   const hookIngest = createHookIngest({ adapters: new Map([[adapter.agent, adapter.create(options)]]), history, hub: { ingest } });
-  const parts = { createAdapter: () => adapter.create({ ...options, namedRuns: true }), hookIngest, history, ahead: () => Promise.resolve() };
+  const parts = { createAdapter: () => adapter.create({ ...options, namedRuns: true }), hookIngest, history, flushSpools: () => Promise.resolve() };
   const imports = createImports(dir.path, parts, SILENT_LOG);
   const liveTokens = createLiveTokens(parts, SILENT_LOG, watchMs);
   const reader = adapter.create(options);

@@ -74,7 +74,7 @@ describe('a collector with a token', () => {
   it('collector never writes its token to any output [B-175]', async () => {
     await using dir = await tempDir();
     const lines: string[] = [];
-    const log = (facts: object, message: string): void => void lines.push(JSON.stringify(facts) + message);
+    const log = (info: object, message: string): void => void lines.push(JSON.stringify(info) + message);
     const collector = await startCollector({ port: 0, data: dir.path, token: TOKEN, 'query-tokens': false }, { info: log, warn: log, error: log, debug: log });
     const answers: string[] = [];
     for (const path of ['stream', 'events', 'api/sessions', 'nothing', 'hooks/claude-code']) {

@@ -81,7 +81,7 @@ export function parseTokens(text: string, token: string | undefined): readonly T
 }
 
 /** Reads a file of tokens. @throws EndpointError `token-file-unusable`. */
-export async function readTokenFile(file: string | undefined, mayBeMissing = false): Promise<string> {
+export async function readTokenFile(file: string | undefined, { mayBeMissing = false }: { mayBeMissing?: boolean } = {}): Promise<string> {
   try {
     return file === undefined ? '' : await readPrivateFile(file);
   } catch (error) {

@@ -5,9 +5,9 @@ import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { type Commands, type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 
 import type { EndpointAccess } from './endpoint-access.js';
-import type { EndpointLog } from './endpoint-log.js';
+import type { EndpointLog } from './errors.js';
 import type { Watermarks } from './limits.js';
-import { type Chain, stateChain } from './upstream/chain.js';
+import { type Chain, describeChain } from './upstream/chain.js';
 
 /** How long a failed commit makes the endpoint not ready, in milliseconds. A load balancer sends nothing that could show the recovery. */
 const FAILED_MS = 10_000;
@@ -36,14 +36,14 @@ export interface EndpointHubOptions extends EndpointParts {
   readonly authenticates: boolean;
 }
 
-/** The hub of an endpoint, with its rate limits and watermarks. Commands are routed over its WebSocket. */
+/** The hub of an endpoint, which also rejects Events beyond a rate limit, or if disk or memory are almost full. Commands are routed over its WebSocket. */
 export class EndpointHub extends Hub {
   readonly socket: WebSocketBinding;
   state: 'starting' | 'running' | 'stopping' = 'starting';
   /** Events in batches that were rejected or could not be stored. */
   rejectedEvents = 0;
-  /** Connections and subscriptions that the plug-ins made at the start. */
-  own = { connections: 0, subscriptions: 0 };
+  /** Connections and subscriptions that the plug-ins made at the start. The metrics leave them out. */
+  ofPlugins = { connections: 0, subscriptions: 0 };
   /** Called with the time from accepting a batch to its commit. */
   onStored: ((seconds: number) => void) | undefined;
   /** Number of error responses, by HTTP status. */
@@ -67,7 +67,7 @@ export class EndpointHub extends Hub {
       ...(commands === undefined ? {} : { commands }),
       // Commands need authentication. `accepts` is empty because the endpoint only routes them, and executes none (AEP-0004 §7).
       ...(authenticates ? { control: { accepts: [] } } : {}),
-      experimental: (): JsonObject => stateChain(chain),
+      experimental: (): JsonObject => describeChain(chain),
       maxConnections: values['max-connections'],
       maxQueueBytes: values['queue-bytes'],
       closeTimeoutMs: values['shutdown-ms'],
@@ -80,9 +80,9 @@ export class EndpointHub extends Hub {
       hub: this,
       access,
       maxEventBytes: values['max-event-bytes'],
-      onRejection: (refusal) => {
-        this.countRejection(refusal.status);
-        log.debug({ refusal }, 'a WebSocket was rejected');
+      onRejection: (rejection) => {
+        this.countRejection(rejection.status);
+        log.debug({ rejection }, 'a WebSocket was rejected');
       },
       onIncident: ({ connection, error }) => {
         log.error({ connection, err: error }, 'a WebSocket failed');

@@ -31,12 +31,20 @@ export class EndpointError extends Error {
   }
 }
 
-/** Runs a step of the start. If it fails, rejects with an EndpointError that has this code, and the problem before the reason. */
-export async function explained<T>(code: EndpointErrorCode, problem: string, step: () => T | Promise<T>): Promise<T> {
+/**
+ * Returns the result of a step. If the step throws or rejects, its error becomes an EndpointError with the message `problem: reason`.
+ *
+ * @param reasonOf returns the reason for people. Default: the message of the error
+ */
+export function explained<T>(code: EndpointErrorCode, problem: string, step: () => T, reasonOf: (error: Error) => string = reason): T {
+  const fail = (error: unknown): never => {
+    throw error instanceof EndpointError ? error : new EndpointError(code, `${problem}: ${reasonOf(error as Error)}`, { cause: error });
+  };
   try {
-    return await step();
+    const result = step();
+    return result instanceof Promise ? (result.catch(fail) as T) : result;
   } catch (error) {
-    throw new EndpointError(code, `${problem}: ${reason(error)}`, { cause: error });
+    return fail(error);
   }
 }
 
@@ -44,3 +52,14 @@ export async function explained<T>(code: EndpointErrorCode, problem: string, ste
 export function reason(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** The log of an endpoint. It never contains a token, a query string, or content of an Event. */
+export interface EndpointLog {
+  info(info: object, message: string): void;
+  warn(info: object, message: string): void;
+  error(info: object, message: string): void;
+  debug(info: object, message: string): void;
+}
+
+/** A log that drops everything. */
+export const SILENT_LOG: EndpointLog = { info: () => undefined, warn: () => undefined, error: () => undefined, debug: () => undefined };

@@ -4,12 +4,11 @@ import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
 import { RouteError } from '@aepkit/envelope/internal';
 import { HubError } from '@aepkit/hub';
-import type { Context } from 'hono';
+import { Hono } from 'hono';
 
 /** HTTP status of each error that the server itself answers with. */
 const STATUSES = {
   'invalid-request': 400,
-  'not-found': 404,
   'method-not-allowed': 405,
   'upgrade-required': 426,
   'rate-limited': 429,
@@ -39,11 +38,22 @@ export function parserError({ code = '' }: NodeJS.ErrnoException): RouteError {
 /** Returns the response to an error of a plug-in, or `undefined` if it does not know the error. */
 export type ErrorReader = (error: unknown) => RouteError | undefined;
 
-/** Returns the response to an error. An unknown error becomes a 500 without details. */
-export function errorResponse(c: Context, error: unknown, read?: ErrorReader): Response {
-  const { status, code, message, headers, members } = routeError(error) ?? read?.(error) ?? httpError('internal-error', 'the endpoint failed; its log says why');
-  const text = c.req.method === 'HEAD' ? null : JSON.stringify({ error: code, detail: message, ...members });
-  return new Response(text, { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers } });
+/**
+ * Creates an app that turns the errors of its routes into responses. An unknown error becomes a 500 without details.
+ *
+ * @param onError called with each unknown error
+ */
+export function createApp(readError?: ErrorReader, onError?: (error: unknown) => void): Hono {
+  return new Hono().onError((error) => {
+    const { status, code, message, headers, members } = routeError(error) ?? readError?.(error) ?? httpError('internal-error', 'the endpoint failed; its log says why');
+    if (status === 500) onError?.(error);
+    return json({ error: code, detail: message, ...members }, status, headers);
+  });
+}
+
+/** Returns a JSON response that is not cached. */
+export function json(body: object, status: number, headers?: RouteError['headers']): Response {
+  return new Response(JSON.stringify(body), { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers } });
 }
 
 const routeError: ErrorReader = (error) => {

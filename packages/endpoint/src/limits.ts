@@ -5,7 +5,7 @@ import { MAX_TOKENS, type Principal } from '@aepkit/access';
 import { BoundedMap, type RouteError } from '@aepkit/envelope/internal';
 import { HubError, type Ingress } from '@aepkit/hub';
 
-import type { EndpointLog } from './endpoint-log.js';
+import type { EndpointLog } from './errors.js';
 import { httpError } from './http-statuses.js';
 
 /** After a pause, a token can use the allowance of this many seconds in one burst. */
@@ -37,12 +37,13 @@ export class RateLimits {
 
   /** @throws RouteError `rate-limited`. For a WebSocket it throws HubError `overloaded`, which pauses the sender. */
   countEvents(count: number, { principal, via }: Ingress): void {
+    // `countRequest` has counted the first Event of a request already.
     const isRequest = via !== 'connection';
     const seconds = this.#take(principal, { cost: isRequest ? Math.max(0, count - 1) : count, needed: 0 });
     if (seconds > 0) throw isRequest ? rateLimited(seconds) : new HubError('overloaded', 'this token has exceeded its rate limit');
   }
 
-  /** Subtracts the cost and returns 0, or returns the seconds until the next request is allowed. */
+  /** If at least `needed` of the allowance is left, subtracts the cost and returns 0. Otherwise returns the seconds until the next request is allowed. */
   #take({ tokenId }: Principal, { cost, needed }: { readonly cost: number; readonly needed: number }): number {
     if (tokenId === undefined) return 0;
     const rate = this.#rateOf(tokenId);

@@ -1,21 +1,25 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { createSecureContext } from 'node:tls';
 
 import { rejectUpgrade, type WebSocketBinding } from '@aepkit/binding-ws/server';
 import { errorCode } from '@aepkit/spool/files';
 import { getRequestListener, RequestError } from '@hono/node-server';
 import type { Hono } from 'hono';
 
-import { EndpointError, reason } from './errors.js';
-import { httpError, parserError } from './http-statuses.js';
-import { json, SOCKET_PATH } from './routes.js';
-import type { TlsPair } from './tls.js';
+import { EndpointError, explained } from './errors.js';
+import { httpError, json, parserError } from './http-statuses.js';
+import { SOCKET_PATH } from './routes.js';
 
 /** Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so that their error messages name these. */
 export const MAX_HEAD_BYTES = 98_304;
+/** Time between two looks for idle connections during a shutdown, in milliseconds. */
+const IDLE_CHECK_MS = 20;
 
 /** Options of {@link listen}. */
 export interface ListenOptions {
@@ -29,7 +33,7 @@ export interface ListenOptions {
   readonly onError: (error: unknown) => void;
   /** Called with the status of each error response of the app. */
   readonly onRejected: (status: number) => void;
-  /** Called when a browser asks for the script of a service worker, which is then removed. If it rejects, so is the request. */
+  /** Called when a browser asks for the script of a service worker, which is then removed. If it rejects, the request gets 403. */
   readonly onForeignWorker: (request: IncomingMessage) => Promise<void>;
 }
 
@@ -73,10 +77,8 @@ export async function listen({ app, host, port, tls, socket: binding, onError, o
   });
   rejectBrokenRequests(server, pending);
   const upgraded = handleUpgrades(server, binding);
-  await once(server.listen(port, host), 'listening').catch((error: unknown) => {
-    const detail = errorCode(error) === 'EADDRINUSE' ? 'the port is in use; choose another with --port' : reason(error);
-    throw new EndpointError('address-unusable', `cannot listen on ${host} port ${port}: ${detail}`, { cause: error });
-  });
+  const reasonOf = (error: Error): string => (errorCode(error) === 'EADDRINUSE' ? 'the port is in use; choose another with --port' : error.message);
+  await explained('address-unusable', `cannot listen on ${host} port ${port}`, () => once(server.listen(port, host), 'listening'), reasonOf);
   // The process must survive a connection that fails, for example if no file descriptor is left.
   server.on('error', onError);
   const address = server.address() as AddressInfo;
@@ -88,7 +90,7 @@ export async function listen({ app, host, port, tls, socket: binding, onError, o
     setTls: (pair) => secure?.setSecureContext(pair),
     async drain() {
       // A response that ends now leaves its connection idle, and Node would keep it for seconds.
-      const timer = setInterval(() => server.closeIdleConnections(), 20);
+      const timer = setInterval(() => server.closeIdleConnections(), IDLE_CHECK_MS);
       await new Promise((resolve) => server.close(resolve));
       clearInterval(timer);
     },
@@ -174,4 +176,33 @@ self.addEventListener('activate', (event) => event.waitUntil((async () => {
 function removeWorker(response: ServerResponse): void {
   response.writeHead(200, { 'content-type': 'text/javascript', 'cache-control': 'no-store', 'service-worker-allowed': '/' });
   response.end(WORKER_SCRIPT);
+}
+
+/** Certificate chain and private key, in PEM. */
+export interface TlsPair {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** Reads certificate and key, and checks that they are a pair. Returns `known` if they have not changed. @throws {@link EndpointError} `tls-unusable`. */
+export async function loadTls(cert: string | undefined, key: string | undefined, known?: TlsPair): Promise<TlsPair | undefined> {
+  if (cert === undefined && key === undefined) return undefined;
+  if (cert === undefined || key === undefined) throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
+  const pair = { cert: await readPem('tls-cert', cert), key: await readPem('tls-key', key) };
+  if (pair.cert === known?.cert && pair.key === known.key) return known;
+  const leaf = parsePem('tls-cert', cert, () => new X509Certificate(pair.cert));
+  const secret = parsePem('tls-key', key, () => createPrivateKey(pair.key));
+  if (!leaf.checkPrivateKey(secret)) throw new EndpointError('tls-unusable', `the key in ${key} does not belong to the certificate in ${cert}`);
+  // Finds other problems, such as a broken chain or a short key.
+  parsePem('tls-cert', cert, () => createSecureContext(pair));
+  return pair;
+}
+
+function readPem(setting: string, path: string): Promise<string> {
+  return explained('tls-unusable', `cannot read ${setting}`, () => readFile(path, 'utf8'));
+}
+
+/** The messages of OpenSSL do not name the file. */
+function parsePem<T>(setting: string, path: string, use: () => T): T {
+  return explained('tls-unusable', `${setting} ${path} is not usable as PEM`, use);
 }

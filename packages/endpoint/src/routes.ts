@@ -2,9 +2,9 @@ import { createRequire } from 'node:module';
 
 import { type Access, AccessError, type Principal, type RequestInfo, requestInfo, type Scope } from '@aepkit/access';
 import type { HttpBindings } from '@hono/node-server';
-import { type Context, Hono } from 'hono';
+import type { Context, Hono } from 'hono';
 
-import { type ErrorReader, errorResponse, httpError } from './http-statuses.js';
+import { createApp, type ErrorReader, httpError, json } from './http-statuses.js';
 
 /** Version of aepkit: its packages are released together. */
 export const VERSION: string = (createRequire(import.meta.url)('../package.json') as { version: string }).version;
@@ -39,25 +39,13 @@ export type Route = (path: string, methods: readonly string[], scope: Scope | 'o
 /** Returns the response to a request with the necessary scope. */
 export type RouteHandler = (c: Context, principal: Principal) => Response | Promise<Response>;
 
-/** The app of an endpoint, and a way to add routes to it. */
-export interface EndpointRoutes {
-  /** Has the health checks, a response for unknown paths, and one for errors. */
-  readonly app: Hono;
-  readonly route: Route;
-}
-
 /** Checks the caller, and answers. */
 type Handler = (c: Context) => Response | Promise<Response>;
 
-/** Creates the app of an endpoint with the routes that every endpoint has. */
-export function endpointRoutes({ access, check, problem, readError, onError }: EndpointRoutesOptions): EndpointRoutes {
+/** Creates the app of an endpoint with the routes that every endpoint has, and a function that adds more. */
+export function endpointRoutes({ access, check, problem, readError, onError }: EndpointRoutesOptions): { app: Hono; route: Route } {
   const started = performance.now();
-  const app = new Hono();
-  app.onError((error, c) => {
-    const response = errorResponse(c, error, readError);
-    if (response.status === 500) onError(error);
-    return response;
-  });
+  const app = createApp(readError, onError);
   const admit = (c: Context, scope: Scope | 'open'): Principal => {
     if (scope === 'open') {
       access.checkOrigin(infoOf(c));
@@ -82,7 +70,7 @@ export function endpointRoutes({ access, check, problem, readError, onError }: E
       throw httpError('method-not-allowed', `the methods here are ${allowed}`, { allow: allowed });
     });
   };
-  app.notFound((c) => errorResponse(c, httpError('not-found', 'nothing is served under this path')));
+  app.notFound(() => json({ error: 'not-found', detail: 'nothing is served under this path' }, 404));
   route('/healthz', ['GET', 'HEAD'], 'open', async () => {
     await check?.();
     return json({ status: 'ok', version: VERSION, uptime_ms: Math.round(performance.now() - started) }, 200);
@@ -94,7 +82,7 @@ export function endpointRoutes({ access, check, problem, readError, onError }: E
     return json({ status: 'ok' }, 200);
   });
   route(SOCKET_PATH, ['GET'], 'open', () => {
-    // Without an Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose the response.
+    // The response has no Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose the response.
     throw httpError('upgrade-required', 'a WebSocket is served here');
   });
   return { app, route };
@@ -106,8 +94,3 @@ function infoOf(c: Context): RequestInfo {
 
 /** Callers of open routes have no rights. */
 const NOBODY: Principal = { name: 'anonymous', scopes: new Set(), authenticated: false };
-
-/** Returns a JSON response that is not cached. */
-export function json(body: object, status: number): Response {
-  return new Response(JSON.stringify(body), { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store' } });
-}

@@ -3,8 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { describeSettings, loadSettings, type Resolved, type Settings, type SettingSources, type Values } from '@aepkit/config';
 
-import type { EndpointLog } from './endpoint-log.js';
-import { reason } from './errors.js';
+import { type EndpointLog, reason } from './errors.js';
 import { type Endpoint, RELOADED_KEYS } from './start-endpoint.js';
 
 /** A program that serves until it is stopped. */
@@ -16,7 +15,7 @@ export interface EndpointProgram<T extends Settings, E> {
   readonly liveKeys?: readonly string[];
   readonly start: (values: Values<T>, log: EndpointLog) => Promise<E>;
   /** Returns what people need to know at the start, in addition to the URL. */
-  readonly describe?: (endpoint: E) => string | Promise<string>;
+  readonly describe?: (endpoint: E) => string;
   /** Returns what a person at a terminal reads instead. A log must not contain it. The terminal then shows only warnings and errors by default. */
   readonly greet?: (endpoint: E) => string | Promise<string>;
 }
@@ -34,11 +33,11 @@ export async function runEndpoint<T extends Settings, E extends Endpoint>({ name
     const { 'log-level': level = 'info' } = values as { readonly 'log-level'?: string };
     return isGreeted && origins['log-level'] === 'default' ? 'warn' : level;
   };
-  // Programs that only read a history import this package, too.
+  // Loaded late, because programs that only read a history import this package, too.
   const { default: pino } = await import('pino');
   const log = pino({ level: levelOf(resolved), base: null }, pino.destination({ dest: 2, sync: true }));
-  const say = (text: string): void => void process.stderr.write(`${name} ${text}\n`);
-  for (const warning of resolved.warnings) say(`warning: ${warning}`);
+  const report = (text: string): void => void process.stderr.write(`${name} ${text}\n`);
+  for (const warning of resolved.warnings) report(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, resolved).split('\n') }, 'settings');
   const starting = start(resolved.values, log);
   onReloadSignal(async () => {
@@ -48,16 +47,19 @@ export async function runEndpoint<T extends Settings, E extends Endpoint>({ name
       await (await starting).reload(next.values);
       const applied = ['log-level', ...RELOADED_KEYS, ...liveKeys];
       const waiting = Object.keys(settings).filter((key) => !applied.includes(key) && !isDeepStrictEqual(next.values[key], resolved.values[key]));
-      say(`reloaded its settings${waiting.length === 0 ? '' : `. Restart it to apply: ${waiting.join(', ')}`}`);
+      report(`reloaded its settings${waiting.length === 0 ? '' : `. Restart it to apply: ${waiting.join(', ')}`}`);
     } catch (error) {
-      say(`keeps its old settings: ${reason(error)}`);
+      report(`keeps its old settings: ${reason(error)}`);
     }
   });
   const endpoint = await starting;
+  const upstreams = [...endpoint.upstreams().keys()].join(', ');
+  const summary = [`ready at ${endpoint.url}`, upstreams && `reading from ${upstreams}`, describe?.(endpoint)];
   if (isGreeted) process.stderr.write(await greet(endpoint));
-  else say(await summaryOf(endpoint, describe));
+  else report(summary.filter(Boolean).join(', '));
   await stopSignal();
-  say('stopping');
+  report('stopping');
+  // 130 is the usual exit code after Ctrl-C.
   void stopSignal().then(() => process.exit(130));
   try {
     await endpoint.close();
@@ -68,16 +70,11 @@ export async function runEndpoint<T extends Settings, E extends Endpoint>({ name
   }
 }
 
-async function summaryOf<E extends Endpoint>(endpoint: E, describe: EndpointProgram<Settings, E>['describe']): Promise<string> {
-  const upstreams = [...endpoint.upstreams().keys()];
-  const details = [upstreams.length === 0 ? undefined : `reading from ${upstreams.join(', ')}`, await describe?.(endpoint)];
-  return [`ready at ${endpoint.url}`, ...details.filter((each) => each !== undefined)].join(', ');
-}
-
 /** Calls `reload` for each SIGHUP. A terminal that closes sends the same signal, and that still ends the program. */
 function onReloadSignal(reload: () => Promise<void>): void {
-  // There the signal has only the second meaning.
+  // On Windows, SIGHUP only means that the terminal has closed.
   if (process.platform === 'win32') return;
+  // Standard input, output and error.
   const terminals = [0, 1, 2].filter(isatty);
   process.on('SIGHUP', () => {
     if (terminals.every(isatty)) void reload();

@@ -10,15 +10,12 @@ import type { Hono } from 'hono';
 
 import { EndpointAccess, parseTokens, readTokenFile } from './endpoint-access.js';
 import { type EndpointEvents, EndpointHub } from './endpoint-hub.js';
-import { type EndpointLog, SILENT_LOG } from './endpoint-log.js';
-import { explained } from './errors.js';
-import type { ErrorReader } from './http-statuses.js';
+import { type EndpointLog, explained, SILENT_LOG } from './errors.js';
+import { type ErrorReader, json } from './http-statuses.js';
 import { Watermarks, type WatermarkValues } from './limits.js';
-import { listen, type Listening } from './listen.js';
-import type { MetricSources } from './metrics.js';
+import { listen, type Listening, loadTls } from './listen.js';
 import { createOwnerToken, localUrl, removeOwnerToken, writeOwnerToken } from './owner-token.js';
-import { endpointRoutes, json, type Route, type RouteHandler, SOCKET_PATH } from './routes.js';
-import { loadTls } from './tls.js';
+import { endpointRoutes, type Route, SOCKET_PATH } from './routes.js';
 import { createUpkeep } from './upkeep.js';
 import { OwnChain } from './upstream/chain.js';
 import { Link, type LinkState } from './upstream/link.js';
@@ -26,6 +23,7 @@ import { loadUpstreams } from './upstream/load-upstreams.js';
 
 /** Minimum number of sessions whose position a link remembers. */
 const MIN_SESSIONS = 10_000;
+/** Time between two runs of the work in `upkeep.ts`, in milliseconds. */
 const UPKEEP_MS = 1000;
 
 /** Settings that {@link Endpoint.reload} applies. */
@@ -124,13 +122,14 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   const tls = await loadTls(values['tls-cert'], values['tls-key']);
   const upstreams = await loadUpstreams(values);
   const tokenFile = values['token-file'] ?? options.tokenFile;
-  const tokenText = await readTokenFile(tokenFile, values['token-file'] === undefined);
+  const tokenText = await readTokenFile(tokenFile, { mayBeMissing: values['token-file'] === undefined });
   const ownerKey = ownerTokenFile === undefined ? undefined : createOwnerToken();
   const watermarks = new Watermarks(values, log);
   const access = new EndpointAccess(values, parseTokens(tokenText, values.token), ownerKey, watermarks);
   const parts = { values, access, watermarks, log };
   const store = await options.open();
   const { id, events, check } = store;
+  // `end` also runs after a start that has failed halfway, so each of these may be missing.
   const started: Lifecycle[] = [];
   let serving: EndpointHub | undefined;
   let listening: Listening | undefined;
@@ -165,10 +164,15 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
     // A replay has to contain what another collector on the same log has just acknowledged.
     if (events.sync !== undefined) app.use('/stream', async (_c, next) => events.sync?.().then(next));
     const http = addBindings({ app, hub, access, log }, values);
-    route('/metrics', ['GET'], 'metrics', lazyMetrics({ hub, watermarks, upstreams: linkStates, storeBytes: store.bytes }));
+    let metrics: (() => Promise<Response>) | undefined;
+    route('/metrics', ['GET'], 'metrics', async () => {
+      const { createMetrics } = await import('./metrics.js');
+      metrics ??= createMetrics({ hub, watermarks, upstreams: linkStates, storeBytes: store.bytes });
+      return await metrics();
+    });
     route('/reload', ['POST'], 'owner', async () => json({ problems: await upkeep() }, 200));
-    const plugins = (store.plugins ?? []).map((plugin) => plugin({ id, hub, access, log, route, app, http }));
-    hub.own = hub.stats();
+    const plugins = (store.plugins ?? []).map((plugin) => plugin({ id, hub, access, log, route, app, http }) ?? {});
+    hub.ofPlugins = hub.stats();
     const onRejected = (status: number): void => hub.countRejection(status);
     listening = await listen({ app, host: values.host, port: values.port, tls, socket: hub.socket, onError, onRejected, onForeignWorker });
     const upkeep = createUpkeep({ ...parts, tokenFile, tokenText, tls, listening });
@@ -180,7 +184,6 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
     };
     const { url, port } = listening;
     for (const plugin of [ownerTokenKeeper(ownerTokenFile, ownerKey), ...plugins]) {
-      if (plugin === undefined) continue;
       started.push(plugin);
       await plugin.start?.(url);
     }
@@ -197,7 +200,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
 
 /** Adds `/events` and `/stream`. Returns the options of the first. */
 function addBindings({ app, hub, access, log }: Pick<EndpointContext, 'app' | 'hub' | 'access' | 'log'>, values: EndpointValues): HttpBindingOptions {
-  const onRejection = (refusal: object): void => log.debug({ refusal }, 'a request was rejected');
+  const onRejection = (rejection: object): void => log.debug({ rejection }, 'a request was rejected');
   const http: HttpBindingOptions = {
     hub,
     access,
@@ -212,18 +215,9 @@ function addBindings({ app, hub, access, log }: Pick<EndpointContext, 'app' | 'h
   return http;
 }
 
-function lazyMetrics(sources: MetricSources): RouteHandler {
-  let respond: (() => Promise<Response>) | undefined;
-  return async () => {
-    const { createMetrics } = await import('./metrics.js');
-    respond ??= createMetrics(sources);
-    return await respond();
-  };
-}
-
 /** Keeps the owner's token in a file while the endpoint runs, where the owner's other programs find it. */
-function ownerTokenKeeper(file: string | undefined, token: string | undefined): Lifecycle | undefined {
-  if (file === undefined || token === undefined) return undefined;
+function ownerTokenKeeper(file: string | undefined, token: string | undefined): Lifecycle {
+  if (file === undefined || token === undefined) return {};
   const problem = `cannot write the token of the owner to ${file}`;
   return {
     start: (url) => explained('owner-token-unusable', problem, () => writeOwnerToken(file, { url: localUrl(url), token, pid: process.pid })),

@@ -3,8 +3,7 @@ import { coalesced } from '@aepkit/envelope/internal';
 import { parseTokens, readTokenFile } from './endpoint-access.js';
 import type { EndpointParts } from './endpoint-hub.js';
 import { reason } from './errors.js';
-import type { Listening } from './listen.js';
-import { loadTls, type TlsPair } from './tls.js';
+import { type Listening, loadTls, type TlsPair } from './listen.js';
 
 /** Options of {@link createUpkeep}. */
 export interface UpkeepOptions extends EndpointParts {
@@ -26,7 +25,7 @@ export function createUpkeep({ values, tokenFile, tokenText, tls, access, waterm
   let problems: readonly string[] = [];
 
   async function reloadTokens(): Promise<void> {
-    const text = await readTokenFile(tokenFile, true);
+    const text = await readTokenFile(tokenFile, { mayBeMissing: true });
     if (text === loaded.tokenText && values.token === loaded.token) return;
     access.setTokens(parseTokens(text, values.token));
     loaded.tokenText = text;

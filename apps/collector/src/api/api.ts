@@ -1,9 +1,14 @@
 import type { Principal, Scope } from '@aepkit/access';
 import { anyObject, CALL, object, type ObjectOf, optional, REQUEST, type Schema, SESSION, string, TURN, USAGE } from '@aepkit/console/schemas';
-import { type EndpointContext, json, type Lifecycle, type Plugin, type Route, VERSION } from '@aepkit/endpoint';
+import { AdapterError } from '@aepkit/emitter/hooks';
+import { type EndpointContext, json, type Lifecycle, type Plugin, type Route, RouteError, VERSION } from '@aepkit/endpoint';
+import { type History, HistoryError } from '@aepkit/history';
 import type { Context } from 'hono';
 
-import { type Parameters, readParameters } from './parameters.js';
+import type { BrowserKeys } from '../browser-keys.js';
+import type { LiveSettings } from '../live-settings.js';
+import type { UplinkSettings } from '../uplink/centre.js';
+import { type Body, jsonBody, type Parameters, readParameters } from './parameters.js';
 
 /** Method and path, such as `GET /api/sessions/{key}`. */
 export type RouteName = `${'GET' | 'POST' | 'PUT' | 'DELETE'} /api/${string}`;
@@ -16,8 +21,10 @@ export interface Declaration<P = Parameters, Answer = unknown> {
   readonly scope: Scope | 'open';
   /** Parameters in path and query. */
   readonly parameters?: P;
-  /** JSON object in the body. The route checks it. */
+  /** JSON object in the body. The route gets it as `body`, and checks its members. */
   readonly body?: Schema<object>;
+  /** Default 65,536. */
+  readonly maxBodyBytes?: number;
   readonly answer: Schema<Answer>;
   /** Default 200. */
   readonly status?: number;
@@ -29,11 +36,23 @@ export interface Declaration<P = Parameters, Answer = unknown> {
 export type AddRoute = <Answer, P extends Parameters = Readonly<Record<string, never>>>(
   name: RouteName,
   declaration: Declaration<P, Answer>,
-  handle: (parameters: ObjectOf<P>, caller: Principal, c: Context) => NoInfer<Answer> | Response | Promise<NoInfer<Answer> | Response>,
+  handle: (input: ObjectOf<P> & { readonly body: Body }, caller: Principal, c: Context) => NoInfer<Answer> | Response | Promise<NoInfer<Answer> | Response>,
 ) => void;
 
-/** Adds routes of one subject to the API. */
-export type ApiPlugin = (endpoint: EndpointContext & { readonly api: AddRoute }) => Lifecycle | undefined;
+/** The endpoint, and the parts that a collector adds to it. Each plug-in takes those that it needs. */
+export interface CollectorContext extends EndpointContext {
+  readonly api: AddRoute;
+  readonly history: History;
+  readonly settings: LiveSettings;
+  readonly browserKeys: BrowserKeys;
+  /** The collector of the team, if this one has an uplink. */
+  readonly centre: UplinkSettings | undefined;
+  /** File with the whole hook command. Without it, agents cannot be connected. */
+  readonly hookCommand: string | undefined;
+}
+
+/** Adds the routes and the background work of one subject to a collector. */
+export type ApiPlugin = (collector: CollectorContext) => Lifecycle | undefined;
 
 /** Returns a function that adds routes, and collects their declarations. */
 export function routeAdder(route: Route, declarations?: Map<RouteName, Declaration>): AddRoute {
@@ -41,19 +60,20 @@ export function routeAdder(route: Route, declarations?: Map<RouteName, Declarati
     declarations?.set(name, declaration);
     const [method = '', path = ''] = name.split(' ');
     route(path.replace(/\{(\w+)\}/g, ':$1'), [method], declaration.scope, async (c, caller) => {
-      const answer = await handle(readParameters(c, declaration.parameters ?? {}) as never, caller, c);
+      const body = declaration.body && { body: await jsonBody(c, declaration.maxBodyBytes) };
+      const answer = await handle({ ...readParameters(c, declaration.parameters ?? {}), ...body } as never, caller, c);
       return answer instanceof Response ? answer : json(answer as object, declaration.status ?? 200);
     });
   };
 }
 
 /** Returns plug-ins that add their routes to one API, and the one that serves its description. */
-export function createApi(plugins: readonly ApiPlugin[]): readonly Plugin[] {
+export function createApi(parts: Omit<CollectorContext, keyof EndpointContext | 'api'>, plugins: readonly ApiPlugin[]): readonly Plugin[] {
   const declarations = new Map<RouteName, Declaration>();
   const description: ApiPlugin = ({ api }) => {
     api('GET /api/openapi.json', { summary: 'these routes as an OpenAPI document', scope: 'open', answer: anyObject }, () => describeApi(declarations));
   };
-  return [...plugins, description].map((plugin) => (endpoint) => plugin({ ...endpoint, api: routeAdder(endpoint.route, declarations) }));
+  return [...plugins, description].map((plugin) => (endpoint) => plugin({ ...endpoint, ...parts, api: routeAdder(endpoint.route, declarations) }));
 }
 
 const ERROR = object({ error: string, detail: optional(string) });
@@ -97,4 +117,14 @@ function describeRoute(path: string, { summary, scope, parameters = {}, body, an
       default: { description: 'An error', content: { 'application/json': { schema: ERROR.json } } },
     },
   };
+}
+
+/** Returns the error response for an error of an adapter or the history. */
+export function readError(error: unknown): RouteError | undefined {
+  if (error instanceof AdapterError) return new RouteError(400, error.code, error.message, {}, { path: error.path });
+  if (error instanceof HistoryError && error.code === 'corrupt') {
+    return new RouteError(503, 'unavailable', 'the history is damaged. Stop the collector. Then save what is readable with `aep rescue`, or restore a backup with `aep restore`');
+  }
+  if (error instanceof HistoryError) return new RouteError(503, 'unavailable', 'the history cannot be read', { 'retry-after': '1' });
+  return undefined;
 }

@@ -1,6 +1,6 @@
 import { HOUR, list, number, numberOrNull, object, stringOrNull } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
-import type { History, HistoryReader, PeriodQuery, SessionSummary } from '@aepkit/history';
+import type { HistoryReader, PeriodQuery, SessionSummary } from '@aepkit/history';
 import { loadPrices } from '@aepkit/prices';
 
 import { Slices } from '../slices.js';
@@ -10,7 +10,7 @@ import { lengthOfWait, PERIOD, periodOf } from './trend-routes.js';
 import { costOf } from './usage-table.js';
 
 const MEASURES = ['calls', 'failed', 'toolMs', 'waitedMs', 'inputTokens', 'outputTokens', 'cost'] as const;
-const SHARES = { p50: 0.5, p95: 0.95 };
+const PERCENTILES = { p50: 0.5, p95: 0.95 };
 const MAX_STEPS = 1000;
 /** Maximum number of calls, questions or turns in one answer. A percentile needs all of them in memory. */
 const MAX_SAMPLES = 50_000;
@@ -75,9 +75,9 @@ function isChosen(session: SessionSummary, { agent, folder }: PeriodQuery): bool
   return (agent === undefined || agent === session.agent) && (folder === undefined || folder === session.activity?.folder);
 }
 
-function valueOf(values: readonly number[], percentile: keyof typeof SHARES | undefined): number | null {
+function valueOf(values: readonly number[], percentile: keyof typeof PERCENTILES | undefined): number | null {
   if (percentile === undefined) return values.reduce((sum, value) => sum + value, 0);
-  return values.toSorted((a, b) => a - b)[Math.ceil(SHARES[percentile] * values.length) - 1] ?? null;
+  return values.toSorted((a, b) => a - b)[Math.ceil(PERCENTILES[percentile] * values.length) - 1] ?? null;
 }
 
 async function* samplesOf(history: HistoryReader, measure: (typeof MEASURES)[number], period: PeriodQuery): AsyncGenerator<Sample> {
@@ -99,7 +99,7 @@ const MINUTE_MS = 60_000;
 const MAX_CALLS = 20_000;
 
 /** Adds `GET /api/hour`. */
-export function hourRoute(api: AddRoute, history: History): void {
+export function hourRoute(api: AddRoute, history: HistoryReader): void {
   api('GET /api/hour', { summary: 'calls per minute of the last hour, by session: minute, calls, failures', scope: 'observe', answer: HOUR }, async () => {
     const from = Date.now() - HOUR_MS;
     const minutes: Record<number, [minute: number, calls: number, failed: number][]> = {};

@@ -25,7 +25,7 @@ export class Calendar {
       // Swedish dates have the form that sorts.
       this.#format = new Intl.DateTimeFormat('sv-SE', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' });
     } catch {
-      throw new RouteError(400, 'invalid-parameter', 'zone is the name of a time zone, such as Europe/Berlin');
+      throw new RouteError(400, 'invalid-parameter', 'zone must be the name of a time zone, such as Europe/Berlin');
     }
     this.zone = this.#format.resolvedOptions().timeZone;
   }
@@ -39,6 +39,7 @@ export class Calendar {
   nextDay(time: number): number {
     const date = this.dateOf(time);
     const second = Math.floor(time / 1000);
+    // A binary search for midnight, in seconds after `time`.
     let [same, other] = [0, LONGEST_DAY_S];
     while (other - same > 1) {
       const middle = Math.floor((same + other) / 2);
@@ -48,7 +49,7 @@ export class Calendar {
     return (second + other) * 1000;
   }
 
-  /** Returns the begin of the day that is a number of days before the day of a time. */
+  /** Returns the start of the day that is a number of days before the day of a time. */
   startOfDay(time: number, daysBefore = 0): number {
     const [year = 0, month = 1, day = 1] = this.dateOf(time).split('-').map(Number);
     const wanted = new Date(Date.UTC(year, month - 1, day - daysBefore)).toISOString().slice(0, 10);
@@ -59,7 +60,7 @@ export class Calendar {
 
   /** Returns the days of a period. The first and the last one can be parts of a day. Throws RouteError if there are too many. */
   daysOf(since: number, until: number): Day[] {
-    if (until - since > MAX_DAYS * DAY_MS) throw new RouteError(400, 'invalid-parameter', `since and until are at most ${MAX_DAYS} days apart`);
+    if (until - since > MAX_DAYS * DAY_MS) throw new RouteError(400, 'invalid-parameter', `since and until must be at most ${MAX_DAYS} days apart`);
     const days: Day[] = [];
     for (let start = since; start < until; ) {
       const end = Math.min(until, this.nextDay(start));

@@ -60,7 +60,7 @@ function viewHit({ event: { event }, session, turn, call, found }: SearchHit) {
   return { time: Date.parse(event.time), type: event.type, event: event.id, session, turn, call, place: found?.place, text: found?.text, matches: found?.matches };
 }
 
-/** Hits that one answer counts. The search itself ends a page after bounded work, so an answer can have fewer. */
+/** One answer counts up to `PAGES` pages of this many hits. The search itself ends a page after bounded work, so an answer can have fewer. */
 const PAGE_HITS = 500;
 const PAGES = 4;
 const GROUPS = ['session', 'agent', 'tool', 'outcome', 'place', 'turn', 'type', 'subject', 'severity', 'error', 'time', 'folder'] as const;

@@ -1,12 +1,12 @@
 import { type Access, isLoopbackHost, type Principal, type Scope, SCOPES } from '@aepkit/access';
 import { anyObject, BROWSERS, number, object, string, stringOrNull } from '@aepkit/console/schemas';
-import { json, RouteError } from '@aepkit/endpoint';
+import { json, type Lifecycle, RouteError } from '@aepkit/endpoint';
 import { localUrl } from '@aepkit/endpoint/owner-token';
 import type { Context } from 'hono';
 
-import type { BrowserKey, BrowserKeys } from '../browser-keys.js';
-import type { ApiPlugin } from './api.js';
-import { inPath, jsonBody, text } from './parameters.js';
+import type { BrowserKey } from '../browser-keys.js';
+import type { CollectorContext } from './api.js';
+import { inPath, readStrings, text } from './parameters.js';
 
 /** Begins the names of callers that signed in with the key of a browser. No configured token can have such a name. */
 const BROWSER = 'browser:';
@@ -17,86 +17,75 @@ const ID = inPath(text('`id` of the key of a browser'));
  * Adds the routes under `/api/keys`: a page trades the code in its address for a key of its browser, and signs in with it. The owner lists and
  * removes keys.
  */
-export function keyRoutes(keys: BrowserKeys, publicUrls: readonly string[]): ApiPlugin {
+export function keyRoutes({ api, access, browserKeys: keys, settings, log }: CollectorContext): Lifecycle {
+  const publicUrls = settings.current()['public-url'];
   const origins = new Set(publicUrls.map((url) => new URL(url).origin));
   let isStarted = false;
 
   /** Another program could pass on what a page signs at the address of that program. So keys belong to an address of this collector. */
   const originOf = (c: Context): string => {
     const origin = c.req.header('origin') ?? '';
-    if (!isStarted) throw new RouteError(503, 'unavailable', 'the collector is starting');
+    if (!isStarted) throw new RouteError(503, 'unavailable', 'the collector is starting. Try again in a moment');
     if (!origins.has(origin)) throw new RouteError(403, 'wrong-address', `open the page at ${[...origins].join(' or ')}, or add its address to public-url`);
     return origin;
   };
 
-  return ({ api, access, log }) => {
-    access.addTokens((token) => {
-      const key = keys.find(token);
-      return key && callerOf(key, access);
-    });
+  access.addTokens((token) => {
+    const key = keys.find(token);
+    return key && callerOf(key, access);
+  });
 
-    api('GET /api/keys', { summary: 'browsers that were let in', scope: 'owner', answer: BROWSERS }, () => ({ keys: keys.list().map(({ id, name, origin, token, createdAt, usedAt }) => ({ id, name, origin, token, createdAt, usedAt })) }));
+  api('GET /api/keys', { summary: 'browsers that were let in', scope: 'owner', answer: BROWSERS }, () => ({ keys: keys.list().map(({ id, name, origin, token, createdAt, usedAt }) => ({ id, name, origin, token, createdAt, usedAt })) }));
 
-    const coding = '`path` of the page with a code that lets one browser in. Needs the key of the owner, or a token';
-    api('POST /api/keys/codes', { summary: coding, scope: 'observe', answer: object({ path: string, expiresAt: number, publicUrl: stringOrNull }) }, (_parameters, caller) => {
-      // A page could otherwise make keys that outlast its own.
-      if (!caller.authenticated || caller.name.startsWith(BROWSER)) throw new RouteError(403, 'key-needed', 'only the owner, or who has a token, can let browsers in');
-      const token = caller.scopes.has('owner') ? null : caller.tokenId;
-      if (token === undefined) throw new RouteError(403, 'key-needed', 'at this address a browser needs a token. Create one with: aep token create');
-      const { code, expiresAt } = keys.createCode(token);
-      // No cache knows this address, so the browser asks us for the page. Another program may have left its own page in the cache.
-      return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt, publicUrl: publicUrls[0] ?? null };
-    });
+  const codesSummary = '`path` of the page with a code that lets one browser in. Needs the key of the owner, or a token';
+  api('POST /api/keys/codes', { summary: codesSummary, scope: 'observe', answer: object({ path: string, expiresAt: number, publicUrl: stringOrNull }) }, (_parameters, caller) => {
+    // A page could otherwise make keys that outlast its own.
+    if (!caller.authenticated || caller.name.startsWith(BROWSER)) throw new RouteError(403, 'key-needed', 'only the owner, or a caller with a token, can let browsers in');
+    const token = caller.scopes.has('owner') ? null : caller.tokenId;
+    if (token === undefined) throw new RouteError(403, 'key-needed', 'at this address a browser needs a token. Create one with: aep token create');
+    const { code, expiresAt } = keys.createCode(token);
+    // No cache knows this address, so the browser asks us for the page. Another program may have left its own page in the cache.
+    return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt, publicUrl: publicUrls[0] ?? null };
+  });
 
-    const trade = { summary: 'lets a browser in that has a code from `/api/keys/codes`. Its public key is for ECDSA on P-256, as SPKI in base64', scope: 'open', body: object({ code: string, publicKey: string, name: string }), answer: object({ id: string }), status: 201 } as const;
-    api('POST /api/keys', trade, async (_parameters, _caller, c) => {
-      const origin = originOf(c);
-      const { code, publicKey, name } = await readStrings(c, 'code', 'publicKey', 'name');
-      const key = await keys.add(code, { name: name.slice(0, MAX_NAME_CHARS), origin, publicKey });
-      if (key === undefined) throw new RouteError(403, 'invalid-code', 'this address was used before or has expired. Get a new one with: aep console');
-      const response = json({ id: key.id }, 201);
-      response.headers.set('clear-site-data', '"cache"');
-      return response;
-    });
+  const trade = { summary: 'lets a browser in that has a code from `/api/keys/codes`. Its public key is for ECDSA on P-256, as SPKI in base64', scope: 'open', body: object({ code: string, publicKey: string, name: string }), answer: object({ id: string }), status: 201 } as const;
+  api('POST /api/keys', trade, async ({ body }, _caller, c) => {
+    const origin = originOf(c);
+    const { code, publicKey, name } = readStrings(body, 'code', 'publicKey', 'name');
+    const key = await keys.add(code, { name: name.slice(0, MAX_NAME_CHARS), origin, publicKey });
+    if (key === undefined) throw new RouteError(403, 'invalid-code', 'this address was used before or has expired. Get a new one with: aep console');
+    return json({ id: key.id }, 201, { 'clear-site-data': '"cache"' });
+  });
 
-    api('POST /api/keys/nonces', { summary: 'a `nonce` that a browser signs to get a token', scope: 'open', answer: object({ nonce: string }) }, () => ({ nonce: keys.createNonce() }));
+  api('POST /api/keys/nonces', { summary: 'a `nonce` that a browser signs to get a token', scope: 'open', answer: object({ nonce: string }) }, () => ({ nonce: keys.createNonce() }));
 
-    const signIn = { summary: 'a token for a browser that signed its `id`, the `nonce` and its origin, one per line', scope: 'open', parameters: { id: ID }, body: object({ nonce: string, signature: string }), answer: object({ token: string }) } as const;
-    api('POST /api/keys/{id}/tokens', signIn, async ({ id }, _caller, c) => {
-      const origin = originOf(c);
-      const { nonce, signature } = await readStrings(c, 'nonce', 'signature');
-      const token = await keys.signIn({ id, nonce, origin, signature });
-      // A browser deletes a key that is not known. It must keep one whose nonce has only expired, as after a restart.
-      if (token === undefined && keys.list().some((key) => key.id === id)) throw new RouteError(403, 'invalid-signature', 'the nonce has expired, or the signature is wrong. Sign a new nonce');
-      if (token === undefined) throw new RouteError(403, 'unknown-key', 'the collector does not know this key. Get a new address with: aep console');
-      return { token };
-    });
+  const signIn = { summary: 'a token for a browser that signed its `id`, the `nonce` and its origin, one per line', scope: 'open', parameters: { id: ID }, body: object({ nonce: string, signature: string }), answer: object({ token: string }) } as const;
+  api('POST /api/keys/{id}/tokens', signIn, async ({ id, body }, _caller, c) => {
+    const origin = originOf(c);
+    const { nonce, signature } = readStrings(body, 'nonce', 'signature');
+    const token = await keys.signIn({ id, nonce, origin, signature });
+    // A browser deletes a key that is not known. It must keep one whose nonce has only expired, as after a restart.
+    if (token === undefined && keys.list().some((key) => key.id === id)) throw new RouteError(403, 'invalid-signature', 'the nonce has expired, or the signature is wrong. Sign a new nonce');
+    if (token === undefined) throw new RouteError(403, 'unknown-key', 'the collector does not know this key. Get a new address with: aep console');
+    return { token };
+  });
 
-    // Last, since it would also match the paths above.
-    api('DELETE /api/keys/{id}', { summary: 'takes the rights of a browser away', scope: 'owner', parameters: { id: ID }, answer: anyObject }, async ({ id }) => {
-      if ((await keys.remove([id])) === 0) throw new RouteError(404, 'unknown-key', 'no browser has this key. aep keys lists them');
-      return {};
-    });
+  // Last, since it would also match the paths above.
+  api('DELETE /api/keys/{id}', { summary: 'takes the rights of a browser away', scope: 'owner', parameters: { id: ID }, answer: anyObject }, async ({ id }) => {
+    if ((await keys.remove([id])) === 0) throw new RouteError(404, 'unknown-key', 'no browser has this key. aep keys lists them');
+    return {};
+  });
 
-    return {
-      start(url) {
-        origins.add(new URL(localUrl(url)).origin);
-        isStarted = true;
-      },
-      async foreignWorker() {
-        const removed = await keys.remove();
-        if (removed > 0) log.warn({ browsers: removed }, 'another program has used the address of the page while this collector was not running, so browsers need a new address: aep console');
-      },
-    };
+  return {
+    start(url) {
+      origins.add(new URL(localUrl(url)).origin);
+      isStarted = true;
+    },
+    async foreignWorker() {
+      const removed = await keys.remove();
+      if (removed > 0) log.warn({ browsers: removed }, 'another program has used the address of the page while this collector was not running, so browsers need a new address: aep console');
+    },
   };
-}
-
-/** Returns members of the body, which must be strings. Throws RouteError `invalid-body`. */
-async function readStrings<Name extends string>(c: Context, ...names: readonly Name[]): Promise<Readonly<Record<Name, string>>> {
-  const body = await jsonBody(c);
-  const wrong = names.find((name) => typeof body[name] !== 'string');
-  if (wrong !== undefined) throw new RouteError(400, 'invalid-body', `${wrong} must be a string`);
-  return body as Readonly<Record<Name, string>>;
 }
 
 /** Returns what a browser may do: what the owner may, or the token that let it in. Undefined if that token was removed. */

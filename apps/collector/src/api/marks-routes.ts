@@ -5,7 +5,7 @@ import { defined } from '@aepkit/envelope/internal';
 import type { History, HistoryReader } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';
-import { jsonBody, sessionKey } from './parameters.js';
+import { sessionKey } from './parameters.js';
 import { lengthOfWait } from './trend-routes.js';
 
 const MAX_NAME_CHARS = 100;
@@ -28,9 +28,9 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
 
 /** Adds routes that store notes of people: names, pins, and what they have seen. */
 export function marksRoutes(api: AddRoute, history: History): void {
-  api('PUT /api/seen', { summary: 'marks everything up to a time as seen', scope: 'control', body: object({ at: number }), answer: object({ seenAt: number }) }, async (_parameters, _caller, c) => {
-    const { at } = await jsonBody(c);
-    if (typeof at !== 'number' || !(at >= 0 && at <= Date.now() + 1000)) throw invalid('at is a time that has passed, in milliseconds since 1970');
+  api('PUT /api/seen', { summary: 'marks everything up to a time as seen', scope: 'control', body: object({ at: number }), answer: object({ seenAt: number }) }, async ({ body: { at } }) => {
+    // The clock of the browser may be a second ahead.
+    if (typeof at !== 'number' || !(at >= 0 && at <= Date.now() + 1000)) throw invalid('at must be a time that has passed, in milliseconds since 1970');
     await history.setNote('seenAt', Math.floor(at));
     return { seenAt: at };
   });
@@ -40,12 +40,11 @@ export function marksRoutes(api: AddRoute, history: History): void {
     body: object({ name: optional(stringOrNull), pinned: optional(boolean), seenAt: optional(number) }),
     answer: object({ name: stringOrNull, pinned: boolean, seenAt: number }),
   } as const;
-  api('PUT /api/sessions/{key}/marks', change, async ({ key }, _caller, c) => {
+  api('PUT /api/sessions/{key}/marks', change, async ({ key, body: { name, pinned, seenAt } }) => {
     const [session] = await history.sessions({ key });
     if (session === undefined) throw new RouteError(404, 'unknown-session', 'there is no such session');
-    const { name, pinned, seenAt } = await jsonBody(c);
-    if (name !== undefined && name !== null && (typeof name !== 'string' || name.trim() === '' || name.length > MAX_NAME_CHARS)) throw invalid(`name has 1 to ${MAX_NAME_CHARS} characters, or is null`);
-    if (pinned !== undefined && typeof pinned !== 'boolean') throw invalid('pinned is true or false');
+    if (name !== undefined && name !== null && (typeof name !== 'string' || name.trim() === '' || name.length > MAX_NAME_CHARS)) throw invalid(`name must have 1 to ${MAX_NAME_CHARS} characters, or be null`);
+    if (pinned !== undefined && typeof pinned !== 'boolean') throw invalid('pinned must be true or false');
     if (seenAt !== undefined && (typeof seenAt !== 'number' || Math.abs(seenAt) > Number.MAX_SAFE_INTEGER)) throw invalid('seenAt must be milliseconds since 1970');
     const marks = defined({ name: name?.trim() ?? name, pinned, seenAt: seenAt && Math.floor(seenAt) });
     await history.mark(key, marks);

@@ -4,7 +4,7 @@ import type { HistoryReader, StoredRow } from '@aepkit/history';
 
 import { Slices } from '../slices.js';
 
-/** Bars of an overview. */
+/** Number of bars across the width of an overview. */
 const BARS = 345;
 /** A time in which the agent did nothing takes at most this part of the time in which it worked. */
 const GAP_PART = 0.08;
@@ -20,11 +20,13 @@ export async function overviewOfSession(history: HistoryReader, session: number,
   const waits = requests.map(({ askedAt, settledAt, outcome }) => [askedAt, outcome === 'open' ? null : settledAt] as const);
   const axis = axisOf(busy.length === 0 ? [[calls[0]?.startedAt ?? lastAt, lastAt]] : busy, waits.map(([from, until]) => [from, until ?? now]));
   const bars = new Map<number, [calls: number, failed: number]>();
+  // A segment is the part of the axis between two of its points.
+  const startOf = (index: number): number => axis[index]?.[0] ?? Infinity;
   let segment = 0;
   for (const { startedAt, outcome } of calls) {
-    while (segment < axis.length - 2 && startOf(axis, segment + 1) <= startedAt) segment += 1;
+    while (segment < axis.length - 2 && startOf(segment + 1) <= startedAt) segment += 1;
     // Calls of helpers can come out of order.
-    while (segment > 0 && startOf(axis, segment) > startedAt) segment -= 1;
+    while (segment > 0 && startOf(segment) > startedAt) segment -= 1;
     const bar = Math.min(BARS - 1, Math.floor(placeIn(axis, segment, startedAt) * BARS));
     const sums = bars.get(bar) ?? [0, 0];
     bars.set(bar, [sums[0] + 1, sums[1] + (outcome === 'failed' ? 1 : 0)]);
@@ -70,15 +72,13 @@ function withoutWaits([begin, to]: Span, waits: readonly Span[]): Span[] {
   return [...parts, [from, to]];
 }
 
-function startOf(axis: Timeline['axis'], segment: number): number {
-  return axis[segment]?.[0] ?? Infinity;
-}
-
+/** Returns where a time of a segment is on the axis, from 0 to 1. */
 function placeIn(axis: Timeline['axis'], segment: number, time: number): number {
   const [[from, start] = [0, 0], [to, end] = [0, 1]] = axis.slice(segment, segment + 2);
   return start + Math.min(1, Math.max(0, (time - from) / Math.max(1, to - from))) * (end - start);
 }
 
+/** Returns some columns of all rows that a session has in a table. */
 async function readAll<Table extends 'turns' | 'calls' | 'requests', Column extends keyof StoredRow<Table>>(history: HistoryReader, table: Table, session: number, columns: readonly (Column | 'number')[]): Promise<readonly Pick<StoredRow<Table>, Column | 'number'>[]> {
   const rows: Pick<StoredRow<Table>, Column | 'number'>[] = [];
   const slices = new Slices();

@@ -10,7 +10,7 @@ export interface Parameter<T> extends Schema<T> {
   readonly description: string;
   /** A list is one text with commas, instead of one text for each item. */
   readonly hasCommas?: boolean;
-  /** Gets what the request has under this name. Throws RouteError. */
+  /** Parses the strings that the request has under this name. Throws RouteError. */
   readonly read: (texts: readonly string[], name: string) => T;
 }
 
@@ -21,7 +21,7 @@ export type Parameters = Readonly<Record<string, Parameter<unknown>>>;
 export function whole(description: string, min = 0, max: number = Number.MAX_SAFE_INTEGER): Parameter<number> & Optional {
   const read = ([text = '']: readonly string[], name: string): number => {
     const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
-    if (!(value >= min && value <= max)) throw invalid(`${name} is a whole number from ${min} to ${max}`);
+    if (!(value >= min && value <= max)) throw invalid(`${name} must be a whole number from ${min} to ${max}`);
     return value;
   };
   return { description, json: { type: 'integer', minimum: min, maximum: max }, isOptional: true, read };
@@ -41,7 +41,7 @@ export function texts(description: string): Parameter<readonly string[]> & Optio
 export function choice<T extends string>(description: string, names: readonly T[]): Parameter<T> & Optional {
   const read = ([text]: readonly string[], name: string): T => {
     const found = names.find((each) => each === text);
-    if (found === undefined) throw invalid(`${name} is one of ${names.join(', ')}`);
+    if (found === undefined) throw invalid(`${name} must be one of ${names.join(', ')}`);
     return found;
   };
   return { description, json: { type: 'string', enum: names }, isOptional: true, read };
@@ -79,8 +79,8 @@ export function withDefault<T>(parameter: Parameter<T>, value: NoInfer<T>): Para
 }
 
 /** Number of rows in an answer. */
-export function limit(max: number, usual: number): Parameter<number> {
-  return withDefault(whole('most rows in the answer', 1, max), usual);
+export function limit(max: number, byDefault: number): Parameter<number> {
+  return withDefault(whole('most rows in the answer', 1, max), byDefault);
 }
 
 /** `key` of a session in the path. */
@@ -94,7 +94,7 @@ export interface SessionCursor {
   readonly search?: number;
 }
 
-/** Parameter with a {@link SessionCursor}. */
+/** Parameter with a {@link SessionCursor}: its two or three numbers, with `_` between them. */
 export const sessionCursor: Parameter<SessionCursor> & Optional = {
   description: '`next` of the answer before',
   json: { type: 'string' },
@@ -120,12 +120,22 @@ function invalid(detail: string): RouteError {
   return new RouteError(400, 'invalid-parameter', detail);
 }
 
+/** Members of a JSON object that were not checked yet. */
+export type Body = Readonly<Record<string, unknown>>;
+
 const MAX_BODY_BYTES = 65_536;
 
 /** Returns the body of a request, which must be a JSON object. Throws RouteError `invalid-body`. */
-export async function jsonBody(c: Context, maxBytes: number = MAX_BODY_BYTES): Promise<Readonly<Record<string, unknown>>> {
+export async function jsonBody(c: Context, maxBytes: number = MAX_BODY_BYTES): Promise<Body> {
   const text = Number(c.req.header('content-length') ?? Infinity) > maxBytes ? '' : await c.req.text();
   const value = ignoreErrors((): unknown => JSON.parse(text));
   if (isObject(value)) return value;
   throw new RouteError(400, 'invalid-body', `the body must be a JSON object, with a content-length of at most ${maxBytes}`);
+}
+
+/** Returns a body whose named members are strings. Throws RouteError `invalid-body` if one is not. */
+export function readStrings<Name extends string>(body: Body, ...names: readonly Name[]): Readonly<Record<Name, string>> {
+  const wrong = names.find((name) => typeof body[name] !== 'string');
+  if (wrong !== undefined) throw new RouteError(400, 'invalid-body', `${wrong} must be a string`);
+  return body as Readonly<Record<Name, string>>;
 }

@@ -7,17 +7,17 @@ import { RouteError } from '@aepkit/endpoint';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/envelope/internal';
 import type { History, StoredRow } from '@aepkit/history';
-import { type Hub, HubError, type PeerConnection, type Sink } from '@aepkit/hub';
-import type { Context } from 'hono';
+import { type Hub, HubError, type PeerConnection } from '@aepkit/hub';
 
-import type { AddRoute } from './api.js';
-import { choice, inPath, jsonBody, limit, sessionKey, text, whole, withDefault } from './parameters.js';
+import { callbackSink } from '../hooks/approvals.js';
+import type { AddRoute, CollectorContext } from './api.js';
+import { choice, inPath, limit, sessionKey, text, whole, withDefault } from './parameters.js';
 import { eventFor, SETTLED, viewSessions, visibleTo } from './views.js';
 
 /** A real session has one source, or a few. With more, an attacker could hide the real one. */
 const MAX_SOURCES = 20;
 /** Maximum number of questions of one millisecond that a list has. */
-const MAX_AT_ONCE = 200;
+const MAX_PER_MILLISECOND = 200;
 /** Answers with an `idempotency-key` that are remembered. */
 const MAX_REMEMBERED = 1000;
 const STATES = ['open', 'settled'] as const;
@@ -30,13 +30,13 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
     answer: object({ now: number, requests: list(QUESTION), next: optional(number) }),
   } as const;
   api('GET /api/requests', questions, async ({ state, before, limit }, reader) => {
-    const settled = state === 'settled';
-    const outcomes = settled ? SETTLED : ['open'];
-    const rest = before === undefined ? {} : settled ? { until: before } : { since: before + 1 };
-    const page = await history.rows('requests', { outcomes, ...rest, order: settled ? 'descending' : 'ascending', limit });
+    const outcomes = state === 'settled' ? SETTLED : ['open'];
+    const latestFirst = { order: 'descending', until: before } as const;
+    const oldestFirst = { order: 'ascending', since: before === undefined ? undefined : before + 1 } as const;
+    const page = await history.rows('requests', { outcomes, limit, ...(state === 'settled' ? latestFirst : oldestFirst) });
     const next = page[limit - 1]?.askedAt;
     // `next` is a time, so a page has all questions of its last millisecond.
-    const last = next === undefined ? [] : await history.rows('requests', { outcomes, since: next, until: next + 1, limit: MAX_AT_ONCE });
+    const last = next === undefined ? [] : await history.rows('requests', { outcomes, since: next, until: next + 1, limit: MAX_PER_MILLISECOND });
     const rows = [...page.filter(({ askedAt }) => askedAt !== next), ...last];
     return { now: Date.now(), next, requests: await Promise.all(rows.map((row) => withQuestion(history, row, reader))) };
   });
@@ -46,17 +46,16 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
     summary: 'answers a question, such as `{"answer":{"option":"allow"}}`. 409 `settled` if another answer came first', scope: 'control',
     parameters: { key: sessionKey, event: inPath(text('`event` of the question')) }, body: object({ answer: anyObject }), answer: object({ outcome: anyObject }),
   } as const;
-  api('POST /api/sessions/{key}/requests/{event}/answer', answering, async ({ key, event }, principal, c) => {
-    const given = { history, hub, principal, name: 'aepkit', key, event, answer: await readAnswer(c) };
+  api('POST /api/sessions/{key}/requests/{event}/answer', answering, async ({ key, event, body: { answer } }, principal, c) => {
+    if (!isObject(answer)) throw new RouteError(400, 'invalid-answer', 'the body must be {"answer":{…}}');
+    const given = { history, hub, principal, name: 'aepkit', key, event, answer };
     const idempotencyKey = c.req.header('idempotency-key') ?? '';
     return { outcome: await (idempotencyKey === '' ? answerRequest(given) : answerOnce(remembered, idempotencyKey, given)) };
   });
 }
 
 /** An answer to a question, and who gives it. */
-export interface GivenAnswer {
-  readonly history: History;
-  readonly hub: Hub;
+export interface GivenAnswer extends Pick<CollectorContext, 'history' | 'hub'> {
   readonly principal: Principal;
   /** Name of the sender. The question has it as `answeredBy` afterwards. */
   readonly name: string;
@@ -79,7 +78,7 @@ function answerOnce(remembered: BoundedMap<Promise<CommandOutcome>>, idempotency
 
 /** Returns how a question was settled, and by whom. Undefined if the history does not say so yet. */
 async function firstAnswer({ id, time }: AepEvent, { history, key, principal }: GivenAnswer): Promise<object | undefined> {
-  const rows = await history.rows('requests', { session: key, since: Date.parse(time), limit: MAX_AT_ONCE });
+  const rows = await history.rows('requests', { session: key, since: Date.parse(time), limit: MAX_PER_MILLISECOND });
   const row = rows.find(({ event, outcome }) => event === id && outcome !== 'open');
   return row && visibleTo(principal, { outcome: row.outcome, answer: row.answer, by: row.answeredBy, via: row.answeredVia, at: row.settledAt });
 }
@@ -119,24 +118,10 @@ async function withQuestion(history: History, row: StoredRow<'requests'>, reader
   return { ...visibleTo(reader, row), agent: session?.agent, name: session?.name, folder: session?.folder, question: question ?? null };
 }
 
-async function readAnswer(c: Context): Promise<JsonObject> {
-  const { answer } = await jsonBody(c);
-  if (isObject(answer)) return answer;
-  throw new RouteError(400, 'invalid-answer', 'the body must be {"answer":{…}}');
-}
-
 /** Sends an answer as a client on a connection would: the agent's side decides whether it counts. */
 async function sendAnswer(request: AepEvent, { hub, principal, name, answer }: GivenAnswer): Promise<CommandOutcome> {
   const sender = createSender({ source: `aep://${name}/console`, agent: name });
-  const sink: Sink = {
-    write(batch) {
-      for (const { event } of batch.deliveries) sender.observe(event.event);
-      return true;
-    },
-    drained: () => Promise.resolve(),
-    exhausted: () => undefined,
-    close: () => sender.close(),
-  };
+  const sink = { ...callbackSink((event) => sender.observe(event)), close: () => sender.close() };
   const peer: PeerConnection = { id: createId(), principal, role: 'consumer', send: () => false };
   const connection = hub.connect({ sink, principal, peer });
   try {

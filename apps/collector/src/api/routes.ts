@@ -1,28 +1,47 @@
-import type { History } from '@aepkit/history';
+import { type Lifecycle, RouteError } from '@aepkit/endpoint';
+import { backgroundTimers, within } from '@aepkit/envelope/internal';
+import { HistoryError, type HistoryReader } from '@aepkit/history';
 
-import type { ApiPlugin } from './api.js';
-import { callRoute } from './call-route.js';
-import { afterCatchingUp } from './caught-up.js';
+import type { AddRoute, CollectorContext } from './api.js';
 import { changeRoutes } from './change-routes.js';
 import { hourRoute, seriesRoute } from './chart-routes.js';
 import { deletionRoutes } from './deletion-routes.js';
-import { exportRoute } from './export-route.js';
+import { exportRoute } from './export-import-routes.js';
 import { findRoutes } from './find-routes.js';
 import { marksRoutes, seenRoute } from './marks-routes.js';
 import { requestRoutes } from './request-routes.js';
-import { sessionRoutes } from './session-routes.js';
+import { callRoute, sessionRoutes } from './session-routes.js';
 import { trendRoutes } from './trend-routes.js';
 
 /** Longest wait of a request for turns, calls and the search, in milliseconds. */
 const CATCH_UP_MS = 5000;
 
-/** Returns the plug-in with the routes that read and change the history. Each file beside this one serves a subject. */
-export function historyRoutes(history: History): ApiPlugin {
-  return ({ api, hub }) => {
-    // In a database that several collectors share, another one may derive the rows, and this one cannot hurry it.
-    const current = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
-    for (const add of [sessionRoutes, callRoute, requestRoutes, findRoutes, trendRoutes, seriesRoute, hourRoute, seenRoute]) add(current, history, hub);
-    for (const add of [deletionRoutes, marksRoutes, exportRoute]) add(api, history);
-    return changeRoutes(api, history);
-  };
+/** Adds the routes that read and change the history. Each file beside this one serves a subject. */
+export function historyRoutes({ api, history, hub }: CollectorContext): Lifecycle {
+  // In a database that several collectors share, another one may derive the rows, and this one cannot hurry it.
+  const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
+  readingRoutes(caughtUp, history);
+  requestRoutes(caughtUp, history, hub);
+  for (const add of [deletionRoutes, marksRoutes, exportRoute]) add(api, history);
+  return changeRoutes(api, history);
+}
+
+/** Adds the routes that also work on a data folder without a collector. */
+export function readingRoutes(api: AddRoute, history: HistoryReader): void {
+  for (const add of [sessionRoutes, callRoute, findRoutes, trendRoutes, seriesRoute, hourRoute, seenRoute]) add(api, history);
+}
+
+/**
+ * Returns a function that adds routes whose answers have every Event that was acknowledged before the request. The history derives turns, calls and
+ * the search after a commit, so these routes wait for that. After `maxWaitMs`, they answer 503 `catching-up`.
+ */
+export function afterCatchingUp(api: AddRoute, history: HistoryReader, maxWaitMs: number): AddRoute {
+  return (name, declaration, handle) => api(name, declaration, async (parameters, caller, c) => {
+    const caughtUp = history.caughtUp('text' in parameters ? 'search' : 'rows').catch((error: unknown) => {
+      // If the disk is full, people need the list of sessions to delete some.
+      if (!(error instanceof HistoryError)) throw error;
+    });
+    if (await within(backgroundTimers, maxWaitMs, caughtUp.then(() => true))) return await handle(parameters, caller, c);
+    throw new RouteError(503, 'catching-up', 'the history still reads many new Events, as after an import or an upgrade. Try again in a moment', { 'retry-after': '1' });
+  });
 }

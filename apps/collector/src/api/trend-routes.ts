@@ -7,7 +7,7 @@ import { type EstimateCost, loadPrices } from '@aepkit/prices';
 import type { AddRoute } from './api.js';
 import { Calendar } from './days.js';
 import { choice, limit, text, whole, withDefault } from './parameters.js';
-import { byCost, noUsage, type UsageGroup, usageTable } from './usage-table.js';
+import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { checkKey, viewSessions, visibleTo } from './views.js';
 
 const MAX_ROWS = 1000;
@@ -16,7 +16,7 @@ const DEFAULT_DAYS = 7;
 /** Later dates do not sort as strings. */
 const MAX_TIME = Date.UTC(9999, 0);
 
-/** Groups of usage. Without a key, a reader cannot see folders. */
+/** For each value of `by`, the function that names the group of a usage. Days depend on the time zone of the request. */
 const KEYS = {
   day: undefined,
   model: ({ model }: TurnUsage) => model,
@@ -27,7 +27,7 @@ const KEYS = {
 } as const;
 
 /** Parameters that choose a period and its sessions. */
-export const PERIOD: Record<'since' | 'until' | 'session', ReturnType<typeof whole>> & Record<'zone' | 'agent' | 'folder', ReturnType<typeof text>> = {
+export const PERIOD = {
   since: whole('begin of the period, by default six days before the day of its end', 0, MAX_TIME),
   until: whole('end of the period, by default now', 0, MAX_TIME),
   zone: text('time zone of the days, such as `Europe/Berlin`, by default that of the collector'),
@@ -50,7 +50,7 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
     const days = by === 'day' ? calendar.daysOf(period.since, period.until) : [];
     const keyOf = KEYS[by] ?? (({ time }) => days.find(({ until }) => time < until)?.key ?? null);
     // The list of prices is large. Most collectors run for hours before a client asks for costs.
-    const table = await usageTable(history.usage(period), keyOf, await (prices ??= loadPrices()), by !== 'turn');
+    const table = await usageTable(history.usage(period), keyOf, await (prices ??= loadPrices()), { withModels: by !== 'turn' });
     // Some usage has no turn. The total has it too.
     const rows = table.rows.filter(({ example }) => by !== 'turn' || example.turn !== null);
     const answer = { since: period.since, until: period.until, zone: calendar.zone, by, total: table.total, groups: rows.length };
@@ -91,7 +91,7 @@ export function periodOf({ zone, until = Date.now(), since: given, ...query }: O
 
 function viewRow(row: UsageGroup | undefined): UsageSums & { readonly models: readonly (UsageSums & { readonly key: string | null })[] } {
   const models = Array.from(row?.models ?? [], ([key, { sums }]) => ({ key, ...sums }));
-  return { ...(row?.all.sums ?? noUsage()), models: models.sort(byCost) };
+  return { ...(row?.all ?? new UsageAdder()).sums, models: models.sort(byCost) };
 }
 
 /** Returns what tells a session or a turn from others. */

@@ -65,23 +65,25 @@ export const ROW_FILTERS = ['failed', 'repeated', 'slow'] as const;
 /** One of {@link ROW_FILTERS}. */
 export type RowFilter = (typeof ROW_FILTERS)[number];
 
-type Other = Extract<TurnRow, { readonly kind: 'gap' | 'request' }>;
+type GapOrQuestion = Extract<TurnRow, { readonly kind: 'gap' | 'request' }>;
 
 /** Returns the questions of a turn that were settled, and the gaps in its Events, by time. */
-export async function othersOf(history: HistoryReader, { key, count, activity }: SessionSummary, turn: number): Promise<readonly Other[]> {
+export async function gapsAndQuestions(history: HistoryReader, { key, count, activity }: SessionSummary, turn: number): Promise<readonly GapOrQuestion[]> {
   const requests = await history.rows('requests', { session: key, turn, outcomes: SETTLED });
-  const rows = requests.map((request): Other => ({ kind: 'request', at: request.askedAt, until: request.settledAt ?? request.askedAt, request }));
+  const rows = requests.map((request): GapOrQuestion => ({ kind: 'request', at: request.askedAt, until: request.settledAt ?? request.askedAt, request }));
   const [epoch, seq] = activity?.last ?? [0, 0];
   // Most sessions are complete, and have as many Events as positions.
   if (epoch === 0 && seq < count) return rows;
   const [row] = await history.rows('turns', { session: key, after: turn - 1, limit: 1 });
   const gaps = (await history.gaps(key)).filter(({ since, until }) => until >= (row?.startedAt ?? 0) && since <= (row?.endedAt ?? Infinity));
-  return [...rows, ...gaps.map(({ since, until, events }): Other => ({ kind: 'gap', at: since, until, events }))].sort((a, b) => a.at - b.at);
+  return [...rows, ...gaps.map(({ since, until, events }): GapOrQuestion => ({ kind: 'gap', at: since, until, events }))].sort((a, b) => a.at - b.at);
 }
 
 /** A call is slow from this length on, in milliseconds. */
 const SLOW_MS = 10_000;
+/** A time without calls has its own row from this length on, in milliseconds. */
 const PAUSE_MS = 300_000;
+/** A fold is one row for at least this many similar calls. */
 const MIN_FOLD = 3;
 /** Commands differ too much to share one row. */
 const COMMANDS = /bash|shell|exec|command|terminal/i;
@@ -106,7 +108,7 @@ export function countRows(calls: readonly CallOutline[]): Readonly<Record<RowFil
  * @param others questions and gaps, by time
  * @param open numbers of the first calls of folds whose calls have rows
  */
-export function rowsOf(calls: readonly CallOutline[], others: readonly Other[], only: readonly (RowFilter | 'asks')[] | undefined, open: ReadonlySet<number>): readonly TurnRow[] {
+export function rowsOf(calls: readonly CallOutline[], others: readonly GapOrQuestion[], only: readonly (RowFilter | 'asks')[] | undefined, open: ReadonlySet<number>): readonly TurnRow[] {
   if (only !== undefined) {
     const passed = calls.filter((call) => only.some((filter) => filter !== 'asks' && PASSES[filter](call))).map(rowOf);
     return only.includes('asks') ? [...others.filter(({ kind }) => kind === 'request'), ...passed].sort((a, b) => a.at - b.at) : passed;
@@ -114,35 +116,34 @@ export function rowsOf(calls: readonly CallOutline[], others: readonly Other[], 
   const rows: TurnRow[] = [];
   const left = [...others];
   let lastAt: number | undefined;
-  let run: CallOutline[] = [];
-  const endRun = (): void => {
-    const first = run.at(0);
-    if (first !== undefined && run.length >= MIN_FOLD) rows.push(foldOf(first, run));
-    if (first !== undefined && (run.length < MIN_FOLD || open.has(first.number))) for (const call of run) rows.push(rowOf(call));
-    run = [];
+  let similar: CallOutline[] = [];
+  const addSimilar = (): void => {
+    const first = similar.at(0);
+    if (first !== undefined && similar.length >= MIN_FOLD) rows.push(foldOf(first, similar));
+    if (first !== undefined && (similar.length < MIN_FOLD || open.has(first.number))) for (const call of similar) rows.push(rowOf(call));
+    similar = [];
   };
   for (const call of calls) {
-    const before = run.at(-1);
-    const other = left.at(0);
-    if (before === undefined || !continues(before, call) || (other !== undefined && other.at <= call.startedAt)) endRun();
-    for (let next = other; next !== undefined && next.at <= call.startedAt; [next] = left) {
-      left.shift();
-      rows.push(next);
-      lastAt = Math.max(lastAt ?? 0, next.until);
+    const before = similar.at(-1);
+    const [other] = left;
+    if (before === undefined || !continues(before, call) || (other !== undefined && other.at <= call.startedAt)) addSimilar();
+    while (left[0] !== undefined && left[0].at <= call.startedAt) {
+      lastAt = Math.max(lastAt ?? 0, left[0].until);
+      rows.push(...left.splice(0, 1));
     }
     if (lastAt !== undefined && call.startedAt - lastAt >= PAUSE_MS) rows.push({ kind: 'pause', at: lastAt, ms: call.startedAt - lastAt });
-    run.push(call);
+    similar.push(call);
     lastAt = Math.max(lastAt ?? 0, call.endedAt ?? call.startedAt);
   }
-  endRun();
+  addSimilar();
   return [...rows, ...left];
 }
 
-function foldOf({ number, startedAt }: CallOutline, run: readonly CallOutline[]): TurnRow {
-  const ms = run.reduce((sum, each) => sum + (each.ms ?? 0), 0);
-  const different = new Set(run.map((call) => (call.firstSame ?? call).number)).size;
+function foldOf({ number, startedAt }: CallOutline, similar: readonly CallOutline[]): TurnRow {
+  const ms = similar.reduce((sum, each) => sum + (each.ms ?? 0), 0);
+  const different = new Set(similar.map((call) => (call.firstSame ?? call).number)).size;
   // `withCalls` adds the calls, for the rows in sight only.
-  return { kind: 'fold', at: startedAt, number, count: run.length, different, ms, until: run.at(-1)?.endedAt ?? startedAt, calls: [] };
+  return { kind: 'fold', at: startedAt, number, count: similar.length, different, ms, until: similar.at(-1)?.endedAt ?? startedAt, calls: [] };
 }
 
 function rowOf({ number, startedAt }: CallOutline): TurnRow {

@@ -6,9 +6,9 @@ import type { EstimateCost } from '@aepkit/prices';
 /** A row of a table of usage. */
 export interface UsageGroup {
   readonly key: string | number | null;
-  readonly all: Adder;
+  readonly all: UsageAdder;
   /** The same by model, for usage with tokens. */
-  readonly models: Map<string | null, Adder>;
+  readonly models: Map<string | null, UsageAdder>;
   /** One of the usages in this row. */
   readonly example: TurnUsage;
 }
@@ -19,23 +19,23 @@ interface Cost {
 }
 
 /**
- * Adds up usage by a key. The dearest row comes first.
+ * Adds up usage by a key. The most expensive row comes first.
  *
  * @param usages by session and turn, as from `History.usage`
- * @param hasModels whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows
+ * @param withModels whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows
  */
-export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageGroup['key'], prices: EstimateCost, hasModels: boolean): Promise<{ total: UsageSums; rows: UsageGroup[] }> {
-  const total = new Adder();
+export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageGroup['key'], prices: EstimateCost, { withModels }: { withModels: boolean }): Promise<{ total: UsageSums; rows: UsageGroup[] }> {
+  const total = new UsageAdder();
   const rows = new Map<UsageGroup['key'], UsageGroup>();
   for await (const usage of usages) {
     const key = keyOf(usage);
-    const row: UsageGroup = rows.get(key) ?? { key, all: new Adder(), models: new Map(), example: usage };
+    const row: UsageGroup = rows.get(key) ?? { key, all: new UsageAdder(), models: new Map(), example: usage };
     rows.set(key, row);
     const cost = costOf(usage, prices);
     total.add(usage, cost);
     row.all.add(usage, cost);
-    if (!hasModels || (tokensOf(usage) === 0 && cost === undefined)) continue;
-    const model = row.models.get(usage.model) ?? new Adder();
+    if (!withModels || (tokensOf(usage) === 0 && cost === undefined)) continue;
+    const model = row.models.get(usage.model) ?? new UsageAdder();
     row.models.set(usage.model, model);
     model.add(usage, cost);
   }
@@ -49,23 +49,18 @@ export function costOf(usage: TurnUsage, estimateCost: EstimateCost): Cost | und
   return usd === undefined ? undefined : { usd, isEstimate: true };
 }
 
-/** Sorts the dearest first, then those with the most tokens. */
+/** Sorts the most expensive first, then those with the most tokens. */
 export function byCost(a: UsageSums, b: UsageSums): number {
   return (b.cost.usd ?? 0) - (a.cost.usd ?? 0) || tokensOf(b) - tokensOf(a) || b.turns - a.turns;
 }
 
-/** Returns the sums of no usage. */
-export function noUsage(): UsageSums {
-  return {
+/** Adds up usage, and counts each turn once. */
+export class UsageAdder {
+  readonly sums: UsageSums = {
     inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0,
     turns: 0, turnsWithoutTokens: 0, calls: 0,
     cost: { usd: null, estimatedUsd: 0, unpricedTokens: 0 },
   };
-}
-
-/** Adds up usage, and counts each turn once. */
-class Adder {
-  readonly sums: UsageSums = noUsage();
   #session = 0;
   #turn: number | null = null;
 

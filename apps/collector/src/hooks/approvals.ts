@@ -30,7 +30,8 @@ export interface ApprovalsParts {
 
 /** Result of a question that waited. With anything but `answered` the agent asks in its own terminal. */
 export interface ApprovalResult {
-  readonly held: 'answered' | 'expired' | 'released';
+  /** `released`: the agent has continued without our answer, or the collector stops. */
+  readonly outcome: 'answered' | 'expired' | 'released';
   readonly decision?: Decision;
 }
 
@@ -46,14 +47,7 @@ export interface PendingApproval {
  * Permission prompts that wait for an answer from elsewhere. For each agent there is one control target (AEP-0004 §7). It claims a session with
  * the first prompt that waits there.
  */
-export interface Approvals {
-  /** Returns until when a prompt of an agent may wait, in milliseconds since 1970; undefined if it may not, or there is no room. */
-  deadline(agent: string, waitMs: number): number | undefined;
-  /** Stores a call that may wait until `deadline`. Without `pending` there is nothing to wait for. Rejects as {@link HookIngest.take} does. */
-  take(record: HookRecord, deadline: number, principal: Principal): Promise<{ readonly events: readonly WireEvent[]; readonly pending?: PendingApproval }>;
-  /** Ends all waits without an answer. Commands reach nobody afterwards. */
-  close(): void;
-}
+export type Approvals = ReturnType<typeof createApprovals>;
 
 interface Pending {
   readonly agent: string;
@@ -66,13 +60,15 @@ interface Pending {
 }
 
 /** Creates {@link Approvals}. */
-export function createApprovals({ hub, hookIngest, times, instance, log }: ApprovalsParts): Approvals {
+export function createApprovals({ hub, hookIngest, times, instance, log }: ApprovalsParts) {
   /** By id of the request. */
   const open = new Map<string, Pending>();
+  /** The Event that has accepted or rejected a command, by the key of that command. */
   const acks = new BoundedMap<WireEvent>(MAX_ANSWERED_COMMANDS);
   const connections: Connection[] = [];
-  let taking = 0;
-  let closed = false;
+  /** Prompts that are not in `open` yet. They count for the limit, too. */
+  let beingStored = 0;
+  let isClosed = false;
 
   const end = (pending: Pending, result: ApprovalResult): void => {
     pending.cancelTimer();
@@ -81,12 +77,12 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
   };
 
   /** Ends a wait without an answer, and stores Events that say so, unless a hook closes the request first. */
-  const giveUp = (pending: Pending, held: 'expired' | 'released', eventsOf: (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[]): void => {
+  const giveUp = (pending: Pending, outcome: 'expired' | 'released', eventsOf: (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[]): void => {
     const { agent, request } = pending;
     const { id, session = '' } = request;
     if (pending.isAnswered || !open.has(id)) return;
     // The agent continues first: it must not wait for the disk.
-    end(pending, { held });
+    end(pending, { outcome });
     const isOpen = (adapter: HookAdapter): boolean => adapter.requests(session).some((request) => request.id === id);
     hookIngest.add({ agent, session }, (adapter) => (isOpen(adapter) ? eventsOf(adapter, request) : []), ADAPTER).catch((error: unknown) => {
       log.error({ agent, err: error }, 'cannot store that a question no longer waits for an answer');
@@ -113,6 +109,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
   const receive = async (agent: string, command: AepEvent): Promise<void> => {
     const { session = '' } = command;
     const key = dedupeKey(command);
+    /** Changes that have to be undone if the commit fails. */
     const made: { isNew?: true; answer?: Answer } = {};
     try {
       await hookIngest.add(
@@ -135,7 +132,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
         },
         ADAPTER,
       );
-      if (made.answer !== undefined) end(made.answer.pending, { held: 'answered', decision: made.answer.decision });
+      if (made.answer !== undefined) end(made.answer.pending, { outcome: 'answered', decision: made.answer.decision });
     } catch (error) {
       log.error({ agent, err: error }, 'cannot store the answer to a command');
       // Nobody has seen the ack, so the next delivery of the command is a new one.
@@ -148,18 +145,10 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
   };
 
   /** Ends waits whose request was closed by a later call: the agent has continued. */
-  const sink: Sink = {
-    write({ deliveries }) {
-      for (const { event } of deliveries) {
-        const pending = open.get(event.event.subject ?? '');
-        if (pending !== undefined && !pending.isAnswered) end(pending, { held: 'released' });
-      }
-      return true;
-    },
-    drained: () => Promise.resolve(),
-    exhausted: () => undefined,
-    close: () => undefined,
-  };
+  const sink = callbackSink(({ subject = '' }) => {
+    const pending = open.get(subject);
+    if (pending !== undefined && !pending.isAnswered) end(pending, { outcome: 'released' });
+  });
 
   const peers = new Map<string, PeerConnection>();
   for (const agent of times.keys()) {
@@ -171,7 +160,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
       instance,
       capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
       send(command) {
-        if (closed) return false;
+        if (isClosed) return false;
         // The ack has to come after the command, which is in the log when this returns.
         queueMicrotask(() => void receive(agent, command.event));
         return true;
@@ -184,19 +173,21 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
   }
 
   return {
-    deadline(agent, waitMs) {
+    /** Returns until when a prompt of an agent may wait, in milliseconds since 1970; undefined if it may not, or there is no room. */
+    deadline(agent: string, waitMs: number): number | undefined {
       const limit = times.get(agent);
-      return closed || limit === undefined || !(waitMs >= 1) || open.size + taking >= MAX_PENDING_APPROVALS ? undefined : Date.now() + Math.min(limit, waitMs);
+      return isClosed || limit === undefined || !(waitMs >= 1) || open.size + beingStored >= MAX_PENDING_APPROVALS ? undefined : Date.now() + Math.min(limit, waitMs);
     },
 
-    async take(record, deadline, principal) {
+    /** Stores a call that may wait until `deadline`. Without `pending` there is nothing to wait for. Rejects as {@link HookIngest.take} does. */
+    async take(record: HookRecord, deadline: number, principal: Principal): Promise<{ readonly events: readonly WireEvent[]; readonly pending?: PendingApproval }> {
       const { agent } = record;
       const connection = peers.get(agent);
-      taking++;
+      beingStored++;
       try {
         const events = await hookIngest.take(record, { principal, ...(connection === undefined ? { via: 'adapter' } : { via: 'connection', connection }) });
         const request = events.find((wire) => isAnswerable(wire))?.event;
-        if (request === undefined || connection === undefined || closed) return { events };
+        if (request === undefined || connection === undefined || isClosed) return { events };
         const { promise: result, resolve: settle } = Promise.withResolvers<ApprovalResult>();
         const cancelTimer = after(backgroundTimers, Math.max(0, deadline - Date.now()), () => giveUp(pending, 'expired', askInTerminal));
         const pending: Pending = { agent, request, deadline, cancelTimer, settle, isAnswered: false };
@@ -208,13 +199,14 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
         };
         return { events, pending: { result, abandon } };
       } finally {
-        taking--;
+        beingStored--;
       }
     },
 
-    close() {
-      closed = true;
-      for (const pending of [...open.values()]) end(pending, { held: 'released' });
+    /** Ends all waits without an answer. Commands reach nobody afterwards. */
+    close(): void {
+      isClosed = true;
+      for (const pending of [...open.values()]) end(pending, { outcome: 'released' });
       for (const connection of connections) connection.close();
     },
   };
@@ -249,4 +241,13 @@ function answered(adapter: HookAdapter, { id, session = '', run }: AepEvent, ans
   const first = adapter.createEvent(session, { type: 'attention.answered', subject: id, run, cause: id, data: { answer: {}, via: 'oob' }, ...answer });
   const data = { resolution: 'answered', ...resolved };
   return [first, adapter.createEvent(session, { type: 'attention.resolved', subject: id, run, cause: first.event.id, data })];
+}
+
+/** Returns a sink for a consumer inside the collector. It is never full, and ignores gaps. */
+export function callbackSink(onEvent: (event: AepEvent) => void): Sink {
+  const write: Sink['write'] = ({ deliveries }) => {
+    for (const { event } of deliveries) onEvent(event.event);
+    return true;
+  };
+  return { write, drained: () => Promise.resolve(), exhausted: () => undefined, close: () => undefined };
 }

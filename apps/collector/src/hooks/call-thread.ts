@@ -18,6 +18,7 @@ async function read({ agent, bytes, options, settings }: LargeCall): Promise<Thr
   } catch (error) {
     if (!(error instanceof AdapterError)) throw error;
     const { code, path, message } = error;
+    // The message starts with `path: `, and the main thread adds that again.
     return { code, path, message: message.slice(path.length + 2) };
   }
 }

@@ -9,7 +9,7 @@ const MAX_KNOWN_CALLS = 10_000;
 /** Sessions that belong to a connection. The oldest are forgotten. */
 const MAX_CLAIMED_SESSIONS = 10_000;
 
-/** A record that would be rejected each time. */
+/** A record that would be rejected each time. A record is a hook call that was reduced to its capture level. */
 export interface RejectedRecord {
   /** Its place in the batch, from 0. */
   readonly index: number;
@@ -29,21 +29,9 @@ export interface RecordsTaken {
  * Stores hook calls as Events. Calls of one session are taken one after the other: hook commands are separate processes and overlap, and
  * positions are given in the order of arrival. A call with a key is stored once, also after a restart.
  *
- * Events come from `from`. A connection that is named there owns the session from then on: later Events of the session come from it, too.
+ * `from` is the sender of the Events. A connection that is named there owns the session from then on: later Events of the session come from it, too.
  */
-export interface HookIngest {
-  /** Checks the record of a call that was read elsewhere. Throws AdapterError `invalid-record`. */
-  parse(record: unknown): HookRecord;
-  /** Stores the Events of one call and returns them; none for a call that was stored before. Rejects with errors of adapter and hub. */
-  take(record: HookRecord, from: Ingress): Promise<readonly WireEvent[]>;
-  /**
-   * Takes records from elsewhere, in their order. Rejects if a record could be taken another time. Then all of them may be sent again: those
-   * that were stored are known.
-   */
-  takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken>;
-  /** Stores Events that do not come from a hook. `create` makes them at the next positions of the session. If it or the hub fails, none is stored. */
-  add(session: { readonly agent: string; readonly session: string }, create: (adapter: HookAdapter) => readonly WireEvent[] | Promise<readonly WireEvent[]>, from: Ingress): Promise<readonly WireEvent[]>;
-}
+export type HookIngest = ReturnType<typeof createHookIngest>;
 
 /** Parts of a {@link HookIngest}. */
 export interface HookIngestParts {
@@ -57,6 +45,8 @@ export interface HookIngestParts {
   readonly onRejected?: (agent: string) => void;
 }
 
+type CreateEvents = (adapter: HookAdapter) => readonly WireEvent[] | Promise<readonly WireEvent[]>;
+
 /** A record, and its place in the batch. */
 interface Indexed {
   readonly index: number;
@@ -64,7 +54,7 @@ interface Indexed {
 }
 
 /** Creates a {@link HookIngest}. */
-export function createHookIngest({ adapters, history, hub, onStored, onRejected }: HookIngestParts): HookIngest {
+export function createHookIngest({ adapters, history, hub, onStored, onRejected }: HookIngestParts) {
   const queues = new Map<string, Promise<unknown>>();
   const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
   const owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
@@ -88,12 +78,12 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
   };
 
   /** Makes Events at the next positions of a session and stores them, all or none. Returns those that the history did not have. */
-  const store = async (adapter: HookAdapter, session: string, create: () => readonly WireEvent[] | Promise<readonly WireEvent[]>, from: Ingress): Promise<readonly WireEvent[]> => {
+  const store = async (adapter: HookAdapter, session: string, create: CreateEvents, from: Ingress): Promise<readonly WireEvent[]> => {
     try {
       await restore(adapter, session);
-      const events = await create();
+      const events = await create(adapter);
       if (events.length === 0) return events;
-      const owned = nameOf(adapter.agent, session);
+      const owned = keyOf(adapter.agent, session);
       if (from.connection !== undefined) owners.set(owned, from.connection);
       const connection = owners.touch(owned);
       const { admissions } = await hub.ingest(events, connection === undefined ? from : { principal: from.principal, via: 'connection', connection });
@@ -110,7 +100,7 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
 
   const isKnown = async (adapter: HookAdapter, record: HookRecord): Promise<boolean> => {
     if (record.key === undefined) return false;
-    if (knownCalls.has(nameOf(record.key, record.session))) return true;
+    if (knownCalls.has(keyOf(record.key, record.session))) return true;
     const first = adapter.identityOf(record);
     return first !== undefined && (await history.has(first.source, first.id));
   };
@@ -118,13 +108,13 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
   /** Returns the records of a session that were not stored before. */
   const newOnes = async (adapter: HookAdapter, calls: readonly Indexed[]): Promise<readonly Indexed[]> => {
     const fresh = new Map<string | Indexed, Indexed>();
-    let seen = false;
+    let hasLaterStored = false;
     for (const call of calls.toReversed()) {
       const { record } = call;
-      if (await isKnown(adapter, record)) seen = true;
+      if (await isKnown(adapter, record)) hasLaterStored = true;
       // A call that said nothing new left no trace in the log. If a later call was stored, so was this one, and by now it could look like
       // news: the request that made it silent may be closed. Of two copies in one batch, the first one counts.
-      else if (!(seen && mayBeSilent(record))) {
+      else if (!(hasLaterStored && mayBeSilent(record))) {
         fresh.delete(record.key ?? call);
         fresh.set(record.key ?? call, call);
       }
@@ -140,7 +130,7 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
     try {
       const events = await store(adapter, session, () => calls.flatMap(({ record }) => adapter.place(record)), from);
       for (const { record } of calls) {
-        if (record.key !== undefined) knownCalls.set(nameOf(record.key, session), true);
+        if (record.key !== undefined) knownCalls.set(keyOf(record.key, session), true);
         onStored?.(record);
       }
       for (const event of events) taken.events.push(event);
@@ -153,14 +143,14 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
 
   const takeCalls = async (calls: readonly Indexed[], from: Ingress): Promise<RecordsTaken> => {
     const taken: RecordsTaken = { events: [], known: 0, rejected: [] };
-    for (const run of runsOf(calls)) {
-      const { agent, session } = run[0].record;
+    for (const group of groupBySession(calls)) {
+      const { agent, session } = group[0].record;
       const adapter = adapterOf(agent);
       await inOrder(session, async () => {
         // Which calls are known depends on the source of the session.
         await restore(adapter, session);
-        const fresh = await newOnes(adapter, run);
-        taken.known += run.length - fresh.length;
+        const fresh = await newOnes(adapter, group);
+        taken.known += group.length - fresh.length;
         await storeCalls(adapter, fresh, from, taken);
       });
     }
@@ -173,15 +163,21 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
   };
 
   return {
+    /** Checks the record of a call that was read elsewhere. Throws AdapterError `invalid-record`. */
     parse,
 
-    async take(record, from) {
+    /** Stores the Events of one call and returns them; none for a call that was stored before. Rejects with errors of adapter and hub. */
+    async take(record: HookRecord, from: Ingress): Promise<readonly WireEvent[]> {
       const { events, rejected } = await takeCalls([{ index: 0, record }], from);
       if (rejected[0] !== undefined) throw rejected[0].error;
       return events;
     },
 
-    async takeAll(records, from) {
+    /**
+     * Takes records from elsewhere, in their order. Rejects after a temporary error. Then all of them may be sent again: those
+     * that were stored are known.
+     */
+    async takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken> {
       const invalid: RejectedRecord[] = [];
       const calls: Indexed[] = [];
       for (const [index, value] of records.entries()) {
@@ -198,14 +194,15 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
       return { ...taken, rejected };
     },
 
-    add({ agent, session }, create, from) {
+    /** Stores Events that do not come from a hook. `create` makes them at the next positions of the session. If it or the hub fails, none is stored. */
+    add({ agent, session }: Pick<HookRecord, 'agent' | 'session'>, create: CreateEvents, from: Ingress): Promise<readonly WireEvent[]> {
       const adapter = adapterOf(agent);
-      return inOrder(session, () => store(adapter, session, () => create(adapter), from));
+      return inOrder(session, () => store(adapter, session, create, from));
     },
   };
 }
 
-function nameOf(name: string, session: string): string {
+function keyOf(name: string, session: string): string {
   return `${name} ${session}`;
 }
 
@@ -215,15 +212,15 @@ function isFinal(error: unknown): error is RejectedRecord['error'] {
   return error instanceof AdapterError || error instanceof EnvelopeError;
 }
 
-/** Returns neighbours of one session together: they need one commit. */
-function runsOf(calls: readonly Indexed[]): (readonly [Indexed, ...Indexed[]])[] {
-  const runs: [Indexed, ...Indexed[]][] = [];
+/** Groups calls of the same session that follow each other. Each group needs only one commit. */
+function groupBySession(calls: readonly Indexed[]): (readonly [Indexed, ...Indexed[]])[] {
+  const groups: [Indexed, ...Indexed[]][] = [];
   for (const call of calls) {
-    const run = runs.at(-1);
-    if (run?.[0].record.session === call.record.session && run[0].record.agent === call.record.agent) run.push(call);
-    else runs.push([call]);
+    const group = groups.at(-1);
+    if (group?.[0].record.session === call.record.session && group[0].record.agent === call.record.agent) group.push(call);
+    else groups.push([call]);
   }
-  return runs;
+  return groups;
 }
 
 /**

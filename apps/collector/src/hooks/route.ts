@@ -1,24 +1,28 @@
 import { addAbortListener } from 'node:events';
 import type { ServerResponse } from 'node:http';
+import { dirname } from 'node:path';
 
 import type { Principal } from '@aepkit/access';
 import { bodyReader } from '@aepkit/binding-http/server';
 import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/emitter/hooks';
 import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
+import { createOwnerToken, localUrl, removeOwnerToken, writeOwnerToken } from '@aepkit/endpoint/owner-token';
 import { ignoreErrors, isCapture, own } from '@aepkit/envelope/internal';
+import { makeFolder } from '@aepkit/spool/files';
 import type { Context } from 'hono';
 
 import type { LiveSettings } from '../live-settings.js';
-import type { LiveTokens } from '../transcripts/live-tokens.js';
+import type { LiveTokens } from '../transcripts/live-transcripts.js';
 import type { ApprovalResult, Approvals, PendingApproval } from './approvals.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
+import { hookKeyFile, hookProof, isSameProof } from './proof.js';
 import { type HookSpools, parseLine } from './spools.js';
 
 /** Media type of records, one per line: calls that a hook command has reduced to their capture level. */
 const RECORDS_TYPE = 'application/x-ndjson';
 /** Header of a call whose hook command can wait for an answer: for how long, in milliseconds. */
-const HOLD_HEADER = 'aep-hold';
+const WAIT_HEADER = 'aep-hold';
 /** Header with the key of a new call. Deliveries from a spool do not have it. */
 const KEY_HEADER = 'idempotency-key';
 
@@ -46,9 +50,9 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
   const takePayload: TakeBody = async (c, adapter, bytes, principal) => {
     const isLarge = bytes.length > LARGE_CALL_BYTES;
     const payload = isLarge ? undefined : decoded(() => parsePayload(bytes));
-    await spools.ahead();
+    await spools.flush();
     const mayWait = isLarge || adapter.question(payload) !== undefined;
-    const deadline = mayWait ? approvals.deadline(adapter.agent, Number(c.req.header(HOLD_HEADER))) : undefined;
+    const deadline = mayWait ? approvals.deadline(adapter.agent, Number(c.req.header(WAIT_HEADER))) : undefined;
     const level = c.req.header('aep-capture');
     // An unknown level counts as `none`, so that a mistake never shows more.
     const ceiling = level === undefined || isCapture(level) ? level : 'none';
@@ -66,17 +70,17 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
     if (lines.at(-1) === '') lines.pop();
     if (lines.length > maxRecords) throw new RouteError(413, 'too-large', `a request has at most ${maxRecords} records`);
     const records = lines.map(parseLine);
-    if (c.req.header(KEY_HEADER) !== undefined) await spools.ahead();
-    const waitMs = Number(c.req.header(HOLD_HEADER));
+    if (c.req.header(KEY_HEADER) !== undefined) await spools.flush();
+    const waitMs = Number(c.req.header(WAIT_HEADER));
     if (waitMs > 0 && records.length === 1) {
       const deadline = approvals.deadline(agent, waitMs);
       // Such a record says already that its request can be answered here.
-      if (deadline === undefined) throw new RouteError(412, 'not-held', `this call cannot wait here; send it without ${HOLD_HEADER}`);
+      if (deadline === undefined) throw new RouteError(412, 'not-held', `this call cannot wait here; send it without ${WAIT_HEADER}`);
       return approvals.take(hookIngest.parse(records[0]), deadline, principal);
     }
     const { events, known, rejected } = await hookIngest.takeAll(records, { principal, via: 'adapter' });
-    const refused = rejected.map(({ index, error }) => ({ line: index + 1, error: error.code, detail: error.message }));
-    return json({ accepted: events.length, known, refused }, 202);
+    const errors = rejected.map(({ index, error }) => ({ line: index + 1, error: error.code, detail: error.message }));
+    return json({ accepted: events.length, known, refused: errors }, 202);
   };
 
   return async (c, principal) => {
@@ -88,6 +92,7 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
       throw new RouteError(415, 'unsupported-media-type', `the body is a hook payload in application/json, or records in ${RECORDS_TYPE}`, { connection: 'close' });
     }
     const takeBody = type === RECORDS_TYPE ? takeRecords : takePayload;
+    /** Undefined until the whole body was read. */
     let storing: ReturnType<TakeBody> | undefined;
     // This releases the memory of the body before the request waits for an answer.
     const taken = await bodies.take(c, (bytes) => (storing = takeBody(c, adapter, bytes, principal))).catch((error: unknown) => {
@@ -98,7 +103,9 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
     });
     if (taken instanceof Response) return taken;
     const accepted = taken.events.length;
-    return taken.pending === undefined ? json({ accepted }, 202) : json({ accepted, ...(await resultOf(c, taken.pending)) }, 200);
+    if (taken.pending === undefined) return json({ accepted }, 202);
+    const { outcome, decision } = await resultOf(c, taken.pending);
+    return json({ accepted, held: outcome, decision }, 200);
   };
 }
 
@@ -120,4 +127,37 @@ function resultOf(c: Context, { result, abandon }: PendingApproval): Promise<App
   // The hook command ends unless this interim response tells it that waiting is worth it (RFC 9110 §15.2).
   (c.env as { readonly outgoing?: ServerResponse }).outgoing?.writeProcessing();
   return result;
+}
+
+/**
+ * Creates the secrets by which hook commands recognise this collector: a key for this run, and the access tokens.
+ *
+ * @param tokens returns the hashes of the access tokens, for hook commands that cannot read the key
+ */
+export function createHookKeys(tokens: () => readonly string[], publicUrls: readonly string[]) {
+  const key = createOwnerToken();
+  const ports = new Set(publicUrls.map((url) => new URL(url).port));
+  let file: string | undefined;
+  return {
+    /** Returns the answer to the `ask` of a hook command, or `undefined` if the sender does not know a secret or means another port. */
+    answer(ask: string, host: string): string | undefined {
+      const nonce = /^([0-9A-Z]{26}) /.exec(ask)?.[1];
+      if (nonce === undefined || !URL.canParse(`http://${host}`) || !ports.has(new URL(`http://${host}`).port)) return undefined;
+      return [key, ...tokens()].map((secret) => hookProof({ secret, host, nonce })).find((proof) => isSameProof(proof.ask, ask))?.answer;
+    },
+    /** Writes the key where the hook commands of this user look for it. Rejects if the file cannot be written. */
+    async write(address: string): Promise<void> {
+      // Hook commands connect to exactly this address: another user may listen on the same port of another address, such as [::1].
+      const url = new URL(localUrl(address));
+      ports.add(url.port);
+      const place = hookKeyFile(url);
+      makeFolder(dirname(place));
+      await writeOwnerToken(place, { url: url.origin, token: key, pid: process.pid });
+      file = place;
+    },
+    /** Removes the file. Never rejects. */
+    async remove(): Promise<void> {
+      if (file !== undefined) await removeOwnerToken(file, key);
+    },
+  };
 }

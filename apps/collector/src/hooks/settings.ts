@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 
 import { collectorSettings, type CollectorValues } from '@aepkit/config';
-import { EndpointError } from '@aepkit/endpoint';
+import { EndpointError, explained } from '@aepkit/endpoint';
 import { errorCode } from '@aepkit/spool/files';
 
 import { captureOptions } from './capture-options.js';
@@ -11,12 +11,9 @@ const MAX_WAIT_S = 3600;
 
 /** Returns the options of adapters. Throws EndpointError `config-unreadable`. */
 export function captureOf(values: CollectorValues): ReturnType<typeof captureOptions> {
-  try {
-    return captureOptions(values);
-  } catch (error) {
-    const start = errorCode(error) === undefined ? '' : 'cannot read redact-file: ';
-    throw new EndpointError('config-unreadable', start + (error as Error).message, { cause: error });
-  }
+  // Only errors of the file system have a code.
+  const reasonOf = (error: Error): string => (errorCode(error) === undefined ? error.message : `cannot read redact-file: ${error.message}`);
+  return explained('config-unreadable', 'invalid setting', () => captureOptions(values), reasonOf);
 }
 
 /** Settings of capture. They can change while the collector runs. */

@@ -6,22 +6,18 @@ import { join } from 'node:path';
 import type { Principal } from '@aepkit/access';
 import { collectorSettings } from '@aepkit/config';
 import { hookFolder } from '@aepkit/config/folders';
-import { type EndpointLog, errorResponse, type RouteHandler } from '@aepkit/endpoint';
+import { createApp, type EndpointLog, type RouteHandler } from '@aepkit/endpoint';
 import { systemTimers, within } from '@aepkit/envelope/internal';
 import { makeFolder } from '@aepkit/spool/files';
 import { getRequestListener } from '@hono/node-server';
-import { Hono } from 'hono';
 
-import { readError } from '../read-error.js';
+import { readError } from '../api/api.js';
 
 /** Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher waits for a second. */
 const MAX_CLOSE_MS = 1000;
 
 /** Only the owner can enter the folder of the socket, so there is no token, Host or Origin to check. */
 const OWNER: Principal = { name: 'owner', scopes: new Set(['emit'] as const), authenticated: true };
-
-/** Stops taking new calls on a socket, and settles when those that have begun are answered. */
-export type CloseSocket = () => Promise<void>;
 
 /**
  * Returns the hook folders of a collector: that of its data folder, and the default one if it has the default port. That is where people's agents
@@ -36,17 +32,13 @@ export function hookFolders(data: string, url: string): readonly string[] {
  * Listens on the socket of a hook folder for `POST /hooks/{agent}`, and for nothing else. A socket that is there is replaced: this collector holds the
  * lock of the data folder, so the one that left it is gone.
  *
+ * Returns a function that stops taking new calls, and settles when those that have begun are answered.
  * Returns undefined on Windows, and if the system does not allow it. Then hook commands use the port, or put their calls into the spool.
  */
-export async function openHookSocket(folder: string, handle: RouteHandler, log: EndpointLog): Promise<CloseSocket | undefined> {
+export async function openHookSocket(folder: string, handle: RouteHandler, log: EndpointLog): Promise<(() => Promise<void>) | undefined> {
   if (process.platform === 'win32') return undefined;
-  const app = new Hono();
+  const app = createApp(readError, (error) => log.error({ err: error }, 'a hook call failed'));
   app.post('/hooks/:agent', (c) => handle(c, OWNER));
-  app.onError((error, c) => {
-    const response = errorResponse(c, error, readError);
-    if (response.status === 500) log.error({ err: error }, 'a hook call failed');
-    return response;
-  });
   const answer = getRequestListener(app.fetch, { overrideGlobalObjects: false });
   const server = createServer((request, response) => void answer(request, response));
   const path = join(folder, 'socket');

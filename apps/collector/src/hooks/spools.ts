@@ -47,13 +47,13 @@ export class HookSpools {
   async watch(folders: readonly string[]): Promise<void> {
     this.#folders = folders;
     while (!this.#closing.signal.aborted) {
-      await this.ahead(1);
+      await this.flush({ maxTries: 1 });
       await delay(backgroundTimers, POLL_MS, this.#closing.signal);
     }
   }
 
-  /** Waits until the calls that wait are stored, or cannot be for the moment. Direct calls must not overtake them, nor each other. Never rejects. */
-  ahead(maxTries: number = MAX_TRIES): Promise<void> {
+  /** Stores the calls in the spools, as far as that is possible now. Direct calls must not overtake them, nor each other. Never rejects. */
+  flush({ maxTries = MAX_TRIES } = {}): Promise<void> {
     return this.#inOrder(async () => {
       for (const path of this.#folders) await this.#drain(path, maxTries);
     });
@@ -72,7 +72,7 @@ export class HookSpools {
   /** Settles after the delivery that runs. */
   close(): Promise<void> {
     this.#closing.abort();
-    return this.ahead();
+    return this.flush();
   }
 
   async #drain(path: string, maxTries: number): Promise<void> {

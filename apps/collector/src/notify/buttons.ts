@@ -11,8 +11,9 @@ const MAX_BUTTONS = 1000;
 /** A connection to ntfy is replaced after this time: one that broke during sleep never ends. */
 const CONNECTION_MS = 60_000;
 const RECONNECT_MS = 5000;
+/** Body of a button, as it arrives in the topic for answers. */
 const TOKEN = /\{"token":"([\w-]{43})"\}/g;
-/** More than the body of one button. */
+/** End of a chunk that is searched again with the next one. It is longer than the body of a button. */
 const OVERLAP_CHARS = 100;
 
 /** Buttons in notifications. Each has a token that does one thing, once, within an hour. Tokens end with the collector. */

@@ -19,7 +19,7 @@ export class SendError extends Error {
   /** Whether another attempt may work. */
   readonly isTemporary: boolean;
 
-  constructor(message: string, isTemporary = false) {
+  constructor(message: string, { isTemporary = false } = {}) {
     super(message);
     this.isTemporary = isTemporary;
   }
@@ -84,11 +84,11 @@ async function post(url: string, { headers, body, signal }: { headers: Record<st
   const init = { method: 'POST', headers: { 'content-type': 'application/json', ...headers }, body, redirect: 'manual', signal: AbortSignal.any([signal, timeout]) } as const;
   const response = await fetch(url, init).catch((error: unknown) => {
     const cause = timeout.aborted ? `no answer in ${TIMEOUT_MS / 1000} s` : (errorCode((error as Error).cause) ?? 'no connection');
-    throw new SendError(`cannot reach ${host}: ${cause}. Check the address and your network`, true);
+    throw new SendError(`cannot reach ${host}: ${cause}. Check the address and your network`, { isTemporary: true });
   });
   await response.body?.cancel().catch(() => undefined);
   const isTemporary = response.status === 429 || response.status >= 500;
-  if (!response.ok) throw new SendError(`${host} answered ${response.status}. ${isTemporary ? 'Try again later' : remedy}`, isTemporary);
+  if (!response.ok) throw new SendError(`${host} answered ${response.status}. ${isTemporary ? 'Try again later' : remedy}`, { isTemporary });
 }
 
 const DESKTOP_REMEDY = 'Start aepkit on your desktop, not over SSH. Linux needs the package libnotify-bin or libnotify';

@@ -34,26 +34,28 @@ export function note(reason: Message['reason'], title: string, text: string): Me
 }
 
 /** Returns the message for an occasion, and the ids of the options that its buttons may choose. */
-export async function compose(history: Pick<History, 'event'>, occasion: Occasion, withText: boolean): Promise<{ readonly message: Message; readonly options: readonly string[] }> {
+export async function compose(history: Pick<History, 'event'>, occasion: Occasion, values: { readonly 'notify-text': boolean }): Promise<{ readonly message: Message; readonly options: readonly string[] }> {
   const { reason, activity, name } = occasion;
   const agent = (await AGENTS.get(activity.agent)?.())?.hookSettings.title ?? shortName(activity.agent);
   const session = shortName(name ?? overviewOf(activity, Date.now()).name);
-  const { state, deed, content, options } = await detailsOf(history, occasion);
-  const whole = withText ? visibleText(content.slice(0, MAX_CHARS + 1)) : '';
+  const { titleEnd, action, content, options } = await detailsOf(history, occasion);
+  const whole = values['notify-text'] ? visibleText(content.slice(0, MAX_CHARS + 1)) : '';
   const shown = whole.slice(0, MAX_CHARS).split('\n', MAX_LINES).join('\n');
   const isCut = shown !== whole;
-  const summary = `${agent} ${deed}.`;
+  const summary = `${agent} ${action}.`;
   const text = [summary, shown, isCut ? '… The page shows the rest.' : ''].filter((line) => line !== '').join('\n').toWellFormed();
   return {
-    message: { ...note(reason, `${session}${state}`, summary), text, agent: activity.agent, session: activity.session },
+    message: { ...note(reason, `${session}${titleEnd}`, summary), text, agent: activity.agent, session: activity.session },
     // The beginning of a command can look harmless.
     options: isCut ? options.filter((option) => option === 'deny') : options,
   };
 }
 
 interface Details {
-  readonly state: string;
-  readonly deed: string;
+  /** Follows the name of the session in the title. */
+  readonly titleEnd: string;
+  /** Follows the name of the agent in the summary. */
+  readonly action: string;
   readonly content: string;
   readonly options: readonly string[];
 }
@@ -62,8 +64,8 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
   if (occasion.reason !== 'asks-you') {
     const { startedAt, error, answer } = occasion.turn;
     const length = formatDuration(occasion.since - startedAt);
-    if (occasion.reason === 'failed') return { state: ' failed', deed: `stopped with an error after ${length}`, content: error ?? '', options: [] };
-    return { state: ': your turn', deed: `finished after ${length}`, content: answer ?? '', options: [] };
+    if (occasion.reason === 'failed') return { titleEnd: ' failed', action: `stopped with an error after ${length}`, content: error ?? '', options: [] };
+    return { titleEnd: ': your turn', action: `finished after ${length}`, content: answer ?? '', options: [] };
   }
   const { kind, tool, event, respondVia } = occasion.request;
   // The request has only the beginning of the question.
@@ -71,8 +73,8 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
   const isPermission = kind === 'permission';
   const offered = isPermission && respondVia === 'control' && Array.isArray(options) ? options.map((option) => (option as { id?: unknown } | null)?.id) : [];
   return {
-    state: ' asks you',
-    deed: isPermission ? `wants to use ${shortName(tool ?? 'a tool')}` : 'has a question',
+    titleEnd: ' asks you',
+    action: isPermission ? `wants to use ${shortName(tool ?? 'a tool')}` : 'has a question',
     content: typeof prompt === 'string' ? readPermission(prompt).what : '',
     options: ['allow', 'deny'].filter((option) => offered.includes(option)),
   };

@@ -1,17 +1,45 @@
 import { setMaxListeners } from 'node:events';
+import { isDeepStrictEqual } from 'node:util';
 
 import type { CollectorValues } from '@aepkit/config';
-import { type EndpointLog, RouteError } from '@aepkit/endpoint';
+import { anyObject, list, object, string, stringOrNull } from '@aepkit/console/schemas';
+import { type Lifecycle, RouteError } from '@aepkit/endpoint';
 import { backgroundTimers, delay } from '@aepkit/envelope/internal';
-import type { History } from '@aepkit/history';
-import type { Hub } from '@aepkit/hub';
 
+import type { CollectorContext } from '../api/api.js';
+import { readStrings } from '../api/parameters.js';
 import { answerRequest } from '../api/request-routes.js';
 import { Buttons } from './buttons.js';
 import { type Channel, channelsOf, SendError } from './channels.js';
 import { compose, type Message, note } from './message.js';
 import { type Occasion, occasionsOf, watchOccasions } from './occasions.js';
-import { isQuietTime } from './settings.js';
+import { isQuietTime, NOTIFY_KEYS } from './settings.js';
+
+/** Notifies a person when an agent needs them, and adds the routes under `/api/notifications`. */
+export function notifications({ api, history, hub, settings, log }: CollectorContext): Lifecycle {
+  let notifier = new Notifier(settings.current(), { history, hub, log });
+  settings.onChange((values) => {
+    if (NOTIFY_KEYS.every((key) => isDeepStrictEqual(values[key], settings.current()[key]))) return;
+    // The old buttons end, too: a person may change the topic because others know it.
+    notifier.close();
+    notifier = new Notifier(values, { history, hub, log });
+  });
+
+  const results = object({ results: list(object({ channel: string, error: stringOrNull })) });
+  api('POST /api/notifications/test', { summary: 'sends a notification in each way that the settings turn on', scope: 'owner', answer: results }, async () => {
+    // A person who has just edited the file wants to test that.
+    await settings.reload();
+    return { results: await notifier.test() };
+  });
+
+  const pressing = { summary: 'presses a button of a notification. Its `token` works once', scope: 'open', body: object({ token: string }), answer: anyObject } as const;
+  api('POST /api/notifications/answer', pressing, async ({ body }) => {
+    await notifier.buttons.press(readStrings(body, 'token').token);
+    return {};
+  });
+
+  return { close: () => notifier.close() };
+}
 
 const MINUTE_MS = 60_000;
 const MAX_PER_MINUTE = 20;
@@ -23,11 +51,7 @@ const SENDER = 'aepkit-notification';
 const PRINCIPAL = { name: SENDER, scopes: new Set(['observe', 'control'] as const), authenticated: true };
 
 /** Parts of the collector that {@link Notifier} needs. */
-export interface NotifierParts {
-  readonly history: History;
-  readonly hub: Hub;
-  readonly log: EndpointLog;
-}
+type NotifierParts = Pick<CollectorContext, 'history' | 'hub' | 'log'>;
 
 /** Sends notifications with one state of the settings. */
 export class Notifier {
@@ -73,9 +97,9 @@ export class Notifier {
   }
 
   async #notify(occasion: Occasion): Promise<void> {
-    const { 'notify-text': withText, 'public-url': [publicUrl] } = this.#values;
+    const { 'public-url': [publicUrl] } = this.#values;
     if (!(await this.#waitUntilDue(occasion))) return;
-    const { message, options } = await compose(this.#parts.history, occasion, withText);
+    const { message, options } = await compose(this.#parts.history, occasion, this.#values);
     const url = publicUrl && new URL(`/s/${occasion.key}`, publicUrl).href;
     await Promise.all(this.#channels.map((channel) => {
       const buttons = options.flatMap((option) => this.#answerButton(channel, occasion, option));
@@ -85,7 +109,7 @@ export class Notifier {
 
   /** Waits for the delay. A question also waits for the end of quiet hours, or of a flood. Returns false if nothing is to be sent. */
   async #waitUntilDue(occasion: Occasion): Promise<boolean> {
-    for (let waitMs = this.#values['notify-delay-ms']; await this.#lasts(waitMs, occasion); waitMs = MINUTE_MS) {
+    for (let waitMs = this.#values['notify-delay-ms']; await this.#isStillNeededAfter(waitMs, occasion); waitMs = MINUTE_MS) {
       const now = new Date();
       this.#sentAt = this.#sentAt.filter((time) => Math.abs(now.getTime() - time) < MINUTE_MS);
       if (this.#sentAt.length < MAX_PER_MINUTE && !isQuietTime(this.#values['notify-quiet'], now)) {
@@ -98,7 +122,7 @@ export class Notifier {
   }
 
   /** Waits, and returns whether the session still needs a person for the same reason. */
-  async #lasts(waitMs: number, occasion?: Occasion): Promise<boolean> {
+  async #isStillNeededAfter(waitMs: number, occasion?: Occasion): Promise<boolean> {
     if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
     if (occasion === undefined) return true;
     const [summary] = await this.#parts.history.sessions({ key: occasion.key });
@@ -108,7 +132,7 @@ export class Notifier {
   async #deliver(channel: Channel, message: Message, occasion?: Occasion): Promise<void> {
     const { signal } = this.#closing;
     for (const waitMs of ATTEMPTS_MS) {
-      if (waitMs > 0 && !(await this.#lasts(waitMs, occasion))) return;
+      if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, occasion))) return;
       try {
         await channel.send(message, signal);
         return;

@@ -18,6 +18,7 @@ export type Occasion = {
 const MAX_AGE_MS = 600_000;
 /** A hook that starts the collector reports something from just before the start. */
 const START_MS = 10_000;
+/** Shortest time between two reads of the changes, in milliseconds. */
 const PAUSE_MS = 250;
 const MAX_KNOWN = 10_000;
 

@@ -24,16 +24,16 @@ export function checkNotifySettings(values: CollectorValues): void {
   if (ntfy !== undefined) {
     const topic = TOPIC_URL.exec(ntfy)?.[1] ?? '';
     check('notify-ntfy', topic !== '', 'must be the URL of a topic with up to 56 letters, digits and dashes, such as https://ntfy.sh/TOPIC');
-    checkUrl('notify-ntfy', ntfy, hasButtons || token !== undefined);
+    checkUrl('notify-ntfy', ntfy, { getsSecrets: hasButtons || token !== undefined });
     check('notify-ntfy', !hasButtons || topic.length >= MIN_SECRET_CHARS, `needs a topic of at least ${MIN_SECRET_CHARS} random characters, since its readers can press the buttons`);
   }
   if (webhook !== undefined) {
-    checkUrl('notify-webhook', webhook, hasButtons);
+    checkUrl('notify-webhook', webhook, { getsSecrets: hasButtons });
     check('notify-webhook-secret', signingKey(values).length >= MIN_SECRET_CHARS, `must have at least ${MIN_SECRET_CHARS} bytes. Create one with: openssl rand -hex 16`);
   }
 }
 
-function checkUrl(key: NotifyKey, text: string, getsSecrets: boolean): void {
+function checkUrl(key: NotifyKey, text: string, { getsSecrets }: { getsSecrets: boolean }): void {
   const url = URL.parse(text);
   check(key, url !== null && /^https?:$/.test(url.protocol) && url.username === '' && url.password === '', 'must be an http or https URL, without a user and a password');
   check(key, !getsSecrets || url.protocol === 'https:' || isLoopbackHost(url.hostname), 'must use https, because it gets tokens');

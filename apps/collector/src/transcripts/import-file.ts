@@ -28,7 +28,7 @@ export interface TranscriptParts {
   readonly hookIngest: Pick<HookIngest, 'add'>;
   readonly history: Pick<History, 'events' | 'has' | 'sessions' | 'deletedPosition'>;
   /** Waits until hook calls in the spools are stored, so that the import sees them. */
-  readonly ahead: () => Promise<void>;
+  readonly flushSpools: () => Promise<void>;
 }
 
 /** Options of {@link importFile}. */

@@ -7,7 +7,7 @@ import { setFlagsFromString } from 'node:v8';
 import { findTranscripts, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { FoundTranscripts, ImportProgress } from '@aepkit/console/schemas';
 import type { EndpointLog } from '@aepkit/endpoint';
-import { replaceFile } from '@aepkit/spool/files';
+import { errorCode, replaceFile } from '@aepkit/spool/files';
 
 import { importedFile } from '../data-folder.js';
 import { importFile, isQuiet, startOf, type TranscriptParts } from './import-file.js';
@@ -23,16 +23,7 @@ export interface ImportQuery {
 }
 
 /** Imports the past of agents. One import runs at a time. */
-export interface Imports {
-  /** Returns what an import would read. */
-  find(query: ImportQuery): Promise<readonly FoundTranscripts[]>;
-  /** Starts an import. Returns undefined if one is running. */
-  start(query: ImportQuery): ImportProgress | undefined;
-  /** Returns the state of the latest import since the collector started. */
-  progress(): ImportProgress | undefined;
-  /** Ends the import after the Events that it is storing. */
-  stop(): Promise<void>;
-}
+export type Imports = ReturnType<typeof createImports>;
 
 /** Names of the agents whose transcripts can be imported. */
 export const IMPORTABLE: readonly string[] = [...TRANSCRIPT_FORMATS.keys()];
@@ -43,15 +34,15 @@ const DATED_FILES = 200;
 const NOTHING_YET = { sessions: 0, turns: 0, calls: 0, answers: 0, inputTokens: 0, outputTokens: 0, events: 0, unknownLines: 0, unknownVersions: [] };
 
 /** Creates {@link Imports} for the data folder of a collector. */
-export function createImports(folder: string, parts: TranscriptParts, log: EndpointLog): Imports {
+export function createImports(folder: string, parts: TranscriptParts, log: EndpointLog) {
   let latest: ImportProgress | undefined;
   let stopping = new AbortController();
   let done = Promise.resolve();
 
   async function importAll({ from, since, project }: ImportQuery, progress: ImportProgress): Promise<void> {
     const { signal } = stopping;
-    await parts.ahead();
-    const read = await loadReadFiles(folder, project);
+    await parts.flushSpools();
+    const imported = await loadImportedFiles(folder, project);
     const files = (await Promise.all(from.map((agent) => writtenSince(agent, since)))).flat();
     progress.files = files.length;
     progress.bytes = sizeOf(files);
@@ -62,12 +53,13 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
         const onRead = (bytes: number): void => void (progress.bytesDone = before + bytes);
         // A file that the agent may still write is read again.
         const entry = isQuiet(file) ? file : whileRecent(file);
-        const result = read.has(file) ? 'done' : await importFile(file, parts, { totals: progress, signal, onRead, isWanted: isInside(project) }).catch((error: unknown) => {
-          if (!isFileError(error)) throw error;
+        const result = imported.has(file) ? 'done' : await importFile(file, parts, { totals: progress, signal, onRead, isWanted: isInside(project) }).catch((error: unknown) => {
+          // Only errors of the file system have an `errno`.
+          if (!(error instanceof Error && 'errno' in error)) throw error;
           progress.unreadable += 1;
-          log.warn({ path: file.path, code: error.code }, 'cannot read a transcript');
+          log.warn({ path: file.path, code: errorCode(error) }, 'cannot read a transcript');
         });
-        if (result === 'done') read.add(entry);
+        if (result === 'done') imported.add(entry);
         // The session of a helper can come later, so the helper gets a second try at the end.
         const isPutOff = result === 'orphan' && index < progress.files;
         if (isPutOff) files.push(file);
@@ -75,7 +67,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
         onRead(isPutOff ? 0 : file.bytes);
       }
     } finally {
-      await read.save();
+      await imported.save();
     }
   }
 
@@ -95,19 +87,23 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
   }
 
   return {
-    async find({ from, since, project }) {
-      const read = await loadReadFiles(folder, project);
-      return await Promise.all(from.map(async (agent) => describe(agent, await writtenSince(agent, since), read)));
+    /** Returns what an import would read. */
+    async find({ from, since, project }: ImportQuery): Promise<readonly FoundTranscripts[]> {
+      const imported = await loadImportedFiles(folder, project);
+      return await Promise.all(from.map(async (agent) => describe(agent, await writtenSince(agent, since), imported)));
     },
-    start(query) {
+    /** Starts an import. Returns undefined if one is running. */
+    start(query: ImportQuery): ImportProgress | undefined {
       if (latest?.state === 'running') return undefined;
       latest = { state: 'running', startedAt: Date.now(), endedAt: null, files: 0, filesDone: 0, bytes: 0, bytesDone: 0, unreadable: 0, error: null, ...NOTHING_YET };
       stopping = new AbortController();
       done = run(query, latest);
       return latest;
     },
+    /** Returns the state of the latest import since the collector started. */
     progress: () => latest,
-    stop() {
+    /** Ends the import after the Events that it is storing. */
+    stop(): Promise<void> {
       stopping.abort();
       return done;
     },
@@ -118,25 +114,21 @@ async function writtenSince(agent: string, since = 0): Promise<Transcript[]> {
   return (await findTranscripts(agent)).filter(({ modifiedAt }) => modifiedAt >= since);
 }
 
-async function describe(agent: string, files: readonly Transcript[], read: ReadFiles): Promise<FoundTranscripts> {
-  const fresh = files.filter((file) => !read.has(file) && (isQuiet(file) || !read.has(whileRecent(file))));
+async function describe(agent: string, files: readonly Transcript[], imported: ImportedFiles): Promise<FoundTranscripts> {
+  const fresh = files.filter((file) => !imported.has(file) && (isQuiet(file) || !imported.has(whileRecent(file))));
   const recentFiles = files.filter((file) => !isQuiet(file)).length;
   let since: number | null = null;
   for (const file of files.slice(0, DATED_FILES)) since = Math.min(since ?? Infinity, await startOf(file).catch(() => file.modifiedAt));
   return { agent, files: files.length, bytes: sizeOf(files), since, newFiles: fresh.length, newBytes: sizeOf(fresh), recentFiles };
 }
 
-/** Returns the entry in {@link ReadFiles} for a file that was read before it was quiet. */
+/** Returns the entry in {@link ImportedFiles} for a file that was read before it was quiet. */
 function whileRecent(file: Transcript): Transcript {
   return { ...file, path: `recent ${file.path}` };
 }
 
 function sizeOf(files: readonly Transcript[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0);
-}
-
-function isFileError(error: unknown): error is NodeJS.ErrnoException {
-  return error instanceof Error && 'errno' in error;
 }
 
 /** Returns whether a working folder is a project or lies in it. */
@@ -147,10 +139,10 @@ function isInside(project: string | undefined): (folder: string) => boolean {
 }
 
 /** Transcripts that were imported as they are now, so that the next import skips them. It is harmless to lose this list. */
-type ReadFiles = Awaited<ReturnType<typeof loadReadFiles>>;
+type ImportedFiles = Awaited<ReturnType<typeof loadImportedFiles>>;
 
 /** Reads that list in a data folder, for an import that may be limited to a project. */
-async function loadReadFiles(folder: string, project: string | undefined) {
+async function loadImportedFiles(folder: string, project: string | undefined) {
   const path = importedFile(folder);
   const digests = await readFile(path, 'utf8').then((text) => new Set(JSON.parse(text) as string[])).catch(() => new Set<string>());
   return {

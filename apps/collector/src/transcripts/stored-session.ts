@@ -22,9 +22,11 @@ export class StoredSession {
   readonly #reported = new Map<string, string>();
   /** For Events that are left out: the stored one that says the same. Others name it as their cause. */
   readonly #same = new Map<string, string>();
+  /** The name that hooks gave to a run, by its name in the transcript. */
   readonly #runs = new Map<string, string>();
   /** Runs with calls whose ids were not stored, as at the capture level `none`. */
   readonly #runsWithoutCallIds = new Set<string>();
+  /** Runs from hooks that the agent did not name. They are matched by their start. */
   readonly #namelessRuns: { readonly run: string; readonly time: number }[] = [];
   /** Whether Events of a turn were left out because hooks still report it. They may miss something. */
   hasOpenTurn = false;
@@ -47,9 +49,9 @@ export class StoredSession {
     if (this.#last === undefined && !events.some(({ type }) => type === 'session.started')) return undefined;
     const found: AepEvent[] = [];
     for (const event of events) {
-      const placed = this.#place(event);
+      const linked = this.#withStoredLinks(event);
       // Of a copy in another session, the original counts.
-      if (!this.#isReported(placed) && !(await this.#history.has(undefined, event.id))) found.push(placed);
+      if (!this.#isReported(linked) && !(await this.#history.has(undefined, event.id))) found.push(linked);
     }
     return found;
   }
@@ -66,8 +68,8 @@ export class StoredSession {
 
   #add(event: AepEvent): void {
     const { id, type, run, time } = event;
-    const unit = unitOf(event);
-    if (unit !== undefined) this.#reported.set(unit, id);
+    const meaning = meaningOf(event);
+    if (meaning !== undefined) this.#reported.set(meaning, id);
     else if (type.startsWith('tool.') && run !== undefined) this.#runsWithoutCallIds.add(run);
     if (run === undefined) return;
     this.#reported.set(`run ${run}`, id);
@@ -78,7 +80,7 @@ export class StoredSession {
     } else if (type.startsWith('run.') && run === this.#openRun) this.#openRun = undefined;
   }
 
-  #place(event: AepEvent): AepEvent {
+  #withStoredLinks(event: AepEvent): AepEvent {
     const { run, cause } = event;
     if (run === undefined) return event;
     if (event.type === 'run.started' && !this.#reported.has(`run ${run}`)) this.#joinByTime(run, timeMs(event.time));
@@ -97,8 +99,8 @@ export class StoredSession {
     if (type.endsWith('.run.error')) return false;
     // A plugin reports the tokens of its turns itself.
     if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
-    const unit = unitOf(event);
-    const reported = unit === undefined ? undefined : this.#reported.get(unit);
+    const meaning = meaningOf(event);
+    const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
     // Only hooks leave open whether a call has failed.
     if (type.endsWith('.tool.status')) return reported === undefined;
     if (reported !== undefined) this.#same.set(id, reported);
@@ -110,8 +112,9 @@ export class StoredSession {
 }
 
 /** Returns a name for what an Event says, which is the same for hooks and transcripts. */
-function unitOf({ type, run = '', time, data }: AepEvent): string | undefined {
+function meaningOf({ type, run = '', time, data }: AepEvent): string | undefined {
   if (type === 'session.started') return 'session';
+  // Compactions have no id, so those of the same minute count as one.
   if (type === 'session.compacted') return `compacted ${Math.round(timeMs(time) / 60_000)}`;
   if (type.endsWith('.run.usage')) return `usage ${run}`;
   if (type === 'run.started') return `start ${run}`;

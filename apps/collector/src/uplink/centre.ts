@@ -4,12 +4,13 @@ import { gzip } from 'node:zlib';
 
 import { isLoopbackHost } from '@aepkit/access';
 import type { CollectorValues } from '@aepkit/config';
-import { EndpointError } from '@aepkit/endpoint';
+import { explained } from '@aepkit/endpoint';
 import type { Capture, WireEvent } from '@aepkit/envelope';
 import { bearer, endpointUrl, parseRetryAfter, responseObject, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 import { readPrivateFile } from '@aepkit/spool/files';
 
-import { UPLINK_HEADER } from '../import-routes.js';
+/** Request header of an uplink: the id of its collector, the offset in its log before these Events, and the one after them. */
+export const UPLINK_HEADER = 'aep-uplink';
 
 const TIMEOUT_MS = 60_000;
 const MAX_DETAIL_CHARS = 200;
@@ -20,6 +21,7 @@ export interface UplinkSettings {
   readonly url: string;
   readonly token: string | undefined;
   readonly capture: Capture;
+  /** Whether people at the centre may answer the questions of agents here. */
   readonly answers: boolean;
 }
 
@@ -27,7 +29,7 @@ export interface UplinkSettings {
 export async function loadUplink(values: CollectorValues): Promise<UplinkSettings | undefined> {
   const { uplink, 'uplink-token-file': file, 'uplink-capture': capture, 'uplink-answers': answers } = values;
   if (uplink === undefined) return undefined;
-  try {
+  return await explained('config-unreadable', 'cannot use the uplink', async () => {
     const { protocol, hostname, origin, pathname } = endpointUrl(uplink);
     if (values.store !== undefined) throw new Error('collectors that share a database cannot have one. Remove uplink or store');
     // AEP-0003 §8.1 requires TLS between machines.
@@ -37,9 +39,7 @@ export async function loadUplink(values: CollectorValues): Promise<UplinkSetting
     // Throws if the token does not fit into a header.
     bearer(token);
     return { url: origin + pathname.replace(/\/?$/, '/'), token, capture, answers };
-  } catch (error) {
-    throw new EndpointError('config-unreadable', `cannot use the uplink: ${(error as Error).message}`, { cause: error });
-  }
+  });
 }
 
 /** The centre has not answered as expected. */
@@ -63,46 +63,40 @@ const ADVICE: Readonly<Record<number, string>> = {
   404: 'Check the URL, and update the collector there',
 };
 
-/** Client for the collector that an uplink sends to. Its methods reject with {@link CentreError}, or with the error of `fetch`. */
-export class Centre {
-  readonly #settings: UplinkSettings;
-  readonly #id: string;
-  readonly #signal: AbortSignal;
-
-  /** @param id identity of this collector */
-  constructor(settings: UplinkSettings, id: string, signal: AbortSignal) {
-    this.#settings = settings;
-    this.#id = id;
-    this.#signal = signal;
-  }
-
-  /** Returns the offset in our log up to which the centre has all Events. */
-  async offset(): Promise<number> {
-    const { offset } = await this.#request(`api/uplinks/${this.#id}`, 200);
-    if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) throw new CentreError('not-a-collector', 'it is not a collector. Check the URL');
-    return offset;
-  }
-
-  /** Sends the Events between two offsets. Resolves when the centre has stored them. */
-  async send(events: readonly WireEvent[], after: number, through: number): Promise<void> {
-    const body = await promisify(gzip)(events.map(({ json }) => `${json}\n`).join(''));
-    const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson', 'content-encoding': 'gzip', [UPLINK_HEADER]: `${this.#id} ${after} ${through}` };
-    await this.#request('api/import/events', 202, { method: 'POST', body }, headers);
-  }
-
-  #request(path: string, expected: number, init: RequestInit = {}, headers = {}): Promise<Readonly<Record<string, unknown>>> {
-    const { url, token } = this.#settings;
-    return withDeadline(systemTimers, TIMEOUT_MS, this.#signal, async (signal) => {
+/**
+ * Creates a client for the collector that an uplink sends to. Its methods reject with {@link CentreError}, or with the error of `fetch`.
+ *
+ * @param id identity of this collector
+ */
+export function centreClient({ url, token }: UplinkSettings, id: string, closing: AbortSignal) {
+  function request(path: string, expected: number, init: RequestInit = {}, headers = {}): Promise<Readonly<Record<string, unknown>>> {
+    return withDeadline(systemTimers, TIMEOUT_MS, closing, async (signal) => {
       const response = await fetch(url + path, { ...init, headers: { ...headers, ...bearer(token) }, redirect: 'error', signal });
       const { status } = response;
       const answer = await responseObject(response);
       if (status === expected) return answer;
-      const said = typeof answer.detail === 'string' ? answer.detail : response.statusText;
-      const detail = (token === undefined ? said : said.replaceAll(token, '[token]')).slice(0, MAX_DETAIL_CHARS);
+      const reason = typeof answer.detail === 'string' ? answer.detail : response.statusText;
+      const detail = (token === undefined ? reason : reason.replaceAll(token, '[token]')).slice(0, MAX_DETAIL_CHARS);
       // The centre names an invalid Event by its index. Any other 400 is about the request, so the same Events are tried again.
       const code = status === 413 || (status === 400 && answer.index !== undefined) ? 'events-rejected' : 'request-rejected';
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
       throw new CentreError(code, `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`, retryAfterMs);
     });
   }
+
+  return {
+    /** Returns the offset in our log up to which the centre has all Events. */
+    async offset(): Promise<number> {
+      const { offset } = await request(`api/uplinks/${id}`, 200);
+      if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) throw new CentreError('not-a-collector', 'it is not a collector. Check the URL');
+      return offset;
+    },
+
+    /** Sends the Events between two offsets. Resolves when the centre has stored them. */
+    async send(events: readonly WireEvent[], after: number, through: number): Promise<void> {
+      const body = await promisify(gzip)(events.map(({ json }) => `${json}\n`).join(''));
+      const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson', 'content-encoding': 'gzip', [UPLINK_HEADER]: `${id} ${after} ${through}` };
+      await request('api/import/events', 202, { method: 'POST', body }, headers);
+    },
+  };
 }

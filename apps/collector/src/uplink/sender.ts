@@ -1,14 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { UplinkState } from '@aepkit/console/schemas';
-import type { EndpointLog } from '@aepkit/endpoint';
+import { object, orNull, UPLINK_STATE, type UplinkState } from '@aepkit/console/schemas';
+import type { EndpointLog, Lifecycle } from '@aepkit/endpoint';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { backoffMs, delay, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import { gate } from '@aepkit/taxonomy';
 
+import type { CollectorContext } from '../api/api.js';
+import { choice } from '../api/parameters.js';
 import { Slices } from '../slices.js';
-import { Centre, CentreError, type UplinkSettings } from './centre.js';
+import { centreClient, CentreError, type UplinkSettings } from './centre.js';
+import type { RemoteAnswers } from './remote-answers.js';
 
 /** Limits of one request. The centre holds one from each uplink in memory. */
 const BATCH_EVENTS = 500;
@@ -53,7 +56,7 @@ function noteOf(url: string): string {
 export class UplinkSender {
   readonly #parts: SenderParts;
   readonly #closing = new AbortController();
-  readonly #centre: Centre;
+  readonly #centre: ReturnType<typeof centreClient>;
   readonly #done: Promise<void>;
   /** Offsets of the last Event that was acknowledged, and of the last one that was sent or left out. */
   #sent = 0;
@@ -64,7 +67,7 @@ export class UplinkSender {
 
   constructor(parts: SenderParts) {
     this.#parts = parts;
-    this.#centre = new Centre(parts.settings, parts.id, this.#closing.signal);
+    this.#centre = centreClient(parts.settings, parts.id, this.#closing.signal);
     this.#done = this.#run();
   }
 
@@ -94,12 +97,13 @@ export class UplinkSender {
     let isAgreed = false;
     while (!signal.aborted) {
       try {
-        if (!isAgreed) await this.#agree();
+        if (!isAgreed) await this.#agreeOnOffset();
         isAgreed = true;
         await this.#sendNext();
         this.#succeeded();
         if (this.#read < history.offset()) continue;
         await within(systemTimers, MAX_WAIT_MS, commits.wait(), signal);
+        // If the wait has ended without new Events, ask the centre for its offset again.
         isAgreed = this.#read < history.offset();
         await delay(systemTimers, GATHER_MS, signal);
       } catch (error) {
@@ -110,7 +114,8 @@ export class UplinkSender {
     stopListening();
   }
 
-  async #agree(): Promise<void> {
+  /** Continues from the lower one of the offsets that both sides have stored. */
+  async #agreeOnOffset(): Promise<void> {
     const { history, settings, log } = this.#parts;
     this.#sent = await sentOffset(history, settings);
     this.#read = this.#sent;
@@ -140,7 +145,7 @@ export class UplinkSender {
     this.#read = end;
   }
 
-  /** One Event that the centre rejects must not hold up all later ones. It goes with less content, so its session has no gap. */
+  /** One Event that the centre rejects must not hold up all later ones. It is sent with less content, so its session has no gap. */
   async #send(batch: readonly Outgoing[], through: number): Promise<void> {
     const [first] = batch;
     if (first === undefined) return;
@@ -192,4 +197,34 @@ function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'AbortError') return 'it did not answer in time';
   return error instanceof TypeError && error.cause instanceof Error ? error.cause.message || 'it does not accept connections' : error.message;
+}
+
+const POLL_MS = 20;
+
+/** Sends the history to the collector of a team, the centre, and adds `GET /api/uplink`. */
+export function uplink({ api, id, hub, history, settings, centre, log }: CollectorContext): Lifecycle | undefined {
+  let sender: UplinkSender | undefined;
+  let answers: RemoteAnswers | undefined;
+  const answer = object({ uplink: orNull(UPLINK_STATE) });
+  const parameters = { check: choice('asks the centre first, instead of reporting the last attempt', ['now']) };
+  api('GET /api/uplink', { summary: 'where this collector sends its history, how many Events wait, and why', scope: 'observe', parameters, answer }, async ({ check }) => {
+    return { uplink: (check === undefined ? sender?.state : await sender?.check()) ?? null };
+  });
+  if (centre === undefined) return undefined;
+  return {
+    async start() {
+      if (centre.answers) {
+        const { RemoteAnswers } = await import('./remote-answers.js');
+        answers = new RemoteAnswers(centre, { id, hub, log });
+      }
+      sender = new UplinkSender({ settings: centre, id, history, log, onSent: (events) => answers?.sent(events) });
+      log.info({ uplink: centre.url, capture: centre.capture }, 'this collector sends its history to another one');
+    },
+    async close() {
+      // Wait for the last Events, because the machine of a CI job has no next start.
+      const deadline = performance.now() + settings.current()['shutdown-ms'];
+      while (sender?.state.error === null && sender.state.waiting > 0 && performance.now() < deadline) await sleep(POLL_MS);
+      await Promise.all([sender?.close(), answers?.close()]);
+    },
+  };
 }

@@ -28,7 +28,7 @@ export class OwnChain implements Chain {
 }
 
 /** Returns the statement of a chain, for `capabilities.experimental`. */
-export function stateChain({ id, from }: Chain): JsonObject {
+export function describeChain({ id, from }: Chain): JsonObject {
   return { [CHAIN_MEMBER]: { id, from: [...from] } };
 }
 

@@ -1,19 +1,22 @@
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 
+import type { Principal } from '@aepkit/access';
 import type { Discovery } from '@aepkit/binding-http/client';
 import type { SavedPosition } from '@aepkit/binding-sse/client';
-import { backoffMs, delay, systemTimers } from '@aepkit/envelope/internal';
-import type { Hub } from '@aepkit/hub';
+import type { WireEvent } from '@aepkit/envelope';
+import { backoffMs, coalesced, delay, systemTimers } from '@aepkit/envelope/internal';
+import { type Hub, HubError } from '@aepkit/hub';
 
-import type { EndpointLog } from '../endpoint-log.js';
-import { EndpointError, reason } from '../errors.js';
+import { EndpointError, type EndpointLog, reason } from '../errors.js';
 import type { OwnChain } from './chain.js';
-import { LinkIngest } from './link-ingest.js';
 import { unusable, type Upstream, withOwnerToken } from './load-upstreams.js';
 import { inspectUpstream, openUpstream, type OpenUpstreamOptions, RETRY_MS, type UpstreamItem } from './open-upstream.js';
 
 /** Gaps of one connection that are logged one by one. An upstream can report any number. */
 const MAX_LOGGED_GAPS = 20;
+/** Maximum length in the log of a string that an upstream chooses. */
+const MAX_LOGGED_CHARS = 300;
 /** Shortest and longest time between two checks for a loop, in milliseconds. */
 const RECHECK_SOON_MS = 500;
 const RECHECK_MS = 10_000;
@@ -46,7 +49,7 @@ export class Link {
   #positions: readonly SavedPosition[];
   /** Each attempt meets the same problem, so it is logged once. */
   #reported: string | undefined;
-  /** Counted since the stream last opened, and `redelivered` since the last check for a loop. */
+  /** Counts since the stream last opened. Each check for a loop also resets `redelivered`. */
   #counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
 
   constructor(options: LinkOptions) {
@@ -124,7 +127,7 @@ export class Link {
         this.state = 'connecting';
         this.#log('warn', 'lost the connection to the upstream; trying again', { reason: [item.reason, item.detail].filter(Boolean).join(': ') });
       } else if (item.type === 'refused') {
-        throw unusable(`it rejects the connection: ${item.code}: ${item.detail}`.slice(0, 300));
+        throw unusable(`it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS));
       } else if (item.type === 'invalid' && this.#counts.invalid++ === 0) {
         this.#log('warn', 'the upstream sent something that is not an Event', { code: item.code });
       }
@@ -142,7 +145,7 @@ export class Link {
 
   async #gap({ reason: cause, session, earliest }: Extract<UpstreamItem, { type: 'gap' }>): Promise<void> {
     const count = ++this.#counts.gaps;
-    if (count <= MAX_LOGGED_GAPS) this.#log('warn', 'Events are missing, because the upstream has dropped them', { reason: cause, session: session?.slice(0, 200), earliest });
+    if (count <= MAX_LOGGED_GAPS) this.#log('warn', 'Events are missing, because the upstream has dropped them', { reason: cause, session: session?.slice(0, MAX_LOGGED_CHARS), earliest });
     if (count === MAX_LOGGED_GAPS) this.#log('warn', 'further gaps of this connection are not logged');
     if (session === undefined || earliest === undefined) return;
     await this.#ingest.flush();
@@ -159,5 +162,60 @@ export class Link {
 
   #log(level: keyof EndpointLog, message: string, info: object = {}): void {
     this.#options.log[level]({ upstream: this.url, ...info }, message);
+  }
+}
+
+/** Limits of one batch. The Event that reaches the second limit still belongs to the batch. */
+const MAX_BATCH_EVENTS = 512;
+const MAX_BATCH_CHARS = 256 * 1024;
+/** Pause if the hub is overloaded, in milliseconds. */
+const OVERLOAD_WAIT_MS = 50;
+
+/** The upstream has authorised these Events. Commands among them are history. */
+const LINK: Principal = { name: 'upstream', scopes: new Set(['emit'] as const), authenticated: true };
+
+/** Passes Events of an upstream to the hub in their order. Events that arrive during a commit form the next batch. */
+export class LinkIngest {
+  readonly #hub: Pick<Hub, 'ingest'>;
+  readonly #onError: (error: unknown) => void;
+  readonly #batch: WireEvent[] = [];
+  #chars = 0;
+
+  /** Resolves when the hub has taken all Events. Never rejects. */
+  readonly flush: () => Promise<void> = coalesced(async () => {
+    await setImmediate();
+    this.#chars = 0;
+    if (this.#batch.length > 0) await this.#ingest(this.#batch.splice(0));
+  });
+
+  /** @param onError called with the reason why Events are dropped */
+  constructor(hub: Pick<Hub, 'ingest'>, onError: (error: unknown) => void) {
+    this.#hub = hub;
+    this.#onError = onError;
+  }
+
+  /** Adds an Event. If that fills the batch, it resolves after the commit. Wait for it before you add the next one. */
+  async add(event: WireEvent): Promise<void> {
+    this.#batch.push(event);
+    this.#chars += event.json.length;
+    const stored = this.flush();
+    if (this.#batch.length >= MAX_BATCH_EVENTS || this.#chars >= MAX_BATCH_CHARS) await stored;
+  }
+
+  async #ingest(events: readonly WireEvent[]): Promise<void> {
+    while (!(await this.#attempt(events))) await sleep(OVERLOAD_WAIT_MS);
+  }
+
+  /** Returns false if the Events have to be tried again. A hub that is closing will never take them. */
+  async #attempt(events: readonly WireEvent[]): Promise<boolean> {
+    try {
+      await this.#hub.ingest(events, { principal: LINK, via: 'link' });
+    } catch (error) {
+      if (error instanceof HubError && error.status === 503) return error.code === 'closing';
+      if (events.length === 1) this.#onError(error);
+      // One bad Event must not cost the others.
+      else for (const event of events) await this.#ingest([event]);
+    }
+    return true;
   }
 }

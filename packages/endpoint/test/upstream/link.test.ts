@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { buildSession, tick, watchLog } from '@aepkit/testkit';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
-import { OwnChain, stateChain } from '../../src/upstream/chain.js';
+import { OwnChain, describeChain } from '../../src/upstream/chain.js';
 import { Link } from '../../src/upstream/link.js';
 import * as upstreams from '../../src/upstream/open-upstream.js';
 
@@ -13,7 +13,7 @@ afterEach(() => void vi.restoreAllMocks());
 
 /** Lets the upstream state that it reads from this endpoint. */
 function upstreamReadsFrom(id: string): void {
-  const capabilities = { experimental: stateChain({ id: 'up', from: [id] }) };
+  const capabilities = { experimental: describeChain({ id: 'up', from: [id] }) };
   vi.spyOn(globalThis, 'fetch').mockImplementation(() => Promise.resolve(Response.json({ aep: ['0.1'], endpoints: {}, capabilities })));
 }
 

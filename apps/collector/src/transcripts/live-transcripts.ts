@@ -1,11 +1,10 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-
+// Reads the transcripts of sessions that are running, for what their hooks do not report.
 import { QUIET_AFTER_MS } from '@aepkit/activity';
-import { helperTranscripts, readTranscript, type Transcript, transcriptAt, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
+import { followedTranscript, helperTranscripts, readTranscript, type Transcript, TRANSCRIPT_FORMATS, transcriptAt } from '@aepkit/agents/transcripts';
 import type { HookRecord, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { BoundedMap, timeMs } from '@aepkit/envelope/internal';
+import { backgroundTimers, BoundedMap, delay, systemTimers, timeMs } from '@aepkit/envelope/internal';
 
 import { Slices } from '../slices.js';
 import { eventsOf, FROM_TRANSCRIPTS, type TranscriptParts } from './import-file.js';
@@ -29,34 +28,27 @@ export interface LiveTokens {
 }
 
 /** A transcript, as far as it was read. */
-interface Place {
+interface Cursor {
   readonly reader: TranscriptReader;
   offset: number;
 }
 
 /** Creates {@link LiveTokens}. */
 export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watchMs: number = WATCH_MS): LiveTokens {
-  const places = new BoundedMap<Place>(MAX_READERS);
+  const cursors = new BoundedMap<Cursor>(MAX_READERS);
   const closing = new AbortController();
   /** By session: one read after the other. */
   const reads = new Map<string, Promise<void>>();
 
-  /** Reads the new lines of a transcript, and stores their tokens. Returns whether they tell of the hook call: then all before it is there. */
+  /** Reads the new lines of a transcript, and stores their tokens. Returns whether they include the hook call, so that no earlier line is missing. */
   const readOn = async ({ agent, path }: Transcript, record: HookRecord, endedRun: string | undefined): Promise<boolean> => {
     const format = await TRANSCRIPT_FORMATS.get(agent)?.();
     if (format === undefined) return true;
-    const place = places.get(path) ?? { reader: format.createReader(path), offset: 0 };
+    const cursor = cursors.get(path) ?? { reader: format.createReader(path), offset: 0 };
     // Other files do not grow at their end, but are written anew.
-    if (path.endsWith('.jsonl')) places.set(path, place);
-    const slices = new Slices();
+    if (path.endsWith('.jsonl')) cursors.set(path, cursor);
     let hasCall = false;
-    for await (const { lines, end } of readTranscript(path, place.offset)) {
-      const steps: TranscriptStep[] = [];
-      for (const line of lines) {
-        await slices.next();
-        steps.push(...(place.reader.read(line) ?? []));
-      }
-      place.offset = end;
+    for await (const steps of newSteps(path, cursor)) {
       hasCall ||= steps.some(({ payload }) => payload.hook_event_name === record.hook && (record.run === undefined || Object.values(payload).includes(record.run)));
       await store(record, steps, endedRun);
       if (closing.signal.aborted) break;
@@ -85,13 +77,13 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     const deadline = performance.now() + MAX_WAIT_MS;
     for (let isComplete = false; !isComplete && !closing.signal.aborted; ) {
       isComplete = (await readOn(file, record, endedRun)) || endedRun === undefined || performance.now() > deadline;
-      if (!isComplete) await sleep(RETRY_MS, undefined, { signal: closing.signal }).catch(() => undefined);
+      if (!isComplete) await delay(systemTimers, RETRY_MS, closing.signal);
     }
     // Helpers can have helpers. The loop reaches those that it adds.
     const files = new Map([[file.path, file]]);
     for (const each of files.values()) {
       if (each !== file) await readOn(each, record, endedRun);
-      const place = places.get(each.path)?.reader.helpers?.();
+      const place = cursors.get(each.path)?.reader.helpers?.();
       for (const helper of place === undefined ? [] : await helperTranscripts(each, place)) files.set(helper.path, helper);
     }
   };
@@ -132,7 +124,94 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
   };
 }
 
+/** Yields the steps in the lines that a transcript has after a cursor, a few at a time, and moves the cursor. */
+async function* newSteps(path: string, cursor: Cursor): AsyncGenerator<readonly TranscriptStep[]> {
+  const slices = new Slices();
+  for await (const { lines, end } of readTranscript(path, cursor.offset)) {
+    const steps: TranscriptStep[] = [];
+    for (const line of lines) {
+      await slices.next();
+      steps.push(...(cursor.reader.read(line) ?? []));
+    }
+    cursor.offset = end;
+    yield steps;
+  }
+}
+
 /** Tokens, the branch, and calls and turns that have failed without the hooks knowing. */
 function isUnreported({ events }: TranscriptStep): boolean {
   return events?.some(({ type }) => /\.(?:run\.usage|run\.error|tool\.status|session\.branch)$/.test(type ?? '')) === true;
+}
+
+/** Time between two reads of a transcript, in milliseconds. */
+const POLL_MS = 500;
+/** Maximum number of turns that are followed. An agent that was killed never ends its turn, so the oldest gives way. */
+const MAX_TURNS = 32;
+const UNREPORTED_HOOKS: readonly unknown[] = ['Interrupt', 'StopFailure', 'PermissionReply'];
+
+/**
+ * Adds to {@link LiveTokens} what some agents write only into their transcript: that a turn was interrupted or has failed, and that a person has
+ * answered a permission prompt. Without it, such a session would seem to work or ask until its next prompt.
+ */
+export function followTurns(tokens: LiveTokens, { hookIngest }: TranscriptParts, log: EndpointLog): LiveTokens {
+  const turns = new Map<string, AbortController>();
+  const reads = new Set<Promise<unknown>>();
+
+  const stop = (key: string): void => {
+    turns.get(key)?.abort();
+    turns.delete(key);
+  };
+
+  const store = async (start: HookRecord, path: string, { payload, time, events }: TranscriptStep, signal: AbortSignal): Promise<void> => {
+    // Hooks know the turn under another name.
+    const call = { ...payload, session_id: start.session, turn_id: null };
+    const options = { time, events, ceiling: start.ceiling };
+    const stored = await hookIngest.add(start, (adapter) => (signal.aborted ? [] : adapter.handle(call, options)), FROM_TRANSCRIPTS);
+    hookCalled({ ...start, hook: payload.hook_event_name as string }, path, stored);
+  };
+
+  const follow = async (start: HookRecord, key: string): Promise<void> => {
+    const turn = new AbortController();
+    turns.set(key, turn);
+    const format = await TRANSCRIPT_FORMATS.get(start.agent)?.();
+    if (format?.followedFile === undefined) {
+      stop(key);
+      return;
+    }
+    for (const oldest of [...turns.keys()].slice(0, -MAX_TURNS)) stop(oldest);
+    const cursor = { reader: format.createReader(), offset: 0 };
+    while (await delay(backgroundTimers, POLL_MS, turn.signal)) {
+      const file = await followedTranscript(start.agent, start.session);
+      if (file === undefined || file.bytes <= cursor.offset) continue;
+      for await (const steps of newSteps(file.path, cursor)) {
+        const unreported = steps.filter(({ time, payload }) => time > start.time && UNREPORTED_HOOKS.includes(payload.hook_event_name));
+        for (const step of unreported) await store(start, file.path, step, turn.signal);
+        if (turn.signal.aborted) return;
+      }
+    }
+  };
+
+  function hookCalled(record: HookRecord, path: unknown, events: readonly WireEvent[]): void {
+    tokens.hookCalled(record, path, events);
+    const last = events.findLast(({ event }) => event.type.startsWith('run.'));
+    if (last === undefined) return;
+    const key = `${record.agent} ${record.session}`;
+    stop(key);
+    if (last.event.type !== 'run.started') return;
+    const read: Promise<unknown> = follow(record, key)
+      .catch((error: unknown) => {
+        log.warn({ err: error, agent: record.agent }, 'cannot follow a turn in its transcript');
+      })
+      .finally(() => reads.delete(read));
+    reads.add(read);
+  }
+
+  return {
+    hookCalled,
+    async close() {
+      for (const key of turns.keys()) stop(key);
+      await Promise.all(reads);
+      await tokens.close();
+    },
+  };
 }
