@@ -1,4 +1,4 @@
-import { collectorSettings, flagHelp, type Setting } from '@aepkit/config';
+import { collectorSettings, flagHelp } from '@aepkit/config';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from '../command.js';
@@ -25,7 +25,7 @@ export function helpWords(): readonly string[] {
 function entries(): readonly Entry[] {
   // The build collects them from the documentation of the packages: see scripts/collect-codes.mjs.
   const codes = load('../dist/codes.json') as readonly Entry[];
-  const settings = Object.entries<Setting>(collectorSettings).flatMap(([key, setting]): Entry[] => {
+  const settings = Object.entries(collectorSettings).flatMap(([key, setting]): Entry[] => {
     const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${SETTINGS_FILE}, or the variable ${setting.env}.`;
     return [[key, text], [setting.env, text]];
   });
