@@ -17,7 +17,7 @@ export interface Row {
 }
 
 /** A setting with values of the type `T`. */
-export interface Setting<T = unknown> extends Row {
+export interface Setting<T = string | number | boolean | readonly string[] | undefined> extends Row {
   readonly default: T;
   /** Name of the value in a usage text. */
   readonly placeholder: string;

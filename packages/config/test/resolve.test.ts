@@ -108,7 +108,7 @@ describe('settings of others', () => {
     const programs = [collectorSettings, relaySettings].flatMap((settings) => Object.values(settings).map(({ env }) => env));
     const foreign = ['AEP_EDGE_CONFIG_ID', 'AEP_ORGANIZATION', 'PATH'];
     for (const settings of [collectorSettings, relaySettings]) {
-      const own = Object.values(settings).map(({ env }) => env as string);
+      const own = Object.values(settings).map(({ env }) => env);
       const env = Object.fromEntries([...commands, ...programs, ...foreign].filter((name) => !own.includes(name)).map((name) => [name, 'x']));
       expect(resolveSettings(settings, { env }).warnings).toEqual([]);
     }

@@ -44,11 +44,13 @@ export type ErrorReader = (error: unknown) => RouteError | undefined;
  * @param onError called with each unknown error
  */
 export function createApp(readError?: ErrorReader, onError?: (error: unknown) => void): Hono {
-  return new Hono().onError((error) => {
+  const app = new Hono();
+  app.onError((error) => {
     const { status, code, message, headers, members } = routeError(error) ?? readError?.(error) ?? httpError('internal-error', 'the endpoint failed; its log says why');
     if (status === 500) onError?.(error);
     return json({ error: code, detail: message, ...members }, status, headers);
   });
+  return app;
 }
 
 /** Returns a JSON response that is not cached. */

@@ -54,7 +54,7 @@ const PRINCIPAL = { name: SENDER, scopes: new Set(['observe', 'control'] as cons
 type NotifierParts = Pick<CollectorContext, 'history' | 'hub' | 'log'>;
 
 /** Sends notifications with one state of the settings. */
-export class Notifier {
+class Notifier {
   readonly buttons: Buttons;
   readonly #values: CollectorValues;
   readonly #parts: NotifierParts;
