@@ -60,8 +60,9 @@ export function routeAdder(route: Route, declarations?: Map<RouteName, Declarati
     declarations?.set(name, declaration);
     const [method = '', path = ''] = name.split(' ');
     route(path.replace(/\{(\w+)\}/g, ':$1'), [method], declaration.scope, async (c, caller) => {
+      const parameters = readParameters(c, declaration.parameters ?? {});
       const body = declaration.body && { body: await jsonBody(c, declaration.maxBodyBytes) };
-      const answer = await handle({ ...readParameters(c, declaration.parameters ?? {}), ...body } as never, caller, c);
+      const answer = await handle({ ...parameters, ...body } as never, caller, c);
       return answer instanceof Response ? answer : json(answer as object, declaration.status ?? 200);
     });
   };

@@ -40,7 +40,7 @@ export const PERIOD = {
 export function trendRoutes(api: AddRoute, history: HistoryReader): void {
   let prices: Promise<EstimateCost> | undefined;
   const usage = {
-    summary: 'tokens, turns, calls and cost of a period, the dearest first', scope: 'observe',
+    summary: 'tokens, turns, calls and cost of a period, the most expensive first', scope: 'observe',
     parameters: { by: withDefault(choice('group that has a row', USAGE_GROUPS), 'day'), ...PERIOD, limit: limit(MAX_ROWS, 100) },
     answer: USAGE_REPORT,
   } as const;
