@@ -122,7 +122,7 @@ export class ServerConnection implements WireEvents {
     const version = selectVersion(versions, this.#options.hub.info().versions);
     if (version === undefined) this.#rejectOpening('version-unsupported', 'there is no common version');
     else if (role !== 'consumer' && agent === undefined) this.#rejectOpening('invalid-hello', '$.identity.agent: required for emitters');
-    else this.#open(version, { id, principal, role, ...defined({ agent, instance, capabilities }), send: (command) => this.#sendCommand(command) });
+    else this.#open(version, { id, principal, role, ...defined({ agent, instance, capabilities }), ...this.#commandWriter() });
   }
 
   /** Connects the peer with the hub, and answers its `hello` with the capabilities of the discovery document (AEP-0003 §4). */
@@ -152,11 +152,15 @@ export class ServerConnection implements WireEvents {
     });
   }
 
-  /** Returns false if the target does not read, so that the sender does not wait for nothing. */
-  #sendCommand(command: WireEvent): boolean {
-    if (this.#state !== 'open' || this.#wire.buffered >= this.#options.maxBufferedBytes) return false;
-    this.#wire.write(wsEncoder(command));
-    return true;
+  /** A target that does not read gets no command, so that the sender does not wait in vain. */
+  #commandWriter(): Pick<PeerConnection, 'send' | 'canSend'> {
+    const canSend = (): boolean => this.#state === 'open' && this.#wire.buffered < this.#options.maxBufferedBytes;
+    const send = (command: WireEvent): boolean => {
+      if (!canSend()) return false;
+      this.#wire.write(wsEncoder(command));
+      return true;
+    };
+    return { send, canSend };
   }
 
   #handle(message: Read): void {

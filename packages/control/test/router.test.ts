@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 import type { PolicyRequest, RejectedCommand, RouterOptions } from '../src/index.js';
 import { commandOf, CORE, EVERYBODY, NOBODY, peer, principal, type TestPeer } from './support.js';
-import { itInOneProcess, startRouter } from './topology.js';
+import { startRouter } from './topology.js';
 
 const sender = peer({ role: 'consumer' });
 
@@ -216,8 +216,7 @@ describe('a command', () => {
     expect(a.got).toEqual([]);
   });
 
-  // A replica stores a command before it passes it on, so it cannot reject it afterwards.
-  itInOneProcess('router answers no-route if the connection of the target accepts no more, and does not remember the command', async () => {
+  it('router answers no-route if the connection of the target accepts no more, and does not remember the command', async () => {
     const a = peer();
     const onRejection = vi.fn();
     const router = await routerWith({ onRejection }, a);

@@ -31,6 +31,7 @@ export function peer(overrides: Partial<PeerConnection> = {}): TestPeer {
     ...overrides,
     got: [],
     behave: 'take',
+    canSend: () => self.behave !== 'full',
     send(command) {
       if (self.behave === 'throw') throw new Error('reset');
       if (self.behave === 'full') return false;

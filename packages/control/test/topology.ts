@@ -3,7 +3,6 @@ import type { WireEvent } from '@aepkit/envelope';
 import { type Commands, type EventLog, memoryLog, type PeerConnection } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { tick } from '@aepkit/testkit';
-import { it } from 'vitest';
 
 import { createRouter, type RouterOptions } from '../src/index.js';
 
@@ -16,16 +15,10 @@ export interface Topology {
 
 /** The topology under test. */
 export const topology = {
-  isShared: false,
   start(options: RouterOptions): Promise<Topology> {
     return Promise.resolve({ replicas: [{ log: memoryLog(new ReplayBuffer({ perSession: 100 })), commands: createRouter(options) }], settle: tick });
   },
 };
-
-/** Declares a test of something that only one process can do in the same tick. */
-export function itInOneProcess(title: string, test: () => Promise<void>): void {
-  if (!topology.isShared) it(title, test);
-}
 
 /** Returns a function that places connections: senders at the first replica, and targets at the others in turn. */
 export function placeAt<Replica>([first, ...others]: readonly Replica[]): (isTarget: boolean) => Replica {

@@ -30,7 +30,7 @@ export class SharedRouter implements Commands {
   readonly #query: Query;
   readonly #log: SharedLog;
   readonly #options: RouterOptions;
-  /** Knows the claims of all processes. It only decides: `send` of its connections does nothing. */
+  /** Knows the claims of all processes. It only decides: `send` of its connections writes nothing. */
   readonly #router: Router;
   readonly #claims: SharedClaims;
   readonly #waiting = new Map<string, (answer: Answer) => void>();
@@ -54,7 +54,7 @@ export class SharedRouter implements Commands {
 
   hello(connection: PeerConnection): void {
     this.#claims.local.set(this.#claims.idOf(connection), connection);
-    this.#router.hello({ ...connection, send: () => true });
+    this.#router.hello({ ...connection, send: () => connection.canSend?.() ?? true });
   }
 
   seen(connection: PeerConnection, event: WireEvent): void {

@@ -45,7 +45,6 @@ describe.each(['model', 'replay-sessions', 'replay-log', 'event-queries', 'sessi
 });
 
 /** Three histories that are connected only by the database. */
-topology.isShared = true;
 topology.start = async (options) => {
   await db.exec(EMPTY);
   const running = new Set<Promise<unknown>>();

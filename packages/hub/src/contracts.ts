@@ -81,6 +81,8 @@ export interface PeerConnection {
    * `no-route`. The command is appended to the log after this returns, so a peer in the same process must not answer within the call.
    */
   send(command: WireEvent): boolean;
+  /** Returns whether `send` would write now. A router that stores a command before it sends it asks first. Default: it would. */
+  canSend?(): boolean;
 }
 
 /** The command was passed to its target. */
