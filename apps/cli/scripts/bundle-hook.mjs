@@ -36,7 +36,7 @@ function replacing(filter, contents) {
 async function bundleHook() {
   // The list of agents names their transcripts, which the hook command never reads.
   const withoutTranscripts = replacing(/^@aepkit\/adapter-.+\/transcript$/, '');
-  const slowPart = await build({ ...OPTIONS, entryPoints: ['src/hook-record.ts'], plugins: [withoutTranscripts], metafile: true, write: false });
+  const slowPart = await build({ ...OPTIONS, entryPoints: ['src/hook-record.ts'], plugins: [withoutTranscripts], minify: true, metafile: true, write: false });
   // That is nine tenths of the code, and most calls do not need it. As a string, it is parsed only when it is imported. A second file could not be
   // replaced in the same step as the first.
   const compile = `require('node:vm').compileFunction(${JSON.stringify(slowPart.outputFiles[0].text)}, ['module', 'require'])(module, require);`;
