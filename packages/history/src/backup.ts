@@ -90,7 +90,10 @@ export interface Rescued {
   readonly events: number;
   /** Events that could not be read. */
   readonly lost: number;
-  /** The damaged file. Delete it when you no longer need it. {@link History.delete} removes it too, also one that continues at the next start. */
+  /**
+   * The damaged file. Delete it when you no longer need it. {@link History.delete} removes it too. So does the next start, if a deletion was
+   * interrupted.
+   */
   readonly damaged: string | undefined;
 }
 

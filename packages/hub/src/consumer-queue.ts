@@ -59,6 +59,7 @@ export abstract class ConsumerQueue implements Consumer {
   #acceptsWholeCommit = false;
   /** The sink has drained since the previous commit. */
   #hasDrained = false;
+  /** Number of Events that were dropped because the consumer was slow. */
   dropped = 0;
   #cancelStall: (() => void) | undefined;
   readonly #flushed = new Wakeup();
@@ -148,7 +149,7 @@ export abstract class ConsumerQueue implements Consumer {
     return this.#flushed.wait();
   }
 
-  /** Drops everything that waits. */
+  /** Drops everything that waits. Nothing is written afterwards. */
   protected closeQueue(): void {
     this.isClosed = true;
     this.#stopStallTimer();
@@ -202,6 +203,7 @@ export abstract class ConsumerQueue implements Consumer {
     return true;
   }
 
+  /** Sends a segment from the log. Only a replay that a subscription has asked for sends gap markers. */
   async #replay(segment: ReplaySegment): Promise<void> {
     const [asked] = segment.type === 'replay' ? segment.wanted : [];
     const stopped = (): boolean => this.isClosed || segment.wanted.every((each) => each.closed);

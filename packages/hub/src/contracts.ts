@@ -98,7 +98,7 @@ export interface Routed {
   readonly admissions: readonly Admission[];
 }
 
-/** The command was rejected. It is not stored. */
+/** The endpoint did not pass the command on, and has not stored it. This differs from `control.rejected`, which is an answer of the agent. */
 export interface Refused {
   readonly type: 'refused';
   readonly code: 'unauthorized' | 'unsupported' | 'ambiguous' | 'no-route';

@@ -134,7 +134,7 @@ export class Hub {
       if (!isWire(wire)) throw new HubError('invalid-event', 'the batch contains something that is not an Event. Pass results of parseEvent', { index });
       if (isCommand(wire.event.type) && via !== 'link') {
         // Commands need an authenticated duplex connection (AEP-0004 §4.1). Those from an upstream are only stored.
-        if (peer === undefined) throw new HubError('command-refused', 'commands are taken on a duplex connection only', { index });
+        if (peer === undefined) throw new HubError('command-refused', 'commands need a duplex connection. Use the WebSocket', { index });
         if (options.commands === undefined) throw rejectedCommand('no-route', 'this endpoint routes no commands', index);
         const mayControl = principal.authenticated && principal.scopes.has('control');
         if (!mayControl) throw rejectedCommand('unauthorized', 'commands need authentication and the scope control', index);
@@ -184,7 +184,7 @@ export class Hub {
       return await commit();
     } catch (error) {
       counters.rejected++;
-      throw new HubError('unavailable', 'the log could not store the batch', { cause: error });
+      throw new HubError('unavailable', 'the log could not store the batch. Send it again', { cause: error });
     } finally {
       counters.uncommittedBytes -= bytes;
       if (counters.uncommittedBytes === 0) this.#allCommitted.wake();
