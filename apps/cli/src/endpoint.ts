@@ -39,7 +39,7 @@ export function endpointOf(given: string | undefined): Endpoint {
   return { url: url.origin + url.pathname.replace(/\/?$/, '/'), token: variable('AEP_TOKEN') };
 }
 
-/** Returns whether a token is from `aep token create`. Any other value of `AEP_TOKEN` may be a setting of the collector in the same environment. */
+/** Returns whether a token is from `aep token create`. Any other `AEP_TOKEN` may be meant for a collector, which reads the same variable. */
 export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(token);
 
 /**

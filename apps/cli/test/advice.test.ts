@@ -52,6 +52,6 @@ it('a fresh copy of an old transcript is new only once, and search then needs no
   expect((await aep('search', 'zebra')).stderr).toBe('aep: found nothing. Try fewer words, or fewer filters.\n');
 });
 
-it('doctor reports a centre that is down', async () => {
+it('doctor reports that the collector of the team is down', async () => {
   expect((await aep('doctor')).stdout).toMatch(/^problem +uplink +cannot send to http:\/\/127.0.0.1:2/m);
 });

@@ -128,7 +128,7 @@ describe('without a collector', { timeout: 180_000 }, () => {
     await collector.process.stop();
   });
 
-  it('Node keeps a call if there is no perl', async () => {
+  it('the launcher keeps a call with Node if Perl is missing', async () => {
     await using me = await user();
     await mkdir(me.home.file('bin'));
     await symlink('/bin/cat', me.home.file('bin/cat'));

@@ -422,7 +422,7 @@ describe('the detail of a nack', () => {
   });
 });
 
-describe('whatever is delivered, in any order, how often ever', () => {
+describe('any order and number of copies', () => {
   const act = fc.oneof(
     fc.record({ do: fc.constant('deliver' as const), id: fc.nat(4), source: fc.nat(1), type: fc.constantFrom('control.pause', 'control.resume', 'x.acme.control.go') }),
     fc.record({ do: fc.constant('decide' as const), at: fc.nat(9), yes: fc.boolean() }),

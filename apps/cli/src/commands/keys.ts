@@ -26,10 +26,11 @@ keysCommand
   .option('--all', 'Remove all keys')
   .option(...URL_FLAG)
   .addHelpText('after', '\nExample: aep keys remove --all')
-  .action(async (ids, { all, ...flags }) => {
-    if ((ids.length === 0) === (all !== true)) throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
+  .action(async (ids, { all = false, ...flags }) => {
+    const hasIds = ids.length > 0;
+    if (hasIds === all) throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
     const endpoint = await findEndpoint(flags);
-    for (const id of all === true ? (await loadKeys(flags)).map((key) => key.id) : ids) {
+    for (const id of all ? (await loadKeys(flags)).map((key) => key.id) : ids) {
       await request(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
       say(`removed ${id}`);
     }

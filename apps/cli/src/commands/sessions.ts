@@ -125,8 +125,8 @@ function machineOf({ source }: Session): string {
 }
 
 function subjectOf({ state, turn, asks, doing, turns, calls }: Session): string {
-  const action = state === 'asks-you' ? asks : state === 'working' && doing;
-  if (action) return `${action.tool ?? ''} ${action.text ?? ''}`;
+  const action = state === 'asks-you' ? asks : doing;
+  if (action !== null && (state === 'asks-you' || state === 'working')) return `${action.tool ?? ''} ${action.text ?? ''}`;
   if (turn?.outcome === 'failed' && turn.error !== null) return turn.error;
   const failures = turn === null || turn.failedCalls === 0 ? '' : `(${formatCount(turn.failedCalls, 'call')} failed) `;
   return failures + (turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`);

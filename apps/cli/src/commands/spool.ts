@@ -73,7 +73,7 @@ export async function statsOf(path: string): Promise<SpoolStats> {
 async function flushSpool(options: { readonly url?: string }): Promise<void> {
   const { url } = endpointOf(options.url);
   const target = await hookTarget(ANY_AGENT, options.url === undefined ? process.env : { ...process.env, AEP_URL: url });
-  if (target.spool === undefined) throw new CliError('the spool is turned off: AEP_SPOOL=off', EXIT.usage);
+  if (target.spool === undefined) throw new CliError('the spool is turned off: AEP_SPOOL=off. Unset that variable', EXIT.usage);
   if (!hasLines(target.spool)) {
     say(`no hook calls are waiting for ${url}`);
     return;

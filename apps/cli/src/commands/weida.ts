@@ -84,6 +84,7 @@ function withAddress<Args extends unknown[]>(run: (address: string, ...args: Arg
 /** Connects for one message. */
 async function send(address: string, flags: SendFlags, run: (peer: Peer, timeoutMs: number) => Promise<void>): Promise<void> {
   const timeoutMs = Math.min(flags.timeout * 1000, MAX_TIMER_MS);
+  // The server can reject a pushed message after `push` has returned.
   const lateErrors: Error[] = [];
   await using peer = connect(address, { reconnect: false, idleTimeoutMs: timeoutMs, onError: (error) => lateErrors.push(error) });
   await run(peer, timeoutMs).finally(() => process.stdin.destroy());

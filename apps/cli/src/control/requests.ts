@@ -1,3 +1,4 @@
+// Requests are the questions of agents. This file finds the open ones, and shows them to people.
 import { formatDuration } from '@aepkit/activity';
 import { type AepEvent, canonicalJson, captureOf, captureRank, comparePositions, dedupeKey, type JsonValue, positionOf, type WireEvent } from '@aepkit/envelope';
 import { BoundedMap, elementsOf, own, ownString, timeMs } from '@aepkit/envelope/internal';
@@ -5,7 +6,7 @@ import { gate } from '@aepkit/taxonomy';
 
 import { clip, escapeText, paint, stringWidth } from '../terminal.js';
 
-/** Events that open and close requests. A request is a question of an agent. */
+/** Events that open and close requests. */
 export const REQUEST_TYPES: readonly string[] = ['attention.requested', 'attention.answered', 'attention.resolved', 'attention.timeout', 'session.ended'];
 
 /** Maximum number of open questions, and of remembered ends. An end can arrive before its question. */

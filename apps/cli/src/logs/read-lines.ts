@@ -89,6 +89,6 @@ export function localFilter(text = '{}'): (wire: WireEvent) => boolean {
     const filter = parseFilter(text);
     return ({ event }) => filter.matches(event);
   } catch (error) {
-    throw error instanceof FilterError ? new CliError(`invalid filter: ${error.message}`, EXIT.usage) : error;
+    throw error instanceof FilterError ? new CliError(`invalid filter: ${error.message}. Check your filter flags with --help`, EXIT.usage) : error;
   }
 }
