@@ -1,14 +1,15 @@
 import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
+import { defined } from '@aepkit/envelope/internal';
 
 /** Members that differ from the default Event. `undefined` removes a member. */
 export type EventOverrides = Readonly<Record<string, unknown>>;
 
 let counter = 0;
 
-/** A valid Event: `tool.requested` of session `s1` unless told otherwise. Ids are unique within the process. */
+/** Creates a valid Event, by default `tool.requested` of session `s1`. Ids are unique within the process. */
 export function buildEvent(overrides: EventOverrides = {}): AepEvent {
   counter += 1;
-  const event: Record<string, unknown> = {
+  return defined({
     aep: '0.1',
     id: `e-${String(counter).padStart(6, '0')}`,
     type: 'tool.requested',
@@ -19,17 +20,15 @@ export function buildEvent(overrides: EventOverrides = {}): AepEvent {
     seq: counter,
     data: { tool: { name: 'shell' } },
     ...overrides,
-  };
-  for (const key of Object.keys(event)) if (event[key] === undefined) Reflect.deleteProperty(event, key);
-  return event as unknown as AepEvent;
+  }) as AepEvent;
 }
 
-/** {@link buildEvent} with its text. */
+/** Returns the Event of {@link buildEvent} together with its JSON text. */
 export function buildWire(overrides: EventOverrides = {}): WireEvent {
   return wireEvent(buildEvent(overrides));
 }
 
-/** `count` Events of one session at positions `(epoch, first)` and up. */
+/** Creates `count` Events of one session. Their `seq` starts at `first`. */
 export function buildSession(count: number, overrides: EventOverrides & { first?: number; session?: string } = {}): WireEvent[] {
   const { first = 0, session = 's1', ...rest } = overrides;
   return Array.from({ length: count }, (_, index) =>

@@ -2,21 +2,17 @@ import { onTestFinished, vi } from 'vitest';
 
 import { tick } from './waiting.js';
 
-/** Moves and counts the fake timers of vitest. */
-export interface FakeClock {
-  /** Returns `performance.now()`. */
-  now(): number;
-  /** Moves the time, and runs the timers that are due. */
-  advance(ms: number): Promise<void>;
-  /** Returns the number of timers that wait. */
-  pending(): number;
-}
+/** Result of {@link fakeClock}. */
+export type FakeClock = ReturnType<typeof fakeClock>;
 
-/** Replaces `setTimeout`, `Date` and `performance` until the end of the test. The date is 2026-01-01. All calls in one test share the clock. */
-export function fakeClock(): FakeClock {
+/**
+ * Replaces `setTimeout`, `Date` and `performance` until the end of the test. The date is 2026-01-01. All calls in one test share the clock.
+ * `advance` moves the time and runs the timers that are due. `pending` returns the number of timers that wait.
+ */
+export function fakeClock() {
   if (!vi.isFakeTimers()) vi.useFakeTimers({ now: Date.UTC(2026, 0, 1), toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
   onTestFinished(() => void vi.useRealTimers());
-  return { now: () => performance.now(), advance: (ms) => vi.advanceTimersByTimeAsync(ms).then(tick), pending: () => vi.getTimerCount() };
+  return { now: () => performance.now(), advance: (ms: number) => vi.advanceTimersByTimeAsync(ms).then(tick), pending: () => vi.getTimerCount() };
 }
 
 /** Makes `Math.random` return one value until the end of the test. */

@@ -5,12 +5,12 @@ export interface RecordedCall {
   readonly payload: Readonly<Record<string, unknown>>;
   /** Whether the user can answer it in aepkit. */
   readonly held?: boolean;
-  /** Until when, in milliseconds since the epoch. */
+  /** End of the wait for that answer, in milliseconds since 1970. */
   readonly expiresAt?: number;
 }
 
 /** Methods of a `HookAdapter` that the tests use. */
-export interface TestedAdapter<Stored> {
+interface TestedAdapter<Stored> {
   read(payload: unknown, options?: object): Stored;
   parse(record: unknown): Stored;
   place(record: Stored): readonly WireEvent[];
@@ -29,18 +29,23 @@ interface CreateOptions {
 const LEVELS = ['none', 'metadata', 'redacted', 'full', 'default'] as const;
 type Level = (typeof LEVELS)[number];
 
-const redactor: CreateOptions['redactor'] = { text: markSpaces, value: (value) => mapStrings(value, markSpaces) };
+/** Marks each string that it gets, with `_` in place of spaces. */
+const redactor: CreateOptions['redactor'] = {
+  text: (text) => text.replaceAll(' ', '_'),
+  value: (value) => JSON.parse(JSON.stringify(value), (_, item) => (typeof item === 'string' ? redactor.text(item) : item)),
+};
 
 /**
  * Returns the Events of hook calls as text, to compare with a file: for each call its Events, and for each Event its payload at each capture
  * level. Redacted strings have `_` instead of spaces. The Events have to be the same whether the adapter handles the call or a stored record of it.
  */
 export function describeHookEvents<Stored>(create: (options: CreateOptions) => TestedAdapter<Stored>, calls: readonly RecordedCall[]): string {
-  const levels = LEVELS.map((level) => ({ level, events: eventsAt(level, create, calls) }));
+  const eventsByLevel = LEVELS.map((level) => ({ level, ofCalls: eventsAt(level, create, calls) }));
   const lines = calls.flatMap(({ payload }, index) => {
     const title = `${index + 1} ${String(payload.session_id)} ${String(payload.hook_event_name)}`;
-    const groups = Map.groupBy(levels, ({ events }) => JSON.stringify(events[index]?.map(withoutPayload)));
-    return [title, ...[...groups.values()].flatMap((alike) => describeCall(alike.map(({ level, events }) => ({ level, events: events[index] ?? [] }))))];
+    const results = eventsByLevel.map(({ level, ofCalls }) => ({ level, events: ofCalls[index]! }));
+    const groups = Map.groupBy(results, ({ events }) => events.map(withoutPayload).join());
+    return [title, ...[...groups.values()].flatMap(describeCall)];
   });
   return `${lines.join('\n')}\n`;
 }
@@ -56,6 +61,7 @@ export function describeRecordEvents<Stored>(create: (options: CreateOptions) =>
   return `${described.join('\n')}\n`;
 }
 
+/** Returns the Events of each call at one level. Throws if a stored record of the call gives other Events. */
 function eventsAt<Stored>(level: Level, create: (options: CreateOptions) => TestedAdapter<Stored>, calls: readonly RecordedCall[]): AepEvent[][] {
   let call = 0;
   let ids = 0;
@@ -79,17 +85,19 @@ function eventsAt<Stored>(level: Level, create: (options: CreateOptions) => Test
   });
 }
 
-function describeCall(alike: readonly { readonly level: Level; readonly events: readonly AepEvent[] }[]): string[] {
-  const [first] = alike;
-  const some = alike.length < LEVELS.length ? [`  only at ${alike.map(({ level }) => level).join(', ')}:`] : [];
-  if (first === undefined || first.events.length === 0) return [...some, '  no Event'];
-  return [
-    ...some,
-    ...first.events.flatMap((event, index) => {
-      const payloads = Map.groupBy(alike, ({ events }) => `${events[index]?.capture ?? 'no capture'} ${events[index]?.data === undefined ? 'without data' : canonical(events[index].data)}`);
-      return [`  ${withoutPayload(event)}`, ...[...payloads].map(([payload, same]) => `    ${same.map(({ level }) => level).join(', ')}: ${payload}`)];
-    }),
-  ];
+/** Describes the Events of one call, for levels at which only their payloads differ. */
+function describeCall(results: readonly { readonly level: Level; readonly events: readonly AepEvent[] }[]): string[] {
+  const levelsOf = (some: typeof results): string => some.map(({ level }) => level).join(', ');
+  const heading = results.length < LEVELS.length ? [`  only at ${levelsOf(results)}:`] : [];
+  const lines = results[0]!.events.flatMap((event, index) => {
+    const payloads = Map.groupBy(results, ({ events }) => describePayload(events[index]!));
+    return [`  ${withoutPayload(event)}`, ...Array.from(payloads, ([payload, same]) => `    ${levelsOf(same)}: ${payload}`)];
+  });
+  return [...heading, ...(lines.length === 0 ? ['  no Event'] : lines)];
+}
+
+function describePayload({ capture, data }: AepEvent): string {
+  return `${capture ?? 'no capture'} ${data === undefined ? 'without data' : canonical(data)}`;
 }
 
 function withoutPayload({ data: _, capture: __, ...envelope }: AepEvent): string {
@@ -98,14 +106,3 @@ function withoutPayload({ data: _, capture: __, ...envelope }: AepEvent): string
 
 /** Returns JSON text with sorted members, because their order may change. */
 const canonical = (value: unknown): string => canonicalJson(value as JsonValue);
-
-function markSpaces(text: string): string {
-  return text.replaceAll(' ', '_');
-}
-
-function mapStrings(value: JsonValue, map: (text: string) => string): JsonValue {
-  if (typeof value === 'string') return map(value);
-  if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map((item: JsonValue) => mapStrings(item, map));
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, mapStrings(item, map)]));
-}

@@ -8,9 +8,9 @@ export { cuttingProxy, rawClient } from './sockets.js';
 export { tick, watchLog } from './waiting.js';
 
 export type { EventOverrides } from './events.js';
-export type { RecordedCall, TestedAdapter } from './hook-events.js';
-export type { Exit, Launched, LaunchOptions, TempDir } from './process.js';
-export type { Step, Varying } from './record-answers.js';
-export type { RecordedLine, TestHost } from './recordings.js';
-export type { CuttingProxy, RawClient } from './sockets.js';
+export type { RecordedCall } from './hook-events.js';
+export type { Exit, Launched, TempDir } from './process.js';
+export type { Step } from './record-answers.js';
+export type { RecordedLine } from './recordings.js';
+export type { RawClient } from './sockets.js';
 export type { WatchedLog } from './waiting.js';

@@ -4,10 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { Wakeup } from '@aepkit/envelope/internal';
+import { Watcher } from './waiting.js';
 
 /** How to start a program. */
-export interface LaunchOptions {
+interface LaunchOptions {
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
@@ -15,31 +15,14 @@ export interface LaunchOptions {
   readonly input?: string | Uint8Array;
 }
 
-/** How a program ended. */
-export interface Exit {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
 /** A running program. */
-export interface Launched {
-  readonly child: ChildProcess;
-  readonly exit: Promise<Exit>;
-  /** All output so far. */
-  stdout(): string;
-  stderr(): string;
-  /** Waits until standard output or standard error matches. Rejects with the output if the program ends first. */
-  output(pattern: RegExp): Promise<RegExpExecArray>;
-  /** Sends a signal and waits for the end. */
-  stop(signal?: NodeJS.Signals): Promise<Exit>;
-}
+export type Launched = ReturnType<typeof launch>;
+
+/** Exit code, signal and output of a program that has ended. */
+export type Exit = Awaited<Launched['exit']>;
 
 const running = new Set<ChildProcess>();
-const killAll = (): void => {
-  for (const child of running) child.kill('SIGKILL');
-};
+const killAll = (): void => running.forEach((child) => child.kill('SIGKILL'));
 process.once('exit', killAll);
 // The test runner stops a hanging worker with a signal. Node does not emit 'exit' then.
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
@@ -55,65 +38,48 @@ export function launchNode(script: string, options: LaunchOptions = {}): Launche
 }
 
 /** Starts a program and follows its output. It is killed with the test process at the latest. */
-export function launch(command: string, options: LaunchOptions = {}): Launched {
-  const env: NodeJS.ProcessEnv = { ...process.env, ...options.env };
-  const child = spawn(command, [...(options.args ?? [])], {
-    env,
-    ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
-    stdio: ['pipe', 'pipe', 'pipe'],
-  });
+export function launch(command: string, { args = [], env, cwd, input }: LaunchOptions = {}) {
+  const child = spawn(command, args, { env: { ...process.env, ...env }, cwd });
   running.add(child);
-  let stdout = '';
-  let stderr = '';
-  let ended = false;
-  const changed = new Wakeup();
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    stdout += text;
-    changed.wake();
-  });
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    stderr += text;
-    changed.wake();
-  });
+  const output = { stdout: '', stderr: '' };
+  const watcher = new Watcher();
+  for (const stream of ['stdout', 'stderr'] as const) {
+    child[stream].setEncoding('utf8').on('data', (text: string) => {
+      output[stream] += text;
+      watcher.wake();
+    });
+  }
   child.stdin.on('error', () => undefined);
-  if (options.input !== undefined) child.stdin.end(options.input);
-  const exit = once(child, 'close').then(([code, signal]): Exit => {
+  if (input !== undefined) child.stdin.end(input);
+  const exit = once(child, 'close').then(() => {
     running.delete(child);
-    ended = true;
-    changed.wake();
-    return { code: code as number | null, signal: signal as NodeJS.Signals | null, stdout, stderr };
+    watcher.end(`${output.stdout}\n${output.stderr}`);
+    return { code: child.exitCode, signal: child.signalCode, ...output };
   });
-  exit.catch(() => undefined);
+  // The program could not start.
+  exit.catch((error: unknown) => watcher.end(String(error)));
   return {
-    child,
+    child: child as ChildProcess,
     exit,
-    stdout: () => stdout,
-    stderr: () => stderr,
-    async output(pattern) {
-      for (;;) {
-        const match = pattern.exec(stdout) ?? pattern.exec(stderr);
-        if (match !== null) return match;
-        if (ended) throw new Error(`ended before its output matched ${String(pattern)}:\n${stdout}\n${stderr}`);
-        await changed.wait();
-      }
-    },
-    stop: async (signal = 'SIGTERM') => {
+    /** Returns all output so far. */
+    stdout: () => output.stdout,
+    stderr: () => output.stderr,
+    /** Waits until standard output or standard error matches. Rejects with the output if the program ends first. */
+    output: (pattern: RegExp) => watcher.until(() => pattern.exec(output.stdout) ?? pattern.exec(output.stderr)),
+    /** Sends a signal and waits for the end. */
+    stop(signal: NodeJS.Signals = 'SIGTERM') {
       child.kill(signal);
       return exit;
     },
   };
 }
 
-/** A fresh folder that is removed on `await using` or `remove()`. */
-export interface TempDir extends AsyncDisposable {
-  readonly path: string;
-  file(...parts: string[]): string;
-  remove(): Promise<void>;
-}
+/** Result of {@link tempDir}. */
+export type TempDir = Awaited<ReturnType<typeof tempDir>>;
 
-/** Makes a {@link TempDir}. */
-export async function tempDir(): Promise<TempDir> {
+/** Creates an empty folder. `await using` or `remove()` removes it. */
+export async function tempDir() {
   const path = await mkdtemp(join(tmpdir(), 'aepkit-'));
   const remove = (): Promise<void> => rm(path, { recursive: true, force: true });
-  return { path, file: (...parts) => join(path, ...parts), remove, [Symbol.asyncDispose]: remove };
+  return { path, file: (...parts: string[]) => join(path, ...parts), remove, [Symbol.asyncDispose]: remove };
 }

@@ -5,7 +5,7 @@ import { rawClient } from './sockets.js';
 export type Step = string | Uint8Array | RegExp | (() => Promise<unknown>);
 
 /** A part of an answer that differs from run to run, and its placeholder. */
-export type Varying = readonly [pattern: RegExp, placeholder: string];
+type Varying = readonly [pattern: RegExp, placeholder: string];
 
 const DATE: Varying = [/^(date: )\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT$/gim, '$1<date>'];
 
@@ -19,8 +19,8 @@ const DATE: Varying = [/^(date: )\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT$/gim
  */
 export async function recordAnswers(port: number, conversations: Readonly<Record<string, Step | readonly Step[]>>, varying: readonly Varying[] = []): Promise<string> {
   let record = '';
-  for (const [name, given] of Object.entries(conversations)) {
-    const { answer, closed } = await talk(port, Array.isArray(given) ? (given as readonly Step[]) : [given as Step]);
+  for (const [name, steps] of Object.entries(conversations)) {
+    const { answer, closed } = await talk(port, [steps].flat());
     const end = answer.indexOf('\r\n\r\n') + 4;
     const text = answer.startsWith('HTTP/1.1 101 ') ? answer.slice(0, end) + framesOf(answer.slice(end)) : joinChunks(answer, end);
     record += `## ${name}\n${readable(text)}\n${closed ? '(closed)\n' : ''}\n`;
@@ -28,7 +28,7 @@ export async function recordAnswers(port: number, conversations: Readonly<Record
   return [DATE, ...varying].reduce((text, [pattern, placeholder]) => text.replace(pattern, placeholder), record);
 }
 
-/** A request to 127.0.0.1. `Host` and `Content-Length` are added unless they are given. */
+/** Returns a request to 127.0.0.1. `Host` and `Content-Length` are added unless they are given. */
 export function httpRequest(line: string, headers: readonly string[] = [], body: string | Uint8Array = ''): Buffer {
   const has = (name: RegExp): boolean => headers.some((header) => name.test(header));
   const all = [
@@ -39,22 +39,25 @@ export function httpRequest(line: string, headers: readonly string[] = [], body:
   return Buffer.concat([Buffer.from(`${line} HTTP/1.1\r\n${all.map((header) => `${header}\r\n`).join('')}\r\n`, 'latin1'), Buffer.from(body)]);
 }
 
-/** A request for a WebSocket. */
+/** Returns a request for a WebSocket. */
 export function upgradeRequest(path = '/socket', headers: readonly string[] = []): Buffer {
   const own = ['Upgrade: websocket', 'Connection: Upgrade', 'Sec-WebSocket-Version: 13', 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA=='];
   const name = (header: string): string => header.slice(0, header.indexOf(':')).toLowerCase();
   return httpRequest(`GET ${path}`, [...own.filter((header) => !headers.some((given) => name(given) === name(header))), ...headers]);
 }
 
-/** A WebSocket frame as a client sends it, masked with zeros so that it can be read. */
+/** Returns a WebSocket frame as a client sends it, masked with zeros so that it can be read. */
 export function clientFrame(payload: string | Uint8Array, { opcode = 1, fin = true, mask = true }: { opcode?: number; fin?: boolean; mask?: boolean } = {}): Buffer {
   const body = Buffer.from(payload);
-  const { length } = body;
-  const size = Buffer.alloc(length < 126 ? 1 : length < 65_536 ? 3 : 9);
-  size[0] = length < 126 ? length : length < 65_536 ? 126 : 127;
-  if (length >= 126) size.writeUIntBE(length, size.length - (length < 65_536 ? 2 : 6), length < 65_536 ? 2 : 6);
-  if (mask) size[0] |= 0x80;
-  return Buffer.concat([Buffer.from([(fin ? 0x80 : 0) | opcode]), size, Buffer.alloc(mask ? 4 : 0), body]);
+  const size = frameSize(body.length);
+  if (mask) size[0]! |= 0x80;
+  return Buffer.concat([Buffer.of((fin ? 0x80 : 0) | opcode), size, Buffer.alloc(mask ? 4 : 0), body]);
+}
+
+/** Encodes the size of a frame: one byte, or 126 and two bytes, or 127 and eight bytes (RFC 6455 §5.2). */
+function frameSize(bytes: number): Buffer {
+  if (bytes < 126) return Buffer.of(bytes);
+  return bytes < 65_536 ? Buffer.of(126, bytes >> 8, bytes) : Buffer.of(127, 0, 0, 0, 0, bytes >> 24, bytes >> 16, bytes >> 8, bytes);
 }
 
 async function talk(port: number, steps: readonly Step[]): Promise<{ answer: string; closed: boolean }> {
@@ -62,14 +65,12 @@ async function talk(port: number, steps: readonly Step[]): Promise<{ answer: str
   try {
     let answer: string | undefined;
     for (const step of steps) {
+      answer = undefined;
       if (step instanceof RegExp) {
-        const { input, index, 0: found } = await client.until(step);
-        answer = input.slice(0, index + found.length);
-      } else {
-        answer = undefined;
-        if (isBytes(step)) client.write(step);
-        else await step();
-      }
+        const match = await client.until(step);
+        answer = match.input.slice(0, match.index) + match[0];
+      } else if (typeof step === 'function') await step();
+      else client.write(step);
     }
     answer ??= await client.until({ exec: wholeAnswer }).catch(() => undefined);
     return answer === undefined ? { answer: await client.closed(), closed: true } : { answer, closed: false };
@@ -78,7 +79,7 @@ async function talk(port: number, steps: readonly Step[]): Promise<{ answer: str
   }
 }
 
-/** The text if it is a whole answer on a connection that stays open. */
+/** Returns the string if it is a complete answer on a connection that stays open, otherwise null. */
 function wholeAnswer(text: string): string | null {
   const start = text.startsWith('HTTP/1.1 100 ') ? text.indexOf('\r\n\r\n') + 4 : 0;
   const end = text.indexOf('\r\n\r\n', start) + 4;
@@ -89,6 +90,7 @@ function wholeAnswer(text: string): string | null {
   return /^transfer-encoding: chunked/im.test(head) && !text.endsWith('\r\n0\r\n\r\n') ? null : text;
 }
 
+/** Returns an answer without the sizes of its chunks. `end` is the offset after its head. */
 function joinChunks(answer: string, end: number): string {
   const head = answer.slice(0, end);
   if (!/^transfer-encoding: chunked/im.test(head)) return answer;
@@ -109,9 +111,9 @@ function framesOf(text: string): string {
   const bytes = Buffer.from(text, 'latin1');
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; ) {
-    const short = (bytes[at + 1] ?? 0) & 0x7f;
-    const start = at + 2 + (short < 126 ? 0 : short === 126 ? 2 : 8);
-    const size = short < 126 ? short : short === 126 ? bytes.readUInt16BE(at + 2) : Number(bytes.readBigUInt64BE(at + 2));
+    const sizeCode = (bytes[at + 1] ?? 0) & 0x7f;
+    const start = at + 2 + ({ 126: 2, 127: 8 }[sizeCode] ?? 0);
+    const size = sizeCode < 126 ? sizeCode : Number.parseInt(bytes.toString('hex', at + 2, start), 16);
     const payload = bytes.subarray(start, start + size);
     const isClose = ((bytes[at] ?? 0) & 0x0f) === 8 && size >= 2;
     lines.push(`${bytes.toString('hex', at, start)} ${isClose ? `${payload.readUInt16BE()} ${payload.toString('latin1', 2)}`.trimEnd() : payload.toString('latin1')}`);
@@ -123,10 +125,6 @@ function framesOf(text: string): string {
 function readable(text: string): string {
   const escaped = text.replace(/[^\x20-\x7e\r\n]|\r(?!\n)/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
   return escaped.replace(/(?<!\r)\n/g, '\\n\n').replaceAll('\r\n', '\n');
-}
-
-function isBytes(step: Step): step is string | Uint8Array {
-  return typeof step === 'string' || step instanceof Uint8Array;
 }
 
 const post = (body: string): Buffer => httpRequest('POST /events', ['AEP-Version: 0.1', 'Content-Type: application/json'], body);

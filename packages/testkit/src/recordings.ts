@@ -31,40 +31,29 @@ export function copyTranscripts(from: URL, to: string): void {
   }
 }
 
-/** A `PluginHost` that collects the calls of a plugin. Unlike the real one, it lets errors through. */
-export interface TestHost<Calls> {
-  readonly sent: RecordedLine[];
-  now(): number;
-  session(id: string): Calls;
-  guard<Args extends unknown[]>(handler: (...args: Args) => unknown): (...args: Args) => Promise<void>;
-  onReply(listener: (reply: JsonValue) => unknown): () => void;
-  flush(): Promise<void>;
-  /** Passes an answer from aepkit to the plugin. */
-  reply(reply: JsonValue): unknown;
-  /** Passes each line to `call` at its recorded time. Returns all calls of the plugin as a recording. */
-  play(lines: readonly RecordedLine[], call: (line: RecordedLine) => unknown): Promise<string>;
-}
-
-/** Creates a {@link TestHost} with the class `SessionCalls`. */
-export function testHost<Calls>(SessionCalls: new (id: string, send: (step: { readonly payload: JsonObject }) => void) => Calls): TestHost<Calls> {
+/** Creates a `PluginHost` that collects the calls of a plugin. Unlike the real one, it lets errors through. Pass it the class `SessionCalls`. */
+export function testHost<Calls>(SessionCalls: new (id: string, send: (step: { readonly payload: JsonObject }) => void) => Calls) {
+  const sent: RecordedLine[] = [];
   let current: RecordedLine | undefined;
-  const host: TestHost<Calls> = {
-    sent: [],
+  let onReply: ((reply: JsonValue) => unknown) | undefined;
+  return {
+    sent,
     now: () => current?.time ?? 1,
-    session: (id) => new SessionCalls(id, ({ payload }) => void host.sent.push({ scenario: current?.scenario, hook: payload.hook_event_name as string, payload })),
-    guard: (handler) => async (...args) => {
+    session: (id: string) => new SessionCalls(id, ({ payload }) => sent.push({ scenario: current?.scenario, hook: payload.hook_event_name as string, payload })),
+    guard: <Args extends unknown[]>(handler: (...args: Args) => unknown) => async (...args: Args) => {
       await handler(...args);
     },
-    onReply(listener) {
-      host.reply = listener;
+    onReply(listener: typeof onReply) {
+      onReply = listener;
       return () => undefined;
     },
     flush: () => Promise.resolve(),
-    reply: () => undefined,
-    async play(lines, call) {
+    /** Passes an answer from aepkit to the plugin. */
+    reply: (reply: JsonValue) => onReply?.(reply),
+    /** Passes each line to `call` at its recorded time. Returns all calls of the plugin as a recording. */
+    async play(lines: readonly RecordedLine[], call: (line: RecordedLine) => unknown) {
       for (current of lines) await call(current);
-      return host.sent.map((line) => `${JSON.stringify(line)}\n`).join('');
+      return sent.map((line) => `${JSON.stringify(line)}\n`).join('');
     },
   };
-  return host;
 }

@@ -1,22 +1,5 @@
-import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
-
-/** Certificate and private key. */
-interface SelfSigned {
-  /** PEM. */
-  readonly cert: string;
-  /** PEM. */
-  readonly key: string;
-}
-
-/** Creates a key and a certificate for it, so that the repository contains none. */
-export function selfSigned(name = 'localhost'): SelfSigned {
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
-  const body = Buffer.from(certificate(name, publicKey, privateKey)).toString('base64');
-  return {
-    cert: `-----BEGIN CERTIFICATE-----\n${body.replaceAll(/.{64}/g, '$&\n')}\n-----END CERTIFICATE-----\n`,
-    key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
-  };
-}
+// Node cannot create a certificate. The library `selfsigned` can, but would add 22 packages to the first `npm start`.
+import { generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 
 // Tags of ASN.1 types.
 const INTEGER = 0x02;
@@ -30,8 +13,9 @@ const SET = 0x31;
 const ALGORITHM = der(SEQUENCE, Buffer.from('06082a8648ce3d040302', 'hex'));
 const COMMON_NAME = Buffer.from('0603550403', 'hex');
 
-/** An X.509 certificate of version 1 (RFC 5280 §4.1). */
-function certificate(name: string, publicKey: KeyObject, privateKey: KeyObject): Buffer {
+/** Creates a private key and an X.509 certificate of version 1 (RFC 5280 §4.1), both as PEM. So the repository needs no key. */
+export function selfSigned(name = 'localhost') {
+  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const subject = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, der(UTF8_STRING, Buffer.from(name)))));
   const time = (text: string): Buffer => der(GENERALIZED_TIME, Buffer.from(text));
   const signed = der(
@@ -43,7 +27,8 @@ function certificate(name: string, publicKey: KeyObject, privateKey: KeyObject):
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
   );
-  return der(SEQUENCE, signed, ALGORITHM, der(BIT_STRING, Buffer.of(0), sign('sha256', signed, privateKey)));
+  const certificate = der(SEQUENCE, signed, ALGORITHM, der(BIT_STRING, Buffer.of(0), sign('sha256', signed, privateKey)));
+  return { cert: new X509Certificate(certificate).toString(), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
 }
 
 /** Encodes an ASN.1 value: tag, length and content. */

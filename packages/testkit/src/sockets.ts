@@ -1,128 +1,73 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-import { Wakeup } from '@aepkit/envelope/internal';
+import { Watcher } from './waiting.js';
 
-/** A TCP client that sends exactly the bytes it is given. */
-export interface RawClient {
-  readonly socket: Socket;
-  /** Everything received so far, as Latin-1 so that every byte is one character. */
-  received(): string;
-  write(bytes: string | Uint8Array): void;
-  /** Half-closes. */
-  end(): void;
-  /** Waits until what was received matches; rejects when the peer closes first. `exec` returns `null` to keep waiting. */
-  until<T = RegExpExecArray>(pattern: { exec(text: string): T | null }): Promise<T>;
-  /** Waits for the end of the connection and returns everything received. */
-  closed(): Promise<string>;
-  /** Stops reading: the kernel's buffers fill, then the peer's. */
-  stall(): void;
-  /** Continues reading. */
-  resume(): void;
-  destroy(): void;
-}
+/** Result of {@link rawClient}. */
+export type RawClient = Awaited<ReturnType<typeof rawClient>>;
 
-/** Connects to a port on loopback. */
-export async function rawClient(port: number, host = '127.0.0.1'): Promise<RawClient> {
-  const socket = connect({ port, host, allowHalfOpen: true });
-  let text = '';
-  let done = false;
-  const changed = new Wakeup();
+/** Connects to a port on loopback. The client sends exactly the bytes that it is given. */
+export async function rawClient(port: number) {
+  const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+  const watcher = new Watcher();
+  let received = '';
   socket.on('data', (chunk: Buffer) => {
-    text += chunk.toString('latin1');
-    changed.wake();
+    received += chunk.toString('latin1');
+    watcher.wake();
   });
-  socket.on('error', () => undefined);
-  socket.on('end', () => {
-    socket.end();
-  });
-  const closed = new Promise<string>((resolve) => {
-    socket.on('close', () => {
-      done = true;
-      changed.wake();
-      resolve(text);
-    });
-  });
+  socket.on('close', () => watcher.end(received.slice(-2000)));
   await once(socket, 'connect');
   return {
     socket,
-    received: () => text,
-    write: (bytes) => void socket.write(bytes),
+    /** Returns everything received so far, as Latin-1 so that every byte is one character. */
+    received: () => received,
+    write: (bytes: string | Uint8Array) => void socket.write(bytes),
+    /** Stops sending, and continues to read. */
     end: () => void socket.end(),
-    async until(pattern) {
-      for (;;) {
-        const match = pattern.exec(text);
-        if (match !== null) return match;
-        if (done) throw new Error(`closed before ${pattern instanceof RegExp ? String(pattern) : 'the end'}:\n${text.slice(-2000)}`);
-        await changed.wait();
-      }
-    },
-    closed: () => closed,
+    /** Waits until the received bytes match. Rejects if the connection closes first. `exec` returns null to keep waiting. */
+    until: <T = RegExpExecArray>(pattern: { exec(text: string): T | null }) => watcher.until(() => pattern.exec(received)),
+    /** Waits for the end of the connection. Resolves to everything received. */
+    closed: () => watcher.until(() => (socket.closed ? received : undefined)),
+    /** Stops reading. The buffers of the kernel fill up, and then those of the server. */
     stall: () => void socket.pause(),
+    /** Continues reading. */
     resume: () => void socket.resume(),
     destroy: () => void socket.destroy(),
   };
 }
 
-/** A TCP proxy that cuts connections where a test wants it. */
-export interface CuttingProxy {
-  readonly port: number;
-  /** Connections cut so far. */
-  cuts(): number;
-  /** From now on nothing is cut. */
-  heal(): void;
-  close(): Promise<void>;
-}
-
-/**
- * Starts a proxy for the port `target`. It destroys each connection as soon as the server has sent `marker` on it `every` times.
- */
-export async function cuttingProxy(target: number, marker: string, every: number): Promise<CuttingProxy> {
+/** Starts a TCP proxy for the port `target`. It cuts each connection as soon as the server has sent `marker` on it `times` times. */
+export async function cuttingProxy(target: number, marker: string, times: number) {
   let cuts = 0;
-  let healed = false;
-  const open = new Set<Socket>();
-  const server = createServer((downstream) => {
-    const upstream = connect({ port: target, host: '127.0.0.1' });
-    open.add(downstream).add(upstream);
-    let seen = 0;
-    let tail = '';
-    const drop = (): void => {
-      open.delete(downstream);
-      open.delete(upstream);
-      downstream.destroy();
-      upstream.destroy();
-    };
-    for (const socket of [downstream, upstream]) socket.on('error', drop).on('close', drop);
-    downstream.pipe(upstream);
-    upstream.on('data', (chunk: Buffer) => {
-      const text = tail + chunk.toString('latin1');
-      let from = 0;
-      for (let at = text.indexOf(marker); at >= 0 && !healed; at = text.indexOf(marker, from)) {
-        from = at + marker.length;
-        seen += 1;
-        if (seen >= every) {
-          cuts += 1;
-          downstream.write(chunk.subarray(0, from - tail.length), drop);
-          upstream.destroy();
-          return;
-        }
-      }
-      tail = text.slice(Math.max(from, text.length - marker.length + 1));
-      downstream.write(chunk);
+  let isHealed = false;
+  const clients: Socket[] = [];
+  const proxy = createServer((client) => {
+    const server = connect(target, '127.0.0.1');
+    clients.push(client);
+    client.on('error', () => undefined).on('close', () => server.destroy());
+    server.on('error', () => undefined).on('close', () => client.destroy());
+    client.pipe(server);
+    let received = '';
+    server.on('data', (chunk: Buffer) => {
+      received += chunk.toString('latin1');
+      const parts = received.split(marker);
+      if (isHealed || parts.length <= times) return void client.write(chunk);
+      const afterCut = parts.slice(times).join(marker);
+      cuts += 1;
+      client.write(chunk.subarray(0, chunk.length - afterCut.length));
+      server.destroy();
     });
   });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
   return {
-    port: (server.address() as AddressInfo).port,
+    port: (proxy.address() as AddressInfo).port,
+    /** Returns the number of connections cut so far. */
     cuts: () => cuts,
-    heal: () => {
-      healed = true;
-    },
-    close: async () => {
-      for (const socket of open) socket.destroy();
-      server.close();
-      await once(server, 'close');
+    /** Stops cutting connections. */
+    heal: () => void (isHealed = true),
+    async close() {
+      for (const client of clients) client.destroy();
+      await once(proxy.close(), 'close');
     },
   };
 }

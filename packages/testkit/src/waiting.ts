@@ -1,38 +1,47 @@
+import { setImmediate } from 'node:timers/promises';
+
 import { Wakeup } from '@aepkit/envelope/internal';
 
-/** Lets everything that is already queued run: microtasks, I/O callbacks and immediates of this tick. */
-export function tick(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
+/** Lets everything run that is already queued: microtasks, I/O callbacks and immediates. */
+export const tick = (): Promise<void> => setImmediate();
+
+/** Lets tests wait for something in a growing output, without timers. Call `wake` after each addition. */
+export class Watcher extends Wakeup {
+  #error: string | undefined;
+
+  /** Resolves to the first result of `find` that is not null or undefined. Rejects if the output ends before. */
+  async until<T>(find: () => T): Promise<NonNullable<T>> {
+    for (;;) {
+      const found = find();
+      if (found !== undefined && found !== null) return found;
+      if (this.#error !== undefined) throw new Error(this.#error);
+      await this.wait();
+    }
+  }
+
+  /** Notes that nothing more will come. Waiting tests fail, and show this output. */
+  end(output: string): void {
+    this.#error = `the output ended without a match:\n${output}`;
+    this.wake();
+  }
 }
 
-/** A log that tests can wait for. */
-export interface WatchedLog {
-  readonly log: Readonly<Record<'info' | 'warn' | 'error' | 'debug', (info: object, message: string) => void>>;
-  /** All messages except those of `debug`, with their data. */
-  readonly messages: readonly (readonly [message: string, info: Readonly<Record<string, unknown>>])[];
-  /** Settles when a message like this was logged that often. Returns the data of the last one. */
-  until(message: RegExp, times?: number): Promise<Readonly<Record<string, unknown>>>;
-}
+/** Result of {@link watchLog}. */
+export type WatchedLog = ReturnType<typeof watchLog>;
 
-/** Creates a {@link WatchedLog}. */
-export function watchLog(): WatchedLog {
-  const messages: [string, Readonly<Record<string, unknown>>][] = [];
-  const changed = new Wakeup();
+/** Creates a log that tests can wait for. */
+export function watchLog() {
+  const messages: [message: string, info: Readonly<Record<string, unknown>>][] = [];
+  const watcher = new Watcher();
   const write = (info: object, message: string): void => {
-    messages.push([message, info as Readonly<Record<string, unknown>>]);
-    changed.wake();
+    messages.push([message, { ...info }]);
+    watcher.wake();
   };
   return {
     log: { info: write, warn: write, error: write, debug: () => undefined },
+    /** All messages except those of `debug`, with their data. */
     messages,
-    async until(message, times = 1) {
-      for (;;) {
-        const found = messages.filter(([text]) => message.test(text))[times - 1];
-        if (found !== undefined) return found[1];
-        await changed.wait();
-      }
-    },
+    /** Waits until `times` messages match. Resolves to the data of the last one. */
+    until: (pattern: RegExp, times = 1) => watcher.until(() => messages.filter(([message]) => pattern.test(message))[times - 1]?.[1]),
   };
 }

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 
 import { describe, expect, it } from 'vitest';
 
-import { launchNode, tempDir } from '../src/index.js';
+import { launch, launchNode, tempDir } from '../src/index.js';
 
 async function run(source: string, use: (script: string) => Promise<void>): Promise<void> {
   await using dir = await tempDir();
@@ -27,4 +27,8 @@ describe('launchNode', () => {
     run('console.log("something else");', async (script) => {
       await expect(launchNode(script).output(/ready/)).rejects.toThrow(/something else/);
     }));
+});
+
+it('launch does not wait for the output of a program that cannot start', async () => {
+  await expect(launch('/no/such/program').output(/ready/)).rejects.toThrow(/ENOENT/);
 });
