@@ -1,3 +1,4 @@
+import { statusOf } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
@@ -68,4 +69,13 @@ it.each([
   for (const { record, events } of await play(scenario)) followed.hookCalled(record, undefined, events);
   const types = async () => (await Array.fromAsync(history.events())).map(({ event }) => event.type).filter((type) => !type.includes('.session.'));
   await expect.poll(async () => (await types()).slice(-ending.length), PATIENT).toEqual(ending);
+});
+
+it('imported sessions that finished before the first start are quiet, not your turn', async () => {
+  const { imports, history } = await machine('claude-code', 'CLAUDE_CONFIG_DIR', 'projects');
+  imports.start({ from: ['claude-code'] });
+  await expect.poll(() => imports.progress()?.state, PATIENT).toBe('done');
+  await history.caughtUp();
+  const states = (await history.sessions()).map(({ activity, marks }) => statusOf(activity!, Date.now(), marks.seenAt).state);
+  expect(states).toEqual(['quiet', 'quiet', 'quiet', 'quiet']);
 });

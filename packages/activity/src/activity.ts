@@ -1,9 +1,12 @@
+import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
+import { own } from '@aepkit/envelope/internal';
+
 import { type Call, NO_TOKENS, type Request, type Tokens, type Turn, type Usage } from './rows.js';
 
 /**
  * State of one session after the Events read so far. It is plain JSON: store it, and continue from it later.
  *
- * Times are in milliseconds since 1970. The size has a limit: the counts are those of the whole session, but the lists hold only what
+ * Times are in milliseconds since 1970. The size has a limit: the counts are those of the whole session, but the lists contain only what
  * a later Event can still change.
  */
 export interface SessionActivity extends Tokens {
@@ -11,7 +14,7 @@ export interface SessionActivity extends Tokens {
   readonly session: string;
   /** Such as `claude-code`. Empty before the first Event. */
   agent: string;
-  /** Place of the last Event in the order of the session. */
+  /** Position of the last Event in the order of the session. */
   last: readonly [epoch: number, seq: number, id: string] | null;
   startedAt: number;
   lastAt: number;
@@ -43,13 +46,16 @@ export interface SessionActivity extends Tokens {
   unclearCalls: [callId: string, number: number, turn: number | null][];
   /** Requests without an answer, oldest first. */
   openRequests: Request[];
-  /** Inputs of the latest calls: digest, number of the first call with it, number of calls with it, and how long the last one took. */
-  recentInputs: [digest: string, first: number, times: number, ms: number | null][];
+  /** Inputs of the latest calls, oldest first. */
+  recentInputs: RecentInput[];
 }
 
+/** Input of a tool: its digest, the number of the first call with it, how many calls had it, and how long the last one took. */
+export type RecentInput = [digest: string, first: number, times: number, ms: number | null];
+
 /**
- * A row that an Event added or changed. Rows of one kind have numbers from 1. A row changes with later Events: write it down before
- * you add the next one.
+ * A row that an Event added or changed. Rows of one kind have numbers from 1. A row changes with later Events: store it before
+ * you add the next Event.
  */
 export type Change =
   | { readonly kind: 'turn'; readonly row: Readonly<Turn> }
@@ -78,8 +84,7 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     calls: 0,
     failedCalls: 0,
     requests: 0,
-    /** Number of `Usage` rows. */
-  usages: 0,
+    usages: 0,
     toolMs: 0,
     waitedMs: 0,
     ...NO_TOKENS,
@@ -89,4 +94,36 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     openRequests: [],
     recentInputs: [],
   };
+}
+
+/** Rows contain only the beginning of a longer string. The Event has all of it. */
+const MAX_TEXT_LENGTH = 1000;
+
+/** The Event that is being added, and the activity it is added to. */
+export interface Step {
+  readonly activity: SessionActivity;
+  readonly event: AepEvent;
+  readonly data: JsonObject;
+  readonly time: number;
+  /** Reports a row that is new or has changed. */
+  readonly changed: (change: Change) => void;
+}
+
+/** Returns the member at a path. It accepts any value, because payloads are not checked. */
+export function memberAt(data: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
+  return path.reduce(own, data);
+}
+
+/** Returns the string at a path, or null if it is missing or empty. */
+export function stringAt(data: JsonValue | undefined, ...path: readonly string[]): string | null {
+  const value = memberAt(data, ...path);
+  if (typeof value !== 'string' || value === '') return null;
+  // A cut must not leave half a character.
+  return value.length > MAX_TEXT_LENGTH ? value.slice(0, MAX_TEXT_LENGTH).replace(/[\uD800-\uDBFF]$/, '') : value;
+}
+
+/** Returns the number at a path if it is 0 or more, or null. */
+export function numberAt(data: JsonValue | undefined, ...path: readonly string[]): number | null {
+  const value = memberAt(data, ...path);
+  return typeof value === 'number' && value >= 0 && Number.isFinite(value) ? value : null;
 }

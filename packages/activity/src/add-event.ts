@@ -1,11 +1,10 @@
-import { type AepEvent, comparePositions, epochOf } from '@aepkit/envelope';
+import { type AepEvent, epochOf } from '@aepkit/envelope';
 import { timeMs } from '@aepkit/envelope/internal';
 
-import { type Change, emptyActivity, type SessionActivity } from './activity.js';
-import { endCall, failCall, giveUpCalls, startCall } from './calls.js';
-import { type Step, stringAt } from './payload.js';
+import { type Change, emptyActivity, type SessionActivity, type Step, stringAt } from './activity.js';
+import { endCall, failCall, startCall } from './calls.js';
 import { endRequest, settleRequest, startRequest } from './requests.js';
-import { continueTurn, endTurn, giveUpTurns, startTurn, turnOf } from './turns.js';
+import { continueTurn, endOpenTurns, endTurn, startTurn, turnOf } from './turns.js';
 import { addUsage } from './usage.js';
 
 /**
@@ -14,11 +13,7 @@ import { addUsage } from './usage.js';
  */
 export function isNext(activity: SessionActivity, event: AepEvent): boolean {
   if (event.session !== activity.session || event.source !== activity.source || event.seq === undefined) return false;
-  if (activity.last === null) return true;
-  const [epoch, seq, id] = activity.last;
-  const order = comparePositions({ epoch: epochOf(event), seq: event.seq }, { epoch, seq });
-  // Two Events at one position break the rules. Their ids give every reader the same order.
-  return order > 0 || (order === 0 && event.id > id);
+  return activity.last === null || compareOrder(orderOf(event), activity.last) > 0;
 }
 
 /**
@@ -29,9 +24,9 @@ export function isNext(activity: SessionActivity, event: AepEvent): boolean {
  * @throws RangeError if {@link isNext} is false
  */
 export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
-  if (!isNext(activity, event)) throw new RangeError('the Event does not come after those that were added');
+  if (!isNext(activity, event)) throw new RangeError('the Event does not come after those that were added. Start again with activityOf');
   const time = timeMs(event.time);
-  activity.last = [epochOf(event), event.seq ?? 0, event.id];
+  activity.last = orderOf(event);
   activity.agent = event.agent;
   activity.startedAt = activity.startedAt === 0 ? time : Math.min(activity.startedAt, time);
   activity.lastAt = Math.max(activity.lastAt, time);
@@ -49,7 +44,7 @@ export function activityOf(
   onChange: (change: Change) => void = () => undefined,
 ): SessionActivity {
   const activity = emptyActivity(source, session);
-  const ordered = [...events].filter((event) => isNext(activity, event)).sort(inOrder);
+  const ordered = [...events].filter((event) => isNext(activity, event)).sort((a, b) => compareOrder(orderOf(a), orderOf(b)));
   for (const event of ordered) {
     // The same Event can come twice.
     if (isNext(activity, event)) addEvent(activity, event).forEach(onChange);
@@ -57,9 +52,15 @@ export function activityOf(
   return activity;
 }
 
-function inOrder(a: AepEvent, b: AepEvent): number {
-  const order = comparePositions({ epoch: epochOf(a), seq: a.seq ?? 0 }, { epoch: epochOf(b), seq: b.seq ?? 0 });
-  return order === 0 ? Number(a.id > b.id) - Number(a.id < b.id) : order;
+type Order = NonNullable<SessionActivity['last']>;
+
+function orderOf(event: AepEvent): Order {
+  return [epochOf(event), event.seq ?? 0, event.id];
+}
+
+/** Two Events at one position break the rules. Their ids still give every reader the same order. */
+function compareOrder([epoch, seq, id]: Order, [otherEpoch, otherSeq, otherId]: Order): number {
+  return epoch - otherEpoch || seq - otherSeq || Number(id > otherId) - Number(id < otherId);
 }
 
 /** Types that agents send under their own name, such as `x.codex.run.usage`. */
@@ -89,16 +90,17 @@ const READERS = new Map<string, (step: Step) => void>([
 ]);
 
 function endSession(step: Step): void {
-  giveUp(step);
+  endOpenTurns(step);
   for (const request of step.activity.openRequests) settleRequest(step, request, 'dismissed');
   step.activity.endedAt = step.time;
 }
 
 function startRun(step: Step): void {
   resume(step);
+  // Stop waiting for the ends of earlier unfinished calls.
   step.activity.openCalls = step.activity.openCalls.filter(({ outcome, startedAt }) => outcome === 'running' || startedAt > step.time);
-  // Agents do one thing after another. A turn that continues after all says so with its next call.
-  giveUp(step);
+  // An agent has one turn at a time. If an earlier turn does continue, its next call opens it again.
+  endOpenTurns(step);
   startTurn(step);
 }
 
@@ -116,24 +118,18 @@ function useTool(step: Step): void {
 function ask(step: Step): void {
   resume(step);
   // Claude Code reports that it waits for a prompt like a question. Nobody has to answer it.
-  if (step.event.subject === 'idle_prompt') giveUp(step);
+  if (step.event.subject === 'idle_prompt') endOpenTurns(step);
   else startRequest(step);
 }
 
-/** A session that has ended continues, unless this was before its end. */
+/** Opens an ended session again, unless the Event is from before its end. */
 function resume({ activity, time }: Step): void {
   if (activity.endedAt !== null && time >= activity.endedAt) activity.endedAt = null;
-}
-
-/** The agent started something else, or waits for a prompt, but did not report an end. */
-function giveUp(step: Step): void {
-  for (const { number } of giveUpTurns(step)) giveUpCalls(step, number);
 }
 
 function endRun(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): void {
   const turn = endTurn(step, outcome);
   if (turn === undefined) return;
-  giveUpCalls(step, turn.number);
   for (const request of step.activity.openRequests) if (request.turn === turn.number) settleRequest(step, request, 'dismissed');
 }
 

@@ -1,10 +1,10 @@
-// Keeps track of the uses of tools. Most functions handle the types of Event that their comment names.
+// Keeps track of the uses of tools.
 import type { JsonValue } from '@aepkit/envelope';
+import { elementsOf } from '@aepkit/envelope/internal';
 
-import { changedLines, exitCodeOf } from './call-results.js';
-import { memberAt, numberAt, type Step, stringAt } from './payload.js';
-import { turnOf } from './turns.js';
+import { memberAt, numberAt, type RecentInput, type Step, stringAt } from './activity.js';
 import type { Call } from './rows.js';
+import { addToTotal, turnOf } from './turns.js';
 
 const MAX_OPEN_CALLS = 100;
 const MAX_UNCLEAR_CALLS = 100;
@@ -12,7 +12,7 @@ const MAX_RECENT_INPUTS = 40;
 /** Members of an input that tell people what a call does, the best first. */
 const DESCRIPTIVE_MEMBERS = ['command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url', 'prompt', 'task', 'question', 'questions', 'message', 'description', 'input'];
 
-/** `tool.requested` */
+/** Handles `tool.requested`. */
 export function startCall(step: Step): void {
   const call = addCall(step, step.time);
   call.startEvent = step.event.id;
@@ -25,7 +25,7 @@ export function startCall(step: Step): void {
   step.changed({ kind: 'call', row: oldest });
 }
 
-/** `tool.completed`, `tool.failed`, `tool.denied`, `x.*.tool.unfinished` */
+/** Handles `tool.completed`, `tool.failed`, `tool.denied`, `x.*.tool.unfinished`. */
 export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' | 'unfinished'): void {
   const { activity, event, data, time } = step;
   const id = stringAt(data, 'tool', 'call_id');
@@ -37,7 +37,7 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
   step.changed({ kind: 'call', row: call });
   const status = stringAt(data, 'status') ?? '';
   call.outcome = outcome === 'completed' && /^(?:error|fail)/.test(status) ? 'failed' : outcome;
-  // Its end may still come: an agent can only assume that there is none.
+  // The call stays open, because its real end may still come.
   if (outcome === 'unfinished') return;
   activity.openCalls = activity.openCalls.filter((open) => open !== call);
   call.endedAt = time;
@@ -49,53 +49,38 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
   if (call.outcome === 'failed') call.exitCode = exitCodeOf(result, call.error);
   if (call.linesAdded === null) Object.assign(call, changedLines(result));
   const input = activity.recentInputs.find(([digest]) => digest === call.inputDigest);
+  // Remember how long this input takes.
   if (input !== undefined && outcome !== 'denied') input[3] = call.ms;
   if (status === 'unknown' && id !== null) {
     activity.unclearCalls.push([id, call.number, call.turn]);
     if (activity.unclearCalls.length > MAX_UNCLEAR_CALLS) activity.unclearCalls.shift();
   }
-  const turn = activity.recentTurns.find(({ number }) => number === call.turn);
-  for (const totals of turn === undefined ? [activity] : [activity, turn]) {
-    totals.toolMs += call.ms ?? 0;
-    if (call.outcome === 'failed') totals.failedCalls += 1;
-  }
-  if (turn !== undefined) step.changed({ kind: 'turn', row: turn });
+  addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
+  if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
 }
 
-/** `x.*.tool.status`: a transcript says that a call has failed, which the hooks of the agent cannot. */
-export function failCall({ activity, data, changed }: Step): void {
+/** Handles `x.*.tool.status`, with which a transcript reports a failure that the hooks of the agent left out. */
+export function failCall(step: Step): void {
+  const { activity, data } = step;
   const id = stringAt(data, 'tool', 'call_id');
   const found = activity.unclearCalls.find(([callId]) => callId === id);
   if (found === undefined || stringAt(data, 'status') !== 'error') return;
   activity.unclearCalls = activity.unclearCalls.filter((call) => call !== found);
-  const [, number, inTurn] = found;
-  activity.failedCalls += 1;
-  changed({ kind: 'failure', row: { number } });
-  const turn = activity.recentTurns.find((each) => each.number === inTurn);
-  if (turn === undefined) return;
-  turn.failedCalls += 1;
-  changed({ kind: 'turn', row: turn });
-}
-
-/** Ends all open calls of a turn without a report. */
-export function giveUpCalls(step: Step, turn: number): void {
-  for (const call of step.activity.openCalls) {
-    if (call.turn !== turn || call.outcome !== 'running') continue;
-    call.outcome = 'unfinished';
-    step.changed({ kind: 'call', row: call });
-  }
+  const [, number, turn] = found;
+  step.changed({ kind: 'failure', row: { number } });
+  addToTotal(step, turn, 'failedCalls', 1);
 }
 
 function addCall(step: Step, startedAt: number): Call {
   const { activity, event, data } = step;
-  const turn = turnOf(step);
-  activity.calls += 1;
+  const turn = turnOf(step)?.number ?? null;
+  addToTotal(step, turn, 'calls', 1);
   const inputDigest = stringAt(data, 'args_digest');
   const [, sameInputAs, timesSeen] = inputDigest === null ? [null, null, 1] : noteInput(activity.recentInputs, inputDigest, activity.calls);
   const input = memberAt(data, 'args') ?? memberAt(data, 'args_redacted');
   const call: Call = {
     number: activity.calls,
-    turn: turn?.number ?? null,
+    turn,
     tool: stringAt(data, 'tool', 'name') ?? event.subject ?? '',
     text: describeInput(input),
     helper: stringAt(data, 'subagent'),
@@ -115,21 +100,15 @@ function addCall(step: Step, startedAt: number): Call {
     endEvent: null,
   };
   step.changed({ kind: 'call', row: call });
-  if (turn !== undefined) {
-    turn.calls += 1;
-    step.changed({ kind: 'turn', row: turn });
-  }
   return call;
 }
 
-type Input = [digest: string, first: number, times: number, ms: number | null];
-
 /** Counts an input and makes it the latest. */
-function noteInput(inputs: Input[], digest: string, call: number): Input {
+function noteInput(inputs: RecentInput[], digest: string, call: number): RecentInput {
   const at = inputs.findIndex(([known]) => known === digest);
   const [known] = at < 0 ? [] : inputs.splice(at, 1);
   const [, first, times, ms] = known ?? [digest, call, 0, null];
-  const input: Input = [digest, first, times + 1, ms];
+  const input: RecentInput = [digest, first, times + 1, ms];
   inputs.push(input);
   if (inputs.length > MAX_RECENT_INPUTS) inputs.shift();
   return input;
@@ -140,10 +119,40 @@ function describeInput(input: JsonValue | undefined): string | null {
   if (typeof input === 'string') return stringAt(input);
   for (const name of DESCRIPTIVE_MEMBERS) {
     const value = memberAt(input, name);
-    // A list has the words of one command, or several commands, files or questions.
-    const parts = Array.isArray(value) ? (value as readonly JsonValue[]).flatMap((part) => stringAt(part) ?? stringAt(part, 'path') ?? stringAt(part, 'question') ?? []) : undefined;
-    const text = stringAt(parts?.join(name.endsWith('s') ? '; ' : ' ') ?? value);
+    // `commands`, `files` and `questions` list several things. `command` lists the words of one.
+    const separator = name.endsWith('s') ? '; ' : ' ';
+    const parts = elementsOf(value).flatMap((part) => stringAt(part) ?? stringAt(part, 'path') ?? stringAt(part, 'question') ?? []);
+    const text = stringAt(value) ?? stringAt(parts.join(separator));
     if (text !== null) return text;
   }
   return null;
+}
+
+/** Claude Code and Codex report it in the first lines of the output, Gemini CLI in the last ones. */
+const EXIT_CODE = /^(?:Exit code:?|Process exited with code) (\d{1,3})$/im;
+
+/** Returns the exit code of a command that failed, if the agent states it. */
+function exitCodeOf(result: JsonValue | undefined, error: string | null): number | null {
+  const text = error ?? stringAt(result) ?? stringAt(result, 'llmContent') ?? '';
+  const code = EXIT_CODE.exec(text)?.[1];
+  return code === undefined ? null : Number(code);
+}
+
+/** Returns how many lines a tool has added to files and removed from them. Null unless its input or its result says so. */
+function changedLines(value: JsonValue | undefined): Pick<Call, 'linesAdded' | 'linesRemoved'> {
+  const lines = patchIn(value);
+  if (lines.length > 0) {
+    const count = (sign: string): number => lines.filter((line) => typeof line === 'string' && line.startsWith(sign)).length;
+    return { linesAdded: count('+'), linesRemoved: count('-') };
+  }
+  // Gemini CLI counts the lines itself.
+  const counts = memberAt(value, 'returnDisplay', 'diffStat');
+  return { linesAdded: numberAt(counts, 'model_added_lines'), linesRemoved: numberAt(counts, 'model_removed_lines') };
+}
+
+/** Codex has a patch in the input of a call, and Claude Code in the result. */
+function patchIn(value: JsonValue | undefined): readonly unknown[] {
+  const command = memberAt(value, 'command');
+  if (typeof command === 'string' && command.startsWith('*** Begin Patch')) return command.split('\n');
+  return elementsOf(memberAt(value, 'structuredPatch')).flatMap((hunk) => elementsOf(memberAt(hunk, 'lines')));
 }

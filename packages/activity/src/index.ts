@@ -1,13 +1,11 @@
 export { activityOf, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
-export { overviewOf } from './session-overview.js';
 export { formatCount, formatDuration, STATE_NAMES, visibleText } from './words.js';
 export { readPermission } from './requests.js';
-export { QUIET_AFTER_MS, statusOf } from './status.js';
+export { overviewOf, QUIET_AFTER_MS, statusOf } from './status.js';
 export { textOfEvent } from './texts.js';
 
 export type { Change, SessionActivity } from './activity.js';
-export type { SessionOverview } from './session-overview.js';
-export type { SessionStatus } from './status.js';
+export type { SessionOverview, SessionStatus } from './status.js';
 export type { EventText, TextPlace } from './texts.js';
 export type { Call, Request, Tokens, Turn, Usage } from './rows.js';

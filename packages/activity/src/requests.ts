@@ -1,17 +1,16 @@
-// Keeps track of the questions of an agent to a person. Most functions handle the types of Event that their comment names.
-import { timeMs } from '@aepkit/envelope/internal';
+// Keeps track of the questions of an agent to a person.
+import { elementsOf, timeMs } from '@aepkit/envelope/internal';
 
-import { memberAt, type Step, stringAt } from './payload.js';
-import { turnOf } from './turns.js';
+import { type Step, stringAt } from './activity.js';
 import type { Request } from './rows.js';
+import { addToTotal, turnOf } from './turns.js';
 
 const MAX_OPEN_REQUESTS = 50;
 
-/** `attention.requested` */
+/** Handles `attention.requested`. */
 export function startRequest(step: Step): void {
   const { activity, event, data, time } = step;
   activity.requests += 1;
-  const via = memberAt(data, 'respond_via');
   const expires = stringAt(data, 'expires_at');
   const prompt = stringAt(data, 'prompt');
   const request: Request = {
@@ -21,7 +20,7 @@ export function startRequest(step: Step): void {
     kind: stringAt(data, 'kind') ?? 'other',
     tool: event.subject ?? null,
     text: prompt === null ? null : readPermission(prompt).what,
-    respondVia: Array.isArray(via) && via.includes('control') ? 'control' : 'terminal',
+    respondVia: elementsOf(data.respond_via).includes('control') ? 'control' : 'terminal',
     askedAt: time,
     expiresAt: expires === null ? null : timeMs(expires) || null,
     settledAt: null,
@@ -47,7 +46,7 @@ export function readPermission(prompt: string): { readonly what: string; readonl
   return lines.length === 0 ? { what: details ?? tool, why: null } : { what: lines.join('\n'), why: details ?? null };
 }
 
-/** `attention.answered`, `attention.resolved`, `attention.timeout` */
+/** Handles `attention.answered`, `attention.resolved`, `attention.timeout`. */
 export function endRequest(step: Step): void {
   const { activity, event, data } = step;
   const request = activity.openRequests.find((open) => open.event === event.subject || open.event === event.cause);
@@ -71,10 +70,5 @@ export function settleRequest(step: Step, request: Request, outcome: 'answered' 
   request.outcome = outcome;
   request.settledAt = time;
   step.changed({ kind: 'request', row: request });
-  const waited = Math.max(0, time - request.askedAt);
-  activity.waitedMs += waited;
-  const turn = activity.recentTurns.find(({ number }) => number === request.turn);
-  if (turn === undefined) return;
-  turn.waitedMs += waited;
-  step.changed({ kind: 'turn', row: turn });
+  addToTotal(step, request.turn, 'waitedMs', Math.max(0, time - request.askedAt));
 }

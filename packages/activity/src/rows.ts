@@ -1,4 +1,5 @@
 // The rows that a session produces, one kind per table of a history. Times are in milliseconds since 1970.
+
 /** Numbers of tokens. */
 export interface Tokens {
   /** All input, including what came from and went to the cache. */
@@ -8,6 +9,7 @@ export interface Tokens {
   cacheWriteTokens: number;
 }
 
+/** Totals before the first report. */
 export const NO_TOKENS: Readonly<Tokens> = { inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0 };
 
 /** A prompt and all that the agent did until it stopped: a `run` of AEP. */
@@ -80,7 +82,7 @@ export interface Request {
   /** `control`: aepkit can take the answer. `terminal`: people answer in the agent's terminal. */
   readonly respondVia: 'control' | 'terminal';
   readonly askedAt: number;
-  /** When the agent stops to wait for an answer from elsewhere. */
+  /** When the agent stops waiting for an answer from elsewhere. */
   readonly expiresAt: number | null;
   settledAt: number | null;
   /** `auto`: the agent continued without an answer. `expired`: nobody answered in time. */

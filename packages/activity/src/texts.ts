@@ -1,6 +1,6 @@
 import type { AepEvent, JsonValue } from '@aepkit/envelope';
 
-import { memberAt } from './payload.js';
+import { memberAt } from './activity.js';
 
 /** Origin of a string in an Event. `path` is the input of a tool that works on one file, and `command` that of any other tool. */
 export type TextPlace = 'prompt' | 'command' | 'path' | 'output' | 'answer' | 'error' | 'question';
@@ -12,7 +12,7 @@ export interface EventText {
   readonly text: string;
 }
 
-/** Characters of one text. Of a longer one, the beginning and the end remain: a build log says at its end what is wrong. */
+/** Maximum length of a string. A longer one loses its middle, because a build log has its errors at the end. */
 const MAX_CHARS = 4000;
 
 /** Members of `data` with text, by type. The first one that is there counts, since `args` has the same content as `args_redacted`. */
@@ -36,7 +36,7 @@ export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
   const [place, ...paths] = MEMBERS[type] ?? [];
   for (const path of paths) {
     const parts: string[] = [];
-    collect(memberAt(data, ...path), parts);
+    collectStrings(memberAt(data, ...path), parts);
     if (place === undefined || parts.length === 0) continue;
     const isFile = place === 'command' && FILE_MEMBERS.some((name) => memberAt(data, ...path, name) !== undefined);
     // macOS writes accents in file names as separate characters.
@@ -45,11 +45,11 @@ export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
   return undefined;
 }
 
-function collect(value: JsonValue | undefined, parts: string[]): void {
+function collectStrings(value: JsonValue | undefined, parts: string[]): void {
   if (typeof value === 'string') {
     if (value !== '') parts.push(value);
   } else if (typeof value === 'object' && value !== null) {
-    for (const member of Object.values(value)) collect(member, parts);
+    for (const member of Object.values(value)) collectStrings(member, parts);
   }
 }
 

@@ -1,59 +1,71 @@
-// Keeps track of turns. Most functions handle the types of Event that their comment names.
-import { numberAt, type Step, stringAt } from './payload.js';
-import { NO_TOKENS, type Turn } from './rows.js';
+// Keeps track of turns.
+import { numberAt, type Step, stringAt } from './activity.js';
+import { NO_TOKENS, type Tokens, type Turn } from './rows.js';
 
 const MAX_RECENT_TURNS = 4;
+
+/** A number that both a session and each of its turns add up. */
+type Total = 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs' | keyof Tokens;
 
 /** Returns the turn of an Event: the one of its run, or the latest one if it names no run. */
 export function turnOf({ activity, event }: Step): Turn | undefined {
   return event.run === undefined ? activity.recentTurns.at(-1) : activity.recentTurns.findLast(({ run }) => run === event.run);
 }
 
-/** `run.started` */
+/** Adds to a total of the session, and to that of a turn if it is a recent one. */
+export function addToTotal({ activity, changed }: Step, turnNumber: number | null, total: Total, amount: number): void {
+  activity[total] += amount;
+  const turn = activity.recentTurns.find(({ number }) => number === turnNumber);
+  if (turn === undefined) return;
+  turn[total] += amount;
+  changed({ kind: 'turn', row: turn });
+}
+
+/** Handles `run.started`. */
 export function startTurn(step: Step): void {
-  const { event, data, time } = step;
-  const known = event.run === undefined ? undefined : turnOf(step);
-  const turn = known ?? addTurn(step, time);
-  turn.outcome = 'working';
-  turn.endedAt = null;
-  turn.prompt = stringAt(data, 'prompt') ?? turn.prompt;
-  turn.startEvent ??= event.id;
-  step.changed({ kind: 'turn', row: turn });
-}
-
-/** A tool is used: the turn works, even if its start is unknown or its end was assumed. */
-export function continueTurn(step: Step): void {
-  const known = turnOf(step);
-  if (known === undefined ? step.event.run === undefined : known.outcome !== 'unfinished') return;
+  const known = step.event.run === undefined ? undefined : turnOf(step);
   const turn = known ?? addTurn(step, step.time);
-  turn.outcome = 'working';
-  turn.endedAt = null;
-  step.changed({ kind: 'turn', row: turn });
+  turn.prompt = stringAt(step.data, 'prompt') ?? turn.prompt;
+  turn.startEvent ??= step.event.id;
+  setOutcome(step, turn, 'working');
 }
 
-/** `run.finished`, `run.failed`, `run.cancelled`. Returns the turn, unless it had ended before. */
+/** Marks the turn of a call as working, if its start is missing or its end was only assumed. */
+export function continueTurn(step: Step): void {
+  const turn = turnOf(step);
+  if (turn === undefined && step.event.run !== undefined) setOutcome(step, addTurn(step, step.time), 'working');
+  if (turn?.outcome === 'unfinished') setOutcome(step, turn, 'working');
+}
+
+/** Handles `run.finished`, `run.failed`, `run.cancelled`. Returns the turn, unless it had ended before. */
 export function endTurn(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): Turn | undefined {
   const { event, data, time } = step;
   const turn = turnOf(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
   if (turn.endEvent !== null) return undefined;
-  turn.outcome = outcome;
-  turn.endedAt = time;
   turn.endEvent = event.id;
   turn.answer = stringAt(data, 'summary');
   turn.error = outcome === 'failed' ? (stringAt(data, 'error', 'message') ?? stringAt(data, 'reason')) : null;
-  step.changed({ kind: 'turn', row: turn });
+  setOutcome(step, turn, outcome);
   return turn;
 }
 
-/** Ends all open turns without a report, unless they started later: an import adds the past after the present. Returns them. */
-export function giveUpTurns(step: Step): Turn[] {
-  const open = step.activity.recentTurns.filter(({ outcome, startedAt }) => outcome === 'working' && startedAt <= step.time);
-  for (const turn of open) {
-    turn.outcome = 'unfinished';
-    turn.endedAt = step.time;
-    step.changed({ kind: 'turn', row: turn });
+/** Ends open turns as unfinished. Turns that started after the Event stay open, because an import adds the past after the present. */
+export function endOpenTurns(step: Step): void {
+  for (const turn of step.activity.recentTurns) {
+    if (turn.outcome === 'working' && turn.startedAt <= step.time) setOutcome(step, turn, 'unfinished');
   }
-  return open;
+}
+
+/** Sets the outcome of a turn. After its end, calls that are still running count as unfinished. */
+function setOutcome({ activity, time, changed }: Step, turn: Turn, outcome: Turn['outcome']): void {
+  turn.outcome = outcome;
+  turn.endedAt = outcome === 'working' ? null : time;
+  changed({ kind: 'turn', row: turn });
+  if (outcome === 'working') return;
+  for (const call of activity.openCalls.filter((open) => open.turn === turn.number && open.outcome === 'running')) {
+    call.outcome = 'unfinished';
+    changed({ kind: 'call', row: call });
+  }
 }
 
 function addTurn({ activity, event }: Step, startedAt: number): Turn {
@@ -78,7 +90,7 @@ function addTurn({ activity, event }: Step, startedAt: number): Turn {
   const { recentTurns } = activity;
   const at = recentTurns.findLastIndex((other) => other.startedAt <= startedAt) + 1;
   recentTurns.splice(at, 0, turn);
-  // A past turn that was just added still gets its calls and its end.
+  // Drop the oldest turn, but not the new one: its calls and its end are still to come.
   if (recentTurns.length > MAX_RECENT_TURNS) recentTurns.splice(at === 0 ? 1 : 0, 1);
   return turn;
 }

@@ -1,29 +1,28 @@
 import type { JsonValue } from '@aepkit/envelope';
 
-import { memberAt, numberAt, type Step, stringAt } from './payload.js';
-import type { Tokens, Usage } from './rows.js';
-import { turnOf } from './turns.js';
+import { memberAt, numberAt, type Step, stringAt } from './activity.js';
+import { NO_TOKENS, type Tokens, type Usage } from './rows.js';
+import { addToTotal, turnOf } from './turns.js';
 
-/** Models of one report. No turn uses as many. */
+/** Maximum number of models in one Event. */
 const MAX_MODELS = 100;
 
-/** `run.finished` with usage, and `x.*.run.usage`, which brings what the agent reports later. */
+/** Handles `run.finished` with usage, and `x.*.run.usage`, which brings what the agent reports later. */
 export function addUsage(step: Step): void {
-  const turn = turnOf(step);
+  const turn = turnOf(step)?.number ?? null;
   const { activity, data, time } = step;
   const models = memberAt(data, 'models');
-  const parts = Array.isArray(models) ? models.slice(0, MAX_MODELS).map(modelTokens) : [turnTokens(data)];
+  const parts = Array.isArray(models) ? models.slice(0, MAX_MODELS).map(modelTokens) : [modelTokens(turnTokens(data))];
   const cost = numberAt(data, 'cost', 'total');
   for (const [index, part] of parts.entries()) {
-    // The cost is that of the whole report. It must count once, and nobody may add an estimate for the other models.
-    const stated = index === 0 ? cost : cost && 0;
+    // The first row has the cost of all models. The others have 0, so that readers do not add an estimate for them.
+    const stated = index === 0 || cost === null ? cost : 0;
     if (part.inputTokens + part.outputTokens === 0 && !stated) continue;
     activity.usages += 1;
-    addTokens(activity, part);
     const usage: Usage = {
       ...part,
       number: activity.usages,
-      turn: turn?.number ?? null,
+      turn,
       run: step.event.run ?? null,
       time,
       model: part.model ?? activity.model,
@@ -31,25 +30,16 @@ export function addUsage(step: Step): void {
       currency: stated === null ? null : stringAt(data, 'cost', 'currency'),
     };
     step.changed({ kind: 'usage', row: usage });
-    if (turn === undefined) continue;
-    addTokens(turn, part);
-    step.changed({ kind: 'turn', row: turn });
+    for (const kind of Object.keys(NO_TOKENS) as (keyof Tokens)[]) addToTotal(step, turn, kind, part[kind]);
   }
 }
 
 type Part = Pick<Usage, keyof Tokens | 'model' | 'requests' | 'cacheWrite1hTokens'>;
 
-function turnTokens(data: JsonValue): Part {
-  const count = (name: string): number => numberAt(data, `gen_ai.usage.${name}`) ?? 0;
-  return {
-    model: null,
-    requests: null,
-    cacheWrite1hTokens: 0,
-    inputTokens: count('input_tokens'),
-    outputTokens: count('output_tokens'),
-    cacheReadTokens: count('cache_read.input_tokens'),
-    cacheWriteTokens: count('cache_creation.input_tokens'),
-  };
+/** Returns the tokens that `run.finished` reports without a model, in the form of an item of `models`. */
+function turnTokens(data: JsonValue): JsonValue {
+  const count = (name: string): number | null => numberAt(data, `gen_ai.usage.${name}_tokens`);
+  return { input: count('input'), output: count('output'), cache_read: count('cache_read.input'), cache_write: count('cache_creation.input') };
 }
 
 function modelTokens(data: JsonValue): Part {
@@ -63,11 +53,4 @@ function modelTokens(data: JsonValue): Part {
     cacheReadTokens: count('cache_read'),
     cacheWriteTokens: count('cache_write'),
   };
-}
-
-function addTokens(total: Tokens, part: Tokens): void {
-  total.inputTokens += part.inputTokens;
-  total.outputTokens += part.outputTokens;
-  total.cacheReadTokens += part.cacheReadTokens;
-  total.cacheWriteTokens += part.cacheWriteTokens;
 }
