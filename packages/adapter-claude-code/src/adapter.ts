@@ -1,6 +1,7 @@
 import {
   type AdapterDefinition,
   commonHooks,
+  type Coverage,
   type Decision,
   defineAdapter,
   firstString,
@@ -8,6 +9,7 @@ import {
   type HookCall,
   type HookEvent,
   hookOutput,
+  type HookSettings,
   objects,
   ownString,
   permissionOutput,
@@ -19,7 +21,49 @@ import {
   type ToolCall,
 } from '@aepkit/emitter/hooks';
 
-import { AGENT } from './agent.js';
+/** Name of the agent on every Event, and in its own Event types: `x.claude-code.…`. */
+export const AGENT = 'claude-code';
+
+/** Limits of what aepkit sees of Claude Code. Read by `@aepkit/agents`. */
+export const coverage: Coverage = {
+  recordedVersion: '2.1.332',
+  partly: {
+    turns: 'Claude Code does not report that you interrupt it. The turn ends when it next waits for a prompt or gets one.',
+  },
+  missing: {},
+};
+
+/** How Claude Code runs hooks. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'Claude Code',
+  file: '.claude/settings.json',
+  folderVariable: 'CLAUDE_CONFIG_DIR',
+  // `claude -p` and programs that start Claude Code have no terminal with a person.
+  isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CLAUDE_CODE_SESSION_ATTENDED, CI = '' }) =>
+    CLAUDE_CODE_ENTRYPOINT === 'cli' && CLAUDE_CODE_SESSION_ATTENDED !== '0' && ['', '0', 'false'].includes(CI),
+  // `PostCompact` reports the same compaction.
+  optionalHooks: ['PreCompact'],
+  strictVersions: {
+    program: 'claude',
+    before: '2.1.101',
+    hooks: {
+      '1.0.85': ['SessionStart', 'SessionEnd', 'UserPromptSubmit', 'PreToolUse', 'PostToolUse', 'Notification', 'Stop', 'SubagentStop', 'PreCompact'],
+      '2.0.45': ['PermissionRequest', 'SubagentStart'],
+      '2.1.0': ['PostToolUseFailure'],
+      '2.1.70': ['Setup', 'TeammateIdle', 'TaskCompleted', 'Elicitation', 'ElicitationResult', 'ConfigChange', 'WorktreeCreate', 'WorktreeRemove', 'InstructionsLoaded'],
+    },
+  },
+  switchFiles: ({ folder, project, platform }) => {
+    const managed = { darwin: '/Library/Application Support/ClaudeCode', win32: 'C:/Program Files/ClaudeCode' }[platform] ?? '/etc/claude-code';
+    const ofProject = project === undefined ? [] : [`${project}/.claude/settings.json`, `${project}/.claude/settings.local.json`];
+    return [`${folder}/settings.json`, ...ofProject, `${folder}/remote-settings.json`, `${managed}/managed-settings.json`, `${managed}/managed-settings.d/`];
+  },
+  offSwitches: { disableAllHooks: true },
+  problems({ valuesOf }) {
+    const policy = valuesOf('allowManagedHooksOnly').find(({ file, value }) => value === true && /managed-settings|remote-settings/.test(file));
+    return policy === undefined ? [] : [`your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`];
+  },
+};
 
 /** The tool whose permission dialog is a list of questions. */
 const QUESTION_TOOL = 'AskUserQuestion';
@@ -36,7 +80,10 @@ export const adapter: AdapterDefinition = defineAdapter({
   hooks: {
     ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'UserPromptSubmit', 'SubagentStart', 'SubagentStop'),
     Stop: (call) => ({ type: 'run.finished', data: { summary: call.text('last_assistant_message') } }),
-    StopFailure: (call) => ({ type: 'run.failed', data: { reason: 'error', error: { type: call.token('error'), message: call.text('error_details') ?? call.text('last_assistant_message') ?? call.text('error') } } }),
+    StopFailure(call) {
+      const message = call.text('error_details') ?? call.text('last_assistant_message') ?? call.text('error');
+      return { type: 'run.failed', data: { reason: 'error', error: { type: call.token('error'), message } } };
+    },
     PreToolUse: (call) => ({ type: 'tool.requested', tool: toolOf(call) }),
     PostToolUse: (call) => [...answered(call), { type: 'tool.completed', tool: toolOf(call), data: { result: call.value('tool_response'), duration_ms: call.count('duration_ms') } }],
     PostToolUseFailure: (call) => ({

@@ -1,11 +1,10 @@
-import { branchEvent, firstString, type HookEvent, messageText, objects, ownString, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { type AnswerTokens, branchEvent, countOf, firstString, type HookEvent, messageText, objects, own, ownString, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/envelope/internal';
 
-import { AGENT } from './agent.js';
-import { parseUserLine, tokensOf } from './transcript-line.js';
+import { AGENT } from './adapter.js';
 
-/** Calls without a result, and answers without an end, that are remembered. */
+/** Maximum number of calls without a result, and of answers without an end, that a session remembers. */
 const MAX_OPEN = 1000;
 
 interface Prompt {
@@ -62,18 +61,18 @@ export class TranscriptSession {
 
   /** Ends what is open, because the next prompt or the end of the file has come. */
   end(): readonly TranscriptStep[] {
-    return [...this.#startTurn(undefined), ...this.#endTurn()];
+    return [...this.#startTurn(), ...this.#endTurn()];
   }
 
   #readUser(line: JsonObject, uuid: string, time: number): readonly TranscriptStep[] {
     const user = parseUserLine(line);
-    if (user.kind === 'nothing') return [];
-    if (user.kind === 'output') {
+    if (user === 'nothing') return [];
+    if (user === 'output') {
       if (this.#prompt?.kind === 'command') this.#prompt = undefined;
       return [];
     }
-    if (user.kind === 'interrupted') {
-      const steps = [...this.#startTurn(undefined), ...this.#countAnswers()];
+    if (user === 'interrupted') {
+      const steps = [...this.#startTurn(), ...this.#countAnswers()];
       if (!this.#isTurnOpen) return steps;
       this.#isTurnOpen = false;
       return [...steps, this.#step(`end ${String(this.#run)}`, time, 'Interrupt', {}, { type: 'run.cancelled', data: { by: 'user' } })];
@@ -85,12 +84,12 @@ export class TranscriptSession {
   }
 
   /** Reports the prompt that waits for an answer. The first one starts the session. A slash command without an answer starts no turn. */
-  #startTurn(model: string | undefined): readonly TranscriptStep[] {
+  #startTurn(answer?: { readonly model: string | undefined }): readonly TranscriptStep[] {
     const prompt = this.#prompt;
     this.#prompt = undefined;
-    if (prompt === undefined || (prompt.kind === 'command' && model === undefined)) return [];
+    if (prompt === undefined || (prompt.kind === 'command' && answer === undefined)) return [];
     const { run, time, cwd } = prompt;
-    const start = this.#isStarted ? [] : [this.#step(`session ${this.#session}`, time, 'SessionStart', { cwd, model })];
+    const start = this.#isStarted ? [] : [this.#step(`session ${this.#session}`, time, 'SessionStart', { cwd, model: answer?.model })];
     this.#isStarted = true;
     this.#run = run;
     this.#isTurnOpen = true;
@@ -115,13 +114,14 @@ export class TranscriptSession {
       return [];
     }
     if (line.isApiErrorMessage === true) {
-      const steps = [...this.#startTurn(''), ...this.#countAnswers()];
+      const steps = [...this.#startTurn({ model: undefined }), ...this.#countAnswers()];
       this.#isTurnOpen = false;
       return [...steps, this.#step(`end ${String(this.#run)}`, time, 'StopFailure', { error: firstString(line, 'error'), error_details: text })];
     }
-    // The agent itself wrote this.
+    // Claude Code wrote this message, not a model.
     if (message.model === '<synthetic>') return [];
-    const steps = [...this.#startTurn(firstString(message, 'model') ?? ''), ...this.#countAnswers(message.id), ...this.#readTokens(message, time), ...this.#useTools(blocks, line, time)];
+    const start = this.#startTurn({ model: firstString(message, 'model') });
+    const steps = [...start, ...this.#countAnswers(message.id), ...this.#readTokens(message, time), ...this.#useTools(blocks, line, time)];
     if (blocks.some(({ type }) => type === 'tool_use')) this.#lastMessage = undefined;
     else if (text !== undefined) this.#lastMessage = { time, text };
     const isLast = typeof message.stop_reason === 'string' && message.stop_reason !== 'tool_use' && message.stop_reason !== 'pause_turn';
@@ -170,7 +170,7 @@ export class TranscriptSession {
     if (typeof id !== 'string' || name === undefined) return [];
     this.#calls.delete(id);
     const step = (hook: string, members: object): TranscriptStep[] => [this.#step(`result ${id}`, time, hook, { ...members, agent_id: helperOf(line) })];
-    // The hooks of a call that a person refused report no more than that it has ended.
+    // If a person denies a call, hooks only report that it has ended. So do we.
     if (line.toolDenialKind !== undefined || response === 'User rejected tool use') return step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
     const call = { tool_name: name, tool_use_id: id };
     if (is_error === true) return step('PostToolUseFailure', { ...call, error: messageText(content) });
@@ -194,4 +194,36 @@ export class TranscriptSession {
 /** Older versions do not name the helper. */
 function helperOf(line: JsonObject): string | undefined {
   return line.isSidechain === true ? (firstString(line, 'agentId') ?? 'helper') : undefined;
+}
+
+/** Returns the tokens of an answer. The agent counts input without the cache. */
+function tokensOf(message: JsonObject): AnswerTokens {
+  const { usage } = message;
+  const cacheRead = countOf(usage, 'cache_read_input_tokens');
+  const cacheWrite = countOf(usage, 'cache_creation_input_tokens');
+  return {
+    model: firstString(message, 'model'),
+    input: countOf(usage, 'input_tokens') + cacheRead + cacheWrite,
+    output: countOf(usage, 'output_tokens'),
+    cacheRead,
+    cacheWrite,
+    cacheWrite1h: countOf(own(usage, 'cache_creation'), 'ephemeral_1h_input_tokens'),
+  };
+}
+
+/** Meaning of a line of the user. `output` comes from a command that the agent ran without a model. */
+type UserLine = Pick<Prompt, 'kind' | 'prompt'> | 'interrupted' | 'output' | 'nothing';
+
+/** Returns the meaning of a user line that has no tool results. */
+function parseUserLine(line: JsonObject): UserLine {
+  if ([line.isMeta, line.isCompactSummary, line.isVisibleInTranscriptOnly, line.repeatsCompactSummary].includes(true)) return 'nothing';
+  const content = own(line.message, 'content');
+  const text = messageText(content);
+  if (text === undefined) return content === '' || objects(content).length > 0 ? { kind: 'prompt', prompt: '' } : 'nothing';
+  if (text.startsWith('[Request interrupted by user')) return 'interrupted';
+  if (/^\s*<(?:local-command-|bash-|user-memory-)/.test(text)) return 'output';
+  const name = /<command-name>([^<]*)<\/command-name>/.exec(text)?.[1];
+  if (name === undefined || !text.trimStart().startsWith('<command-')) return { kind: 'prompt', prompt: text };
+  const args = /<command-args>([^]*)<\/command-args>/.exec(text)?.[1] ?? '';
+  return { kind: 'command', prompt: `${name} ${args}`.trim() };
 }

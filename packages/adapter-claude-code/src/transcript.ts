@@ -3,7 +3,7 @@ import { BoundedMap, ignoreErrors, isObject } from '@aepkit/envelope/internal';
 
 import { TranscriptSession } from './transcript-session.js';
 
-/** Sessions of one file that are remembered. Nearly always there is one. */
+/** Maximum number of sessions that the reader of a file remembers. Nearly always there is one. */
 const MAX_SESSIONS = 20;
 
 /** Kinds of lines that say nothing about turns, calls or tokens. Some have hundreds of kilobytes, so they are not parsed. */

@@ -1,6 +1,35 @@
-import { type AdapterDefinition, commonSpec, commonTool, defineAdapter, ownString } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonSpec, commonTool, type Coverage, defineAdapter, type HookSettings, ownString } from '@aepkit/emitter/hooks';
 
-import { AGENT } from './agent.js';
+/** Name of the agent on every Event, and in its own Event types: `x.cline.…`. */
+export const AGENT = 'cline';
+
+/** Limits of what aepkit sees of Cline. Read by `@aepkit/agents`. */
+export const coverage: Coverage = {
+  recordedVersion: '3.0.76',
+  partly: {
+    turns: 'Cline does not report the end of a session.',
+    outcomes: 'The result of a call appears with the next answer of the model.',
+    past: 'Imported turns lack the tokens of reasoning.',
+  },
+  missing: {
+    permissions: 'Cline does not report its permission prompts. While it waits for your approval, the session shows as working.',
+    answers: 'Answer its prompts and questions in the terminal.',
+  },
+};
+
+/** How Cline loads plugins. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'Cline',
+  folder: '.cline',
+  folderVariable: 'CLINE_DIR',
+  file: '.cline/plugins/aepkit.js',
+  emptyPlugin: "{ name: 'aepkit', manifest: { capabilities: ['hooks'] }, hooks: {} }",
+  switchFiles: ({ folder }) => [`${folder}/data/settings/global-settings.json`],
+  problems: ({ valuesOf, files }) =>
+    valuesOf('disabledPlugins')
+      .filter(({ value }) => Array.isArray(value) && files.some((file) => value.includes(file)))
+      .map(({ file }) => `the plugin is turned off: "disabledPlugins" in ${file}`),
+};
 
 const common = commonSpec(AGENT);
 

@@ -1,7 +1,5 @@
-// Reads the messages of Cline, both for the plugin and for transcripts.
+// Reads the messages of Cline, both for the plugin and for transcripts. The two use different names for some members.
 import { countOf, messageText, objects, own, ownString, type SessionCalls } from '@aepkit/emitter/hooks';
-
-// The plugin and the transcript have the same messages, but other names for the members of their parts.
 
 /** Returns what a person has typed. Undefined for results of tools, and for reminders that Cline adds. */
 export function promptOf(message: unknown): string | undefined {

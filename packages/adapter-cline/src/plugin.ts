@@ -17,7 +17,7 @@ export interface Plugin {
 export function createPlugin(host: PluginHost): Plugin {
   let session: { readonly calls: SessionCalls; readonly cwd: string | undefined; isStarted: boolean } | undefined;
 
-  /** @param helperHook reported in place of `handle` if a helper calls the hook */
+  /** Creates a hook. It reports new results of tools, and then calls `handle`. For a helper, it reports `helperHook` instead, if there is one. */
   const hook = (handle: (calls: SessionCalls, context: unknown) => void, helperHook?: string): Plugin['hooks'][string] =>
     host.guard((context: unknown) => {
       if (session === undefined) return;
@@ -30,7 +30,7 @@ export function createPlugin(host: PluginHost): Plugin {
       calls.at(host.now(), helper);
       if (helper !== undefined && helperHook !== undefined) calls.report(helperHook);
       else handle(calls, context);
-      // Cline stops its plugins without notice.
+      // Cline stops its plugins without notice, so pass all calls on at the end of a turn.
       return handle === endRun ? host.flush() : undefined;
     });
 

@@ -12,7 +12,7 @@ import {
 } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
-import { AGENT } from './agent.js';
+import { AGENT } from './adapter.js';
 import { promptOf, readAnswer, readResults } from './messages.js';
 
 /** The transcripts of Cline: a folder for each session. It has a description, the messages of the agent, and those of each helper. */

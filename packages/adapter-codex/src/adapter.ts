@@ -1,6 +1,60 @@
-import { type AdapterDefinition, commonHooks, defineAdapter, firstString, type HookCall, type HookEvent, permissionOutput, permissionRequest, type ToolCall } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonHooks, type Coverage, defineAdapter, firstString, type HookCall, type HookEvent, type HookSettings, own, permissionOutput, permissionRequest, type ToolCall } from '@aepkit/emitter/hooks';
 
-import { AGENT } from './agent.js';
+/** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
+export const AGENT = 'codex';
+
+/** Limits of what aepkit sees of Codex. Read by `@aepkit/agents`. */
+export const coverage: Coverage = {
+  recordedVersion: '0.171.0',
+  partly: {
+    outcomes: 'A command that has failed is marked only when its turn ends.',
+    answers: 'To answer permission prompts in aepkit, install the hooks with --hold.',
+  },
+  missing: {},
+};
+
+/** How Codex runs hooks. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'Codex',
+  file: '.codex/hooks.json',
+  folderVariable: 'CODEX_HOME',
+  maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },
+  // `PostCompact` reports the same compaction.
+  optionalHooks: ['PreCompact'],
+  acceptsNull: true,
+  switchFiles: ({ folder, project }) => [
+    '/etc/codex/config.toml',
+    `${folder}/config.toml`,
+    ...(project === undefined ? [] : [`${project}/.codex/config.toml`]),
+    '/etc/codex/managed_config.toml',
+    '/etc/codex/requirements.toml',
+  ],
+  problems({ settings, valuesOf, files, hooks }) {
+    const problems: string[] = [];
+    const unknown = Object.keys(settings).find((name) => name !== 'hooks' && name !== 'description');
+    if (unknown !== undefined) problems.push(`Codex ignores this whole file, because it does not know ${JSON.stringify(unknown)}`);
+
+    const feature = valuesOf('features.hooks', 'features.codex_hooks').at(-1);
+    if (feature?.value === false) problems.push(`hooks are turned off: [features] hooks = false in ${feature.file}`);
+    const policy = valuesOf('allow_managed_hooks_only').find(({ value }) => value === true);
+    if (policy !== undefined) problems.push(`your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`);
+
+    // Codex remembers by its place whether a hook is trusted.
+    const states = hooks.map(({ event, group, handler }) => {
+      const places = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
+      return valuesOf('hooks.state').flatMap(({ value }) => places.flatMap((place) => own(value, place) ?? [])).at(-1);
+    });
+    const off = states.filter((state) => own(state, 'enabled') === false).length;
+    const untrusted = states.filter((state) => own(state, 'trusted_hash') === undefined).length;
+    if (off > 0) problems.push(`${off} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`);
+    if (untrusted > 0) problems.push(`Codex skips ${untrusted} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`);
+    return problems;
+  },
+};
+
+function snakeCase(event: string): string {
+  return event.replace(/(?<=[a-z])[A-Z]/g, (letter) => `_${letter}`).toLowerCase();
+}
 
 /**
  * The hooks of Codex as Events (AEP-0002 Annex A.2). A turn of the agent is a run.
@@ -17,7 +71,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       data: { client: { name: AGENT }, trigger: call.token('source'), 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') },
     }),
     ...commonHooks(AGENT, 'SessionEnd', 'UserPromptSubmit', 'SubagentStart', 'SubagentStop', 'PostCompact'),
-    // A call that was refused has no other end.
+    // A call that was denied has no other end.
     Stop: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
     PreToolUse: (call) => ({ type: 'tool.requested', tool: toolOf(call) }),
@@ -55,5 +109,6 @@ function permission(call: HookCall): HookEvent {
 function statusOf(call: HookCall): 'success' | 'error' | 'unknown' {
   // An MCP server says so itself.
   const failed = call.object('tool_response')?.isError;
-  return failed === true ? 'error' : failed === false ? 'success' : 'unknown';
+  if (typeof failed !== 'boolean') return 'unknown';
+  return failed ? 'error' : 'success';
 }

@@ -11,11 +11,14 @@ export interface ToolUse {
 
 /** How a call ended, as far as it is known. */
 export interface CallOutcome {
-  readonly status?: 'success' | 'error' | 'declined' | 'unknown';
+  /** A value of `STATUSES`. */
+  readonly status: string | undefined;
   /** Duration in milliseconds. */
-  readonly ms?: number;
+  readonly ms: number | undefined;
 }
 
+/** Statuses of calls, by their names in transcripts. */
+const STATUSES = { failed: 'error', completed: 'success', declined: 'declined' };
 const SHELLS = new Set(['exec_command', 'shell_command', 'shell', 'local_shell', 'container.exec']);
 
 /** Returns the call that an item of the conversation starts. Undefined for other items. */
@@ -31,7 +34,7 @@ export function callIn(item: JsonValue | undefined): ToolUse | undefined {
   return { name: server?.startsWith('mcp__') === true && !name.startsWith('mcp__') ? `${server.replace(/_+$/, '')}__${name}` : name, input };
 }
 
-/** Hooks report the command without the shell that runs it. */
+/** Hooks report the command without the shell that runs it: `ls` for `["bash", "-lc", "ls"]`. */
 function commandOf(command: JsonValue | undefined): string {
   if (!Array.isArray(command)) return typeof command === 'string' ? command : '';
   const words = command.filter((word) => typeof word === 'string');
@@ -40,24 +43,24 @@ function commandOf(command: JsonValue | undefined): string {
 
 /** Returns how a call ended, from the item that later versions write when it is done. */
 export function outcomeOfItem(item: JsonValue | undefined): CallOutcome {
-  const [status, duration] = [ownString(item, 'status'), own(item, 'duration')];
+  const duration = own(item, 'duration');
   const [seconds, nanos] = [own(duration, 'secs'), own(duration, 'nanos')];
-  return {
-    ...(status === 'failed' ? { status: 'error' } : status === 'completed' ? { status: 'success' } : status === 'declined' ? { status } : {}),
-    ...(typeof seconds === 'number' && typeof nanos === 'number' ? { ms: Math.round(seconds * 1000 + nanos / 1e6) } : {}),
-  };
+  const ms = typeof seconds === 'number' && typeof nanos === 'number' ? Math.round(seconds * 1000 + nanos / 1e6) : undefined;
+  return { status: ownString(STATUSES, ownString(item, 'status') ?? ''), ms };
 }
 
 // The report comes before the output of the command.
 const EXIT_REPORT = /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
 
 /** Returns how a call ended, from the output for the model. */
-export function outcomeOfOutput(output: JsonValue): CallOutcome {
+export function statusOfOutput(output: JsonValue): 'success' | 'error' | 'unknown' {
   const success = own(output, 'success');
-  if (typeof success === 'boolean') return { status: success ? 'success' : 'error' };
+  if (typeof success === 'boolean') return success ? 'success' : 'error';
   const text = typeof output === 'string' ? output : (ownString(output, 'content') ?? '');
-  const code = EXIT_REPORT.exec(text)?.[1] ?? own(own(text.startsWith('{"output":') ? parseArguments(text) : undefined, 'metadata'), 'exit_code');
-  return { status: code === undefined ? 'unknown' : Number(code) === 0 ? 'success' : 'error' };
+  const report = text.startsWith('{"output":') ? parseArguments(text) : undefined;
+  const code = EXIT_REPORT.exec(text)?.[1] ?? own(own(report, 'metadata'), 'exit_code');
+  if (code === undefined) return 'unknown';
+  return Number(code) === 0 ? 'success' : 'error';
 }
 
 /** Arguments are JSON in a string. */

@@ -2,10 +2,10 @@ import { branchEvent, type HelperFiles, type HookEvent, objects, own, ownString,
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/envelope/internal';
 
-import { AGENT } from './agent.js';
-import { addedTokens, callIn, type CallOutcome, outcomeOfItem, outcomeOfOutput, type Tokens, tokensIn, type ToolUse } from './transcript-line.js';
+import { AGENT } from './adapter.js';
+import { addedTokens, callIn, type CallOutcome, outcomeOfItem, statusOfOutput, type Tokens, tokensIn, type ToolUse } from './transcript-line.js';
 
-/** Calls without a result that are remembered. */
+/** Maximum number of calls without a result, and of helpers, that a reader remembers. */
 const MAX_OPEN = 1000;
 const MAX_ERROR_CHARS = 10_000;
 /** Older versions copy the history of a forked session without a mark where it ends. They write all of it within this time, in milliseconds. */
@@ -43,7 +43,7 @@ class Reader implements TranscriptReader {
   readonly #helpers = new BoundedMap<true>(MAX_OPEN);
   #model: string | undefined;
   #startedAt = 0;
-  /** Lines before these are copies from the session that was forked. */
+  /** Lines with a lower number or an earlier time are copies from the session that was forked. */
   #endOfCopy = { ordinal: 0, time: 0 };
   #run: string | undefined;
   /** Whether the agent named the turn. Older versions do not. */
@@ -190,7 +190,7 @@ class Reader implements TranscriptReader {
     const message = ownString(own(event, 'error'), 'message');
     const steps = this.#endTurn(time, 'Stop', endOf(ownString(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
     if (message === undefined || steps.length === 0) return steps;
-    // No hook tells that a turn has failed. By now, the turn may have another end.
+    // No hook reports that a turn has failed. By now, the turn may have another end.
     const failure: HookEvent = { type: `x.${AGENT}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
     return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, failure)];
   }
@@ -205,24 +205,25 @@ class Reader implements TranscriptReader {
   #readToolItem(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'call_id');
     if (id === undefined) return [];
+    const ids = { tool_use_id: id, agent_id: this.#helper, root_turn_id: this.#run };
     const call = callIn(item);
     if (call !== undefined) {
       this.#calls.set(id, call);
       this.#lastMessage = undefined;
-      return [this.#step(`call ${String(this.#run)} ${id}`, time, 'PreToolUse', { tool_name: call.name, tool_use_id: id, tool_input: call.input, ...this.#byHelper() })];
+      return [this.#step(`call ${String(this.#run)} ${id}`, time, 'PreToolUse', { ...ids, tool_name: call.name, tool_input: call.input })];
     }
     const known = this.#calls.get(id);
     const output = own(item, 'output');
     if (known === undefined || output === undefined) return [];
-    const { status, ms } = { ...outcomeOfOutput(output), ...known.ended };
+    const { status = statusOfOutput(output), ms } = known.ended ?? {};
     this.#calls.delete(id);
-    // A refused call has no result. `Stop` ends it, as with hooks.
+    // A denied call has no result. `Stop` ends it, as with hooks.
     if (status === 'declined') return [];
     const event: HookEvent = { type: 'tool.completed', tool: { name: known.name, input: known.input, call: id }, data: { result: output, status, duration_ms: ms } };
-    const members = { tool_name: known.name, tool_use_id: id, tool_input: known.input, tool_response: output, ...this.#byHelper() };
+    const members = { ...ids, tool_name: known.name, tool_input: known.input, tool_response: output };
     const result = this.#step(`result ${String(this.#run)} ${id}`, time, 'PostToolUse', members, event);
     if (status !== 'error') return [result];
-    // Hooks do not tell that a call has failed.
+    // Hooks do not report that a call has failed.
     const failure: HookEvent = { type: `x.${AGENT}.tool.status`, subject: known.name, data: { tool: { name: known.name, call_id: id }, status } };
     return [result, this.#step(`status ${String(this.#run)} ${id}`, time, 'Status', {}, failure)];
   }
@@ -244,12 +245,9 @@ class Reader implements TranscriptReader {
     return tokens === undefined ? [] : [this.#usage(tokens, time)];
   }
 
+  /** Older versions do not name an answer. Then the totals after it serve as its id. */
   #usage(tokens: Tokens, time: number, answer = `${this.#helper ?? this.#session} ${this.#total?.input} ${this.#total?.output}`): TranscriptStep {
     return this.#step(`answer ${answer}`, time, 'Answer', {}, usageEvent(AGENT, { ...tokens, model: this.#model }));
-  }
-
-  #byHelper(): object {
-    return { agent_id: this.#helper, root_turn_id: this.#run };
   }
 
   #step(id: string, time: number, hook: string, members: object = {}, event?: HookEvent): TranscriptStep {

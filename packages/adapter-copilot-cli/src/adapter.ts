@@ -1,7 +1,33 @@
-import { type AdapterDefinition, commonHooks, commonSpec, commonTool, defineAdapter, type HookCall, type HookEvent, ownString } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonHooks, commonSpec, commonTool, type Coverage, defineAdapter, type HookCall, type HookEvent, type HookSettings, ownString } from '@aepkit/emitter/hooks';
 
-import { AGENT } from './agent.js';
-import { commandError } from './tools.js';
+/** Name of the agent on every Event, and in its own Event types: `x.copilot-cli.…`. */
+export const AGENT = 'copilot-cli';
+
+/** Limits of what aepkit sees of Copilot CLI. Read by `@aepkit/agents`. */
+export const coverage: Coverage = {
+  recordedVersion: '1.0.102',
+  partly: {
+    turns: 'The text of the last answer is missing, except in imported turns. Errors and interruptions need a collector that runs on the same machine.',
+  },
+  missing: {
+    answers: 'Answer permission prompts in the terminal. Copilot CLI calls its hook before it knows whether it has to ask.',
+  },
+};
+
+/** How Copilot CLI runs hooks. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'Copilot CLI',
+  folder: '.copilot',
+  folderVariable: 'COPILOT_HOME',
+  file: '.copilot/hooks/aepkit.json',
+  projectFile: '.github/hooks/aepkit.json',
+  isLenient: true,
+  switchFiles: ({ folder, project }) => {
+    const ofProject = project === undefined ? [] : [`${project}/.github/copilot/settings.json`, `${project}/.github/copilot/settings.local.json`];
+    return [`${folder}/settings.json`, ...ofProject];
+  },
+  offSwitches: { disableAllHooks: true },
+};
 
 const common = commonSpec(AGENT);
 
@@ -34,4 +60,12 @@ function notification(call: HookCall): HookEvent {
   if (subject === 'permission_prompt') return { type: 'attention.requested', data: { kind: 'permission', prompt: message?.replace(/^Run command: /, '') } };
   if (subject === 'elicitation_dialog') return { type: 'attention.requested', data: { kind: 'input', prompt: message } };
   return { type: 'progress.status', subject, data: { message } };
+}
+
+const EXIT_CODE = /\n?<(?:shellId: \S{1,100} completed|exited) with exit code ([1-9]\d*)>$/;
+
+/** Returns the error of a command that has failed. The agent calls that a success, and puts the exit code after the output. */
+export function commandError(result = ''): string | undefined {
+  const exit = EXIT_CODE.exec(result);
+  return exit === null ? undefined : `Exit code ${exit[1]}\n${result.slice(0, exit.index)}`;
 }

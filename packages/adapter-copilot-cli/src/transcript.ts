@@ -1,8 +1,24 @@
 import { countOf, objects, own, ownString, type SessionCalls, type SessionHeader, sessionReader, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
-import { AGENT } from './agent.js';
-import { commandError, toolNameInHooks } from './tools.js';
+import { AGENT, commandError } from './adapter.js';
+
+/** Names that tools have in hooks, by their names in transcripts. */
+const HOOK_NAMES = {
+  bash: 'Bash',
+  powershell: 'Bash',
+  view: 'Read',
+  create: 'Write',
+  edit: 'Edit',
+  apply_patch: 'Edit',
+  grep: 'Grep',
+  rg: 'Grep',
+  glob: 'Glob',
+  web_fetch: 'WebFetch',
+  web_search: 'WebSearch',
+  ask_user: 'AskUserQuestion',
+  task: 'Agent',
+};
 
 /** The transcripts of GitHub Copilot CLI: a file for each session, which includes its helpers. */
 export const transcript: TranscriptFormat = {
@@ -51,7 +67,10 @@ const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: 
     calls.failed(ownString(data, 'message'), ownString(data, 'errorType'));
     calls.endTurn();
   },
-  'tool.execution_start': (calls, data) => calls.startCall(ownString(data, 'toolCallId'), toolNameInHooks(ownString(data, 'toolName')), own(data, 'arguments')),
+  'tool.execution_start'(calls, data) {
+    const name = ownString(data, 'toolName');
+    calls.startCall(ownString(data, 'toolCallId'), ownString(HOOK_NAMES, name ?? '') ?? name, own(data, 'arguments'));
+  },
   'permission.completed'(calls, data) {
     const call = ownString(data, 'toolCallId');
     if (ownString(own(data, 'result'), 'kind')?.startsWith('approved') === true) calls.reportCall(call, 'PermissionReply', { allowed: true });

@@ -1,6 +1,43 @@
-import { type AdapterDefinition, defineAdapter, firstString, type HookCall, type HookEvent, isToken, own, permissionPrompt, type ToolCall } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, type Coverage, defineAdapter, firstString, type HookCall, type HookEvent, type HookSettings, isToken, own, permissionPrompt, type ToolCall } from '@aepkit/emitter/hooks';
 
-import { AGENT } from './agent.js';
+/** Name of the agent on every Event, and in its own Event types: `x.gemini-cli.…`. */
+export const AGENT = 'gemini-cli';
+
+/** Limits of what aepkit sees of Gemini CLI. Read by `@aepkit/agents`. */
+export const coverage: Coverage = {
+  recordedVersion: '0.61.0',
+  partly: {
+    permissions: 'Gemini CLI does not report that you deny a call. The session asks you until its next prompt.',
+  },
+  missing: {
+    answers: 'Answer permission prompts in the terminal. No hook of Gemini CLI can do that.',
+    helpers: 'Calls of helpers are not marked as theirs. Their tokens count.',
+  },
+};
+
+/** How Gemini CLI runs hooks. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'Gemini CLI',
+  file: '.gemini/settings.json',
+  timeoutUnitMs: 1,
+  // Gemini CLI calls them around each request to the model and for each piece of an answer, with the whole conversation.
+  optionalHooks: ['PreCompress', 'BeforeModel', 'BeforeToolSelection', 'AfterModel'],
+  entry: { name: 'aepkit' },
+  isLenient: true,
+  switchFiles: ({ folder, project, platform, env }) => {
+    const system = { darwin: '/Library/Application Support/GeminiCli', win32: 'C:/ProgramData/gemini-cli' }[platform] ?? '/etc/gemini-cli';
+    const ofProject = project === undefined ? [] : [`${project}/.gemini/settings.json`];
+    return [env.GEMINI_CLI_SYSTEM_DEFAULTS_PATH ?? `${system}/system-defaults.json`, `${folder}/settings.json`, ...ofProject, env.GEMINI_CLI_SYSTEM_SETTINGS_PATH ?? `${system}/settings.json`];
+  },
+  // `tools` and `hooks` are where older versions look.
+  offSwitches: { 'hooksConfig.enabled': false, 'tools.enableHooks': false },
+  // `/hooks disable aepkit` turns off all our hooks, since they share the name. The lists of all files count.
+  problems: ({ valuesOf }) =>
+    ['hooksConfig.disabled', 'hooks.disabled'].flatMap((name) => {
+      const lists = valuesOf(name).filter(({ value }) => Array.isArray(value) && value.includes('aepkit'));
+      return lists.map(({ file }) => `hooks are turned off: "${name}" in ${file}`);
+    }),
+};
 
 /**
  * The hooks of Gemini CLI as Events (AEP-0002 Annex A.3). A run lasts from `BeforeAgent` to `AfterAgent`.
@@ -58,6 +95,7 @@ function toolEnded(call: HookCall): HookEvent {
   return { type: 'tool.failed', tool, data: { error: { type: isToken(type) ? type : undefined, message } } };
 }
 
+/** Returns an Event without a type. It gets one from the name of its hook: `x.gemini-cli.session.before_model`. */
 function model(call: HookCall): HookEvent {
   const name = call.object('llm_request')?.model;
   return { data: { model: isToken(name) ? name : undefined } };

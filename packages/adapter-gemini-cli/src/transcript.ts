@@ -2,10 +2,9 @@ import { countOf, type HelperFiles, type HookEvent, messageText, objects, own, o
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/envelope/internal';
 
-import { AGENT } from './agent.js';
-import { documentReader } from './transcript-document.js';
+import { AGENT } from './adapter.js';
 
-/** Records that are remembered, since the agent repeats them. A forgotten one gives the same steps again, and these count once. */
+/** Maximum number of records that a reader remembers, because the agent repeats them. A forgotten one gives the same steps again, and these count once. */
 const MAX_RECORDS = 20_000;
 
 /** `chats/{session}/{helper}.jsonl` */
@@ -23,7 +22,7 @@ const TOKEN_CHARS = 4;
 /** Number of tokens in a short tool call. */
 const CALL_TOKENS = 8;
 /** Records that the agent makes itself have a digest as id. Those of a person and of the model have a UUID. */
-const OWN_ID = /^[\da-f]{32}$/;
+const GENERATED_ID = /^[\da-f]{32}$/;
 
 /**
  * The transcripts of Gemini CLI: a file for each session, and one for each helper.
@@ -101,7 +100,7 @@ class Reader implements TranscriptReader {
     const prompt = messageText(own(record, 'content'));
     if (this.#records.has(id) || this.#isHelper || prompt === undefined) return [];
     this.#records.set(id, 'seen');
-    if (OWN_ID.test(id) || CONTEXT.test(prompt)) {
+    if (GENERATED_ID.test(id) || CONTEXT.test(prompt)) {
       this.#cwd ??= FOLDER.exec(prompt)?.[1];
       return [];
     }
@@ -138,7 +137,7 @@ class Reader implements TranscriptReader {
     this.#lastMessage = undefined;
     const tool = { tool_name: name, tool_input: own(call, 'args') ?? null };
     const start = this.#step(`call ${id}`, time, 'BeforeTool', tool);
-    // A refused call has no result. `AfterAgent` ends it, as with hooks.
+    // A denied call has no result. `AfterAgent` ends it, as with hooks.
     if (status === 'cancelled') return [start];
     const [result] = [own(call, 'result')].flat();
     const response = own(own(result, 'functionResponse'), 'response');
@@ -160,4 +159,32 @@ function announcesCall(text: string, outputTokens: number): boolean {
   // In any language, a token has at least one byte.
   if (outputTokens > utf8Length(text) + 2 * CALL_TOKENS) return true;
   return outputTokens > text.length / TOKEN_CHARS + CALL_TOKENS && !text.trim().includes('\n') && ANNOUNCEMENT.test(text);
+}
+
+/** A longer message is left out. */
+const MAX_MESSAGE_CHARS = 8_388_608;
+const SESSION = /^ {2}("sessionId": ".*"),$/;
+
+/**
+ * Reads a transcript of older versions: one JSON document, indented by two spaces. Its messages are the lines of later versions, so it passes them to
+ * their reader one by one.
+ */
+function documentReader(lines: TranscriptReader): TranscriptReader {
+  let message: string | undefined;
+  const read = (line: string): readonly TranscriptStep[] | undefined => {
+    if (message === undefined) {
+      if (line === '    {') message = '{';
+      const session = SESSION.exec(line)?.[1];
+      if (session !== undefined) return lines.read(`{${session}}`);
+      return /^(?: {2}|[{}]$)/.test(line) ? [] : undefined;
+    }
+    if (line.startsWith('    }')) {
+      const steps = lines.read(`${message}}`);
+      message = undefined;
+      return steps;
+    }
+    if (message.length < MAX_MESSAGE_CHARS) message += line;
+    return [];
+  };
+  return { version: undefined, read, end: () => lines.end() };
 }

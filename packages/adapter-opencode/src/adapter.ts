@@ -2,9 +2,11 @@ import {
   type AdapterDefinition,
   commonSpec,
   commonTool,
+  type Coverage,
   type Decision,
   defineAdapter,
   type HookCall,
+  type HookSettings,
   objects,
   own,
   ownString,
@@ -13,7 +15,26 @@ import {
 } from '@aepkit/emitter/hooks';
 import type { JsonObject } from '@aepkit/envelope';
 
-import { AGENT } from './agent.js';
+/** Name of the agent on every Event, and in its own Event types: `x.opencode.…`. */
+export const AGENT = 'opencode';
+
+/** Limits of what aepkit sees of OpenCode. Read by `@aepkit/agents`. */
+export const coverage: Coverage = {
+  recordedVersion: '1.18.33',
+  partly: {
+    tokens: 'OpenCode reports no tokens for the title of a session, or for a request that you interrupt.',
+  },
+  missing: {},
+};
+
+/** How OpenCode loads plugins. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'OpenCode',
+  folder: '.config/opencode',
+  file: '.config/opencode/plugin/aepkit.js',
+  projectFile: '.opencode/plugin/aepkit.js',
+  emptyPlugin: '(async () => ({}))',
+};
 
 const common = commonSpec(AGENT);
 

@@ -45,7 +45,9 @@ interface Session {
   text?: string | undefined;
 }
 
+/** A permission prompt or a question without an answer. */
 interface Request {
+  /** Path at which OpenCode takes the answer. */
   readonly url: string;
   readonly call: string | undefined;
   readonly name: string;
@@ -59,16 +61,17 @@ class Project {
   readonly #requests = new BoundedMap<Request>(MAX_ITEMS);
   /** Prompts that were typed while the agent worked, by id of their message. */
   readonly #queued = new BoundedMap<string>(MAX_ITEMS);
+  /** Answers and unknown types of events that were reported before. */
   readonly #reported = new BoundedMap<true>(MAX_ITEMS);
   /** Handlers of events, by type. */
   readonly #handlers: Readonly<Record<string, (session: Session, data: unknown) => void>> = {
-    'message.part.updated': (session, data) => this.#part(session, own(data, 'part')),
-    'message.updated': (session, data) => this.#message(session, own(data, 'info')),
+    'message.part.updated': (session, data) => this.#readPart(session, own(data, 'part')),
+    'message.updated': (session, data) => this.#readMessage(session, own(data, 'info')),
     'permission.asked': ({ calls }, data) => this.#askPermission(calls, data),
-    'permission.replied': ({ calls }, data) => this.#answered(calls, data, ownString(data, 'reply') !== 'reject'),
+    'permission.replied': ({ calls }, data) => this.#answered(calls, data, { allowed: ownString(data, 'reply') !== 'reject' }),
     'question.asked': ({ calls }, data) => this.#ask(calls, data, 'question', { questions: own(data, 'questions') }),
-    'question.replied': ({ calls }, data) => this.#answered(calls, data, true),
-    'question.rejected': ({ calls }, data) => this.#answered(calls, data, false),
+    'question.replied': ({ calls }, data) => this.#answered(calls, data, { allowed: true }),
+    'question.rejected': ({ calls }, data) => this.#answered(calls, data, { allowed: false }),
     'session.error': ({ calls }, data) => noteError(calls, own(data, 'error')),
     'session.compacted': ({ calls }) => calls.report('PostCompact'),
     'session.idle': ({ calls, helper }) => (helper === undefined ? calls.endTurn() : calls.report('SubagentStop')),
@@ -146,13 +149,13 @@ class Project {
     if (helper !== undefined && calls !== undefined && !this.#sessions.has(helper)) this.#sessions.set(helper, { calls, helper });
   }
 
-  #part(session: Session, part: unknown): void {
+  #readPart(session: Session, part: unknown): void {
     if (ownString(part, 'type') === 'tool') endTool(session.calls, part);
     // The parts of a prompt have no time.
     else if (own(part, 'time') !== undefined) session.text = textIn([part]) ?? session.text;
   }
 
-  #message(session: Session, info: unknown): void {
+  #readMessage(session: Session, info: unknown): void {
     if (ownString(info, 'role') !== 'assistant') return;
     const turn = ownString(info, 'parentID') ?? '';
     if (this.#queued.has(turn)) {
@@ -181,11 +184,11 @@ class Project {
     reportRequest(calls, request, kind === 'permission' ? 'PermissionRequest' : 'Question', { request_id: id, ...members });
   }
 
-  #answered(calls: SessionCalls, data: unknown, allowed: boolean): void {
+  #answered(calls: SessionCalls, data: unknown, answer: { readonly allowed: boolean }): void {
     const id = ownString(data, 'requestID') ?? '';
     const request = this.#requests.get(id);
     this.#requests.delete(id);
-    if (request !== undefined) reportRequest(calls, request, 'PermissionReply', { allowed });
+    if (request !== undefined) reportRequest(calls, request, 'PermissionReply', answer);
   }
 
   #isNew(key: string): boolean {
@@ -195,7 +198,7 @@ class Project {
   }
 }
 
-/** Some requests are about no call, as when the agent repeats itself. */
+/** Reports a hook call about a request. Some requests have no tool call, such as the warning that the agent repeats itself. */
 function reportRequest(calls: SessionCalls, { call, name }: Request, hook: string, members: Record<string, JsonValue | undefined>): void {
   if (!calls.reportCall(call, hook, members)) calls.report(hook, { tool_name: name, ...members });
 }

@@ -1,7 +1,7 @@
 import { countOf, objects, own, ownString, type SessionCalls, type SessionHeader, sessionReader, type TranscriptFormat } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
-import { AGENT } from './agent.js';
+import { AGENT } from './adapter.js';
 import { endAnswer, endTool, textIn } from './messages.js';
 
 const SESSIONS = `

@@ -1,6 +1,28 @@
-import { type AdapterDefinition, commonSpec, defineAdapter } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonSpec, type Coverage, defineAdapter, type HookSettings } from '@aepkit/emitter/hooks';
 
-import { AGENT } from './agent.js';
+/** Name of the agent on every Event, and in its own Event types: `x.pi.…`. */
+export const AGENT = 'pi';
+
+/** Limits of what aepkit sees of pi. Read by `@aepkit/agents`. */
+export const coverage: Coverage = {
+  recordedVersion: '0.73.1',
+  partly: {},
+  missing: {
+    permissions: 'pi never asks for permission. If one of its extensions asks, the session still shows as working.',
+    answers: 'Answer questions of extensions in the terminal.',
+    helpers: 'pi has no helpers. If an extension starts pi again, that is a session of its own.',
+  },
+};
+
+/** How pi loads extensions. Read by `@aepkit/agents`. */
+export const hookSettings: HookSettings = {
+  title: 'pi',
+  folder: '.pi/agent',
+  folderVariable: 'PI_CODING_AGENT_DIR',
+  file: '.pi/agent/extensions/aepkit.js',
+  projectFile: '.pi/extensions/aepkit.js',
+  emptyPlugin: '(() => {})',
+};
 
 /** The calls of the extension for pi as Events. */
 export const adapter: AdapterDefinition = defineAdapter({ ...commonSpec(AGENT), namedRuns: true });

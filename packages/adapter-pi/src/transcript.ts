@@ -1,7 +1,7 @@
 import { own, ownString, type SessionCalls, type SessionHeader, sessionReader, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
-import { AGENT } from './agent.js';
+import { AGENT } from './adapter.js';
 import { readMessage } from './messages.js';
 
 /** The transcripts of pi: a file for each session, in a folder for each project. */

@@ -1,2 +1,1 @@
-export { adapter } from './adapter.js';
-export { AGENT, coverage, hookSettings } from './agent.js';
+export { adapter, AGENT, coverage, hookSettings } from './adapter.js';

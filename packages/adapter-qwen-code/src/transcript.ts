@@ -12,7 +12,7 @@ import {
 } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
-import { AGENT } from './agent.js';
+import { AGENT } from './adapter.js';
 
 /** The transcripts of Qwen Code: a file for each session. It has the tokens of helpers, too. */
 export const transcript: TranscriptFormat = {
