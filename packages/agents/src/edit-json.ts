@@ -15,7 +15,8 @@ export function parseJson(text: string): Node {
   const [first] = errors;
   if (first === undefined && root !== undefined) return root;
   const lines = text.slice(0, first?.offset).split('\n');
-  throw new HookError('invalid-settings', `is not valid JSON: ${first === undefined ? 'ValueExpected' : printParseErrorCode(first.error)} in line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`);
+  const reason = first === undefined ? 'ValueExpected' : printParseErrorCode(first.error);
+  throw new HookError('invalid-settings', `is not valid JSON: ${reason} in line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`);
 }
 
 /**
@@ -28,19 +29,21 @@ export function appendChild(text: string, container: Node, value: unknown, name?
   const rest = text.slice(end, endOf(container) - 1);
   // Comments after the last child belong to it.
   const at = end + rest.trimEnd().length;
-  const hasComma = last !== undefined && commaAfter(text, last) !== undefined;
+  const hasTrailingComma = last !== undefined && commaAfter(text, last) !== undefined;
 
+  // In a block, each child has a line of its own. An empty container follows the rest of the file.
   const isBlock = first === undefined ? text.trim().includes('\n') || text.trim() === '{}' : text.slice(container.offset, first.offset).includes('\n');
   const eol = text.includes('\r\n') ? '\r\n' : '\n';
-  const unit = /\n([ \t]+)\S/.exec(text)?.[1] ?? '  ';
-  const outer = eol + indentAt(text, container.offset);
-  const inner = isBlock && first !== undefined ? eol + indentAt(text, first.offset) : outer + unit;
+  const indent = /\n([ \t]+)\S/.exec(text)?.[1] ?? '  ';
+  const closingBreak = eol + indentAt(text, container.offset);
+  const childBreak = isBlock && first !== undefined ? eol + indentAt(text, first.offset) : closingBreak + indent;
 
-  const json = isBlock ? JSON.stringify(value, null, unit).replaceAll('\n', inner) : JSON.stringify(value, null, 1).replace(/\n */g, ' ');
-  const before = isBlock || rest.includes('//') ? inner : last === undefined ? '' : ' ';
-  const after = (hasComma ? ',' : '') + (isBlock && first === undefined && !rest.includes('\n') ? outer : '');
+  const json = isBlock ? JSON.stringify(value, null, indent).replaceAll('\n', childBreak) : JSON.stringify(value, null, 1).replace(/\n */g, ' ');
+  const space = last === undefined ? '' : ' ';
+  const before = isBlock || rest.includes('//') ? childBreak : space;
+  const after = (hasTrailingComma ? ',' : '') + (isBlock && first === undefined && !rest.includes('\n') ? closingBreak : '');
   const key = name === undefined ? '' : `${JSON.stringify(name)}: `;
-  const comma: Edit[] = last === undefined || hasComma ? [] : [{ offset: end, length: 0, content: ',' }];
+  const comma: Edit[] = last === undefined || hasTrailingComma ? [] : [{ offset: end, length: 0, content: ',' }];
   return applyEdits(text, [...comma, { offset: at, length: 0, content: before + key + json + after }]);
 }
 

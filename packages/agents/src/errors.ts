@@ -1,7 +1,7 @@
 /** Why hooks cannot be installed, checked or removed. The README explains each code. */
 export type HookErrorCode = 'unsupported' | 'invalid-settings' | 'unreadable' | 'unwritable' | 'changed';
 
-/** Hooks cannot be installed, checked or removed. The settings file is as it was. */
+/** Hooks cannot be installed, checked or removed. The settings file is unchanged. */
 export class HookError extends Error {
   override readonly name = 'HookError';
   readonly code: HookErrorCode;

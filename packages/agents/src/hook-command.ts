@@ -1,8 +1,11 @@
+// Writes and recognises what an agent runs to reach aepkit: a command line, or the file of a plugin.
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
+import type { InstalledHook } from '@aepkit/emitter/hooks';
 
+import { HookError } from './errors.js';
 import { nodePath, PROGRAM_NAME } from './hook-folder.js';
 
 /**
@@ -12,7 +15,7 @@ import { nodePath, PROGRAM_NAME } from './hook-folder.js';
 const FALLBACK = ' 2>/dev/null || cat >/dev/null';
 
 /** Options for {@link hookCommand}. */
-export interface HookCommandOptions {
+interface HookCommandOptions {
   /** Name of the agent. */
   readonly agent: string;
   /** Folder that `writeHookFolder` has written. */
@@ -49,7 +52,7 @@ export interface ParsedHookCommand {
   readonly holdS: number | undefined;
 }
 
-/** Returns the parts of a command line that this or an earlier version made for this agent, or that a person wrote like it. Undefined for all others. */
+/** Parses a command line that runs our hook for this agent. It also accepts those of earlier versions, and handwritten ones. Undefined for all others. */
 export function parseHookCommand(command: string, agent: string): ParsedHookCommand | undefined {
   const end = [FALLBACK, ' || exit 0'].find((text) => command.endsWith(text)) ?? '';
   const call = command.slice(0, command.length - end.length).replace(/^test -s (.+) && (?=sh \1 )/s, '');
@@ -74,4 +77,52 @@ function wordsOf(line: string): string[] {
 /** Quotes a word for a shell, if necessary. */
 function shellWord(word: string): string {
   return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+/** Beginning of every plugin file of aepkit. */
+const MARK = '// Reports to aepkit';
+
+/**
+ * Returns the file that an agent loads as a plugin. It only loads the real one from the hook folder, which upgrades renew. A path in the home
+ * folder is relative, so that the file of a project works on every machine.
+ *
+ * @param emptyPlugin see `HookSettings`
+ */
+export function pluginText(agent: string, folder: string, emptyPlugin: string): string {
+  const plugin = join(folder, `${agent}.mjs`);
+  const inHome = relative(homedir(), plugin).replaceAll('\\', '/');
+  return `${MARK} what this agent does. To remove this file, run: aep hooks uninstall ${agent}
+import { homedir } from 'node:os';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+const file = resolve(homedir(), ${JSON.stringify(inHome.startsWith('..') ? plugin : inHome)});
+const aepkit = await import(pathToFileURL(file).href).catch(() => undefined);
+const plugin = aepkit?.plugin ?? ${emptyPlugin};
+export { plugin as default };
+`;
+}
+
+/** Returns whether aepkit has written a file. */
+export function isOurPlugin(text: string | undefined): boolean {
+  return text?.startsWith(MARK) === true;
+}
+
+/** Returns the plugin that a file loads, as a hook with its path as command. Nothing if the file is not ours. Throws {@link HookError} `invalid-settings`. */
+export function findPlugin(text: string, agent: string): readonly InstalledHook[] {
+  if (!isOurPlugin(text)) return [];
+  try {
+    // The formatter of a project may have changed the quotes.
+    const path = /resolve\(\s*homedir\(\),\s*["'](.+)["']/.exec(text)?.[1];
+    // Without a path, the empty string fails to parse.
+    const command = resolve(homedir(), JSON.parse(path === undefined ? '' : `"${path}"`) as string);
+    return [{ event: 'plugin', command, group: 0, handler: 0 }];
+  } catch {
+    throw new HookError('invalid-settings', `does not load the plugin of aepkit any more. Run: aep hooks install ${agent}`);
+  }
+}
+
+/** Returns what the plugin at a path needs. */
+export function pluginParts(path: string): ParsedHookCommand {
+  return { files: [path, join(dirname(path), PROGRAM_NAME)], folder: dirname(path), holdS: undefined };
 }

@@ -64,7 +64,7 @@ export function addHooks(text: string, wanted: readonly WantedHook[], { entry }:
   return edited;
 }
 
-/** Removes the hooks of aepkit, and lists and objects that are empty then, unless they are in the text from before the installation. */
+/** Removes the hooks of aepkit. It also removes lists and objects that become empty, unless `original`, the file before the installation, had them. */
 export function removeHooks(text: string, agent: string, original = ''): string {
   const before = parseSettings(original);
   return findHooks(text, agent).reduceRight((edited, hook) => {
@@ -73,7 +73,7 @@ export function removeHooks(text: string, agent: string, original = ''): string 
   }, text);
 }
 
-/** Returns the path of the hook, or of the outermost list or object that holds nothing else and is new. */
+/** Returns the path of the hook, or of the outermost list or object that contains nothing else and is new. */
 function removablePath({ event, group, handler }: InstalledHook, root: Node, before: Node): JSONPath {
   const isOnlyChild = (path: JSONPath): boolean => findNodeAtLocation(root, path.slice(0, -1))?.children?.length === 1;
   const isNew = (path: JSONPath): boolean => findNodeAtLocation(before, path) === undefined;

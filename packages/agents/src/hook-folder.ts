@@ -23,7 +23,7 @@ const PLUGINS = new URL('../dist/plugins/', import.meta.url);
 export async function writeHookFolder(folder: string, program: string): Promise<void> {
   try {
     makeFolder(folder);
-    // Who can write here can read hook calls.
+    // A user who could write here could read hook calls.
     await chmod(folder, 0o700);
     if (process.platform !== 'win32') await rejectShared(folder);
     await replaceFile(join(folder, PROGRAM_NAME), await readFile(program), { sync: true });
@@ -48,8 +48,8 @@ async function rejectShared(folder: string): Promise<void> {
     for (let path = start; !containsHome(path); path = dirname(path)) {
       const { uid, mode } = await stat(path);
       // With the sticky bit, as in /tmp, users can only rename their own files.
-      const isOpen = (mode & 0o1002) === 0o002;
-      if (isOpen || !owners.includes(uid)) throw new Error(`other users can change ${path}. Choose a data folder that only you can change`);
+      const isWritableByAll = (mode & 0o1002) === 0o002;
+      if (isWritableByAll || !owners.includes(uid)) throw new Error(`other users can change ${path}. Choose a data folder that only you can change`);
     }
   }
 }

@@ -5,13 +5,12 @@ import type { AgentPlace, HookSettings, HookSituation, InstalledHook } from '@ae
 import { ignoreErrors, own } from '@aepkit/envelope/internal';
 import { parse } from 'smol-toml';
 
-import { parseHookCommand } from './hook-command.js';
+import { parseHookCommand, pluginParts } from './hook-command.js';
 import { membersOf, readSettingsText } from './hook-entries.js';
 import { acceptsHook } from './installed-agent.js';
-import { pluginParts } from './plugin-file.js';
 
 /** Installed hooks, and what decides whether they work. */
-export interface CheckedHooks {
+interface CheckedHooks {
   readonly name: string;
   readonly settings: HookSettings;
   readonly file: string;
@@ -45,34 +44,40 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
 
   const commands = hooks.flatMap(({ command }) => (isPlugin ? pluginParts(command) : parseHookCommand(command, name)) ?? []);
   for (const file of new Set(commands.flatMap(({ files }) => files))) {
-    if (!(await exists(file))) problems.push(`hooks need ${file}, which ${isAbsolute(file) ? `is missing. Run: aep hooks install ${name}` : 'is not on the search path. Install it: npm install -g @aepkit/cli'}`);
+    const remedy = isAbsolute(file) ? `is missing. Run: aep hooks install ${name}` : 'is not on the search path. Install it: npm install -g @aepkit/cli';
+    if (!(await exists(file))) problems.push(`hooks need ${file}, which ${remedy}`);
   }
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
-    if (!(await exists(join(folder, 'node'))) && !(await exists('node'))) problems.push(`hooks need Node.js, which is not on the search path. Without it, calls are lost${isPlugin ? '' : ' while the collector is not running'}`);
+    if ((await exists(join(folder, 'node'))) || (await exists('node'))) continue;
+    problems.push(`hooks need Node.js, which is not on the search path. Without it, calls are lost${isPlugin ? '' : ' while the collector is not running'}`);
   }
   for (const { event, command, timeout } of hooks) {
-    const seconds = ((timeout ?? 60) * (settings.timeoutUnitMs ?? 1000)) / 1000;
+    // Without a timeout, agents wait a minute. Less than a second or more than a day suggests the wrong unit.
+    const seconds = timeout === undefined ? 60 : (timeout * (settings.timeoutUnitMs ?? 1000)) / 1000;
     const holdS = parseHookCommand(command, name)?.holdS ?? 0;
-    if (seconds < 1 || seconds > 86_400 || seconds <= holdS) problems.push(`the timeout of ${event} is ${seconds} seconds`);
+    if (seconds < 1 || seconds > 86_400 || seconds <= holdS) problems.push(`the timeout of ${event} is ${seconds} seconds. Run: aep hooks install ${name}`);
   }
   return problems;
 }
 
+/** Returns why the agent ignores its whole settings file, if it does. */
 function reasonToIgnore({ settings, text, version }: CheckedHooks): string | undefined {
   if (settings.isLenient === true) return undefined;
   if (ignoreErrors<unknown>(() => JSON.parse(text.replace(/^\ufeff/, ''))) === undefined) return 'it contains comments or trailing commas';
   for (const [event, groups] of Object.entries(membersOf(readSettingsText(text).hooks))) {
     // Some tools turn hooks off by a new name, such as "_Stop". No version knows it.
     const isName = /^[A-Z][A-Za-z]*$/.test(event);
-    const invalid = isName ? invalidPart(groups, settings.acceptsNull === true) : undefined;
+    const invalid = isName ? invalidPart(groups, settings) : undefined;
     if (invalid !== undefined) return `hooks.${event}${invalid} is not valid`;
-    if (!acceptsHook(settings, event, version ?? (isName ? undefined : '0'))) return `${version === undefined ? 'older versions do' : `version ${version} does`} not know the hook ${JSON.stringify(event)}`;
+    // If the version is unknown, check such a name against the oldest one.
+    if (acceptsHook(settings, event, version ?? (isName ? undefined : '0'))) continue;
+    return `${version === undefined ? 'older versions do' : `version ${version} does`} not know the hook ${JSON.stringify(event)}`;
   }
   return undefined;
 }
 
-/** Returns the path of the first part that is not as agents expect it, from the list of a hook. */
-function invalidPart(groups: unknown, acceptsNull: boolean): string | undefined {
+/** Returns the path of the first invalid part in the list of a hook, such as `[0].matcher`. The path is empty if it is not a list. */
+function invalidPart(groups: unknown, { acceptsNull = false }: HookSettings): string | undefined {
   const isMissing = (value: unknown): boolean => value === undefined || (acceptsNull && value === null);
   if (!Array.isArray(groups)) return '';
   for (const [index, group] of groups.entries()) {

@@ -6,20 +6,17 @@ import { hookFolder } from '@aepkit/config/folders';
 import type { InstalledHook } from '@aepkit/emitter/hooks';
 
 import { HookError } from './errors.js';
-import { hookCommand, parseHookCommand } from './hook-command.js';
+import { findPlugin, hookCommand, isOurPlugin, parseHookCommand, pluginText } from './hook-command.js';
 import { addHooks, findHooks, removeHooks, type WantedHook } from './hook-entries.js';
 import { writeHookFolder } from './hook-folder.js';
 import { hookProblems } from './hook-problems.js';
-import { type InstallRecord, readRecord, RECORD_FILE, recordFolder, saveIn } from './install-record.js';
 import { acceptsHook, agentFolder, agentVersion, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
-import { findPlugin, isOurPlugin, pluginText } from './plugin-file.js';
-import { readSettings, removeFolders, replaceSettings, type SettingsChange } from './settings-file.js';
+import { type InstallRecord, readRecord, readSettings, RECORD_FILE, recordFolder, removeFolders, replaceSettings, saveIn, type SettingsChange } from './settings-file.js';
 
 export { HookError } from './errors.js';
 export { countLostCalls, lostCalls, nodePath, writeHookFolder } from './hook-folder.js';
-export { hookedProjects } from './install-record.js';
-export { readSettings, removeFolders, replaceSettings, textDiff } from './settings-file.js';
+export { hookedProjects, readSettings, removeFolders, replaceSettings, textDiff } from './settings-file.js';
 export type { HookErrorCode } from './errors.js';
 export type { LostCalls } from './hook-folder.js';
 export type { SettingsChange } from './settings-file.js';
@@ -49,11 +46,11 @@ export interface InstallOptions extends UninstallOptions {
   /** Data folder of the collector that gets the calls. Default: that of the user. Settings of a project always name the default one. */
   readonly data?: string | undefined;
   /**
-   * How long questions wait for an answer from elsewhere that the agent's terminal shows only afterwards, in seconds, at most 3600. Default: no wait.
-   * Questions that the terminal shows at the same time always wait.
+   * How long a permission prompt waits for an answer in aepkit before the terminal shows it, in seconds, at most 3600. Default: no wait.
+   * It does not apply to prompts that you can answer in both places at the same time.
    */
   readonly holdS?: number | undefined;
-  /** Names of the hooks to install. Default: all that tell something. */
+  /** Names of the hooks to install. Default: all except the optional ones. */
   readonly events?: readonly string[] | undefined;
 }
 
@@ -93,11 +90,13 @@ const MAX_HOLD_S = 3600;
 export async function installHooks(name: string, options: InstallOptions): Promise<HookChange> {
   const agent = await loadAgent(name);
   const wanted = await wantedHooks(name, agent, options);
-  const plugin = wantedPlugin(name, agent, options);
+  const { title, emptyPlugin } = agent.hookSettings;
+  if (emptyPlugin !== undefined && options.events !== undefined) throw new HookError('unsupported', `${title} gets one plugin, so you cannot choose its hooks`);
   if (options.dryRun !== true) await writeHookFolder(folderOf(options), options.program);
   return changeSettings(agent, options, (current, original) => {
-    if (plugin !== undefined && original !== undefined) throw new HookError('invalid-settings', 'was not written by aepkit. Give it another name, and try again');
-    return plugin ?? (isInstalled(findHooks(current ?? '', name), wanted) ? current : addHooks(original ?? '', wanted, agent.hookSettings));
+    if (emptyPlugin === undefined) return isInstalled(findHooks(current ?? '', name), wanted) ? current : addHooks(original ?? '', wanted, agent.hookSettings);
+    if (original !== undefined) throw new HookError('invalid-settings', 'was not written by aepkit. Give it another name, and try again');
+    return pluginText(name, folderOf(options), emptyPlugin);
   });
 }
 
@@ -146,23 +145,16 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
     const missing = defaultHooks(agent, version).filter((event) => !hooks.some((hook) => hook.event === event));
     const place = { folder: agentFolder(agent.hookSettings), project: options.folder ?? options.project, platform: process.platform, env: process.env };
     const problems = await hookProblems({ name, settings: agent.hookSettings, file, text, hooks, version, place });
-    const isOld = !isPlugin && process.platform !== 'win32' && hooks.some(({ command }) => parseHookCommand(command, name)?.folder === undefined);
-    const notes = isOld ? [`hooks of this version take less time. Run: aep hooks install ${name}`] : [];
+    const lacksLauncher = !isPlugin && process.platform !== 'win32' && hooks.some(({ command }) => parseHookCommand(command, name)?.folder === undefined);
+    const notes = lacksLauncher ? [`hooks of this version take less time. Run: aep hooks install ${name}`] : [];
     const neverWaits = hooks.some(({ event, command }) => agent.adapter.questions[event] === 'meanwhile' && parseHookCommand(command, name)?.holdS === undefined);
-    if (neverWaits && !isOld) notes.push(`to answer permission prompts in aepkit as well, run: aep hooks install ${name}`);
+    if (neverWaits && !lacksLauncher) notes.push(`to answer permission prompts in aepkit as well, run: aep hooks install ${name}`);
     if (strictVersions !== undefined && version === undefined) notes.push(`cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings because of hooks that they do not know`);
-    return { title, file, found, hooks, missing, outdated: isOld || neverWaits || missing.length > 0, problems, notes };
+    return { title, file, found, hooks, missing, outdated: lacksLauncher || neverWaits || missing.length > 0, problems, notes };
   } catch (error) {
     if (error instanceof HookError) return { ...none, problems: [`the file ${error.message}`] };
     throw error;
   }
-}
-
-/** Returns the text of the plugin file. Undefined for an agent with hook commands. */
-function wantedPlugin(agent: string, { hookSettings: { title, emptyPlugin } }: Agent, options: InstallOptions): string | undefined {
-  if (emptyPlugin === undefined) return undefined;
-  if (options.events !== undefined) throw new HookError('unsupported', `${title} gets one plugin, so you cannot choose its hooks`);
-  return pluginText(agent, folderOf(options), emptyPlugin);
 }
 
 /** Returns the folder that hooks run. People who share a project have it at the same place. */
@@ -185,11 +177,13 @@ async function wantedHooks(name: string, agent: Agent, options: InstallOptions):
   const available = hooks.filter((event) => acceptsHook(agent.hookSettings, event, version));
   const unknown = events?.find((event) => !available.includes(event));
   if (unknown !== undefined) throw new HookError('unsupported', `${title} has no hook ${JSON.stringify(unknown)}. It has ${available.join(', ')}`);
+  // If the terminal asks at the same time, a long wait does not delay the agent.
+  const waits: Record<string, number | undefined> = { meanwhile: MAX_HOLD_S, afterwards: holdS };
   return (events ?? defaultHooks(agent, version)).map((event) => {
-    const hold = questions[event] === 'meanwhile' ? MAX_HOLD_S : questions[event] === 'afterwards' ? holdS : undefined;
-    const timeoutS = hold === undefined ? Math.min(TIMEOUT_S, maxTimeoutsS?.[event] ?? TIMEOUT_S) : hold + HOLD_MARGIN_S;
+    const waitS = waits[questions[event] ?? ''];
+    const timeoutS = waitS === undefined ? Math.min(TIMEOUT_S, maxTimeoutsS?.[event] ?? TIMEOUT_S) : waitS + HOLD_MARGIN_S;
     const helperHoldS = questions[event] === 'meanwhile' ? holdS : undefined;
-    const command = hookCommand({ agent: name, folder: folderOf(options), shared: project !== undefined, holdS: hold, helperHoldS });
+    const command = hookCommand({ agent: name, folder: folderOf(options), shared: project !== undefined, holdS: waitS, helperHoldS });
     return { event, command, timeout: (timeoutS * 1000) / timeoutUnitMs };
   });
 }

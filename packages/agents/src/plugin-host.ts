@@ -38,6 +38,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     idle = setTimeout(() => input?.end(), IDLE_MS).unref();
   });
 
+  // Fill the buffer of Bun, so that it writes the last calls.
   if ('bun' in process.versions) process.once('exit', () => input?.writable === true && input.write(' '.repeat(BUN_BUFFER_BYTES)));
 
   return {

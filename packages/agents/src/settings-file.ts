@@ -1,7 +1,11 @@
-import { constants } from 'node:fs';
-import { access, chown, readFile, readlink, realpath, rm, rmdir, stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+// Reads and replaces settings files, and records how to restore them. Callers put the path of the file before each error message.
+import { createHash } from 'node:crypto';
+import { constants, readFileSync } from 'node:fs';
+import { access, chown, readdir, readFile, readlink, realpath, rm, rmdir, stat } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 
+import { stateFolder } from '@aepkit/config/folders';
+import { ignoreErrors } from '@aepkit/envelope/internal';
 import { errorCode, makeFolder, replaceFile } from '@aepkit/spool/files';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
@@ -72,7 +76,7 @@ async function targetOf(path: string): Promise<string> {
   }
 }
 
-/** Removes the folders of a file that was removed, from the inside to the one named, if they are empty. */
+/** Removes the empty parent folders of a file, up to and including `outermost`. */
 export async function removeFolders(file: string, outermost: string): Promise<void> {
   for (let folder = dirname(file); folder.length >= outermost.length; folder = dirname(folder)) {
     if (!(await rmdir(folder).then(() => true, () => false))) return;
@@ -86,4 +90,44 @@ export function textDiff({ file, before, after }: SettingsChange & { readonly fi
     context: 3,
     headerOptions: FILE_HEADERS_ONLY,
   });
+}
+
+/** Name of the file with an {@link InstallRecord}. */
+export const RECORD_FILE = 'record.json';
+
+/** Change that an installation made to a settings file. With it, uninstalling restores the file exactly. */
+export interface InstallRecord {
+  /** Text from before. Null if there was no file. */
+  readonly before: string | null;
+  /** Text that was written. */
+  readonly after: string;
+  /** Outermost folder that was created. */
+  readonly folder?: string | undefined;
+  /** Folder of the project. Missing for the settings of the user. */
+  readonly project?: string | undefined;
+}
+
+/** Returns the folder with the record and the last copy of a settings file. */
+export function recordFolder(agent: string, file: string): string {
+  return join(stateFolder(), 'hooks', `${agent}-${createHash('sha256').update(file).digest('hex').slice(0, 16)}`);
+}
+
+/** Returns the record in a {@link recordFolder}, or undefined if it is missing or damaged. */
+export function readRecord(folder: string): InstallRecord | undefined {
+  const record = ignoreErrors(() => JSON.parse(readFileSync(join(folder, RECORD_FILE), 'utf8')) as InstallRecord);
+  return typeof record?.after === 'string' ? record : undefined;
+}
+
+/** Writes a private file into a {@link recordFolder}, and returns its path. */
+export async function saveIn(folder: string, name: string, text: string): Promise<string> {
+  makeFolder(folder);
+  await replaceFile(join(folder, name), text);
+  return join(folder, name);
+}
+
+/** Returns the folders of the projects in which this user has installed hooks of an agent. */
+export async function hookedProjects(agent: string): Promise<readonly string[]> {
+  const root = join(stateFolder(), 'hooks');
+  const names = (await readdir(root).catch((): string[] => [])).filter((name) => name.replace(/-\w+$/, '') === agent);
+  return names.flatMap((name) => readRecord(join(root, name))?.project ?? []);
 }

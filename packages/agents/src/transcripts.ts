@@ -1,12 +1,12 @@
-import { lstat, readdir, realpath } from 'node:fs/promises';
-import { basename, join, parse, relative, sep } from 'node:path';
+import { lstat, readdir, readFile, realpath } from 'node:fs/promises';
+import { basename, dirname, join, parse, relative, sep } from 'node:path';
 
 import type { HelperFiles, TranscriptFormat } from '@aepkit/emitter/hooks';
+import { errorCode } from '@aepkit/spool/files';
 
 import { agentFolder, inHome } from './installed-agent.js';
 import { AGENTS, REGISTRY } from './list.js';
 import { readTranscript, type TranscriptLines } from './transcript-lines.js';
-import { documentsBeside, rowsOf } from './transcript-stores.js';
 
 export { readTranscript } from './transcript-lines.js';
 export type { TranscriptLines } from './transcript-lines.js';
@@ -44,14 +44,19 @@ export async function findTranscripts(agent: string): Promise<readonly Transcrip
   return found.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
 }
 
-/** Reads a whole transcript of any kind as lines, a few at a time. Rejects with the error of the file system, or one like it. */
+/** Reads a whole transcript of any kind as lines, a few at a time. Rejects with an error that has `code`, `errno` and `cause`. */
 export async function* transcriptLines({ agent, path, session, bytes }: Transcript): AsyncGenerator<TranscriptLines> {
   const { database, linesOfFolder } = (await TRANSCRIPT_FORMATS.get(agent)?.()) ?? {};
-  if (database !== undefined) {
-    for await (const { line } of rowsOf(path, database.lines, session ?? '')) yield { lines: [String(line)], end: bytes };
-  } else if (linesOfFolder !== undefined) {
-    for (const line of linesOfFolder(await documentsBeside(path))) yield { lines: [JSON.stringify(line)], end: bytes };
-  } else yield* readTranscript(path);
+  try {
+    if (database !== undefined) {
+      for await (const { line } of rowsOf(path, database.lines, session ?? '')) yield { lines: [String(line)], end: bytes };
+    } else if (linesOfFolder !== undefined) {
+      for (const line of linesOfFolder(await documentsBeside(path))) yield { lines: [JSON.stringify(line)], end: bytes };
+    } else yield* readTranscript(path);
+  } catch (cause) {
+    // An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none.
+    throw Object.assign(new Error(`cannot read ${path}`, { cause }), { code: errorCode(cause) ?? 'EIO', errno: -5, path });
+  }
 }
 
 /** Returns the transcript of a session, if it exists and its format has a `followedFile`. */
@@ -88,6 +93,7 @@ async function storeOf(agent: string): Promise<{ readonly format?: TranscriptFor
   return { format, roots: (await Promise.all(paths.map((path) => realpath(path).catch(() => [])))).flat() };
 }
 
+/** Returns a transcript for each session of a database. Any other file is one transcript. */
 async function sessionsIn(file: Transcript, format: TranscriptFormat | undefined): Promise<readonly Transcript[]> {
   if (format?.database === undefined) return [file];
   const rows = await Array.fromAsync(rowsOf(file.path, format.database.sessions)).catch(() => undefined);
@@ -110,4 +116,32 @@ async function filesIn(folder: string, { recursive }: { readonly recursive: bool
   const files = [entries.filter((entry) => entry.isFile()).map(({ name }) => join(folder, name))];
   for (const entry of entries) if (recursive && entry.isDirectory()) files.push(await filesIn(join(folder, entry.name), { recursive }));
   return files.flat();
+}
+
+/** Maximum size of the JSON files of one session in bytes. They are parsed whole. */
+const MAX_DOCUMENT_BYTES = 67_108_864;
+
+/** Returns the rows of a query. The agent may write to its database meanwhile. */
+async function* rowsOf(path: string, query: string, ...values: readonly string[]): AsyncGenerator<Readonly<Record<string, unknown>>> {
+  const { DatabaseSync } = await import('node:sqlite');
+  const database = new DatabaseSync(path, { readOnly: true });
+  try {
+    yield* database.prepare(query).iterate(...values);
+  } finally {
+    database.close();
+  }
+}
+
+/** Returns the JSON files in the folder of a transcript, parsed. Links are not followed. */
+async function documentsBeside(path: string): Promise<readonly unknown[]> {
+  const documents: unknown[] = [];
+  let bytes = 0;
+  for (const name of (await readdir(dirname(path))).filter((name) => name.endsWith('.json')).sort()) {
+    const file = join(dirname(path), name);
+    const stats = await lstat(file);
+    bytes += stats.size;
+    if (bytes > MAX_DOCUMENT_BYTES) throw new RangeError(`the session has more than ${MAX_DOCUMENT_BYTES} bytes`);
+    if (stats.isFile()) documents.push(JSON.parse(await readFile(file, 'utf8')));
+  }
+  return documents;
 }

@@ -6,7 +6,7 @@ import { expect, it, vi } from 'vitest';
 
 import { hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
 import { agentFolder, inHome } from '../src/installed-agent.js';
-import { documentsBeside, rowsOf } from '../src/transcript-stores.js';
+import { transcriptLines } from '../src/transcripts.js';
 import { agents, emptyHome } from './recorded.js';
 
 const program = import.meta.filename;
@@ -59,6 +59,7 @@ it('the XDG variables move only folders of their own kind', async () => {
 it('a broken database or JSON file is rejected like a file that cannot be read, so an import continues', async () => {
   const file = (await emptyHome()).file('broken.json');
   await writeFile(file, '{"messages":');
-  await expect(rowsOf(file, 'SELECT id FROM session').next()).rejects.toHaveProperty('errno');
-  await expect(documentsBeside(file)).rejects.toHaveProperty('errno');
+  for (const agent of ['opencode', 'cline']) {
+    await expect(transcriptLines({ agent, path: file, bytes: 1, modifiedAt: 0 }).next()).rejects.toHaveProperty('errno');
+  }
 });

@@ -6,8 +6,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { type HookStatus, hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
 import { type Agent, AGENTS } from '../src/index.js';
-import { RECORD_FILE, recordFolder, saveIn } from '../src/install-record.js';
-import { replaceSettings } from '../src/settings-file.js';
+import { RECORD_FILE, recordFolder, replaceSettings, saveIn } from '../src/settings-file.js';
 import { connect } from './connect.js';
 import { eventsOf } from './example.js';
 
@@ -372,9 +371,17 @@ describe('hookStatus', () => {
     expect((await hookStatus('claude-code')).problems).toEqual([
       'Claude Code ignores this whole file, because it contains comments or trailing commas',
       `hooks need ${dir.file('.local/share/aepkit/hook/launch')}, which is missing. Run: aep hooks install claude-code`,
-      'the timeout of SessionStart is 100000 seconds',
-      'the timeout of Elicitation is 30 seconds',
+      'the timeout of SessionStart is 100000 seconds. Run: aep hooks install claude-code',
+      'the timeout of Elicitation is 30 seconds. Run: aep hooks install claude-code',
     ]);
+  });
+
+  it('hookStatus accepts a hook without a timeout, also if the agent counts in milliseconds', async () => {
+    await using _ = await home();
+    const { file, after = '' } = await installHooks('gemini-cli', { program });
+    await writeFile(file, after.replace(/,\s*"timeout": \d+/, ''));
+    const { hooks, problems } = await hookStatus('gemini-cli');
+    expect([hooks[0]!.timeout, problems]).toEqual([undefined, []]);
   });
 
   it('reports a file that it cannot read as a problem', async () => {

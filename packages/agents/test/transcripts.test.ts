@@ -6,7 +6,7 @@ import { tempDir } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 
-import { PartialLine } from '../src/partial-line.js';
+import { PartialLine } from '../src/transcript-lines.js';
 import { findTranscripts, readTranscript, transcriptAt } from '../src/transcripts.js';
 
 afterEach(() => {
