@@ -70,7 +70,7 @@ describe('hook calls that wait', () => {
     void spools.watch([path]);
     for (const _try of [2, 3, 4]) await spools.flush();
     await spools.close();
-    expect([await spool.isEmpty(), logged.map(([message]) => message)]).toEqual([true, ['cannot take hook calls from the spool; trying again', 'stored hook calls that had waited']]);
+    expect([(await spool.stats()).lines, logged.map(([message]) => message)]).toEqual([0, ['cannot take hook calls from the spool; trying again', 'stored hook calls that had waited']]);
   });
 
   it('invalid spooled calls are dropped, and the log names them without their content', async () => {

@@ -7,7 +7,7 @@ export interface TokenUsage {
   readonly model: string | null;
   /** Milliseconds since 1970. Prices change. */
   readonly time: number;
-  /** Requests that the tokens belong to: long requests cost more with some models. Null, the default: unknown, none counts as long. */
+  /** Number of requests with these tokens: long requests cost more with some models. Default: unknown, and all count as short. */
   readonly requests?: number | null;
   /** All input, including what came from and went to the cache. */
   readonly inputTokens: number;
@@ -24,10 +24,10 @@ export interface TokenUsage {
 export type EstimateCost = (usage: TokenUsage) => number | undefined;
 
 const DAY_MS = 86_400_000;
-/** Prices of one model on one day each. */
+/** Maximum number of cached prices. Each is for one model on one day. */
 const MAX_REMEMBERED = 10_000;
-/** Asked one after another. The first one stands for the maker that the name of the model tells. */
-const PROVIDERS = [undefined, 'openai', 'aws'];
+/** Price lists in the order of the search. Without a provider, the library chooses one by the name of the model. */
+const PROVIDERS = [{}, { providerId: 'openai' }, { providerId: 'aws' }];
 
 /** Loads the price list, which takes about 0.1 seconds. The list is part of a package: nothing is fetched from the network. */
 export async function loadPrices(): Promise<EstimateCost> {
@@ -39,7 +39,7 @@ export async function loadPrices(): Promise<EstimateCost> {
     if (prices === undefined) {
       const timestamp = new Date(day * DAY_MS);
       prices = null;
-      for (const providerId of PROVIDERS) prices ??= calcPrice({}, model, { timestamp, ...(providerId === undefined ? {} : { providerId }) })?.model_price ?? null;
+      for (const provider of PROVIDERS) prices ??= calcPrice({}, model, { timestamp, ...provider })?.model_price ?? null;
       remembered.set(key, prices);
     }
     return prices;

@@ -18,7 +18,7 @@ export function uniteEdits(edits: readonly Edit[]): Edit[] {
   for (const edit of edits.toSorted((a, b) => a.start - b.start || b.end - a.end)) {
     const last = united.at(-1);
     if (last === undefined || edit.start > last.end || (edit.start === last.end && edit.text !== last.text)) united.push(edit);
-    // Of two edits of the same range the later one counts: it hides a JSON member that was edited before.
+    // If two edits have the same range, the later one counts: it hides a JSON member that was edited before.
     else if (edit.start === last.start && edit.end === last.end) united[united.length - 1] = edit;
     else if (edit.end > last.end) united[united.length - 1] = { ...last, end: edit.end };
   }
@@ -53,8 +53,8 @@ const CHARACTERS: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n'
 
 /** Decodes the source of a JSON string, or any string. Returns undefined if it contains no escapes. */
 export function decode(text: string, kind: 'json' | 'any'): Decoded | undefined {
-  /** The ends of each escape and of its character in both strings. Colours and the like have no character. */
-  const pieces: { readonly end: number; readonly original: number; readonly length: number }[] = [];
+  /** For each escape: where it ends in the result and in the original, and its decoded length. That is 0 for a colour. */
+  const escapes: { readonly end: number; readonly original: number; readonly length: number }[] = [];
   let result = '';
   let at = 0;
   let quote = '"';
@@ -65,28 +65,30 @@ export function decode(text: string, kind: 'json' | 'any'): Decoded | undefined 
     if (character === '"') quote = all;
     result += text.slice(at, match.index) + character;
     at = match.index + all.length;
-    pieces.push({ end: result.length, original: at, length: character.length });
+    escapes.push({ end: result.length, original: at, length: character.length });
   }
-  if (pieces.length === 0) return undefined;
-  const piecesUntil = (place: number): number => {
+  if (escapes.length === 0) return undefined;
+  /** Counts the escapes up to an offset in the result, by binary search. */
+  const escapesUntil = (place: number): number => {
     let low = 0;
-    for (let high = pieces.length; low < high; ) {
+    for (let high = escapes.length; low < high; ) {
       const middle = (low + high) >>> 1;
-      if ((pieces[middle]?.end ?? 0) <= place) low = middle + 1;
+      if ((escapes[middle]?.end ?? 0) <= place) low = middle + 1;
       else high = middle;
     }
     return low;
   };
-  const placeOf = (place: number): number => {
-    const last = pieces[piecesUntil(place) - 1];
+  const originalOffset = (place: number): number => {
+    const last = escapes[escapesUntil(place) - 1];
     return last === undefined ? place : last.original + place - last.end;
   };
   return {
     text: result + text.slice(at),
     quote,
     original({ start, end }) {
-      const next = pieces[piecesUntil(end - 1)];
-      return { start: placeOf(start), end: next?.end === end && next.length > 0 ? next.original : placeOf(end - 1) + 1 };
+      // If the last character was an escape, include all of it.
+      const next = escapes[escapesUntil(end - 1)];
+      return { start: originalOffset(start), end: next?.end === end && next.length > 0 ? next.original : originalOffset(end - 1) + 1 };
     },
   };
 }

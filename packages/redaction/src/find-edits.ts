@@ -2,7 +2,7 @@ import { applyEdits, decode, type Edit, uniteEdits } from './edit.js';
 import { JsonReader } from './json-reader.js';
 import { matchAt, type Rule, type Span, writtenValue } from './rule.js';
 
-/** Rules with the same replacement, grouped by what they need. */
+/** Rules with the same replacement, grouped by their `needs`. */
 export interface Step {
   readonly replacement: string;
   readonly groups: ReadonlyMap<RegExp | undefined, readonly Rule[]>;
@@ -23,8 +23,9 @@ const REDACTED_MASK = '\uE001';
 const UNMASKED = /[^\uE000\uE001\s]/;
 const ASSIGNED = /\s*=/y;
 /** Rejected values up to this length are read again, in search of a secret inside. Longer ones are not, so that the work stays linear. */
-const MAX_REREAD = 256;
-const PLACE_LENGTH = 400;
+const MAX_REREAD_CHARS = 256;
+/** Number of characters that a rule sees on each side of a value. */
+const CONTEXT_CHARS = 400;
 /** How often a string is decoded, such as a command in a script in a JSON string that was cut. */
 const MAX_LEVEL = 3;
 
@@ -60,7 +61,7 @@ function maskJson(text: string, reader: JsonReader): string {
   for (let match = matchAt(JSON_START, text, 0); match !== null; match = matchAt(JSON_START, text, next)) {
     const { index: start } = match;
     const part = reader.read(start);
-    // In `{"a":"{"b":1}"`, where escapes are missing, the inner JSON begins just before the place where the outer one ends.
+    // In `{"a":"{"b":1}"`, where escapes are missing, the inner JSON begins a few characters before the error. So go back by 8.
     next = part?.end ?? Math.max(start + 1, reader.at - 8);
     // `env["TOKEN"] = …` has an index and no JSON.
     if (part === undefined || (text[start] === '[' && (/[\w)\]$]/.test(text.charAt(start - 1)) || matchAt(ASSIGNED, text, part.end) !== null))) continue;
@@ -77,7 +78,11 @@ function startsOf(pattern: RegExp, text: string): number[] {
   return starts;
 }
 
-/** @param starts the only places at which a sticky pattern is tried. Many rules start with the same names, and so share one search for them */
+/**
+ * Returns the secrets that one rule finds.
+ *
+ * @param starts the only offsets at which a sticky pattern is tried. Many rules start with the same names, and so share one search for them
+ */
 function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[] {
   const found: Span[] = [];
   const pattern = rule.match ?? rule.before;
@@ -97,11 +102,11 @@ function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[
     for (const span of rule.match === undefined ? valuesAt(text, from, rule.value) : [{ start: index, end: from }]) {
       const { start, end } = span;
       const value = text.slice(start, end);
-      const place = { match: match[0], before: text.slice(Math.max(0, index - PLACE_LENGTH), index), after: text.slice(end, end + PLACE_LENGTH) };
+      const context = { match: match[0], before: text.slice(Math.max(0, index - CONTEXT_CHARS), index), after: text.slice(end, end + CONTEXT_CHARS) };
       // A value with a placeholder inside was rejected before, or it would be gone.
-      const isSecret = start < end && text[start] !== REDACTED_MASK && (rule.accepts === undefined || (!value.includes(REDACTED_MASK) && rule.accepts(value, place)));
+      const isSecret = start < end && text[start] !== REDACTED_MASK && (rule.accepts === undefined || (!value.includes(REDACTED_MASK) && rule.accepts(value, context)));
       if (isSecret) found.push(span);
-      if (isSecret || end - start > MAX_REREAD) pattern.lastIndex = Math.max(pattern.lastIndex, end);
+      if (isSecret || end - start > MAX_REREAD_CHARS) pattern.lastIndex = Math.max(pattern.lastIndex, end);
     }
   }
   return found;
@@ -114,5 +119,5 @@ function valuesAt(text: string, at: number, value: RegExp | undefined): Span[] {
 
 /** Returns the part of the same command line in front of a place. */
 function commandBefore(text: string, at: number): string {
-  return text.slice(Math.max(0, at - PLACE_LENGTH), at).split(/(?<!\\)\r?\n|[;|]|&&/).at(-1) ?? '';
+  return text.slice(Math.max(0, at - CONTEXT_CHARS), at).split(/(?<!\\)\r?\n|[;|]|&&/).at(-1) ?? '';
 }

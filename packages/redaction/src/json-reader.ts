@@ -4,6 +4,7 @@ import { matchAt, type Span } from './rule.js';
 
 /** A value in a JSON text. */
 interface JsonPart extends Span {
+  /** `strings` is a list that contains only strings. */
   readonly kind: 'object' | 'list' | 'strings' | 'string' | 'other';
   /** The name, if the value is a member. */
   readonly name: string;
@@ -17,18 +18,22 @@ const PAIR_VALUE = /^(?:value|val|content|default|secretValue|SecretString)$/i;
 /** Private members of a JSON Web Key (RFC 7518 §6). */
 const WEB_KEY = /^(?:[dpqk]|d[pq]|qi|oth)$/;
 
+const isClearName = (name: string): boolean => ['all', 'strings'].includes(credentialName(name) ?? '');
+
 /** Returns the members of an object that are secret because of their own name or of other members. */
 function secretMembers(members: readonly JsonPart[]): readonly JsonPart[] {
   const has = (name: string, text?: string): boolean => members.some((member) => member.name === name && member.kind === 'string' && (text ?? member.text) === member.text);
   const isWebKey = has('kty');
-  const isManifest = has('kind', 'Secret');
-  const isPair = members.some(({ name, kind, text }) => kind === 'string' && PAIR_NAME.test(name) && /^(?:all|strings)$/.test(credentialName(text) ?? '')) || (has('keyName') && has('permissions'));
+  const isKubernetesSecret = has('kind', 'Secret');
+  // Azure lists its storage keys with `keyName`, `permissions` and `value`.
+  const isPair = members.some(({ name, kind, text }) => kind === 'string' && PAIR_NAME.test(name) && isClearName(text)) || (has('keyName') && has('permissions'));
   return members.filter(({ name, kind, text, start, end }) => {
+    // `null`, `""`, `[]` and `{}` hide nothing.
     if (kind === 'other' ? text === 'null' : end - start === 2) return false;
     if (kind === 'string' && isPair && PAIR_VALUE.test(name)) return true;
-    if ((isWebKey && WEB_KEY.test(name)) || (isManifest && /^(?:data|stringData)$/.test(name))) return true;
+    if ((isWebKey && WEB_KEY.test(name)) || (isKubernetesSecret && /^(?:data|stringData)$/.test(name))) return true;
     const marks = credentialName(name);
-    return marks === 'all' || (marks === 'strings' && /^strings?$/.test(kind)) || (marks === 'vague' && kind === 'string' && isVagueSecret(name, text, true));
+    return marks === 'all' || (marks === 'strings' && /^strings?$/.test(kind)) || (marks === 'vague' && kind === 'string' && isVagueSecret(name, text, { assigned: true }));
   });
 }
 
@@ -37,7 +42,7 @@ function secretItems(items: readonly JsonPart[]): readonly JsonPart[] {
   return items.filter(({ kind, text }, index) => {
     const before = items[index - 1];
     if (kind !== 'string' || before?.kind !== 'string' || text.startsWith('-')) return false;
-    return /^-|^(?:proxy-)?authorization$|cookie$|^x-/i.test(before.text) && /^(?:all|strings)$/.test(credentialName(before.text) ?? '');
+    return /^-|^(?:proxy-)?authorization$|cookie$|^x-/i.test(before.text) && isClearName(before.text);
   });
 }
 
@@ -79,6 +84,7 @@ export class JsonReader {
     return text === undefined ? undefined : { kind: first === '"' ? 'string' : 'other', name, text, start, end: this.at };
   }
 
+  /** Reads an object or a list up to its closing bracket, and hides its secret parts. */
   #parts(close: '}' | ']', depth: number): JsonPart['kind'] | undefined {
     const parts: JsonPart[] = [];
     const names = new Map<string, number>();
@@ -131,9 +137,10 @@ export class JsonReader {
     }
   }
 
-  /** Reads a string. Different names of an object stay different after redaction. */
+  /** Reads a string. `names` counts the redacted names of an object: if two become equal, the second one gets a number. */
   #string(names?: Map<string, number>): string | undefined {
     const start = this.at + 1;
+    // Find the closing quote (0x22). A backslash (0x5c) escapes the next character. Control characters (below 0x20) are invalid.
     for (let code = 0; code !== 0x22; ) {
       this.at += 1;
       code = this.#text.charCodeAt(this.at);

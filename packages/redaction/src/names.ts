@@ -31,7 +31,7 @@ const CLEAR = /(?:SECRET|SESSION|OTP|MFA|2FA|WALLET|LOGIN|LICEN[CS]E|DEPLOY|CLIE
 const REFERENCE = /^(?:[~./\\$<{%]|[A-Za-z]:[\\/]|[a-z][a-z0-9+.-]*:\/\/)/;
 
 /** Whether the value of a vague name is a secret. `assigned`: the value follows an equals sign or is in quotes. */
-export function isVagueSecret(name: string, value: string, assigned: boolean): boolean {
+export function isVagueSecret(name: string, value: string, { assigned }: { readonly assigned: boolean }): boolean {
   // The last word of the name: `DB_PASS` and `dbPass`, but not `compass`.
   const word = /(?:^|[^a-zA-Z])([a-zA-Z][a-z]*|[A-Z]+)$|[a-z]([A-Z][a-z]*)$/.exec(name);
   const last = (word?.[1] ?? word?.[2] ?? '').toLowerCase();
@@ -66,8 +66,8 @@ export function decodeBase64(word: string): string | undefined {
 }
 
 /** Whether a value is more than a word, a number, a version, an id, a path or a variable. */
-export function looksSecret(value: string, min: number): boolean {
-  if (value.length < min || /\s/.test(value) || REFERENCE.test(value)) return false;
+export function looksSecret(value: string, minLength: number): boolean {
+  if (value.length < minLength || /\s/.test(value) || REFERENCE.test(value)) return false;
   if (/^v?\d+(?:[.:,/_-]\d+)*[a-z]{0,3}$/i.test(value) || /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|0[0-9A-HJKMNP-TV-Z]{25})$/i.test(value)) return false;
   if (!/[a-zA-Z]/.test(value)) return false;
   // Letters alone: long, mixed, and no name in camel case.

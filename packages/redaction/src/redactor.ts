@@ -17,7 +17,7 @@ export const RULES: readonly { readonly replacement: string; readonly rules: rea
   { replacement: PII, rules: PERSONAL },
 ];
 
-/** Tokens are longer, and a word alone has no name. */
+/** A single word of up to 13 characters. It is too short for a token, and has no name such as `password` before it. */
 const SHORT_WORD = /^(?=.{0,13}$)[A-Za-z_-]*\d{0,6}$/;
 
 /** Options of {@link createRedactor}. */
@@ -60,11 +60,13 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
   const tokens = tokenRule([...tokenPrefixes.map((prefix) => String.raw`${prefix}[\w-]{16,}`), ...TOKENS.map(({ match }) => match?.source ?? '')]);
   const configured: Readonly<Record<string, readonly Rule[]>> = { [SECRET]: [tokens, ...nameRules(names)], [HOME]: homeRules(homes) };
   const steps = RULES.filter(({ replacement }) => pii || replacement !== PII).map(({ replacement, rules }): Step => {
+    // `tokens` stands for all rules of `TOKENS`.
     const all = [...(configured[replacement] ?? []), ...rules.filter((rule) => !TOKENS.includes(rule))];
     // Not Map.groupBy: hook commands also run on Node 20.
     const keys = [...new Set(all.map(({ needs }) => needs))];
     return { replacement, groups: new Map(keys.map((key) => [key, all.filter(({ needs }) => needs === key)])) };
   });
+  // A configured value can be any word with 4 characters or more.
   const pipeline: Pipeline = { steps, harmless: names.length === 0 ? SHORT_WORD : /^.{0,3}$/ };
   return {
     text: (text) => applyEdits(text, findEdits(text, pipeline)),

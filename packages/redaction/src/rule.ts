@@ -1,7 +1,7 @@
 /** A kind of secret or of personal data: how to find it, and examples that the tests run. */
-export type Rule = Examples & (Matched | Followed);
+export type Rule = RuleBase & (Matched | Followed);
 
-interface Examples {
+interface RuleBase {
   /** Examples. `⟦…⟧` marks the secret. `{a20}` stands for 20 characters of a token, so that secret scanners ignore this file. */
   readonly secret: readonly string[];
   /** Similar examples without a secret. They stay unchanged. */
@@ -13,7 +13,7 @@ interface Examples {
   /** The same command must contain this before the match. */
   readonly command?: RegExp;
   /** Decides about a value that was found. Default: every value is a secret. */
-  readonly accepts?: (value: string, place: Context) => boolean;
+  readonly accepts?: (value: string, context: Context) => boolean;
 }
 
 interface Matched {
@@ -30,7 +30,7 @@ interface Followed {
   readonly match?: undefined;
 }
 
-/** The surroundings of a value, up to 400 characters on each side. */
+/** The text around a value, up to 400 characters on each side. */
 interface Context {
   /** The text that `match` or `before` matched. */
   readonly match: string;
@@ -120,6 +120,7 @@ function wordAt(text: string, start: number, from: number): Value {
     const closing = at > from && /["'`]/.test(character) ? closingAt(text, at + 1, character) : -1;
     at = closing > 0 && text[closing] === character ? closing + 1 : at + 1;
   }
+  // Up to 8 punctuation marks at the end belong to the text around the value.
   const end = at - (TRAILING.exec(text.slice(Math.max(from + 1, at - 8), at))?.[0].length ?? 0);
   return { start, end, next: end };
 }

@@ -1,12 +1,27 @@
 import { SpoolError } from './errors.js';
 import { replaceFile, syncFolder } from './files.js';
 import { BLOCK_BYTES, entryName, firstThatFit, type Folder, diskBytes, totalOf } from './folder.js';
-import type { AppendOutcome, SpoolLine } from './options.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */
 const ENTRY_BYTES = 262_144;
 /** Maximum number of lines in a file. */
 const ENTRY_LINES = 1000;
+
+/** A line to store. */
+export interface SpoolLine {
+  /** Must not be empty or contain line breaks. */
+  readonly text: string;
+  /** Whether the line is dropped first when the spool is full. Default false. */
+  readonly expendable?: boolean;
+}
+
+/** Result of {@link Spool.append}. */
+export interface AppendOutcome {
+  /** Number of stored lines of this call. */
+  readonly kept: number;
+  /** Number of lines dropped by this call: stored expendable ones, and lines of this call without room. */
+  readonly dropped: number;
+}
 
 /**
  * Appends lines. Each group of lines is written to a temporary file and gets its place in the queue by one `rename`. So a process that dies leaves
@@ -33,6 +48,7 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], l
   try {
     for (const group of groupsOf(lines)) {
       const expendable = group[0]?.expendable === true;
+      // Other lines may also take the room of stored expendable ones.
       const room = freeBytes + (expendable ? 0 : totalOf(expendables).bytes);
       const kept = firstThatFit(group, Math.floor(room / BLOCK_BYTES) * BLOCK_BYTES, bytesOf);
       outcome.dropped += group.length - kept.length;

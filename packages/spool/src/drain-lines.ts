@@ -5,7 +5,6 @@ import { buffer } from 'node:stream/consumers';
 
 import { errorCode } from './files.js';
 import { type Entry, firstThatFit, type Folder, type Listing, nonce } from './folder.js';
-import type { DrainOptions, DrainOutcome } from './options.js';
 
 /** Number of files that are read in parallel. Each one mostly waits for a thread, not for the disk. */
 const PARALLEL = 16;
@@ -15,6 +14,26 @@ const ABANDONED_MS = 86_400_000;
 const MAX_STRING_BYTES = 536_870_888;
 /** Codes for a link, a socket, a device, or a file that only another user can read. */
 const FOREIGN_FILE_CODES = new Set(['ELOOP', 'EMLINK', 'EFTYPE', 'ENXIO', 'ENODEV', 'EACCES', 'EPERM', 'EISDIR']);
+
+/** Options of {@link Spool.drain}. */
+export interface DrainOptions {
+  /** Maximum number of lines in a batch. Default 500. */
+  readonly maxLines?: number;
+  /** Maximum size of a batch in bytes. A single line may be larger. Default 1 MiB. */
+  readonly maxBytes?: number;
+  /** Ends the drain after the current delivery. */
+  readonly signal?: AbortSignal;
+}
+
+/** Result of {@link Spool.drain}. */
+export interface DrainOutcome {
+  /** Number of lines that were delivered and removed. */
+  readonly delivered: number;
+  /** Whether there are more lines. */
+  readonly left: boolean;
+  /** Another process is reading the spool, so nothing was done. */
+  readonly busy: boolean;
+}
 
 /** Limits of one drain. */
 type Bounds = Required<Omit<DrainOptions, 'signal'>> & { readonly isStopped: () => boolean };
@@ -35,7 +54,7 @@ export async function drainLines(folder: Folder, lock: string, deliver: (lines: 
     const left = found.entries.length > 0;
     if (!left || bounds.isStopped() || found.locks[0]?.name !== lock) return { delivered, left, busy: false };
     await folder.touch(lock);
-    // A batch needs the entries that leave room in it, and one more.
+    // Read the entries that do not fill the batch yet, and the one that does.
     const withinLines = firstThatFit(found.entries, maxLines - 1, ({ lines, skipped }) => lines - skipped);
     const needed = found.entries.slice(0, firstThatFit(withinLines, maxBytes - 1, ({ bytes }) => bytes).length + 1);
     const files = (await inParallel(needed, (entry) => readEntry(folder, entry))).flat();

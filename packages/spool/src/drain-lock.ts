@@ -2,13 +2,14 @@
 import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
+import { errorCode } from './files.js';
 import { type Folder, nonce } from './folder.js';
 
 /** Time without a sign of life after which a reader on another machine counts as dead, in milliseconds. */
 const LOCK_TIMEOUT_MS = 60_000;
 
 /** Locks of this process that could not be released. */
-const givenUp = new Set<string>();
+const unreleased = new Set<string>();
 
 /**
  * Runs a task with the lock of the reader, or returns undefined if another process has it. The task gets the name of the lock. It must stop if that
@@ -25,7 +26,7 @@ export async function withDrainLock<T>(folder: Folder, task: (lock: string) => P
     [lock] = (await folder.list()).locks;
   }
   if (lock === undefined) return undefined;
-  const isReleased = lock.subject === 'free' || givenUp.has(lock.subject);
+  const isReleased = lock.subject === 'free' || unreleased.has(lock.subject);
   // If its process cannot be checked, the age of the lock decides.
   if (!isReleased && ((await isAlive(lock.subject)) ?? !(await folder.isOlder(lock.name, LOCK_TIMEOUT_MS)))) return undefined;
   const holder = await holderName();
@@ -42,7 +43,7 @@ export async function withDrainLock<T>(folder: Folder, task: (lock: string) => P
   } finally {
     clearInterval(heartbeat);
     // If the release fails, the lock still names a living process. Remember it, so that this process can take it again.
-    await folder.rename(mine, `lock-${lock.number + 2}-free`).catch(() => givenUp.add(holder));
+    await folder.rename(mine, `lock-${lock.number + 2}-free`).catch(() => unreleased.add(holder));
   }
 }
 
@@ -64,7 +65,7 @@ async function isAlive(holder: string): Promise<boolean | undefined> {
   try {
     process.kill(pid, 0);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false;
+    if (errorCode(error) === 'ESRCH') return false;
   }
   // A process with this id exists, but it may be another one.
   return undefined;

@@ -26,8 +26,8 @@ export class SpoolError extends Error {
 const NO_SPACE = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
 
 /** Wraps an error of the file system. */
-export function toSpoolError(what: string, error: unknown): SpoolError {
+export function toSpoolError(path: string, error: unknown): SpoolError {
   if (error instanceof SpoolError) return error;
   const code = errorCode(error) ?? 'unknown error';
-  return new SpoolError(NO_SPACE.has(code) ? 'no-space' : 'unavailable', `${what}: ${code}`, { cause: error });
+  return new SpoolError(NO_SPACE.has(code) ? 'no-space' : 'unavailable', `cannot use the spool ${path}: ${code}`, { cause: error });
 }

@@ -19,7 +19,7 @@ export function orMissing<T>(operation: Promise<T>): Promise<T | undefined> {
  * Creates a folder and its missing parents, by default readable by their owner only. Returns the outermost folder that it created. Throws
  * the error of the file system.
  *
- * `mkdir` with `recursive` never returns if the parent exists but cannot hold folders, as in `/proc`.
+ * `mkdir` with `recursive` never returns if the parent exists but cannot contain folders, as in `/proc`.
  */
 export function makeFolder(path: string, mode = 0o700): string | undefined {
   const folder = resolve(path);
@@ -85,17 +85,13 @@ export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
 }
 
 /**
- * Reads a file that holds secrets. Rejects if other users can read it, if it is too large, or if it is not a file, and with the error of the
+ * Reads a file with secrets. Rejects if other users can read it, if it is too large, or if it is not a file, and with the error of the
  * file system.
  */
-export function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
-  // The file is small. To start the threads for asynchronous reading would cost each hook command 4 ms.
-  return Promise.resolve().then(() => readPrivateFileSync(path, maxBytes));
-}
-
-function readPrivateFileSync(path: string, maxBytes: number): string {
-  // Opening a pipe would wait for its other end. Windows does not have the flag.
-  const file = openSync(path, constants.O_RDONLY | ((constants as Partial<typeof constants>).O_NONBLOCK ?? 0));
+// oxlint-disable-next-line typescript/require-await -- to start the threads for asynchronous reading would cost each hook command 4 ms
+export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
+  // Opening a pipe would wait for its other end. On Windows the flag is undefined, which counts as 0.
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const stats = fstatSync(file);
     if (!stats.isFile()) throw new Error(`${path} is not a file`);

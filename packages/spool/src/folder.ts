@@ -5,11 +5,25 @@ import { join } from 'node:path';
 
 import { SpoolError } from './errors.js';
 import { errorCode, isPrivate, makeFolder } from './files.js';
-import type { SpoolOptions } from './options.js';
+
+/** Options of {@link openSpool}. */
+export interface SpoolOptions {
+  /** Folder of the spool. It is created if necessary, with its parents, readable by their owner only. */
+  readonly path: string;
+  /**
+   * Maximum size on disk, in bytes. Each append takes whole blocks of 4,096 bytes. Appends at the same time may exceed the limit together.
+   * Default 64 MiB. `Infinity` turns it off.
+   */
+  readonly maxBytes?: number;
+  /** Maximum size of a line, in bytes. Default 1 MiB. `Infinity` turns it off. */
+  readonly maxLineBytes?: number;
+  /** Whether an append waits for the disk, so that its lines survive a power cut. Default false. */
+  readonly fsync?: boolean;
+}
 
 /**
  * One append as a file. Its name contains everything that a listing needs, so there is no index that could be wrong.
- * `{seq}-{nonce}-{k|x}-{lines}-{bytes}-{label}.lines`. `x` means expendable, and the label is optional.
+ * `{seq}-{nonce}-{k|x}-{lines}-{bytes}-{label}.lines`. `x` means expendable, `k` means keep, and the label is optional.
  */
 export interface Entry {
   readonly name: string;
@@ -89,13 +103,13 @@ export class Folder {
     try {
       makeFolder(path);
     } catch (cause) {
-      throw errorCode(cause) === 'EEXIST' || errorCode(cause) === 'ENOTDIR' ? new SpoolError('not-a-spool', `${path} is not a folder`, { cause }) : cause;
+      throw errorCode(cause) === 'EEXIST' || errorCode(cause) === 'ENOTDIR' ? new SpoolError('not-a-spool', `${path} is not a folder. Choose another path`, { cause }) : cause;
     }
     const { uid, mode } = await stat(path);
     const { locks, counters, hasOtherFiles } = await this.list();
-    if (locks.length === 0 && hasOtherFiles) throw new SpoolError('not-a-spool', `${path} contains other files`);
+    if (locks.length === 0 && hasOtherFiles) throw new SpoolError('not-a-spool', `${path} contains other files. Choose an empty folder`);
     const user = process.getuid?.();
-    if (user !== undefined && uid !== user) throw new SpoolError('not-a-spool', `${path} belongs to another user`);
+    if (user !== undefined && uid !== user) throw new SpoolError('not-a-spool', `${path} belongs to another user. Choose a folder of your own`);
     if (!isPrivate({ uid, mode })) await chmod(path, 0o700);
     // Create the counter now, so that it also works when the disk is full.
     if (counters.length === 0) await this.create(`dropped-0-${nonce()}`);
@@ -106,7 +120,7 @@ export class Folder {
     // Equal places belong to appends at the same time. Their order does not matter, as long as it stays the same.
     const names = (await readdir(this.options.path)).toSorted();
     const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
-    const entries = names.map((name) => ENTRY_NAME.exec(name)).filter((match) => match !== null).map(([name, seq, kind, lines, bytes, label = '']) => {
+    const entries = matchesOf(names, ENTRY_NAME).map(([name, seq, kind, lines, bytes, label = '']) => {
       const skipped = skips.find(({ subject }) => subject === name)?.number ?? 0;
       return { name, seq: Number(seq), expendable: kind === 'x', lines: Number(lines), bytes: Number(bytes), label, skipped };
     });
@@ -148,6 +162,7 @@ export class Folder {
 
   /** Adds to the number of dropped lines. A negative number corrects the count for lines that were delivered after all. */
   async countDropped(lines: number): Promise<void> {
+    // If another process renames the counter first, try again.
     while (lines !== 0) {
       const counter = (await this.list()).counters.find(({ number }) => number + lines >= 0);
       if (counter === undefined && lines > 0) await this.create(`dropped-${lines}-${nonce()}`);
@@ -167,8 +182,12 @@ export class Folder {
 
 /** Returns the files of one kind, highest number first. */
 function stateFiles(names: readonly string[], pattern: RegExp): StateFile[] {
-  const matches = names.map((name) => pattern.exec(name)).filter((match) => match !== null);
-  return matches.map(([name, number, subject = '']) => ({ name, number: Number(number), subject })).sort((a, b) => b.number - a.number);
+  const files = matchesOf(names, pattern).map(([name, number, subject = '']) => ({ name, number: Number(number), subject }));
+  return files.sort((a, b) => b.number - a.number);
+}
+
+function matchesOf(names: readonly string[], pattern: RegExp): RegExpExecArray[] {
+  return names.map((name) => pattern.exec(name)).filter((match) => match !== null);
 }
 
 /** Waits for a change to a file. Returns false if it fails with the expected code. */

@@ -3,11 +3,12 @@
  * Other names contain scheme, host, port and path. Credentials and queries are left out.
  */
 export function targetName(url: URL): string {
-  const port = url.port === '' ? (url.protocol === 'https:' ? '443' : '80') : url.port;
+  const port = url.port || (url.protocol === 'https:' ? '443' : '80');
   const path = url.pathname.replace(/\/+$/, '');
   const host = isLoopback(url.hostname) ? `local-${port}` : `${url.protocol.slice(0, -1)}-${url.hostname}-${port}`;
   const name = `${host}${path}`.replace(/[^A-Za-z0-9.-]/g, (character) => `_${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
   // If a long name were only shortened, two endpoints could have the same one, and calls would go to the wrong endpoint.
+  // So its last 17 characters are `_` and a hash.
   return name.length <= MAX_NAME_LENGTH ? name : `${name.slice(0, MAX_NAME_LENGTH - 17)}_${fnv(name)}`;
 }
 

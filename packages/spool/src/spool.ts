@@ -1,10 +1,19 @@
-import { appendLines } from './append-lines.js';
-import { drainLines } from './drain-lines.js';
+import { appendLines, type AppendOutcome, type SpoolLine } from './append-lines.js';
+import { drainLines, type DrainOptions, type DrainOutcome } from './drain-lines.js';
 import { withDrainLock } from './drain-lock.js';
 import { SpoolError, toSpoolError } from './errors.js';
 import { errorCode } from './files.js';
-import { Folder, totalOf } from './folder.js';
-import { type AppendOutcome, checkLimits, type DrainOptions, type DrainOutcome, type SpoolLine, type SpoolOptions, type SpoolStats } from './options.js';
+import { Folder, type SpoolOptions, totalOf } from './folder.js';
+
+/** Current size of a spool. */
+export interface SpoolStats {
+  /** Number of lines that wait. */
+  readonly lines: number;
+  /** Their size on disk in bytes, in whole blocks of 4,096. */
+  readonly bytes: number;
+  /** Number of lines dropped since the last {@link Spool.takeDropped}. */
+  readonly dropped: number;
+}
 
 /** Stores lines in a folder. Several processes can append, and one at a time can read. */
 export class Spool {
@@ -60,11 +69,6 @@ export class Spool {
     }
   }
 
-  /** Returns whether no lines wait. */
-  async isEmpty(): Promise<boolean> {
-    return (await this.#use(() => this.#folder.list())).entries.length === 0;
-  }
-
   /** Returns the current size. */
   async stats(): Promise<SpoolStats> {
     const { entries, counters } = await this.#use(() => this.#folder.list());
@@ -102,8 +106,8 @@ export class Spool {
   /** Runs a task if the spool is open, and wraps errors of the file system. */
   async #use<T>(task: () => Promise<T>): Promise<T> {
     const { path } = this.#folder.options;
-    if (this.#isClosed) throw new SpoolError('closed', `the spool ${path} is closed`);
-    return task().catch((error: unknown) => Promise.reject(toSpoolError(`cannot use the spool ${path}`, error)));
+    if (this.#isClosed) throw new SpoolError('closed', `the spool ${path} is closed. Open it again`);
+    return task().catch((error: unknown) => Promise.reject(toSpoolError(path, error)));
   }
 }
 
@@ -123,6 +127,11 @@ export async function openSpool({ path, maxBytes = 67_108_864, maxLineBytes = 1_
   if (path === '') throw new RangeError('path must not be empty');
   checkLimits({ maxBytes, maxLineBytes });
   const folder = new Folder({ path, maxBytes, maxLineBytes, fsync });
-  await folder.prepare().catch((error: unknown) => Promise.reject(toSpoolError(`cannot use the spool ${path}`, error)));
+  await folder.prepare().catch((error: unknown) => Promise.reject(toSpoolError(path, error)));
   return new Spool(folder);
+}
+
+/** Throws RangeError unless each value is at least 1. */
+function checkLimits(limits: Readonly<Record<string, number>>): void {
+  for (const [name, value] of Object.entries(limits)) if (!(value >= 1)) throw new RangeError(`${name} must be at least 1`);
 }

@@ -11,7 +11,7 @@ it.each([['a\nb'], ['a\rb'], ['']])('spool rejects %j as a line', async (text) =
   await using dir = await tempDir();
   const spool = await openSpool({ path: dir.file('s') });
   await expect(spool.append(lines('fine', text))).rejects.toMatchObject({ code: 'invalid-line' });
-  expect(await spool.isEmpty()).toBe(true);
+  expect((await spool.stats()).lines).toBe(0);
 });
 
 it('spool rejects a line that is too long in bytes', async () => {
@@ -79,7 +79,7 @@ it.each<[string, (path: string, elsewhere: string) => unknown]>([
   await writeFile(dir.file('elsewhere'), 'x\n');
   await plant(`${path}/${FIRST}`, dir.file('elsewhere'));
   expect(await drainAll(spool)).toEqual(['mine']);
-  expect(await spool.isEmpty()).toBe(true);
+  expect((await spool.stats()).lines).toBe(0);
   expect((await readdir(path)).filter((name) => name.startsWith('odd-'))).toHaveLength(1);
   expect(await readFile(dir.file('elsewhere'), 'utf8')).toBe('x\n');
 });

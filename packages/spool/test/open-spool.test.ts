@@ -20,7 +20,7 @@ describe('append and drain', () => {
     expect(await second.stats()).toEqual({ lines: 5, bytes: 4 * 4096, dropped: 0 });
     expect(hasLines(path)).toBe(true);
     expect(await drainAll(second)).toEqual(['1', '2', '3', '4', '5']);
-    expect([await first.isEmpty(), hasLines(path), await drainAll(first)]).toEqual([true, false, []]);
+    expect([(await first.stats()).lines, hasLines(path), await drainAll(first)]).toEqual([0, false, []]);
   });
 
   it('spool counts the waiting lines of each label, and rejects a label that leads out of its folder', async () => {

@@ -24,9 +24,10 @@ const PHRASE = /^[a-z]{2,32}(?:-[a-z]{2,32}){3,11}$/;
 const isVariable = (value: string): boolean => /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
 /** Whether an argument is a value, and no variable, flag or prose. */
 export const isLiteral = (value: string): boolean => !VARIABLE.test(value) && !PROSE.test(value);
-const isTold = (value: string): boolean => looksSecret(value, 6) && !ALGORITHM.test(value) && !/^[0-9a-f]{7,12}$/.test(value);
+/** Whether a word in a sentence looks like a secret, and not like an algorithm or a commit. */
+const isSecretInProse = (value: string): boolean => looksSecret(value, 6) && !ALGORITHM.test(value) && !/^[0-9a-f]{7,12}$/.test(value);
 /** Whether a value looks like a secret even without a name. */
-export const isStrong = (value: string): boolean => isTold(value) && !/[/\\().:]/.test(value) && /\d/.test(value) && (/[!@#$%^&*+=?~]/.test(value) || (/[a-z]/.test(value) && /[A-Z]/.test(value)));
+export const isStrong = (value: string): boolean => isSecretInProse(value) && !/[/\\().:]/.test(value) && /\d/.test(value) && (/[!@#$%^&*+=?~]/.test(value) || (/[a-z]/.test(value) && /[A-Z]/.test(value)));
 
 /** Secrets that are known by a name in front of them. */
 export const NAMED_VALUES: readonly Rule[] = [
@@ -61,7 +62,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of names such as pass, pin and key that look like a secret',
     before: new RegExp(`${VAGUE}${MARKS}${ASSIGNS}`, 'gi'),
-    accepts: (value, { match, before }) => isVagueSecret(`${/[\w.-]{0,64}$/.exec(before)?.[0] ?? ''}${/^\w+/.exec(match)?.[0] ?? ''}`, value, /[='"]/.test(match)),
+    accepts: (value, { match, before }) => isVagueSecret(`${/[\w.-]{0,64}$/.exec(before)?.[0] ?? ''}${/^\w+/.exec(match)?.[0] ?? ''}`, value, { assigned: /[='"]/.test(match) }),
     secret: ['SECRETS_PIN=⟦483920⟧ openssl enc', 'TOTP_SEED=⟦JBSWY3DPEHPK3PXP⟧', 'ETH_PK=⟦0x{x64}⟧', 'LDAP_BIND_PW=⟦pw⟧', 'STRIPE_KEY=⟦{a24}⟧', 'SESSION_KEY=⟦correcthorse⟧', '\tpsk="⟦pw pw⟧"'],
     harmless: ['PWD=/srv/app', 'tests pass: 12', 'primary_key: id', 'LED_PIN=13', 'SEED=42', 'compass=north', 'pw = getpass.getpass()', '"key": "ArrowDown"', 'key: 01ARZ3NDEKTSV4RRFFQ69G5FAV', 'sessionKey: string', 'CLIENT_KEY=certs/client.pem'],
   },
@@ -172,14 +173,14 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'passwords and tokens in sentences',
     ...afterName('', raw`[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:is|was|are|will be|to|from|->|–|—|→)[ \t]*:?)[ \t]+`),
-    accepts: (value) => isTold(value) || PHRASE.test(value),
+    accepts: (value) => isSecretInProse(value) || PHRASE.test(value),
     secret: ['the password is ⟦hunter22⟧', 'password for bob: ⟦S3cretS3cret⟧', 'the password is ⟦correct-horse-battery-staple⟧', 'change the password from ⟦Old1!pass⟧'],
     harmless: ['the password is wrong', 'the token is base64 text', 'secret "db-creds" not found'],
   },
   {
     finds: 'new passwords in sentences',
     ...afterName('', raw`[ \t]+from[ \t]+\S{1,128}[ \t]+to[ \t]+`),
-    accepts: isTold,
+    accepts: isSecretInProse,
     secret: ['change the password from ⟦Old1!pass⟧ to ⟦New2!pass⟧'],
     harmless: ['move the token from a to b'],
   },
