@@ -30,9 +30,9 @@ export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
   activity.agent = event.agent;
   activity.startedAt = activity.startedAt === 0 ? time : Math.min(activity.startedAt, time);
   activity.lastAt = Math.max(activity.lastAt, time);
-  const changes = new Map<string, Change>();
+  const changes = new Map<Change['row'], Change>();
   const read = READERS.get(VENDOR.exec(event.type)?.[1] ?? event.type);
-  read?.({ activity, event, data: event.data ?? {}, time, changed: (change) => changes.set(`${change.kind} ${change.row.number}`, change) });
+  read?.({ activity, event, data: event.data ?? {}, time, changed: (change) => changes.set(change.row, change) });
   return [...changes.values()];
 }
 
