@@ -3,13 +3,13 @@ const REPLACEMENT_LEAD = 0xef;
 
 /**
  * Throws `TypeError` if a value is not a `Uint8Array`. Otherwise, an `ArrayBuffer` would look empty, and a string like invalid data of the peer.
- * Arrays of other realms are accepted.
+ * It accepts arrays of other realms, such as an iframe or `node:vm`.
  */
 export function checkBytes(value: unknown): asserts value is Uint8Array {
   if (!isBytes(value)) throw new TypeError('the data must be a Uint8Array');
 }
 
-/** Returns whether a value is a `Uint8Array` of any realm. */
+/** Returns whether a value is a `Uint8Array` of any realm. `instanceof` only knows our own. */
 export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || (ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === '[object Uint8Array]');
 }
@@ -24,12 +24,14 @@ export function invalidUtf8At(bytes: Uint8Array): number {
 
 /** Returns the length of a well-formed string in UTF-8, in bytes. */
 export function utf8Length(text: string): number {
+  // Printable ASCII takes one byte per character.
   return /^[ -~]*$/.test(text) ? text.length : new TextEncoder().encode(text).length;
 }
 
 /** Up to this length, building the string directly is faster than the decoder. */
 const MAX_SHORT_BYTES = 24;
 
+/** Created on first use, so that the package also loads where `TextDecoder` is missing. */
 let decoder: { decode(bytes: Uint8Array): string } | undefined;
 
 /** Returns the text in `bytes[from..to)`, or `undefined` if it is not valid UTF-8. */
@@ -45,7 +47,7 @@ export function readText(bytes: Uint8Array, from: number, to: number): string | 
   }
 }
 
-/** Returns a short ASCII text, or `undefined`. Handles eight bytes per call. */
+/** Returns the string in `bytes[from..to)`, or `undefined` if it is not ASCII. Builds it from parts of eight bytes. */
 function shortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
   let text = '';
   for (let at = from; at < to; at += 8) {
@@ -56,7 +58,10 @@ function shortAscii(bytes: Uint8Array, from: number, to: number): string | undef
   return text;
 }
 
-/** Returns the text of up to eight ASCII bytes. One call with a fixed number of arguments is much faster than a loop. */
+/**
+ * Returns the string of the first `left` bytes from `at`, but at most eight. Returns `undefined` if one is above 0x7f, and so not ASCII.
+ * Each length has its own call, because a loop makes decoding a header 10 % slower.
+ */
 function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {
   const a = bytes[at] ?? 0;
   if (left === 1) return a > 0x7f ? undefined : String.fromCharCode(a);
@@ -67,12 +72,12 @@ function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefi
   const d = bytes[at + 3] ?? 0;
   if (left === 4) return (a | b | c | d) > 0x7f ? undefined : String.fromCharCode(a, b, c, d);
   const e = bytes[at + 4] ?? 0;
-  const high = a | b | c | d | e;
-  if (left === 5) return high > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e);
+  const firstFive = a | b | c | d | e;
+  if (left === 5) return firstFive > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e);
   const f = bytes[at + 5] ?? 0;
-  if (left === 6) return (high | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
+  if (left === 6) return (firstFive | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
   const g = bytes[at + 6] ?? 0;
-  if (left === 7) return (high | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);
+  if (left === 7) return (firstFive | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);
   const h = bytes[at + 7] ?? 0;
-  return (high | f | g | h) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g, h);
+  return (firstFive | f | g | h) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g, h);
 }

@@ -1,17 +1,26 @@
+// Headers are CBOR (RFC 8949), a binary relative of JSON. Each item starts with a head. In its first byte, the high three bits are the major
+// type, and the low five bits are the "info". The head has one number, the argument: the value of an integer, or the length of anything else.
+// An info below 24 is that argument. An info of 24, 25, 26 or 27 means that the argument follows in 1, 2, 4 or 8 bytes.
+//
+// Each error names the rule that the data breaks, such as W-121 of spec/clauses/weida.tsv.
 import { invalidUtf8At, readText } from './bytes.js';
 import { WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { joinUint, type Uint } from './integers.js';
+import { MAX_LIST_ITEMS } from './limits.js';
 
 /** Maximum nesting of containers with content in a skipped value (weida §5 D3). */
 const MAX_DEPTH = 8;
-/** Maximum number of items in a list (weida §5 D10). */
-const MAX_ITEMS = 64;
+
+/** The major types, as the high three bits of a byte. `simple` has floats, booleans, null and undefined. */
+const MAJOR = { uint: 0x00, bytes: 0x40, text: 0x60, array: 0x80, map: 0xa0, tag: 0xc0, simple: 0xe0 } as const;
+const INFO_BITS = 0x1f;
+/** The highest info that stands for an argument. */
+const MAX_INFO = 27;
+/** The info of an item that has an end marker in place of a length. */
+const INDEFINITE = 31;
 const NOTHING = new Uint8Array(0);
 
-/**
- * Reads the strict CBOR of headers (weida §5), one item at a time. One instance serves the whole module, because reading a header is
- * synchronous and runs no code of the caller.
- */
+/** Reads one header, item by item. It accepts only the part of CBOR that weida §5 allows. */
 export class CborReader {
   #bytes: Uint8Array = NOTHING;
   #at = 0;
@@ -42,56 +51,61 @@ export class CborReader {
     throw new WeidaDecodeError(code, this.#base + at, clause, detail);
   }
 
-  /** Reads the start of a map and returns its number of entries. */
-  map(isHeader: boolean): number {
+  /** Reads the head of the outermost map, and returns its number of entries. */
+  headerMap(): number {
+    const info = this.#peek() - MAJOR.map;
+    if (info >= 0 && info <= MAX_INFO) return info < 24 ? this.#short(info) : this.map();
+    if (info === INDEFINITE) this.failAt(this.#at, 'indefinite-length', 'W-149', 'a map has indefinite length');
+    return this.failAt(this.#at, 'not-a-map', 'W-121', 'the header is not a map');
+  }
+
+  /** Reads the head of a map, and returns its number of entries. Each entry has two items, its key and its value. */
+  map(): number {
     const at = this.#at;
-    const byte = this.#peek();
-    if (byte >= 0xa0 && byte <= 0xb7) return this.#short(byte - 0xa0);
-    if (byte >= 0xb8 && byte <= 0xbb) return this.#count(at, byte & 0x1f, 2);
-    if (!isHeader) return this.#wrongType('a map');
-    if (byte === 0xbf) this.failAt(at, 'indefinite-length', 'W-149', 'a map has indefinite length');
-    return this.failAt(at, 'not-a-map', 'W-121', 'the header is not a map');
+    const entries = Number(this.#head(MAJOR.map, 'a map'));
+    // A head of one byte announces few entries, and reading them finds the exact place of an error.
+    if (this.#at > at + 1) this.#checkItems(at, 2 * entries);
+    return entries;
   }
 
   /** Reads the next key. `previous` is the key before it, or -1. */
   key(previous: Uint): Uint {
     const at = this.#at;
-    const byte = this.#peek();
-    if (byte > 0x1b) {
-      this.#rejectForbidden(at);
-      this.failAt(at, 'key-type', 'W-124', 'a key is not an unsigned integer');
-    }
-    const key = byte < 24 ? this.#short(byte) : this.#argument(at, byte);
+    // The major type of an unsigned integer is 0, so its first byte equals its info.
+    const info = this.#peek();
+    if (info > MAX_INFO) this.#unexpected('key-type', 'W-124', 'a key is not an unsigned integer');
+    const key = info < 24 ? this.#short(info) : this.#argument(info);
     if (key > previous) return key;
     // Keys must ascend, so comparing with the previous key finds all duplicates (weida §5 D5).
-    return key < previous
-      ? this.failAt(at, 'key-order', 'W-161', `key ${key} after key ${previous}`)
-      : this.failAt(at, 'duplicate-key', 'W-123', `key ${key} twice`);
+    if (key === previous) this.failAt(at, 'duplicate-key', 'W-123', `key ${key} twice`);
+    return this.failAt(at, 'key-order', 'W-161', `key ${key} after key ${previous}`);
   }
 
+  /** Reads an unsigned integer. */
   uint(): Uint {
-    return this.#head(0, 'an unsigned integer');
+    return this.#head(MAJOR.uint, 'an unsigned integer');
   }
 
-  /** Reads an unsigned integer whose defined values end at `max`. */
+  /** Reads a number from 0 to `max`. `name` and `clause` are for the error. */
   choice(name: string, max: number, clause: string): Uint {
     const at = this.#at;
     const value = this.uint();
     return value <= max ? value : this.failAt(at, 'undefined-value', clause, `${name} ${value} is not defined`);
   }
 
+  /** Reads a string of at most `maxBytes` bytes. */
   text(maxBytes: number): string {
     const at = this.#at;
-    const length = this.#head(0x60, 'a text string');
+    const length = this.#head(MAJOR.text, 'a text string');
     if (length > maxBytes) return this.failAt(at, 'too-long', 'W-126', `a string has ${length} bytes, but at most ${maxBytes} are allowed`);
     const from = this.#advance(at, length);
     return readText(this.#bytes, from, this.#at) ?? this.#invalidUtf8(from, this.#at);
   }
 
-  /** Returns a copy of a byte string with exactly `length` bytes. */
+  /** Returns a copy of a byte string with exactly `length` bytes. The only such field is `producer`. */
   bytes(length: number): Uint8Array {
     const at = this.#at;
-    const found = this.#head(0x40, 'a byte string');
+    const found = this.#head(MAJOR.bytes, 'a byte string');
     if (found !== length) return this.failAt(at, 'producer-length', 'W-201', `the value has ${found} bytes instead of ${length}`);
     const from = this.#advance(at, length);
     // `slice` of a Node Buffer would return a view instead of a copy.
@@ -99,9 +113,9 @@ export class CborReader {
   }
 
   /** Reads a list of unsigned integers. */
-  uints(max: number = MAX_ITEMS, clause = 'W-173'): readonly Uint[] {
+  uints(max: number = MAX_LIST_ITEMS, clause = 'W-173'): readonly Uint[] {
     const at = this.#at;
-    const count = this.#head(0x80, 'an array');
+    const count = this.#head(MAJOR.array, 'an array');
     // Check the length before allocating memory (weida §5 D10).
     if (count > max) return this.failAt(at, 'too-many-items', clause, `a list has ${count} items, but at most ${max} are allowed`);
     return Array.from({ length: Number(count) }, () => this.uint());
@@ -129,14 +143,14 @@ export class CborReader {
   #skipHead(): number {
     const at = this.#at;
     const byte = this.#peek();
-    this.#rejectForbidden(at);
-    const major = byte >> 5;
-    if (major === 4) return this.#count(at, byte & 0x1f, 1);
-    if (major === 5) return this.#count(at, byte & 0x1f, 2) * 2;
-    const argument = this.#argument(at, byte & 0x1f);
-    if (major !== 2 && major !== 3) return 0;
+    this.#rejectForbidden();
+    const major = byte & ~INFO_BITS;
+    const argument = Number(this.#argument(byte & INFO_BITS));
+    if (major === MAJOR.array) return this.#checkItems(at, argument);
+    if (major === MAJOR.map) return this.#checkItems(at, 2 * argument);
+    if (major !== MAJOR.bytes && major !== MAJOR.text) return 0;
     const from = this.#advance(at, argument);
-    if (major === 3 && readText(this.#bytes, from, this.#at) === undefined) this.#invalidUtf8(from, this.#at);
+    if (major === MAJOR.text && readText(this.#bytes, from, this.#at) === undefined) this.#invalidUtf8(from, this.#at);
     return 0;
   }
 
@@ -148,10 +162,10 @@ export class CborReader {
   #head(major: number, expected: string): Uint {
     const info = this.#peek() - major;
     if (info >= 0 && info < 24) return this.#short(info);
-    return info >= 0 && info <= 0x1b ? this.#argument(this.#at, info) : this.#wrongType(expected);
+    return info >= 0 && info <= MAX_INFO ? this.#argument(info) : this.#unexpected('wrong-type', 'W-125', `the value must be ${expected}`);
   }
 
-  /** Moves past a head of one byte, which contains its value. Nearly all heads do, so this avoids the general way. */
+  /** Moves past a head of one byte, which contains its value. Nearly all heads do, and this is faster than `#argument`. */
   #short(value: number): number {
     this.#at++;
     return value;
@@ -160,21 +174,21 @@ export class CborReader {
   /** Moves past `length` bytes of the item at `at`, and returns the index of the first one. */
   #advance(at: number, length: Uint): number {
     const from = this.#at;
+    // A `bigint` is longer than any header.
     this.#at += typeof length === 'number' ? length : this.#end;
     return this.#at > this.#end ? this.#truncated(at) : from;
   }
 
-  /** Returns the number of items in a container with `size` items per entry. Throws immediately if there are more than remaining bytes. */
-  #count(at: number, info: number, size: number): number {
-    const count = this.#argument(at, info);
-    return count > (this.#end - this.#at) / size ? this.#truncated(at) : Number(count);
+  /** Returns the announced number of items of the container at `at`. Throws if they cannot fit, because each takes at least one byte. */
+  #checkItems(at: number, items: number): number {
+    return items > this.#end - this.#at ? this.#truncated(at) : items;
   }
 
-  /** Reads the argument that the low five bits of the byte at `at` announce. */
-  #argument(at: number, info: number): Uint {
-    this.#at = at + 1;
+  /** Moves past a head with this info, and returns its argument. */
+  #argument(info: number): Uint {
+    const at = this.#at++;
     if (info < 24) return info;
-    return info < 27 ? this.#bigEndian(at, 1 << (info - 24)) : joinUint(this.#bigEndian(at, 4), this.#bigEndian(at, 4));
+    return info < MAX_INFO ? this.#bigEndian(at, 1 << (info - 24)) : joinUint(this.#bigEndian(at, 4), this.#bigEndian(at, 4));
   }
 
   #bigEndian(at: number, size: number): number {
@@ -183,23 +197,26 @@ export class CborReader {
     return value;
   }
 
-  #wrongType(expected: string): never {
-    this.#rejectForbidden(this.#at);
-    return this.failAt(this.#at, 'wrong-type', 'W-125', `the value must be ${expected}`);
+  /** Throws for a next item of the wrong type. If no header may contain that item, the error says so instead. */
+  #unexpected(code: WeidaDecodeErrorCode, clause: string, detail: string): never {
+    this.#rejectForbidden();
+    return this.failAt(this.#at, code, clause, detail);
   }
 
-  /** Rejects items that headers must not contain (weida §5 D7, D8). */
-  #rejectForbidden(at: number): void {
-    const byte = this.#bytes[at] ?? 0;
-    const major = byte >> 5;
-    const info = byte & 0x1f;
-    if (info === 31 && major >= 2 && major <= 5) {
-      this.failAt(at, 'indefinite-length', `W-${162 + major}`, 'an item has indefinite length');
+  /** Throws if no header may contain the next item (weida §5 D7, D8). */
+  #rejectForbidden(): void {
+    const at = this.#at;
+    const major = this.#peek() & ~INFO_BITS;
+    const info = this.#peek() & INFO_BITS;
+    if (info === INDEFINITE && major >= MAJOR.bytes && major <= MAJOR.map) {
+      // The rules for these four types are W-164 to W-167, in the same order.
+      this.failAt(at, 'indefinite-length', `W-${162 + (major >> 5)}`, 'an item has indefinite length');
     }
-    if (major === 6) this.failAt(at, 'tag', 'W-168', 'tags are not allowed');
-    if (byte === 0xf9) this.failAt(at, 'half-float', 'W-169', 'half-precision floats are not allowed');
-    if (info >= 28) this.failAt(at, 'malformed', 'W-121', 'a byte does not start an item');
-    if (major === 7 && (info < 20 || info === 24)) this.failAt(at, 'simple-value', 'W-170', 'a simple value is not allowed here');
+    if (major === MAJOR.tag) this.failAt(at, 'tag', 'W-168', 'tags are not allowed');
+    if (info > MAX_INFO) this.failAt(at, 'malformed', 'W-121', 'a byte does not start an item');
+    // The allowed infos are 20 to 23 (false, true, null, undefined), and 26 and 27 (floats of 32 and 64 bits).
+    if (major === MAJOR.simple && info === 25) this.failAt(at, 'half-float', 'W-169', 'half-precision floats are not allowed');
+    if (major === MAJOR.simple && (info < 20 || info === 24)) this.failAt(at, 'simple-value', 'W-170', 'a simple value is not allowed here');
   }
 
   #invalidUtf8(from: number, to: number): never {

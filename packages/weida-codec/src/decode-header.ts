@@ -1,16 +1,19 @@
+// A header is a CBOR map with small numbers as keys. This file turns it into a frame with named members, which frames.ts describes.
+// Each error names a rule: W-122 is in spec/clauses/weida.tsv, and OPEN-4 is an open question in spec/weida-wire-v0.md.
 import { checkBytes, utf8Length } from './bytes.js';
 import { CborReader } from './cbor-reader.js';
-import { type CompletionLevel, isLevel, LEVEL } from './codes.js';
 import { type DataFrame, type Frame, FRAME_KINDS, type FrameKind, type HelloFrame } from './frames.js';
 import { DIMENSIONS, firstUnmet, guaranteeIssue, type GuaranteeSet } from './guarantees.js';
-import { type Uint } from './integers.js';
-import { MAX_REPORT, MAX_TEXT_BYTES, PRODUCER_BYTES } from './limits.js';
+import type { Uint } from './integers.js';
+import { MAX_REPORT_LEVELS, MAX_TEXT_BYTES, PRODUCER_BYTES } from './limits.js';
+import { type CompletionLevel, isLevel, LEVEL } from './reports.js';
 import { filterIssue } from './topic-filter.js';
 
+/** One reader for all headers, which saves an allocation for each. Reading is synchronous and runs no code of the caller. */
 const reader = new CborReader();
 
 /** A member of a frame and the function that reads its value. Its index in a list of fields is its key. */
-type Field = readonly [name: string, read: () => unknown];
+type Field = readonly [name: string, read: () => unknown, presence?: 'optional'];
 
 const readUint = (): Uint => reader.uint();
 const readUints = (): readonly Uint[] => reader.uints();
@@ -22,16 +25,16 @@ const HELLO: readonly Field[] = [
   ['maxTransfers', readUint],
   ['capabilities', readUints],
   ['requiredCapabilities', readUints],
-  ['guaranteesOffered', readGuarantees],
-  ['guaranteesRequired', readGuarantees],
+  ['guaranteesOffered', readGuarantees, 'optional'],
+  ['guaranteesRequired', readGuarantees, 'optional'],
 ];
-const ERROR: readonly Field[] = [['code', readUint], ['message', () => reader.text(MAX_TEXT_BYTES.message)]];
+const ERROR: readonly Field[] = [['code', readUint], ['message', () => reader.text(MAX_TEXT_BYTES.message), 'optional']];
 const CREDIT: readonly Field[] = [['endpoint', readEndpoint], ['filter', readFilter], ['limit', readUint]];
 const CURSOR: readonly Field[] = [['reportId', readUint]];
-const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => [name, () => reader.choice(name, max, clause)]);
+const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => [name, () => reader.choice(name, max, clause), 'optional']);
 
 /**
- * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes after the preamble; they are not kept.
+ * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes of the header. The result does not refer to them.
  *
  * @param offset position of the header in the stream, for {@link WeidaDecodeError.offset}. Default: 0
  * @throws {@link WeidaDecodeError} for an invalid header; `TypeError` if an argument has the wrong type
@@ -41,26 +44,24 @@ export function decodeHeader(kind: FrameKind, header: Uint8Array, offset = 0): F
   return readHeader(kind, header, 0, header.length, offset);
 }
 
-/** Decodes the header in `bytes[start..end)`. */
+/** Decodes the header in `bytes[start..end)`. `offset` is its position in the stream. */
 export function readHeader(kind: FrameKind, bytes: Uint8Array, start: number, end: number, offset: number): Frame {
   reader.open(bytes, start, end, offset);
   try {
     if (kind === 'DATA') return readData();
     if (kind === 'SUBSCRIBE' || kind === 'UNSUBSCRIBE') return readSubscription(kind);
-    if (!FRAME_KINDS.includes(kind)) throw new TypeError('unknown frame kind');
-    if (kind === 'CREDIT') return readFields(kind, CREDIT, 3);
-    if (kind === 'CURSOR') return readFields(kind, CURSOR, 1);
-    return kind === 'ERROR' ? readFields(kind, ERROR, 1) : readHello();
+    if (!FRAME_KINDS.includes(kind)) throw new TypeError(`the frame kind must be one of ${FRAME_KINDS.join(', ')}`);
+    return kind === 'HELLO' ? readHello() : readFields(kind, { CREDIT, CURSOR, ERROR }[kind]);
   } finally {
     reader.close();
   }
 }
 
-/** Reads a map and skips unknown keys. Stores the index of each value in `offsets`, for errors. */
-function readMap(fields: readonly Field[], isHeader: boolean, offsets: Record<string, number>): Record<string, unknown> {
+/** Reads `count` entries of a map and skips unknown keys. Stores the index of each value in `offsets`, for errors. */
+function readEntries(count: number, fields: readonly Field[], offsets: Record<string, number>): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   let key: Uint = -1;
-  for (let left = reader.map(isHeader); left > 0; left--) {
+  for (let left = count; left > 0; left--) {
     key = reader.key(key);
     const field = fields[Number(key)];
     if (field === undefined) reader.skip();
@@ -73,18 +74,18 @@ function readMap(fields: readonly Field[], isHeader: boolean, offsets: Record<st
   return values;
 }
 
-/** Reads a header that must have the first `required` of its fields. */
-function readFields(kind: FrameKind, fields: readonly Field[], required: number, offsets: Record<string, number> = {}): Frame {
+/** Reads a whole header. Throws if a field is missing that is not optional. */
+function readFields(kind: FrameKind, fields: readonly Field[], offsets: Record<string, number> = {}): Frame {
   const start = reader.at;
-  const values = readMap(fields, true, offsets);
+  const values = readEntries(reader.headerMap(), fields, offsets);
   reader.finish();
-  const missing = fields.findIndex(([name], key) => key < required && !(name in values));
+  const missing = fields.findIndex(([name, , presence]) => presence !== 'optional' && !(name in values));
   return missing < 0 ? ({ kind, ...values } as Frame) : reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missing}`);
 }
 
 function readHello(): HelloFrame {
   const offsets = { guaranteesRequired: reader.at };
-  const frame = readFields('HELLO', HELLO, 5, offsets) as HelloFrame;
+  const frame = readFields('HELLO', HELLO, offsets) as HelloFrame;
   const excess = firstUnmet(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
   if (excess === undefined) return frame;
   return reader.failAt(offsets.guaranteesRequired, 'requires-more-than-offered', 'W-190', `HELLO requires more ${excess} than it offers`);
@@ -93,7 +94,7 @@ function readHello(): HelloFrame {
 function readGuarantees(): GuaranteeSet {
   const start = reader.at;
   const offsets: Record<string, number> = {};
-  const set = readMap(GUARANTEES, false, offsets);
+  const set = readEntries(reader.map(), GUARANTEES, offsets);
   const issue = guaranteeIssue(set);
   if (issue === undefined) return set;
   return reader.failAt(offsets[issue.dimension] ?? start, 'guarantee-combination', issue.clause, `${issue.dimension} ${issue.detail}`);
@@ -105,7 +106,7 @@ function readSubscription(kind: 'SUBSCRIBE' | 'UNSUBSCRIBE'): Frame {
   let endpoint: string | undefined;
   let filter: string | undefined;
   let key: Uint = -1;
-  for (let left = reader.map(true); left > 0; left--) {
+  for (let left = reader.headerMap(); left > 0; left--) {
     key = reader.key(key);
     if (key === 0) endpoint = readEndpoint();
     else if (key === 1) filter = readFilter();
@@ -120,14 +121,16 @@ function readFilter(): string {
   const filter = reader.text(MAX_TEXT_BYTES.filter);
   const issue = filterIssue(filter);
   if (issue === undefined) return filter;
+  // The reader is at the end of the filter, so count back to the wrong character.
   return reader.failAt(reader.at - utf8Length(filter.slice(issue.index)), issue.code, issue.clause, issue.detail);
 }
 
 function readData(): DataFrame {
   const frame: { -readonly [K in keyof DataFrame]: DataFrame[K] } = { kind: 'DATA' };
+  // Index of `reportId` (key 9) or `report` (key 10). Each requires the other.
   let reportAt = 0;
   let key: Uint = -1;
-  for (let left = reader.map(true); left > 0; left--) {
+  for (let left = reader.headerMap(); left > 0; left--) {
     key = reader.key(key);
     if (key === 9 || key === 10) reportAt = reader.at;
     if (key === 0) frame.endpoint = readEndpoint();
@@ -152,15 +155,15 @@ function readData(): DataFrame {
   return frame;
 }
 
+/** Reads the levels of progress about which the sender wants a report. */
 function readReport(): readonly Uint[] {
   const at = reader.at;
-  const report = reader.uints(MAX_REPORT, 'W-236');
+  const report = reader.uints(MAX_REPORT_LEVELS, 'W-236');
   if (report.length === 0) return reader.failAt(at, 'report-empty', 'OPEN-4', 'report is empty');
-  let previous: Uint = -1;
-  for (const level of report) {
-    if (!isLevel(level)) return reader.failAt(at, 'undefined-value', 'W-237', `report level ${level}`);
+  for (const [i, level] of report.entries()) {
+    const previous = report[i - 1] ?? -1;
+    if (!isLevel(level)) return reader.failAt(at, 'undefined-value', 'W-237', `report level ${level} is not defined`);
     if (level <= previous) return reader.failAt(at, 'report-order', 'W-235', `report level ${level} after ${previous}`);
-    previous = level;
   }
   return report;
 }

@@ -1,12 +1,14 @@
+// A header is a CBOR map. The number in each call of the writer is the key of that member (weida §6). frames.ts describes the members.
+// Each error names the rule that the frame would break, such as W-090 of spec/clauses/weida.tsv.
 import { isBytes } from './bytes.js';
 import { CborWriter } from './cbor-writer.js';
-import { isLevel, LEVEL } from './codes.js';
-import { invalidField, WeidaEncodeError } from './errors.js';
+import { forbiddenCombination, invalidField, WeidaEncodeError } from './errors.js';
 import { allowedFrames, type CreditFrame, type DataFrame, type Frame, FRAME_KINDS, type HelloFrame, type StreamRole, type SubscriptionFrame } from './frames.js';
-import { beyondCore, DIMENSIONS, firstUnmet, guaranteeIssue, type GuaranteeSet } from './guarantees.js';
-import { plainUint, type Uint } from './integers.js';
-import { DEFAULT_MAX_HEADER_BYTES, MAX_REPORT, PRODUCER_BYTES } from './limits.js';
-import { type Agreed } from './negotiation.js';
+import { DIMENSIONS, firstUnmet, guaranteeIssue, type GuaranteeSet, ORDERING, withoutDefaults } from './guarantees.js';
+import { normalizeUint, type Uint } from './integers.js';
+import { DEFAULT_MAX_HEADER_BYTES, MAX_REPORT_LEVELS, PRODUCER_BYTES } from './limits.js';
+import type { Agreed } from './negotiation.js';
+import { isLevel, LEVEL } from './reports.js';
 import { filterIssue } from './topic-filter.js';
 
 /** Options of {@link encodeFrame}. */
@@ -20,12 +22,12 @@ export interface EncodeOptions {
   readonly stream?: StreamRole | undefined;
 }
 
-/** The shared writer while it is not in use. A getter of a frame can encode another frame. */
-let idle: CborWriter | undefined = new CborWriter();
+/** A writer to reuse. It is `undefined` while in use, because a getter of the frame could encode another frame. */
+let spareWriter: CborWriter | undefined = new CborWriter();
 
 /**
- * Encodes the preamble and header of a frame (weida §3, §5). After DATA, write the payload; after CURSOR, the records. After all other kinds,
- * end the stream ({@link isHeaderOnly}).
+ * Encodes the start of a stream: the kind of the frame, the length of its header, and the header (weida §3, §5). After DATA, write the
+ * payload. After CURSOR, write the records. After all other kinds, end the stream ({@link isHeaderOnly}).
  *
  * @throws {@link WeidaEncodeError} if the frame is not allowed
  * @example
@@ -43,8 +45,8 @@ export function encodeHeader(frame: Frame, options?: EncodeOptions): Uint8Array 
 }
 
 function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number): Uint8Array {
-  const writer = idle ?? new CborWriter();
-  idle = undefined;
+  const writer = spareWriter ?? new CborWriter();
+  spareWriter = undefined;
   writer.open();
   writeFields(writer, frame);
   if (options?.stream !== undefined) checkStream(options.stream, frame);
@@ -52,7 +54,7 @@ function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number)
   const max = agreed?.sendMaxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES;
   if (writer.length > max) throw new WeidaEncodeError('too-long', 'header', 'W-090', `the header has ${writer.length} bytes, but the peer accepts at most ${max}`);
   if (agreed !== undefined && frame.kind === 'DATA') checkAgreed(agreed.guarantees, frame);
-  idle = writer;
+  spareWriter = writer;
   return writer.finish(kind);
 }
 
@@ -64,7 +66,7 @@ function writeFields(writer: CborWriter, frame: Frame): void {
     writer.uint(0, 'code', frame.code);
     if (frame.message !== undefined) writer.text(1, 'message', frame.message);
   } else if (FRAME_KINDS.includes(frame.kind)) writeSubscription(writer, frame);
-  else throw invalidField('kind', 'W-141', 'unknown frame kind');
+  else throw invalidField('kind', 'W-141', `the kind must be one of ${FRAME_KINDS.join(', ')}`);
 }
 
 function writeSubscription(writer: CborWriter, frame: SubscriptionFrame | CreditFrame): void {
@@ -85,16 +87,16 @@ function writeHello(writer: CborWriter, frame: HelloFrame): void {
   const offered = writeGuarantees(writer, 5, 'guaranteesOffered', frame.guaranteesOffered);
   const required = writeGuarantees(writer, 6, 'guaranteesRequired', frame.guaranteesRequired);
   const excess = firstUnmet(offered, required);
-  if (excess !== undefined) throw new WeidaEncodeError('forbidden-combination', `guaranteesRequired.${excess}`, 'W-190', 'more is required than offered');
+  if (excess !== undefined) throw forbiddenCombination(`guaranteesRequired.${excess}`, 'W-190', 'a HELLO must offer all that it requires');
 }
 
-/** Writes and returns the dimensions that differ from their core level. So a missing set and a core set have the same encoding. */
+/** Writes and returns the guarantees that differ from their defaults. So a missing set and a set of defaults have the same encoding. */
 function writeGuarantees(writer: CborWriter, key: number, field: string, set: GuaranteeSet = {}): GuaranteeSet {
   const issue = guaranteeIssue(set);
   if (issue !== undefined) {
-    throw new WeidaEncodeError(issue.combination ? 'forbidden-combination' : 'invalid-field', `${field}.${issue.dimension}`, issue.clause, issue.detail);
+    throw new WeidaEncodeError(issue.isCombination ? 'forbidden-combination' : 'invalid-field', `${field}.${issue.dimension}`, issue.clause, issue.detail);
   }
-  const written = beyondCore(set);
+  const written = withoutDefaults(set);
   writer.map(key, DIMENSIONS.flatMap(({ name }, index) => (written[name] === undefined ? [] : [[index, written[name]] as const])));
   return written;
 }
@@ -104,7 +106,7 @@ function writeData(writer: CborWriter, frame: DataFrame): void {
   if (producer !== undefined && !(isBytes(producer) && producer.length === PRODUCER_BYTES)) throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
   if (achieved !== undefined && !Object.values(LEVEL).includes(achieved)) throw invalidField('achieved', 'W-202', 'the level must be from 0 to 5');
   if (reportMode !== undefined && ![0, 1].includes(reportMode)) throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
-  if (plainUint(deliveryAttempt) === 0) throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
+  if (normalizeUint(deliveryAttempt) === 0) throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
   if (frame.endpoint !== undefined) writer.text(0, 'endpoint', frame.endpoint);
   if (frame.contentLen !== undefined) writer.uint(1, 'contentLen', frame.contentLen);
   if (frame.contentType !== undefined) writer.text(2, 'contentType', frame.contentType);
@@ -116,14 +118,14 @@ function writeData(writer: CborWriter, frame: DataFrame): void {
   if (achieved !== undefined) writer.uint(8, 'achieved', achieved);
   if (frame.reportId !== undefined || frame.report !== undefined) writeReport(writer, frame);
   if (reportMode === 1) writer.uint(11, 'reportMode', reportMode);
-  if (plainUint(deliveryAttempt) !== 1) writer.uint(12, 'deliveryAttempt', deliveryAttempt);
+  if (normalizeUint(deliveryAttempt) !== 1) writer.uint(12, 'deliveryAttempt', deliveryAttempt);
 }
 
 function writeReport(writer: CborWriter, { reportId, report }: DataFrame): void {
-  if (report === undefined) throw new WeidaEncodeError('forbidden-combination', 'reportId', 'W-234', 'set report too');
-  if (reportId === undefined) throw new WeidaEncodeError('forbidden-combination', 'report', 'W-233', 'set reportId too');
+  if (report === undefined) throw forbiddenCombination('reportId', 'W-234', 'set report too');
+  if (reportId === undefined) throw forbiddenCombination('report', 'W-233', 'set reportId too');
   writeReportId(writer, 9, reportId);
-  const levels = writer.uints(10, 'report', report, MAX_REPORT, 'W-236');
+  const levels = writer.uints(10, 'report', report, MAX_REPORT_LEVELS, 'W-236');
   if (levels.length === 0) throw invalidField('report', 'OPEN-4', 'at least one level is required');
   for (const [i, level] of levels.entries()) {
     if (!isLevel(level)) throw invalidField(`report[${i}]`, 'W-237', 'levels from 6 to 15 are not defined');
@@ -132,26 +134,26 @@ function writeReport(writer: CborWriter, { reportId, report }: DataFrame): void 
 }
 
 function writeReportId(writer: CborWriter, key: number, id: Uint): void {
-  if (plainUint(id) === 0) throw invalidField('reportId', 'W-242', 'the id must not be 0');
+  if (normalizeUint(id) === 0) throw invalidField('reportId', 'W-242', 'the id must not be 0');
   writer.uint(key, 'reportId', id);
 }
 
 /** Rejects members that were not negotiated (weida §6.2). */
 function checkAgreed({ ordering, acknowledgement }: GuaranteeSet, frame: DataFrame): void {
-  if (frame.sequence !== undefined && ordering !== 1 && ordering !== 2) {
-    throw new WeidaEncodeError('forbidden-combination', 'sequence', 'W-220', 'an order per producer was not negotiated');
+  if (frame.sequence !== undefined && ordering !== ORDERING.perProducerDetect && ordering !== ORDERING.perProducerReassemble) {
+    throw forbiddenCombination('sequence', 'W-220', 'an order per producer was not negotiated. Leave sequence out');
   }
-  // A missing value says nothing, but 0 is a statement that requires a negotiated acknowledgement.
-  if (frame.achieved === 0 && (acknowledgement ?? 1) === 1) {
-    throw new WeidaEncodeError('forbidden-combination', 'achieved', 'W-231', '0 is only allowed with a negotiated acknowledgement');
+  // Unlike a missing value, `none` states that no level was reached. The default acknowledgement does not allow that statement.
+  if (frame.achieved === LEVEL.none && (acknowledgement ?? LEVEL.transportReceipt) === LEVEL.transportReceipt) {
+    throw forbiddenCombination('achieved', 'W-231', '0 is only allowed with a negotiated acknowledgement');
   }
 }
 
 /** Rejects frames that a receiver would reject, and members that are only allowed in replies (weida §4.1, §6.2). */
 function checkStream(role: StreamRole, frame: Frame): void {
   const { kinds, clause } = allowedFrames(role);
-  if (!kinds.includes(frame.kind)) throw new WeidaEncodeError('forbidden-combination', 'kind', clause, `${frame.kind} is not allowed on a stream of kind ${role}`);
+  if (!kinds.includes(frame.kind)) throw forbiddenCombination('kind', clause, `${frame.kind} is not allowed on a stream of kind ${role}`);
   if (frame.kind !== 'DATA' || role === 'reply') return;
   if (frame.endpoint === undefined) throw invalidField('endpoint', 'W-350', 'a frame that starts a transfer needs an endpoint');
-  if (frame.achieved !== undefined) throw new WeidaEncodeError('forbidden-combination', 'achieved', 'W-227', 'only allowed in a reply');
+  if (frame.achieved !== undefined) throw forbiddenCombination('achieved', 'W-227', 'only allowed in a reply');
 }

@@ -1,3 +1,5 @@
+// The errors of this package, and the numbers with which peers report errors. "weida §3.2" and OPEN-14 refer to spec/weida-wire-v0.md.
+
 /**
  * Why data of a peer, or a topic filter, is invalid. All errors close the connection with `PROTOCOL_VIOLATION` (weida §3.2), except
  * `truncated-header`, which only affects its stream (OPEN-14).
@@ -7,7 +9,7 @@
  * - `header-too-long`: the header exceeds `maxHeaderBytes`. No memory was allocated for it.
  * - `truncated-preamble`: the stream ended before the length of the header.
  * - `truncated-header`: the stream ended inside its header.
- * - `truncated-record`: the stream ended inside a cursor record.
+ * - `truncated-record`: the stream ended inside a record of a progress report.
  * - `malformed`: the header is not valid CBOR.
  * - `not-a-map`: the header is not a CBOR map.
  * - `indefinite-length`, `tag`, `half-float`, `simple-value`: the header contains CBOR that is not allowed, at any level.
@@ -121,3 +123,34 @@ export class WeidaEncodeError extends Error {
 export function invalidField(field: string, clause: string, detail: string): WeidaEncodeError {
   return new WeidaEncodeError('invalid-field', field, clause, detail);
 }
+
+/** Creates an error for a member that contradicts another one, its stream, or the negotiated guarantees. */
+export function forbiddenCombination(field: string, clause: string, detail: string): WeidaEncodeError {
+  return new WeidaEncodeError('forbidden-combination', field, clause, detail);
+}
+
+const APPLICATION_CODES = {
+  noError: 0,
+  internal: 1,
+  protocolViolation: 2,
+  canceled: 3,
+  negotiationFailed: 4,
+  limitExceeded: 5,
+  shutdown: 6,
+  rejected: 7,
+  unknownEndpoint: 8,
+  unsupported: 9,
+  restarting: 10,
+} as const;
+
+/**
+ * Why a side closes a connection, gives up its own payload (reset) or declines that of the other side (stop). See weida §7. QUIC calls
+ * these "application error codes". Their numbers differ from those of {@link ERROR_CODE}.
+ */
+export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICATION_CODES);
+
+/** One of {@link APPLICATION_CODE}. */
+export type ApplicationCode = (typeof APPLICATION_CODE)[keyof typeof APPLICATION_CODE];
+
+/** Codes of ERROR frames (weida §6.3). Not the same as {@link APPLICATION_CODE}. */
+export const ERROR_CODE: { readonly unknownEndpoint: 1; readonly rejected: 2; readonly unsupported: 3; readonly internal: 4; readonly noReply: 5 } = Object.freeze({ unknownEndpoint: 1, rejected: 2, unsupported: 3, internal: 4, noReply: 5 });

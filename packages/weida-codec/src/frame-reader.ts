@@ -1,13 +1,13 @@
+// Each stream carries one frame. It starts with a preamble: the byte `MAGIC`, the frame kind, and the length of the header as a varint, an
+// integer of 1 to 8 bytes. Then comes the header. DATA continues with its payload, and CURSOR with records of two varints each.
+// Each error names a rule: W-119 is in spec/clauses/weida.tsv, and OPEN-14 is an open question in spec/weida-wire-v0.md.
 import { checkBytes } from './bytes.js';
-import { isLevel } from './codes.js';
 import { readHeader } from './decode-header.js';
 import { WeidaDecodeError } from './errors.js';
-import { allowedFrames, type Frame, FRAME_KINDS, type FrameKind, isHeaderOnly, type StreamRole } from './frames.js';
+import { allowedFrames, type Frame, FRAME_KINDS, type FrameKind, isHeaderOnly, MAGIC, type StreamRole } from './frames.js';
 import { type Uint, VarintReader } from './integers.js';
-import { resolveHeaderLimit } from './limits.js';
-import { type CursorRecord } from './reports.js';
-
-const MAGIC = 0x57;
+import { DEFAULT_MAX_HEADER_BYTES, resolveLimit } from './limits.js';
+import { type CursorRecord, isLevel } from './reports.js';
 
 /** Result of a {@link FrameReader}. `at` is its position in the stream in bytes. */
 export type FrameEvent =
@@ -36,7 +36,7 @@ export interface FrameReaderOptions {
  * ```ts
  * const reader = new FrameReader({ stream: 'uni' });
  * for (const event of reader.push(chunk)) if (event.type === 'frame') route(event.frame);
- * reader.end(); // at FIN; not needed after a reset
+ * reader.end(); // when the sender has finished the stream
  * ```
  */
 export class FrameReader {
@@ -44,6 +44,7 @@ export class FrameReader {
   readonly #maxHeaderBytes: number;
   readonly #varint = new VarintReader();
   #kind: FrameKind | undefined;
+  /** Number of bytes before the current chunk. */
   #position = 0;
   /** Position of the header. 0 until the preamble is complete. */
   #headerAt = 0;
@@ -51,30 +52,23 @@ export class FrameReader {
   /** Collects a header that arrives in several chunks. */
   #header: Uint8Array | undefined;
   #hasFrame = false;
+  /** Position of the current record. */
   #recordAt = 0;
   /** The level of a record whose offset is still missing. */
   #level: Uint | undefined;
   #failure: Error | undefined;
 
-  constructor(options: FrameReaderOptions = {}) {
-    if (options.stream !== undefined) allowedFrames(options.stream);
-    this.#role = options.stream;
-    this.#maxHeaderBytes = resolveHeaderLimit(options.maxHeaderBytes);
-  }
-
-  /** Kind of the frame, as soon as it was read. */
-  get kind(): FrameKind | undefined {
-    return this.#kind;
+  /** @throws `TypeError` for an unknown `stream`; `RangeError` for an invalid `maxHeaderBytes` */
+  constructor({ stream, maxHeaderBytes }: FrameReaderOptions = {}) {
+    if (stream !== undefined) allowedFrames(stream);
+    this.#role = stream;
+    this.#maxHeaderBytes = resolveLimit('maxHeaderBytes', maxHeaderBytes, DEFAULT_MAX_HEADER_BYTES);
+    if (this.#maxHeaderBytes > 2 ** 30) throw new RangeError('maxHeaderBytes must be at most 2^30');
   }
 
   /** Whether the frame is complete and all further data is ignored. The transport can stop reading (OPEN-13). */
   get finished(): boolean {
     return this.#hasFrame && this.#kind !== undefined && isHeaderOnly(this.#kind);
-  }
-
-  /** Number of bytes read so far. */
-  get position(): number {
-    return this.#position;
   }
 
   /**
@@ -94,7 +88,7 @@ export class FrameReader {
   }
 
   /**
-   * Call this at the end of the stream, but not after a reset.
+   * Call this when the sender has finished the stream, but not if it has aborted it.
    *
    * @throws {@link WeidaDecodeError} `truncated-preamble`, `truncated-header` or `truncated-record` if data is missing
    */
@@ -113,6 +107,7 @@ export class FrameReader {
 
   #read(chunk: Uint8Array): readonly FrameEvent[] {
     const events: FrameEvent[] = [];
+    // Each part of the stream takes its bytes from index `i`, and leaves the others to the next part.
     let i = 0;
     for (; i < chunk.length && this.#headerAt === 0; i++) this.#readPreamble(chunk[i] ?? 0, this.#position + i);
     if (i < chunk.length && this.#kind !== undefined && !this.#hasFrame) i = this.#readHeader(this.#kind, chunk, i, events);
@@ -155,6 +150,7 @@ export class FrameReader {
     return end;
   }
 
+  /** Reads a byte of a record. Its first varint is the level, and its second one the offset. */
   #readRecord(byte: number, at: number, events: FrameEvent[]): void {
     const level = this.#level;
     if (level === undefined && !this.#varint.partial) this.#recordAt = at;

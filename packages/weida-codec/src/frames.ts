@@ -1,6 +1,10 @@
-import { type CompletionLevel } from './codes.js';
-import { type GuaranteeSet } from './guarantees.js';
-import { type Uint } from './integers.js';
+// A weida connection carries many streams, and each stream starts with one frame. "weida §4" refers to spec/weida-wire-v0.md.
+import type { GuaranteeSet } from './guarantees.js';
+import type { Uint } from './integers.js';
+import type { CompletionLevel } from './reports.js';
+
+/** The first byte of every stream: "W" in ASCII. */
+export const MAGIC = 0x57;
 
 /** Frame kinds by their names in the specification. */
 export type FrameKind = 'HELLO' | 'DATA' | 'ERROR' | 'SUBSCRIBE' | 'UNSUBSCRIBE' | 'CREDIT' | 'CURSOR';
@@ -22,18 +26,18 @@ export interface HelloFrame {
   readonly maxHeaderBytes: Uint;
   /** Suggested number of simultaneous incoming transfers. Not enforced. */
   readonly maxTransfers: Uint;
-  /** Offered capability codes, at most 64. None is defined yet. */
+  /** Codes of the protocol extensions that the sender supports, at most 64. None is defined yet. */
   readonly capabilities: readonly Uint[];
   /** Capability codes that the peer must support, at most 64. */
   readonly requiredCapabilities: readonly Uint[];
-  /** A missing or empty set means core levels. */
+  /** The strongest guarantees that the sender can give. A missing or empty set means the defaults. */
   readonly guaranteesOffered?: GuaranteeSet | undefined;
-  /** Must not exceed `guaranteesOffered` in any dimension. */
+  /** The weakest guarantees that the sender accepts. None may exceed `guaranteesOffered`. */
   readonly guaranteesRequired?: GuaranteeSet | undefined;
 }
 
 /**
- * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but a stream that starts a transfer needs `endpoint`;
+ * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but every message except a reply needs `endpoint`.
  * {@link FrameReader} checks that. Decoded frames only have the members that were sent.
  */
 export interface DataFrame {
@@ -42,23 +46,23 @@ export interface DataFrame {
   readonly endpoint?: string | undefined;
   /** Announced size of the payload in bytes. It can be wrong, so do not allocate memory for it. */
   readonly contentLen?: Uint | undefined;
-  /** At most 256 bytes. */
+  /** Media type of the payload, at most 256 bytes. */
   readonly contentType?: string | undefined;
-  /** At most 128 bytes. Can be invalid; use {@link traceContext}. */
+  /** W3C trace context, at most 128 bytes. It can be invalid, so read it with {@link traceContext}. */
   readonly traceparent?: string | undefined;
-  /** At most 512 bytes. */
+  /** Vendor data of the trace context, at most 512 bytes. */
   readonly tracestate?: string | undefined;
-  /** At most 256 bytes. Has no special characters. */
+  /** The name that subscribers filter by, such as `px.eur`, at most 256 bytes. `*` and `#` are ordinary characters here. */
   readonly topic?: string | undefined;
   /** Number of the message, if the connection negotiated an order per producer. */
   readonly sequence?: Uint | undefined;
-  /** Digest of the producer, exactly 32 bytes, if it is not the peer. */
+  /** Hash that identifies the original sender, exactly 32 bytes. Only set if the peer forwards the message. */
   readonly producer?: Uint8Array | undefined;
-  /** Level reached for the answered message. If it is missing, nothing is known, which differs from 0. */
+  /** In a reply: how far the receiver got with the request, as a {@link LEVEL}. If it is missing, that is unknown. */
   readonly achieved?: CompletionLevel | undefined;
-  /** Id of the cursor stream that will report, from 1. Requires `report`. */
+  /** Asks the receiver for a progress report, which it sends as a CURSOR stream with this id. From 1. Requires `report`. */
   readonly reportId?: Uint | undefined;
-  /** Levels to report, ascending, at most 16. */
+  /** The levels of progress to report (see {@link LEVEL}), ascending, at most 16. */
   readonly report?: readonly Uint[] | undefined;
   /** 0 reports progress, 1 only the end. 0 is the default and never written. */
   readonly reportMode?: 0 | 1 | undefined;
@@ -95,7 +99,7 @@ export interface CreditFrame {
   readonly limit: Uint;
 }
 
-/** CURSOR, kind 6: the start of a stream with {@link CursorRecord}s about one payload (weida §6.7). */
+/** CURSOR, kind 6: the start of a progress report about one payload. {@link CursorRecord}s follow (weida §6.7). */
 export interface CursorFrame {
   readonly kind: 'CURSOR';
   /** The id from the DATA header. */
@@ -106,14 +110,17 @@ export interface CursorFrame {
 export type Frame = HelloFrame | DataFrame | ErrorFrame | SubscriptionFrame<'SUBSCRIBE'> | SubscriptionFrame<'UNSUBSCRIBE'> | CreditFrame | CursorFrame;
 
 /**
- * Where a frame arrives. On QUIC: a `uni` stream, or the `initiating` or `reply` half of a bidirectional stream. On a local transport: a
- * `control`, `transfer` or `reverse` connection, and the `reply` direction of the last two.
+ * Where a frame arrives.
+ *
+ * - On QUIC: a one-way stream (`uni`), or the `initiating` or `reply` half of a two-way stream.
+ * - On a local transport: the `control` connection for HELLO, a `transfer` connection from the client, or a `reverse` connection for the
+ *   server. The other direction of the last two is `reply`.
  */
 export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer' | 'reverse';
 
 const UNI: readonly FrameKind[] = ['HELLO', 'DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR'];
 
-/** Frame kinds that can start each stream, with the clause. */
+/** Frame kinds that can start each stream, with the rule in spec/clauses/weida.tsv. */
 const ALLOWED_FRAMES: Readonly<Record<StreamRole, { readonly kinds: readonly FrameKind[]; readonly clause: string }>> = {
   uni: { kinds: UNI, clause: 'W-143' },
   initiating: { kinds: ['DATA'], clause: 'W-144' },
@@ -125,7 +132,7 @@ const ALLOWED_FRAMES: Readonly<Record<StreamRole, { readonly kinds: readonly Fra
 
 /** Returns the frame kinds that can start a stream of this role. Throws `TypeError` for an unknown role. */
 export function allowedFrames(role: StreamRole): { readonly kinds: readonly FrameKind[]; readonly clause: string } {
-  if (!Object.hasOwn(ALLOWED_FRAMES, role)) throw new TypeError(`unknown stream role: ${role}`);
+  if (!Object.hasOwn(ALLOWED_FRAMES, role)) throw new TypeError(`unknown stream role: ${role}. Use one of ${Object.keys(ALLOWED_FRAMES).join(', ')}`);
   return ALLOWED_FRAMES[role];
 }
 
@@ -136,6 +143,7 @@ export interface TraceContext {
   readonly tracestate?: string;
 }
 
+/** Version, trace id, parent id and flags. The version must not be ff, and the ids must not be all zeros. */
 const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:$|-)/;
 
 /**
@@ -145,7 +153,7 @@ const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{
 export function traceContext(frame: Pick<DataFrame, 'traceparent' | 'tracestate'>): TraceContext | undefined {
   const { traceparent, tracestate } = frame;
   if (traceparent === undefined || !TRACEPARENT.test(traceparent)) return undefined;
-  // Version 00 has exactly four fields.
+  // Version 00 has exactly four fields, which take 55 characters. Later versions can add more.
   if (traceparent.startsWith('00') && traceparent.length !== 55) return undefined;
   return tracestate === undefined ? { traceparent } : { traceparent, tracestate };
 }

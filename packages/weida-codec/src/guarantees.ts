@@ -1,4 +1,7 @@
-import { isUint, plainUint, type Uint } from './integers.js';
+// When a connection starts, both sides offer and require guarantees, such as an order of messages. Each kind of guarantee is a "dimension"
+// with numbered levels. The specification calls the default levels "core".
+import { isUint, normalizeUint, type Uint } from './integers.js';
+import { LEVEL } from './reports.js';
 
 /** Levels of `delivery`, weakest first (weida §6.5). */
 export const DELIVERY: { readonly bestEffort: 0; readonly atMostOnce: 1; readonly atLeastOnce: 2 } = Object.freeze({ bestEffort: 0, atMostOnce: 1, atLeastOnce: 2 });
@@ -9,23 +12,25 @@ export const DEDUPLICATION: { readonly none: 0; readonly bounded: 1; readonly du
 /** Values of `backpressure`, which have no order (weida §6.5). */
 export const BACKPRESSURE: { readonly block: 0; readonly reject: 1; readonly drop: 2; readonly spill: 3; readonly coalesce: 4 } = Object.freeze({ block: 0, reject: 1, drop: 2, spill: 3, coalesce: 4 });
 
-/**
- * The guarantees of a connection (weida §6.5). A missing dimension has its core level, and core levels are never written. Levels of
- * `acknowledgement` are those of {@link LEVEL}.
- */
+/** The guarantees of a connection (weida §6.5). A missing dimension has its default level, and encoders leave defaults out. */
 export interface GuaranteeSet {
+  /** Whether messages can be lost or repeated: one of {@link DELIVERY}. Default: `bestEffort`. */
   readonly delivery?: 0 | 1 | 2 | undefined;
+  /** How far a message must get before the receiver confirms it: one of {@link LEVEL}. Default: `transportReceipt`. */
   readonly acknowledgement?: 0 | 1 | 2 | 3 | 4 | 5 | undefined;
-  /** 0 means written, 1 flushed. Requires `acknowledgement` 3 or 4. */
+  /** 0 means written, 1 flushed to disk. Requires the `acknowledgement` `stored` or `replicated`. */
   readonly durability?: 0 | 1 | undefined;
-  /** Number of copies including the leader's, at least 2. Requires `acknowledgement` 4. */
+  /** Number of stored copies including the first, at least 2. Requires the `acknowledgement` `replicated`. */
   readonly replicas?: Uint | undefined;
+  /** One of {@link ORDERING}. "Detect" finds gaps in numbered messages, and "reassemble" also restores their order. Default: `none`. */
   readonly ordering?: 0 | 1 | 2 | 3 | 4 | undefined;
+  /** Whether the receiver drops duplicates: one of {@link DEDUPLICATION}. Default: `none`. */
   readonly deduplication?: 0 | 1 | 2 | undefined;
-  /** Window in milliseconds. Required with `deduplication` 1, and only allowed then. */
+  /** How long the receiver remembers a message, in milliseconds. Required with `bounded` deduplication, and only allowed then. */
   readonly dedupWindowMs?: Uint | undefined;
+  /** The treatment of a slow receiver: one of {@link BACKPRESSURE}. Default: `block`. */
   readonly backpressure?: 0 | 1 | 2 | 3 | 4 | undefined;
-  /** 0 means by fingerprint, 1 by a stable name. */
+  /** How senders are identified: 0 by the fingerprint of their key, 1 by a stable name. Default: 0. */
   readonly producerNaming?: 0 | 1 | undefined;
   /** 1 means that large transfers cannot delay control traffic. */
   readonly controlIsolated?: 0 | 1 | undefined;
@@ -38,12 +43,13 @@ interface Dimension {
   readonly name: GuaranteeDimension;
   /** Highest defined value. Unlimited for counts and durations. */
   readonly max: number;
-  /** Level of a missing key, or `undefined` if that means something else. */
+  /** The default level, if the dimension has one. */
   readonly core: number | undefined;
+  /** The rule for its values in spec/clauses/weida.tsv. */
   readonly clause: string;
 }
 
-/** Dimensions by their keys. */
+/** All dimensions. The index of each is its key in the header. */
 export const DIMENSIONS: readonly Dimension[] = [
   { name: 'delivery', max: 2, core: 0, clause: 'W-288' },
   { name: 'acknowledgement', max: 5, core: 1, clause: 'W-289' },
@@ -61,7 +67,8 @@ export const DIMENSIONS: readonly Dimension[] = [
 export interface GuaranteeIssue {
   readonly dimension: GuaranteeDimension;
   readonly clause: string;
-  readonly combination: boolean;
+  /** True if the value does not fit the other dimensions, and false if it is not defined at all. */
+  readonly isCombination: boolean;
   readonly detail: string;
 }
 
@@ -70,46 +77,40 @@ export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   for (const { name, max, clause } of DIMENSIONS) {
     const value: unknown = set[name];
     if (value === undefined) continue;
-    if (!isUint(value) || value > max) return { dimension: name, clause, combination: false, detail: 'the value is not defined' };
+    if (!isUint(value) || value > max) return { dimension: name, clause, isCombination: false, detail: 'the value is not defined' };
   }
-  const combination = (dimension: GuaranteeDimension, clause: string, detail: string): GuaranteeIssue => ({ dimension, clause, combination: true, detail });
-  const { acknowledgement, durability, replicas, deduplication, dedupWindowMs, backpressure, ordering } = beyondCore(set);
-  if (durability !== undefined && acknowledgement !== 3 && acknowledgement !== 4) {
+  const combination = (dimension: GuaranteeDimension, clause: string, detail: string): GuaranteeIssue => ({ dimension, clause, isCombination: true, detail });
+  const { acknowledgement, durability, replicas, deduplication, dedupWindowMs, backpressure, ordering } = withoutDefaults(set);
+  if (durability !== undefined && acknowledgement !== LEVEL.stored && acknowledgement !== LEVEL.replicated) {
     return combination('durability', 'W-300', 'requires acknowledgement 3 or 4');
   }
-  if (replicas !== undefined && acknowledgement !== 4) return combination('replicas', 'W-301', 'requires acknowledgement 4');
+  if (replicas !== undefined && acknowledgement !== LEVEL.replicated) return combination('replicas', 'W-301', 'requires acknowledgement 4');
   if (replicas !== undefined && replicas < 2) return combination('replicas', 'W-302', 'must be at least 2');
-  if (deduplication === 1 && dedupWindowMs === undefined) return combination('dedupWindowMs', 'W-303', 'required with deduplication 1');
-  if (dedupWindowMs !== undefined && deduplication !== 1) return combination('dedupWindowMs', 'W-304', 'requires deduplication 1');
+  if (deduplication === DEDUPLICATION.bounded && dedupWindowMs === undefined) return combination('dedupWindowMs', 'W-303', 'required with deduplication 1');
+  if (dedupWindowMs !== undefined && deduplication !== DEDUPLICATION.bounded) return combination('dedupWindowMs', 'W-304', 'requires deduplication 1');
   if (backpressure === BACKPRESSURE.coalesce && ordering === ORDERING.perProducerReassemble) {
     return combination('backpressure', 'W-305', '4 is not allowed with ordering 2');
   }
   return undefined;
 }
 
-/**
- * Returns the dimensions that differ from their core level, as an encoder writes them (weida §6.5). Converts each `bigint` to a `number` if
- * it fits.
- */
-export function beyondCore(set: GuaranteeSet): GuaranteeSet {
+/** Returns the dimensions that differ from their defaults (weida §6.5). Converts each `bigint` to a `number` if it fits. */
+export function withoutDefaults(set: GuaranteeSet): GuaranteeSet {
   const kept: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
     const value = set[name];
-    if (value === undefined) continue;
-    const plain = plainUint(value);
-    if (plain !== core) kept[name] = plain;
+    if (value !== undefined && normalizeUint(value) !== core) kept[name] = normalizeUint(value);
   }
   return kept;
 }
 
-/**
- * Returns the first dimension in which `effective` does not reach `required` (weida §2.3 step 6). A missing dimension has its core level.
- */
+/** Returns the first dimension in which `effective` does not reach `required` (weida §2.3 step 6). */
 export function firstUnmet(effective: GuaranteeSet, required: GuaranteeSet): GuaranteeDimension | undefined {
   return DIMENSIONS.find(({ name, core }) => {
     const wanted = required[name] ?? core;
     // Durable deduplication has no window, which is better than any window.
     const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
+    // These two have no weaker or stronger levels, so they must be equal.
     if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;
     return wanted !== undefined && reached < wanted;
   })?.name;

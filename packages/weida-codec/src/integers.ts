@@ -11,25 +11,30 @@ export function isUint(value: unknown): value is Uint {
 }
 
 /** Returns the value as a `number` if it fits, like decoders do, so that `===` works. */
-export function plainUint(value: Uint): Uint {
-  return typeof value === 'bigint' && value <= 0x1f_ffff_ffff_ffffn ? Number(value) : value;
+export function normalizeUint(value: Uint): Uint {
+  return typeof value === 'bigint' && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
 }
 
 /** Compares two integers, for `sort`. */
 export const ascending = (a: Uint, b: Uint): number => (a < b ? -1 : Number(a > b));
 
-/** Combines two 32-bit halves. */
+/** Combines two 32-bit halves. A `number` has 53 exact bits, which leaves 21 for the high half. */
 export function joinUint(high: number, low: number): Uint {
-  return high <= 0x1f_ffff ? high * 0x1_0000_0000 + low : (BigInt(high) << 32n) | BigInt(low);
+  return high < 2 ** 21 ? high * 2 ** 32 + low : (BigInt(high) << 32n) | BigInt(low);
 }
 
 /** The largest value of a QUIC varint: 2^62−1. */
 export const MAX_VARINT = 0x3fff_ffff_ffff_ffffn;
 
-/** Reads a QUIC varint (RFC 9000 §16) byte by byte. Each value can have any of the four lengths (weida §3). */
+/**
+ * Reads a QUIC varint (RFC 9000 §16) byte by byte. That is an integer of 1, 2, 4 or 8 bytes, whose two highest bits state the size. It can
+ * be longer than its value needs (weida §3).
+ */
 export class VarintReader {
+  /** The two 32-bit halves of the value so far. */
   #high = 0;
   #low = 0;
+  /** Number of missing bytes. */
   #left = 0;
 
   /** Whether a value has started but is not complete. */
@@ -54,7 +59,7 @@ export class VarintReader {
 
 /** Returns the bytes of a varint in its shortest form. The value must not exceed {@link MAX_VARINT}. */
 export function encodeVarint(value: Uint): number[] {
-  const size = value < 0x40 ? 1 : value < 0x4000 ? 2 : value < 0x4000_0000 ? 4 : 8;
+  const size = [1, 2, 4].find((bytes) => value < 2 ** (8 * bytes - 2)) ?? 8;
   // The two highest bits state the size.
   const bits = BigInt(value) | (BigInt(Math.log2(size)) << BigInt(8 * size - 2));
   return Array.from({ length: size }, (_, i) => Number((bits >> BigInt(8 * (size - 1 - i))) & 0xffn));

@@ -1,28 +1,38 @@
+// The limits of spec/weida-wire-v0.md §10. This package enforces those for headers, subscriptions and ordering. The others are for transports.
+
 const CONNECTION = {
   maxHeaderBytes: 16_384,
   /** Headers that are read at the same time. */
   maxHeaderStreams: 64,
+  /** Time to receive one header. */
   headerTimeoutMs: 10_000,
   /** Simultaneous one-way transfers, including waiting ones. */
   maxConcurrentUniStreams: 2048,
-  /** Simultaneous exchanges. */
+  /** Simultaneous requests. */
   maxConcurrentBidiStreams: 1024,
+  /** Unread payload of one stream. */
   streamReceiveWindowBytes: 1_048_576,
+  /** Unread payload of all streams together. */
   connectionReceiveWindowBytes: 16_777_216,
   /** Interval of keep-alive messages. Only for the side that opened the connection. */
   keepAliveMs: 10_000,
+  /** Time without any traffic. */
   idleTimeoutMs: 30_000,
-  /** Time until the HELLO of the peer was processed. */
+  /** Time to receive HELLO, the first frame of the peer. */
   helloTimeoutMs: 10_000,
   /** Filters on all paths. */
   maxSubscriptions: 256,
   /** Payload bytes that wait for a subscriber. */
   subscriberBufferBytes: 8_388_608,
+  /** Pairs of path and topic whose message numbers are remembered. */
   maxSequenceScopes: 1024,
+  /** Messages that wait for earlier ones. */
   maxReorderHold: 256,
+  /** Messages that are remembered to find duplicates. */
   maxDedupEntries: 4096,
+  /** Simultaneous transfers on a local transport. */
   maxLocalStreams: 255,
-  /** 0 disables subscriptions over local sockets. */
+  /** Local sockets that a subscriber opens in advance, each for one message from the server. 0 disables subscriptions over sockets. */
   maxParkedReverse: 8,
 };
 
@@ -34,13 +44,17 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = Object.freeze(CONNECT
 
 const RUNTIME = {
   maxConnections: 1024,
-  /** Connections with the same verified fingerprint. */
+  /** Connections of peers that have proved the same key. */
   maxConnectionsPerPeer: 64,
   /** QUIC handshakes in progress. */
   maxHandshakes: 256,
+  /** With more handshakes in progress, a new client must first prove its address (QUIC Retry). */
   retryAboveHandshakes: 64,
+  /** Messages at one path that wait for the application. */
   endpointQueue: 256,
+  /** Addresses to try for one host name. */
   maxResolvedAddresses: 8,
+  /** Time for each of those addresses except the last. */
   connectAttemptTimeoutMs: 250,
   shutdownTimeoutMs: 1000,
 };
@@ -52,14 +66,14 @@ export type RuntimeLimits = Readonly<typeof RUNTIME>;
 export const DEFAULT_RUNTIME_LIMITS: RuntimeLimits = Object.freeze(RUNTIME);
 
 const BROKER = {
-  /** Bytes in a queue: payload, labels and 1024 bytes per message. */
+  /** Bytes in a queue: payloads, topics, content types and 1024 bytes per message. */
   queueBytes: 8_388_608,
   maxQueues: 64,
-  /** Unsettled deliveries of a subscription. */
+  /** Messages that a subscription has received, but has neither processed nor returned. */
   maxUnsettled: 256,
 };
 
-/** Limits of a broker (weida §10). */
+/** Limits of a broker, which is a server with queues (weida §10). */
 export type BrokerLimits = Readonly<typeof BROKER>;
 
 /** Defaults of weida §10. */
@@ -71,22 +85,18 @@ export const DEFAULT_MAX_HEADER_BYTES: number = CONNECTION.maxHeaderBytes;
 /** Returns a limit. Throws `RangeError` unless it is a positive integer or `Infinity`. */
 export function resolveLimit(name: string, value: number | undefined, fallback: number): number {
   const limit = value ?? fallback;
-  if (!(limit === Infinity || (Number.isSafeInteger(limit) && limit > 0))) throw new RangeError(`${name} must be a positive integer or Infinity`);
+  if (!(limit === Infinity || (Number.isSafeInteger(limit) && limit > 0))) throw new RangeError(`${name} must be a positive integer`);
   return limit;
 }
 
-/** Returns the maximum size of a header. Throws `RangeError` unless it is an integer from 1 to 2^30. */
-export function resolveHeaderLimit(value: number | undefined): number {
-  const limit = value ?? DEFAULT_MAX_HEADER_BYTES;
-  if (!(Number.isSafeInteger(limit) && limit > 0 && limit <= 0x4000_0000)) throw new RangeError('maxHeaderBytes must be an integer from 1 to 2^30');
-  return limit;
-}
+/** Maximum number of items in a list (weida §5 D10). */
+export const MAX_LIST_ITEMS = 64;
 
 /** Maximum length of strings in bytes (weida §6). */
 export const MAX_TEXT_BYTES = { endpoint: 512, contentType: 256, traceparent: 128, tracestate: 512, topic: 256, filter: 256, message: 1024 } as const;
 
 /** Maximum number of levels in `report` (weida §6.2 R3). */
-export const MAX_REPORT = 16;
+export const MAX_REPORT_LEVELS = 16;
 
 /** Size of `producer` in bytes (weida §6.2). */
 export const PRODUCER_BYTES = 32;

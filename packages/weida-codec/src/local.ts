@@ -1,3 +1,5 @@
+// A local socket or named pipe has no streams, so a client opens one connection for each stream (weida §2.1). All connections of a client
+// form a group. The server sends a secret group token on the first one, and the client repeats it on the others.
 import { checkBytes } from './bytes.js';
 import { WeidaDecodeError } from './errors.js';
 import { joinUint, MAX_UINT, type Uint } from './integers.js';
@@ -6,8 +8,11 @@ import { joinUint, MAX_UINT, type Uint } from './integers.js';
 export const GROUP_TOKEN_BYTES = 16;
 
 /**
- * Start of a connection over a local socket or named pipe (weida §2.1). The answer to `control` is the group token, followed by HELLO in
- * both directions. `transfer` carries one stream. `reverse` waits until the acceptor uses it.
+ * The first bytes of a local connection, which state its role.
+ *
+ * - `control` starts a group. The server answers with the token, and then both sides send HELLO.
+ * - `transfer` carries one stream from the client.
+ * - `reverse` stays open until the server uses it for one stream to the client.
  */
 export type LocalPreamble = { readonly role: 'control' } | { readonly role: 'transfer' | 'reverse'; readonly token: Uint8Array };
 
@@ -23,43 +28,29 @@ export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
   if (preamble.role === 'control') return Uint8Array.of(1);
   if (preamble.token.length !== GROUP_TOKEN_BYTES) throw new RangeError(`a group token must have ${GROUP_TOKEN_BYTES} bytes`);
   const byte = ROLES.indexOf(preamble.role) + 1;
-  if (byte === 0) throw new TypeError('unknown role of a local connection');
+  if (byte === 0) throw new TypeError('the role must be control, transfer or reverse');
   return Uint8Array.of(byte, ...preamble.token);
 }
 
-/** Reads a local preamble from chunks of any size. */
-export class LocalPreambleReader {
-  readonly #bytes = new Uint8Array(1 + GROUP_TOKEN_BYTES);
-  #filled = 0;
-  #done = false;
-  #failure: WeidaDecodeError | undefined;
-
-  /**
-   * Reads the next bytes. Returns the preamble and the bytes after it when it is complete, and `undefined` before.
-   *
-   * @throws {@link WeidaDecodeError} `local-preamble` for an unknown first byte, and at every later call. Close the connection and ignore its data.
-   */
-  push(chunk: Uint8Array): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } | undefined {
-    if (this.#failure !== undefined) throw this.#failure;
-    checkBytes(chunk);
-    if (this.#done) throw new TypeError('the preamble is already complete');
-    if (chunk.length === 0) return undefined;
-    const first = (this.#filled === 0 ? chunk[0] : this.#bytes[0]) ?? 0;
-    const role = ROLES[first - 1];
-    if (role === undefined) throw (this.#failure = new WeidaDecodeError('local-preamble', 0, 'W-028', `a local connection starts with the unknown byte ${first}`));
-    const length = role === 'control' ? 1 : this.#bytes.length;
-    const taken = chunk.subarray(0, length - this.#filled);
-    this.#bytes.set(taken, this.#filled);
-    this.#filled += taken.length;
-    this.#done = this.#filled === length;
-    if (!this.#done) return undefined;
-    return { preamble: role === 'control' ? { role } : { role, token: this.#bytes.slice(1) }, rest: chunk.subarray(taken.length) };
-  }
+/**
+ * Decodes the start of a local connection, and returns views of its token and of the bytes after the preamble. If the preamble is incomplete, it returns
+ * `undefined`. Then call it again with all bytes so far.
+ *
+ * @throws {@link WeidaDecodeError} `local-preamble` for an unknown first byte. Close the connection and ignore its data.
+ */
+export function decodeLocalPreamble(bytes: Uint8Array): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } | undefined {
+  checkBytes(bytes);
+  if (bytes[0] === undefined) return undefined;
+  const role = ROLES[bytes[0] - 1];
+  if (role === undefined) throw new WeidaDecodeError('local-preamble', 0, 'W-028', `a local connection starts with the unknown byte ${bytes[0]}`);
+  if (role === 'control') return { preamble: { role }, rest: bytes.subarray(1) };
+  const end = 1 + GROUP_TOKEN_BYTES;
+  return bytes.length < end ? undefined : { preamble: { role, token: bytes.subarray(1, end) }, rest: bytes.subarray(end) };
 }
 
 /** Information of the operating system about the peer of a local connection. Not available for peers in the same process. */
 export interface LocalCredentials {
-  /** User id or SID. */
+  /** User id, or the security identifier (SID) on Windows. */
   readonly user: string | number;
   /** Process id, if the platform reports it. Never used for authorization. */
   readonly pid?: number | undefined;
@@ -87,7 +78,7 @@ export function belongsToGroup(token: Uint8Array, credentials: LocalCredentials,
   return difference === 0 && group.live && user === group.credentials.user && credentials.pid === group.credentials.pid;
 }
 
-/** A chunk of a socket or named pipe (weida §2.1). */
+/** A chunk of a socket or named pipe. After the preamble, a stream is sent in chunks, so that its end differs from a broken connection. */
 export type PipeEvent =
   /** Bytes of the stream, as a view of the pushed data. Chunk boundaries have no meaning. */
   | { readonly type: 'payload'; readonly bytes: Uint8Array }
@@ -96,18 +87,21 @@ export type PipeEvent =
   /** The stream was aborted. `code` is an {@link ApplicationCode} or a code of a later version. */
   | { readonly type: 'reset'; readonly code: Uint };
 
+/** The first byte of each chunk. A payload continues with a length of four bytes, and a reset with a code of eight, both little-endian. */
+const CHUNK = { payload: 0, fin: 1, reset: 2 };
+
 /**
  * Encodes a complete chunk. FIN and RESET are only possible between payload chunks.
  *
  * @throws `RangeError` for a payload of 2^32 bytes or more, and for a code above 2^64−1; `TypeError` for an unknown chunk
  */
 export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
-  if (chunk.type === 'fin') return Uint8Array.of(1);
+  if (chunk.type === 'fin') return Uint8Array.of(CHUNK.fin);
   if (chunk.type === 'reset') {
     const bytes = new Uint8Array(9);
     const code = BigInt(chunk.code);
     if (code < 0n || code > MAX_UINT) throw new RangeError('the code must be an unsigned 64-bit integer');
-    bytes[0] = 2;
+    bytes[0] = CHUNK.reset;
     new DataView(bytes.buffer).setBigUint64(1, code, true);
     return bytes;
   }
@@ -160,22 +154,21 @@ export class PipeReader {
     return events;
   }
 
+  /** Reads a byte of the start of a chunk. Returns the chunk if it ends the stream. */
   #readHead(byte: number, at: number): Exclude<PipeEvent, { type: 'payload' }> | undefined {
     const length = this.#head.push(byte);
     const kind = this.#head[0] ?? 0;
-    if (kind > 2) throw (this.#failure = new WeidaDecodeError('pipe-chunk', at, 'W-054', `unknown chunk kind ${kind}`));
-    if (kind === 1) return { type: 'fin' };
-    if (kind === 2 && length === 9) return { type: 'reset', code: joinUint(this.#littleEndian(5), this.#littleEndian(1)) };
-    if (kind === 0 && length === 5) {
-      this.#left = this.#littleEndian(1);
+    if (kind > CHUNK.reset) throw (this.#failure = new WeidaDecodeError('pipe-chunk', at, 'W-054', `unknown chunk kind ${kind}`));
+    if (kind === CHUNK.fin) return { type: 'fin' };
+    if (kind === CHUNK.reset && length === 1 + 8) return { type: 'reset', code: joinUint(this.#uint32At(5), this.#uint32At(1)) };
+    if (kind === CHUNK.payload && length === 1 + 4) {
+      this.#left = this.#uint32At(1);
       this.#head = [];
     }
     return undefined;
   }
 
-  #littleEndian(start: number): number {
-    let value = 0;
-    for (let i = start + 3; i >= start; i--) value = value * 256 + (this.#head[i] ?? 0);
-    return value;
+  #uint32At(start: number): number {
+    return this.#head.slice(start, start + 4).reduceRight((value, byte) => value * 256 + byte);
   }
 }

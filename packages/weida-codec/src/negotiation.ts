@@ -1,13 +1,16 @@
-import { APPLICATION_CODE } from './codes.js';
-import { type HelloFrame } from './frames.js';
-import { beyondCore, DIMENSIONS, firstUnmet, type GuaranteeDimension, type GuaranteeSet } from './guarantees.js';
-import { ascending, plainUint, type Uint } from './integers.js';
+// A connection starts with a HELLO frame from each side. It lists versions, protocol extensions ("capabilities") and guarantees. Each kind of
+// guarantee is a "dimension", and its default level is called "core". "weida §2.3" and OPEN-11 refer to spec/weida-wire-v0.md.
+import { APPLICATION_CODE } from './errors.js';
+import type { HelloFrame } from './frames.js';
+import { DEDUPLICATION, DIMENSIONS, firstUnmet, type GuaranteeDimension, type GuaranteeSet, withoutDefaults } from './guarantees.js';
+import { ascending, normalizeUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
+import { LEVEL } from './reports.js';
 
 /** The wire version. */
 export const WIRE_VERSION = 0;
 
-/** The ALPN token of weida over QUIC. */
+/** The name of weida in the TLS handshake of QUIC. */
 export const ALPN = 'weida/0';
 
 /** Options of {@link hello}. */
@@ -16,10 +19,11 @@ export interface HelloOptions {
   readonly maxHeaderBytes?: Uint | undefined;
   /** Suggested number of simultaneous incoming transfers. Default: 1024. */
   readonly maxTransfers?: Uint | undefined;
+  /** The strongest guarantees that this side can give. Default: the default of each dimension. */
   readonly offered?: GuaranteeSet | undefined;
   /**
-   * Guarantees that the peer must reach. A missing set requires core levels. So by default, offered values of `backpressure` and
-   * `producerNaming` outside core, and `acknowledgement` 0, are also required (OPEN-11).
+   * The weakest guarantees that this side accepts. Default: the default of each dimension, or the offered value if that does not meet the
+   * default (OPEN-11).
    */
   readonly required?: GuaranteeSet | undefined;
 }
@@ -27,7 +31,9 @@ export interface HelloOptions {
 /** Creates the HELLO of a peer that supports weida 0 and no capabilities. */
 export function hello(options: HelloOptions = {}): HelloFrame {
   const { offered } = options;
-  const least = leastRequired(offered ?? {});
+  const { acknowledgement, backpressure, producerNaming } = offered ?? {};
+  // A HELLO must offer all that it requires, and a missing requirement means the default. Only these offers can fail to meet a default.
+  const least = withoutDefaults({ acknowledgement: acknowledgement === LEVEL.none ? LEVEL.none : undefined, backpressure, producerNaming });
   const required: GuaranteeSet | undefined = options.required === undefined && Object.keys(least).length === 0 ? undefined : { ...least, ...options.required };
   return {
     kind: 'HELLO',
@@ -41,17 +47,12 @@ export function hello(options: HelloOptions = {}): HelloFrame {
   };
 }
 
-/** Returns the minimum that a peer with this offer must require. An empty set would require core levels, which it does not offer (OPEN-11). */
-function leastRequired({ acknowledgement, backpressure, producerNaming }: GuaranteeSet): GuaranteeSet {
-  return beyondCore({ acknowledgement: acknowledgement === 0 ? 0 : undefined, backpressure, producerNaming });
-}
-
 /** The negotiated properties of a connection. */
 export interface Agreed {
   readonly version: Uint;
   /** Maximum size of a header that this side may send. For received headers, our own limit applies. */
   readonly sendMaxHeaderBytes: Uint;
-  /** Contains all dimensions with a core level. Others are only present if both sides agree. */
+  /** Contains all dimensions that have a default. Others are only present if both sides agree. */
   readonly guarantees: GuaranteeSet;
 }
 
@@ -61,6 +62,7 @@ export type Negotiation =
   | {
       readonly ok: false;
       readonly applicationCode: typeof APPLICATION_CODE.negotiationFailed;
+      /** `incomparable`: the offers differ in a dimension that has no weaker or stronger levels. */
       readonly reason: 'no-common-version' | 'required-capability' | 'incomparable' | 'requirement-not-reached';
       /** For `incomparable` and `requirement-not-reached`. */
       readonly dimension?: GuaranteeDimension;
@@ -68,26 +70,24 @@ export type Negotiation =
       readonly capability?: Uint;
     };
 
+const FAILED = { ok: false, applicationCode: APPLICATION_CODE.negotiationFailed } as const;
+
 /**
  * Negotiates a connection from both HELLOs (weida §2.3). Both sides run it, and the connection continues if both succeed. All requirements
  * of `theirs` must be met; the peer checks ours.
  */
 export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
-  const known = new Set(ours.versions.map(plainUint));
-  const version = theirs.versions.map(plainUint).filter((each) => known.has(each)).sort(ascending).at(-1);
-  if (version === undefined) return failure('no-common-version');
+  const known = new Set(ours.versions.map(normalizeUint));
+  const version = theirs.versions.map(normalizeUint).filter((each) => known.has(each)).sort(ascending).at(-1);
+  if (version === undefined) return { ...FAILED, reason: 'no-common-version' };
   // No capabilities are defined, so none can be supported.
   const [capability] = theirs.requiredCapabilities;
-  if (capability !== undefined) return { ...failure('required-capability'), capability };
-  const combined = combine(beyondCore(ours.guaranteesOffered ?? {}), beyondCore(theirs.guaranteesOffered ?? {}));
-  if (typeof combined === 'string') return { ...failure('incomparable'), dimension: combined };
-  const unmet = firstUnmet(combined, beyondCore(theirs.guaranteesRequired ?? {}));
-  if (unmet !== undefined) return { ...failure('requirement-not-reached'), dimension: unmet };
+  if (capability !== undefined) return { ...FAILED, reason: 'required-capability', capability };
+  const combined = combine(withoutDefaults(ours.guaranteesOffered ?? {}), withoutDefaults(theirs.guaranteesOffered ?? {}));
+  if (typeof combined === 'string') return { ...FAILED, reason: 'incomparable', dimension: combined };
+  const unmet = firstUnmet(combined, withoutDefaults(theirs.guaranteesRequired ?? {}));
+  if (unmet !== undefined) return { ...FAILED, reason: 'requirement-not-reached', dimension: unmet };
   return { ok: true, version, sendMaxHeaderBytes: theirs.maxHeaderBytes, guarantees: combined };
-}
-
-function failure(reason: Extract<Negotiation, { ok: false }>['reason']): Extract<Negotiation, { ok: false }> {
-  return { ok: false, applicationCode: APPLICATION_CODE.negotiationFailed, reason };
 }
 
 /** Returns the weaker of both offers in each dimension, or the first dimension that cannot be compared (OPEN-10). */
@@ -106,9 +106,9 @@ function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | Guara
 /** Dimensions that only have a value if both sides declare the same one. */
 const UNORDERED: readonly GuaranteeDimension[] = ['durability', 'replicas', 'backpressure', 'producerNaming'];
 
-/** Returns false for a dimension that qualifies a level which was not reached. */
+/** Returns whether a dimension matters with the levels agreed so far. For example, `replicas` only matters if messages are replicated. */
 function applies(name: GuaranteeDimension, { acknowledgement, deduplication }: GuaranteeSet): boolean {
-  if (name === 'durability') return acknowledgement === 3 || acknowledgement === 4;
-  if (name === 'replicas') return acknowledgement === 4;
-  return name !== 'dedupWindowMs' || deduplication === 1;
+  if (name === 'durability') return acknowledgement === LEVEL.stored || acknowledgement === LEVEL.replicated;
+  if (name === 'replicas') return acknowledgement === LEVEL.replicated;
+  return name !== 'dedupWindowMs' || deduplication === DEDUPLICATION.bounded;
 }

@@ -1,5 +1,7 @@
-import { type DataFrame } from './frames.js';
-import { ascending, MAX_UINT, plainUint, type Uint } from './integers.js';
+// Each message has its own stream, so messages can overtake each other. If both sides agree, the sender numbers them. It counts separately
+// for each "scope", which is a path with a topic. "weida §6.2" and OPEN-15 refer to spec/weida-wire-v0.md.
+import type { DataFrame } from './frames.js';
+import { ascending, MAX_UINT, normalizeUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 
 /** Returns the scope in which a producer numbers a message: its endpoint, and its topic if it has one (weida §6.2). */
@@ -7,13 +9,13 @@ export function sequenceScope({ endpoint, topic }: Pick<DataFrame, 'endpoint' | 
   return JSON.stringify([endpoint, topic]);
 }
 
-/** Stores the state of a scope as the most recent. At the limit, removes and returns the state that was idle for longest (weida §10). */
-function remember<T>(scopes: Map<string, T>, max: number, scope: string, state: T): T | undefined {
-  scopes.delete(scope);
-  scopes.set(scope, state);
-  const idle = scopes.size > max ? scopes.entries().next().value : undefined;
-  if (idle !== undefined) scopes.delete(idle[0]);
-  return idle?.[1];
+/** Stores a value as the newest of a map. If the map then has more than `max` values, removes and returns the oldest (weida §10). */
+function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T | undefined {
+  map.delete(key);
+  map.set(key, value);
+  const oldest = map.size > max ? map.entries().next().value : undefined;
+  if (oldest !== undefined) map.delete(oldest[0]);
+  return oldest?.[1];
 }
 
 /** Numbers the messages of each scope from 0 (OPEN-15). All copies of a message have the same number (weida §6.2). */
@@ -29,7 +31,7 @@ export class SequenceCounter {
   }
 }
 
-/** A message in its order, or after missing ones. */
+/** A message that leaves a {@link ReorderBuffer}. */
 export interface Released<T> {
   readonly value: T;
   readonly scope: string;
@@ -40,10 +42,8 @@ export interface Released<T> {
 
 /** Options of {@link ReorderBuffer}. */
 export interface ReorderBufferOptions {
-  /** Maximum number of waiting messages in all scopes. With 0, it only detects gaps (`ordering` 1). `Infinity` turns the limit off. Default: 256. */
-  readonly maxHold?: number | undefined;
-  /** Maximum number of scopes. The one that was idle for longest releases its messages. `Infinity` turns the limit off. Default: 1024. */
-  readonly maxScopes?: number | undefined;
+  /** Maximum number of waiting messages in all scopes. With 0, it only detects gaps. `Infinity` turns the limit off. Default: 256. */
+  readonly maxWaiting?: number | undefined;
 }
 
 interface Waiting<T> {
@@ -54,24 +54,24 @@ interface Waiting<T> {
 
 interface Scope<T> {
   readonly name: string;
+  /** The number that is expected next. */
   next: bigint;
+  /** Early messages by number. A sender can use a number twice. */
   readonly waiting: Map<bigint, Waiting<T>[]>;
 }
 
 /**
- * Restores the order of messages in each scope (weida §9.5, `ordering` 2). Early messages wait for missing ones. If there is no space, the
- * longest waiting message continues, and its gap is reported.
+ * Restores the order of messages in each scope (weida §9.5). Early messages wait for missing ones. If there is no space, it releases the
+ * longest waiting message and reports the gap. Above 1024 scopes, it releases and forgets the one that was idle for longest.
  */
 export class ReorderBuffer<T> {
-  readonly #maxHold: number;
-  readonly #maxScopes: number;
+  readonly #maxWaiting: number;
   readonly #scopes = new Map<string, Scope<T>>();
   /** In order of arrival. */
   readonly #waiting = new Set<Waiting<T>>();
 
   constructor(options: ReorderBufferOptions = {}) {
-    this.#maxHold = options.maxHold === 0 ? 0 : resolveLimit('maxHold', options.maxHold, DEFAULT_CONNECTION_LIMITS.maxReorderHold);
-    this.#maxScopes = resolveLimit('maxScopes', options.maxScopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes);
+    this.#maxWaiting = options.maxWaiting === 0 ? 0 : resolveLimit('maxWaiting', options.maxWaiting, DEFAULT_CONNECTION_LIMITS.maxReorderHold);
   }
 
   /** Number of waiting messages. */
@@ -85,16 +85,17 @@ export class ReorderBuffer<T> {
    */
   push(scope: string, sequence: Uint, value: T): Released<T>[] {
     const number = BigInt(sequence);
-    const at: Scope<T> = this.#scopes.get(scope) ?? { name: scope, next: number, waiting: new Map() };
-    const forgotten = remember(this.#scopes, this.#maxScopes, scope, at);
+    const state: Scope<T> = this.#scopes.get(scope) ?? { name: scope, next: number, waiting: new Map() };
+    const forgotten = remember(this.#scopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes, scope, state);
     const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
-    if (number === at.next) at.next++;
-    if (number < at.next) return [...released, { value, scope, sequence: plainUint(sequence), missed: 0 }, ...this.#releaseFrom(at, at.next)];
-    const item: Waiting<T> = { value, scope: at, sequence: number };
+    if (number === state.next) state.next++;
+    // The message is the expected one, or late. The first message of a new scope always ends here.
+    if (number < state.next) return [...released, { value, scope, sequence: normalizeUint(sequence), missed: 0 }, ...this.#releaseFrom(state, state.next)];
+    const item: Waiting<T> = { value, scope: state, sequence: number };
     this.#waiting.add(item);
-    at.waiting.set(number, [...(at.waiting.get(number) ?? []), item]);
+    state.waiting.set(number, [...(state.waiting.get(number) ?? []), item]);
     const [oldest = item] = this.#waiting;
-    return this.#waiting.size > this.#maxHold ? this.#skipGaps(oldest.scope, oldest.sequence) : [];
+    return this.#waiting.size > this.#maxWaiting ? this.#skipGaps(oldest.scope, oldest.sequence) : [];
   }
 
   /** Returns all waiting messages, in order within each scope. */
@@ -114,7 +115,8 @@ export class ReorderBuffer<T> {
     for (let number = first; scope.waiting.has(number); number++) {
       for (const item of scope.waiting.get(number) ?? []) {
         this.#waiting.delete(item);
-        released.push({ value: item.value, scope: scope.name, sequence: plainUint(number), missed: plainUint(number - scope.next) });
+        released.push({ value: item.value, scope: scope.name, sequence: normalizeUint(number), missed: normalizeUint(number - scope.next) });
+        // Only the first message with this number reports the gap.
         scope.next = number;
       }
       scope.waiting.delete(number);
@@ -124,25 +126,16 @@ export class ReorderBuffer<T> {
   }
 }
 
-/** Options of {@link DedupWindow}. */
-export interface DedupWindowOptions {
-  /** How long an identity is remembered, in milliseconds: the negotiated `dedupWindowMs`. */
-  readonly windowMs: number;
-  /** Maximum number of identities. The oldest is dropped first. `Infinity` turns the limit off. Default: 4096. */
-  readonly maxEntries?: number | undefined;
-}
-
-/** Remembers the identities of recent messages, for `deduplication` 1 (weida §10). */
+/** Finds duplicates among the last 4096 messages (weida §10). The caller chooses a string as the identity of each message. */
 export class DedupWindow {
   readonly #windowMs: number;
-  readonly #maxEntries: number;
   /** Time at which each identity was first seen, oldest first. */
   readonly #seen = new Map<string, number>();
 
-  constructor(options: DedupWindowOptions) {
-    if (!(options.windowMs >= 0)) throw new RangeError('windowMs must not be negative');
-    this.#windowMs = options.windowMs;
-    this.#maxEntries = resolveLimit('maxEntries', options.maxEntries, DEFAULT_CONNECTION_LIMITS.maxDedupEntries);
+  /** @param windowMs how long to remember an identity: the negotiated `dedupWindowMs` */
+  constructor(windowMs: number) {
+    if (!(windowMs >= 0)) throw new RangeError('windowMs must not be negative');
+    this.#windowMs = windowMs;
   }
 
   /** Number of remembered identities. */
@@ -158,7 +151,7 @@ export class DedupWindow {
       this.#seen.delete(old);
     }
     if (this.#seen.has(identity)) return false;
-    remember(this.#seen, this.#maxEntries, identity, now);
+    remember(this.#seen, DEFAULT_CONNECTION_LIMITS.maxDedupEntries, identity, now);
     return true;
   }
 }

@@ -1,6 +1,21 @@
-import { isLevel } from './codes.js';
+// The sender of a message can ask for a report on its progress. The receiver then opens a CURSOR stream, and writes records such as
+// "the first 4096 bytes are stored". Each stage of progress is a "level".
 import { invalidField } from './errors.js';
-import { encodeVarint, isUint, MAX_VARINT, plainUint, type Uint } from './integers.js';
+import { encodeVarint, isUint, MAX_VARINT, normalizeUint, type Uint } from './integers.js';
+
+/** The levels that weida defines (weida §6.2). `transportReceipt` only means that the bytes have arrived. */
+export const LEVEL: { readonly none: 0; readonly transportReceipt: 1; readonly accepted: 2; readonly stored: 3; readonly replicated: 4; readonly processed: 5 } = Object.freeze({ none: 0, transportReceipt: 1, accepted: 2, stored: 3, replicated: 4, processed: 5 });
+
+/** One of {@link LEVEL}. */
+export type CompletionLevel = (typeof LEVEL)[keyof typeof LEVEL];
+
+/** The lowest level whose meaning an application can define. */
+export const APPLICATION_LEVEL_FLOOR = 16;
+
+/** Returns whether a report can be requested for this level: 0 to 5, or from 16. Levels from 6 to 15 are reserved. */
+export function isLevel(level: Uint): boolean {
+  return level <= LEVEL.processed || level >= APPLICATION_LEVEL_FLOOR;
+}
 
 /** A record of a CURSOR stream: a level, and how much of the payload has reached it (weida §6.7). */
 export interface CursorRecord {
@@ -11,13 +26,13 @@ export interface CursorRecord {
 }
 
 /**
- * Encodes a record as two QUIC varints, at most 16 bytes.
+ * Encodes a record as two integers of 1 to 8 bytes each (QUIC varints).
  *
  * @throws {@link WeidaEncodeError} `invalid-field` for a level from 6 to 15 and for values above 2^62−1
  */
 export function encodeRecord(record: CursorRecord): Uint8Array {
   const { level, offset } = record;
-  if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) throw invalidField('level', 'W-343', 'a record cannot have this level');
+  if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) throw invalidField('level', 'W-343', 'the level must be from 0 to 5, or from 16 to 2^62-1');
   if (!isUint(offset) || offset > MAX_VARINT) throw invalidField('offset', 'W-333', 'the offset must be an integer up to 2^62-1');
   return Uint8Array.of(...encodeVarint(level), ...encodeVarint(offset));
 }
@@ -29,23 +44,23 @@ export function encodeRecord(record: CursorRecord): Uint8Array {
 export class Cursor {
   readonly #offsets = new Map<Uint, Uint | undefined>();
 
-  /** @param ordered the `report` of the DATA header */
-  constructor(ordered: readonly Uint[]) {
-    for (const level of ordered) this.#offsets.set(plainUint(level), undefined);
+  /** @param levels the requested levels, which are the `report` of the DATA header */
+  constructor(levels: readonly Uint[]) {
+    for (const level of levels) this.#offsets.set(normalizeUint(level), undefined);
   }
 
   /** Handles a record. Returns whether its level has progressed. */
   record(record: CursorRecord): boolean {
-    const level = plainUint(record.level);
+    const level = normalizeUint(record.level);
     if (!this.#offsets.has(level)) return false;
     const offset = this.#offsets.get(level);
     if (offset !== undefined && record.offset <= offset) return false;
-    this.#offsets.set(level, plainUint(record.offset));
+    this.#offsets.set(level, normalizeUint(record.offset));
     return true;
   }
 
   /** Returns the number of bytes that have reached a level, or `undefined` if nothing was reported. */
   at(level: Uint): Uint | undefined {
-    return this.#offsets.get(plainUint(level));
+    return this.#offsets.get(normalizeUint(level));
   }
 }

@@ -1,41 +1,32 @@
+// A client subscribes with a path (`endpoint`) and a topic filter. If the path has a queue, the client also grants "credit": the number of
+// messages that it takes. A delivered message is "unsettled" until the client has processed or returned it.
 import { isUint, type Uint } from './integers.js';
 import { DEFAULT_BROKER_LIMITS, DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 import { TopicFilter, type TopicFilterEntry, TopicFilterIndex } from './topic-filter.js';
 
-/** Options of {@link Credit}. */
-export interface CreditOptions {
-  /** Maximum number of unsettled deliveries. `Infinity` turns the limit off. Default: 256. */
-  readonly maxUnsettled?: number | undefined;
-}
-
 /**
- * The credit of a subscription (weida §6.6): a total that can only increase, and a limit on unsettled deliveries. A repeated, late or lower
+ * The credit of a subscription (weida §6.6): a total that can only increase, and at most 256 unsettled deliveries. A repeated, late or lower
  * grant has no effect. It starts at 0, so nothing is delivered.
  */
 export class Credit {
-  readonly #maxUnsettled: number;
   #limit: Uint = 0;
   #delivered = 0;
   #unsettled = 0;
 
-  constructor(options: CreditOptions = {}) {
-    this.#maxUnsettled = resolveLimit('maxUnsettled', options.maxUnsettled, DEFAULT_BROKER_LIMITS.maxUnsettled);
-  }
-
-  /** The current limit. */
+  /** The total number of messages that the client has granted. */
   get limit(): Uint {
     return this.#limit;
   }
 
   /** Whether {@link deliver} would succeed. */
   get available(): boolean {
-    return this.#delivered < this.#limit && this.#unsettled < this.#maxUnsettled;
+    return this.#delivered < this.#limit && this.#unsettled < DEFAULT_BROKER_LIMITS.maxUnsettled;
   }
 
   /** Handles a CREDIT frame. Returns whether it raised the limit. Throws `RangeError` if the limit is not a {@link Uint}. */
   grant(limit: Uint): boolean {
     if (!isUint(limit)) throw new RangeError('the limit must be an unsigned 64-bit integer');
-    if (!(limit > this.#limit)) return false;
+    if (limit <= this.#limit) return false;
     this.#limit = limit;
     return true;
   }
@@ -48,7 +39,7 @@ export class Credit {
     return true;
   }
 
-  /** Settles a delivery, after a record of level Processed on its cursor. Returns false if there is none. */
+  /** Counts a delivery as settled. Returns false if none was unsettled. */
   settle(): boolean {
     if (this.#unsettled === 0) return false;
     this.#unsettled--;
@@ -65,7 +56,7 @@ export interface StoredSubscription {
 }
 
 /** Options of {@link SubscriptionTable}. */
-export interface SubscriptionTableOptions extends CreditOptions {
+export interface SubscriptionTableOptions {
   /** Maximum number of filters on all paths. `Infinity` turns the limit off. Default: 256. */
   readonly maxSubscriptions?: number | undefined;
 }
@@ -74,19 +65,17 @@ const keyOf = (endpoint: string, filter: string): string => JSON.stringify([endp
 
 /**
  * The subscriptions of a connection (weida §6.4, §6.6). They do not depend on what is registered at a path, and end with the connection. A
- * CREDIT that arrives before its SUBSCRIBE is kept, and counts towards the limit (OPEN-17).
+ * CREDIT that arrives before its SUBSCRIBE is kept, for up to `maxSubscriptions` filters (OPEN-17).
  */
 export class SubscriptionTable {
   readonly #max: number;
-  readonly #options: CreditOptions;
   readonly #index = new TopicFilterIndex<StoredSubscription>();
   readonly #entries = new Map<string, TopicFilterEntry<StoredSubscription>>();
   /** Credit whose SUBSCRIBE has not arrived yet, oldest first. */
-  readonly #early = new Map<string, Uint>();
+  readonly #earlyCredit = new Map<string, Uint>();
 
   constructor(options: SubscriptionTableOptions = {}) {
     this.#max = resolveLimit('maxSubscriptions', options.maxSubscriptions, DEFAULT_CONNECTION_LIMITS.maxSubscriptions);
-    this.#options = options;
   }
 
   /** Number of filters on all paths. */
@@ -99,9 +88,9 @@ export class SubscriptionTable {
     const key = keyOf(endpoint, filter);
     if (this.#entries.has(key)) return 'unchanged';
     if (this.size >= this.#max) return 'limit-exceeded';
-    const subscription = { endpoint, filter: TopicFilter.parse(filter), credit: new Credit(this.#options) };
-    subscription.credit.grant(this.#early.get(key) ?? 0);
-    this.#early.delete(key);
+    const subscription = { endpoint, filter: TopicFilter.parse(filter), credit: new Credit() };
+    subscription.credit.grant(this.#earlyCredit.get(key) ?? 0);
+    this.#earlyCredit.delete(key);
     this.#entries.set(key, this.#index.add(subscription.filter, subscription));
     return 'added';
   }
@@ -111,7 +100,7 @@ export class SubscriptionTable {
     const key = keyOf(endpoint, filter);
     const entry = this.#entries.get(key);
     if (entry !== undefined) this.#index.delete(entry);
-    this.#early.delete(key);
+    this.#earlyCredit.delete(key);
     return this.#entries.delete(key);
   }
 
@@ -120,9 +109,9 @@ export class SubscriptionTable {
     const key = keyOf(endpoint, filter);
     const entry = this.#entries.get(key);
     if (entry !== undefined) return entry.value.credit.grant(limit);
-    if (limit > (this.#early.get(key) ?? 0)) this.#early.set(key, limit);
-    const [oldest] = this.#early.keys();
-    if (this.#early.size > this.#max && oldest !== undefined) this.#early.delete(oldest);
+    if (limit > (this.#earlyCredit.get(key) ?? 0)) this.#earlyCredit.set(key, limit);
+    const [oldest] = this.#earlyCredit.keys();
+    if (this.#earlyCredit.size > this.#max && oldest !== undefined) this.#earlyCredit.delete(oldest);
     return false;
   }
 

@@ -10,6 +10,7 @@ const HASH = 0x23;
 export interface FilterIssue {
   readonly code: WeidaDecodeErrorCode & `filter-${string}`;
   readonly index: number;
+  /** The rule in spec/clauses/weida.tsv. */
   readonly clause: string;
   readonly detail: string;
 }
@@ -41,15 +42,16 @@ export class TopicFilter {
   readonly text: string;
   /** Characters before a final `#`, without the dot. Without a `*`, every matching topic starts with them. */
   readonly #stem: string;
-  readonly #method: 'all' | 'exact' | 'stem' | 'walk';
+  /** The fastest way to compare a topic with this filter. */
+  readonly #method: 'all' | 'exact' | 'prefix' | 'segments';
 
   private constructor(text: string) {
     this.text = text;
-    const rest = text === '#' || text.endsWith('.#');
-    this.#stem = rest ? text.slice(0, -2) : text;
+    const endsWithHash = text === '#' || text.endsWith('.#');
+    this.#stem = endsWithHash ? text.slice(0, -2) : text;
     if (text === '' || text === '#') this.#method = 'all';
-    else if (text.includes('*')) this.#method = 'walk';
-    else this.#method = rest ? 'stem' : 'exact';
+    else if (text.includes('*')) this.#method = 'segments';
+    else this.#method = endsWithHash ? 'prefix' : 'exact';
   }
 
   /**
@@ -69,7 +71,7 @@ export class TopicFilter {
   /** Returns whether the filter matches a topic. Reads the topic once and allocates no memory. */
   matches(topic: string): boolean {
     if (this.#method === 'exact') return topic === this.text;
-    if (this.#method === 'walk') return this.#walk(topic);
+    if (this.#method === 'segments') return this.#matchesSegments(topic);
     return this.#method === 'all' || (topic.startsWith(this.#stem) && isSegmentEnd(topic, this.#stem.length));
   }
 
@@ -78,7 +80,8 @@ export class TopicFilter {
     return this.text;
   }
 
-  #walk(topic: string): boolean {
+  /** Compares a topic with a filter that contains `*`. If the stem is shorter than the filter, a final `#` allows more segments. */
+  #matchesSegments(topic: string): boolean {
     const stem = this.#stem;
     let at = 0;
     for (let i = 0; i < stem.length; i++) {
@@ -92,7 +95,7 @@ export class TopicFilter {
 
 const isSegmentEnd = (topic: string, at: number): boolean => at === topic.length || topic.charCodeAt(at) === DOT;
 
-/** A node of the tree. Its path consists of the segments of a filter, including `*` and `#`. */
+/** A node in the tree of a {@link TopicFilterIndex}. Its path consists of the segments of a filter, including `*` and `#`. */
 interface Node<T> {
   readonly parent: Node<T> | undefined;
   readonly segment: string;
@@ -132,6 +135,7 @@ export class TopicFilterIndex<T> {
   delete(entry: TopicFilterEntry<T>): boolean {
     let node = this.#nodes.get(entry);
     node?.entries.delete(entry);
+    // Remove the nodes that have become empty, towards the root.
     for (; node?.entries.size === 0 && node.children.size === 0; node = node.parent) node.parent?.children.delete(node.segment);
     return this.#nodes.delete(entry);
   }
@@ -154,6 +158,7 @@ function childOf<T>(parent: Node<T>, segment: string): Node<T> {
 /** Adds the values below a node that match a topic from the index `start`. The maximum length of a filter limits the recursion. */
 function collect<T>(node: Node<T> | undefined, topic: string, start: number, found: T[]): void {
   if (node === undefined) return;
+  // A start beyond the end means that all segments have matched. `#` jumps there.
   if (start > topic.length) for (const { value } of node.entries) found.push(value);
   if (node.children.size === 0) return;
   collect(node.children.get('#'), topic, topic.length + 1, found);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { beyondCore, guaranteeIssue, MAX_UINT, type CursorRecord, type DataFrame, type Frame, type GuaranteeSet, type Uint } from '../src/index.js';
+import { withoutDefaults, guaranteeIssue, MAX_UINT, type CursorRecord, type DataFrame, type Frame, type GuaranteeSet, type Uint } from '../src/index.js';
 
 /** Unsigned integers as a decoder returns them, with the limits of each width. */
 export const arbitraryUint: fc.Arbitrary<Uint> = fc.oneof(
@@ -94,7 +94,7 @@ export const arbitraryFrame: fc.Arbitrary<Frame> = fc.oneof(
   { weight: 4, arbitrary: arbitraryData },
   record({ maxHeaderBytes: arbitraryUint, maxTransfers: arbitraryUint, versions: list, capabilities: list, requiredCapabilities: list, set: opt(arbitrarySet), require: fc.boolean() })
     .map(({ set, require, ...rest }): Frame => {
-      const guarantees = set && beyondCore(set);
+      const guarantees = set && withoutDefaults(set);
       const declared = guarantees !== undefined && Object.keys(guarantees).length > 0;
       const besideCore = declared && (guarantees.acknowledgement === 0 || guarantees.backpressure !== undefined || guarantees.producerNaming !== undefined);
       return { kind: 'HELLO', ...rest, ...(declared && { guaranteesOffered: guarantees }), ...(declared && (require || besideCore) && { guaranteesRequired: guarantees }) };

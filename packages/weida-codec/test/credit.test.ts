@@ -44,11 +44,11 @@ describe('credit', () => {
   });
 
   it('credit for everything is an ordinary number [W-327]', () => {
-    const credit = new Credit({ maxUnsettled: Infinity });
+    const credit = new Credit();
     expect(credit.grant(MAX_UINT)).toBe(true);
     expect(credit.grant(MAX_UINT)).toBe(false);
     expect(credit.grant(2n ** 64n - 2n)).toBe(false);
-    expect(deliverAll(credit, false)).toBe(10_000);
+    expect(deliverAll(credit)).toBe(10_000);
     expect(() => credit.grant(2n ** 64n)).toThrow(RangeError);
     expect(() => credit.grant(-1)).toThrow(RangeError);
   });
@@ -67,11 +67,10 @@ describe('credit', () => {
     expect(credit.available).toBe(false);
     expect(credit.settle()).toBe(true);
     expect(deliverAll(credit, false)).toBe(1);
-    const small = new Credit({ maxUnsettled: 2 });
-    small.grant(10);
+    const small = new Credit();
+    small.grant(2);
     expect(deliverAll(small, false)).toBe(2);
     expect([small.settle(), small.settle(), small.settle()]).toEqual([true, true, false]);
-    for (const maxUnsettled of [0, -1, 0.5, NaN]) expect(() => new Credit({ maxUnsettled })).toThrow(RangeError);
   });
 });
 

@@ -9,11 +9,11 @@ const exchange = (stopCode: number, error: number): Dispatch => ({ action: 'reje
 
 describe('a uni stream with DATA', () => {
   it('DATA on a one-way stream is accepted by pullers, subscribers and acceptors [W-369, W-370]', () => {
-    for (const path of ['puller', 'subscriber', 'acceptor'] as const) expect(dispatch('uni', path)).toEqual({ action: 'accept', answers: false });
+    for (const path of ['puller', 'subscriber', 'acceptor'] as const) expect(dispatch('uni', path)).toEqual({ action: 'accept', expectsReply: false });
   });
 
   it('DATA on a one-way stream is accepted by a queue without confirmation, unless it is full [W-371, W-372]', () => {
-    expect(dispatch('uni', 'queue')).toEqual({ action: 'accept', answers: false });
+    expect(dispatch('uni', 'queue')).toEqual({ action: 'accept', expectsReply: false });
     expect(dispatch('uni', 'queue', { queueFull: true })).toEqual(stop(7));
   });
 
@@ -33,12 +33,12 @@ describe('a uni stream with DATA', () => {
 
 describe('an exchange', () => {
   it('exchange is accepted by repliers and acceptors [W-376]', () => {
-    for (const path of ['replier', 'acceptor'] as const) expect(dispatch('bidi', path)).toEqual({ action: 'accept', answers: true });
+    for (const path of ['replier', 'acceptor'] as const) expect(dispatch('bidi', path)).toEqual({ action: 'accept', expectsReply: true });
   });
 
   it('exchange is accepted by a queue and confirmed with achieved 2, unless it is full [W-228, W-377, W-378]', () => {
     const taken = dispatch('bidi', 'queue');
-    expect(taken).toEqual({ action: 'accept', answers: true, confirm: { kind: 'DATA', achieved: 2 } });
+    expect(taken).toEqual({ action: 'accept', expectsReply: true, confirm: { kind: 'DATA', achieved: 2 } });
     if (taken.action === 'accept') expect(toHex(encodeFrame(taken.confirm!))).toBe('570103a10802');
     expect(dispatch('bidi', 'queue', { queueFull: true })).toEqual({ action: 'reject', code: 7, reply: { kind: 'ERROR', code: 2 } });
   });
@@ -55,11 +55,11 @@ describe('an exchange', () => {
 describe('over a local transport', () => {
   it('local transfer: the path decides whether there is an answer [W-015, W-016, W-017, W-018]', () => {
     expect(REGISTRATIONS.map((path) => dispatch('local', path))).toEqual([
-      { action: 'accept', answers: false },
-      { action: 'accept', answers: false },
-      { action: 'accept', answers: true },
-      { action: 'accept', answers: true, confirm: { kind: 'DATA', achieved: 2 } },
-      { action: 'accept', answers: true },
+      { action: 'accept', expectsReply: false },
+      { action: 'accept', expectsReply: false },
+      { action: 'accept', expectsReply: true },
+      { action: 'accept', expectsReply: true, confirm: { kind: 'DATA', achieved: 2 } },
+      { action: 'accept', expectsReply: true },
       { action: 'reject', code: 9 },
       { action: 'reject', code: 8, reply: { kind: 'ERROR', code: 1 } },
     ]);

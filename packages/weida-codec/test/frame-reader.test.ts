@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 import { decodeFrame, encodeFrame, encodeRecord, type FrameEvent, FrameReader, readFrame, type StreamRole, WeidaDecodeError } from '../src/index.js';
 import { arbitraryFrame, arbitraryRecord } from './arbitraries.js';
-import { errorOf, feedings, hex, readPieces, stream, toHex, VECTORS, watchedReader } from './support.js';
+import { errorOf, allSplits, hex, readPieces, stream, toHex, VECTORS, watchedReader } from './support.js';
 
 const error = (octets: string, options: Parameters<typeof readPieces>[1] = {}): string | undefined => readPieces([hex(octets)], options).error;
 
@@ -46,7 +46,7 @@ describe('the preamble', () => {
     const allocate = (length: number): Uint8Array => (asked.push(length), new Uint8Array(length));
     for (const length of ['80004001', 'ffffffffffffffff', 'c000000000004001']) {
       const octets = hex(`5701${length}`);
-      for (const pieces of feedings(octets)) expect(readPieces(pieces, { allocate, fin: false }).error).toBe('header-too-long 2 W-115');
+      for (const pieces of allSplits(octets)) expect(readPieces(pieces, { allocate, fin: false }).error).toBe('header-too-long 2 W-115');
     }
     expect(asked).toEqual([]);
     const reader = watchedReader({ allocate });
@@ -66,7 +66,7 @@ describe('the preamble', () => {
 describe('payload', () => {
   it('payload is returned unchanged, whatever the chunks are [W-136, W-137]', () => {
     const payload = '570101a000ff0102';
-    for (const pieces of feedings(hex(`570105a100622f74${payload}`))) expect(readPieces(pieces)).toEqual({ frame: { kind: 'DATA', endpoint: '/t' }, payload, records: [] });
+    for (const pieces of allSplits(hex(`570105a100622f74${payload}`))) expect(readPieces(pieces)).toEqual({ frame: { kind: 'DATA', endpoint: '/t' }, payload, records: [] });
   });
 
   it('payload is returned as a view, with its position', () => {
@@ -76,7 +76,7 @@ describe('payload', () => {
     expect(event).toEqual({ type: 'payload', bytes: hex('aabb'), at: 4 });
     expect((event as { bytes: Uint8Array }).bytes.buffer).toBe(chunk.buffer);
     expect(reader.push(hex('cc'))).toEqual([{ type: 'payload', bytes: hex('cc'), at: 6 }]);
-    expect(reader.position).toBe(7);
+    expect(reader.push(hex('00'))).toMatchObject([{ at: 7 }]);
   });
 
   it('payload can differ from the announced length, for which no memory is allocated [W-211, W-212]', () => {
@@ -90,7 +90,7 @@ describe('payload', () => {
 
   it('data after a frame without payload is ignored [W-134, W-135]', () => {
     for (const octets of ['570010a5008100011940000219040003800480', '570203a10005', '570308a200632f6d640160', '570408a200632f6d640160', '57050ca300652f6a6f627301600200']) {
-      for (const pieces of feedings(hex(`${octets}ffff`))) expect(readPieces(pieces)).toMatchObject({ payload: '', records: [] });
+      for (const pieces of allSplits(hex(`${octets}ffff`))) expect(readPieces(pieces)).toMatchObject({ payload: '', records: [] });
       const reader = new FrameReader();
       expect(reader.finished).toBe(false);
       expect(reader.push(hex(octets))).toHaveLength(1);
@@ -100,7 +100,7 @@ describe('payload', () => {
   });
 
   it('CURSOR stream has no payload [W-139]', () => {
-    for (const pieces of feedings(hex('570603a100010240400310'))) expect(readPieces(pieces)).toEqual({ frame: { kind: 'CURSOR', reportId: 1 }, payload: '', records: [{ level: 2, offset: 64 }, { level: 3, offset: 16 }] });
+    for (const pieces of allSplits(hex('570603a100010240400310'))) expect(readPieces(pieces)).toEqual({ frame: { kind: 'CURSOR', reportId: 1 }, payload: '', records: [{ level: 2, offset: 64 }, { level: 3, offset: 16 }] });
   });
 });
 
@@ -121,7 +121,7 @@ describe('records', () => {
 
   it('stream that ends inside a record is invalid [W-341]', () => {
     for (const rest of ['02', '40', '0240', '03800f42', '02404002', 'c0000000', '02c0']) {
-      for (const pieces of feedings(hex(HEAD + rest))) {
+      for (const pieces of allSplits(hex(HEAD + rest))) {
         expect(readPieces(pieces).error).toBe(`truncated-record ${(HEAD.length + rest.length) / 2} W-341`);
         expect(readPieces(pieces, { fin: false }).error).toBeUndefined();
       }
@@ -148,7 +148,7 @@ describe('records', () => {
       ['02c01fffffffffffff', { level: 2, offset: Number.MAX_SAFE_INTEGER }],
       ['02c020000000000001', { level: 2, offset: 2n ** 53n + 1n }],
     ] as const) {
-      for (const pieces of feedings(hex(HEAD + octets))) expect(readPieces(pieces).records).toEqual([record]);
+      for (const pieces of allSplits(hex(HEAD + octets))) expect(readPieces(pieces).records).toEqual([record]);
     }
   });
 });
@@ -249,7 +249,7 @@ describe('options', () => {
   it('reader rejects invalid options', () => {
     for (const maxHeaderBytes of [0, -1, 1.5, NaN, Infinity, 2 ** 30 + 1]) expect(() => new FrameReader({ maxHeaderBytes })).toThrow(RangeError);
     for (const role of ['datagram', 'toString', '']) expect(() => new FrameReader({ stream: role as StreamRole })).toThrow(TypeError);
-    expect(new FrameReader({ maxHeaderBytes: 2 ** 30 }).position).toBe(0);
+    expect(() => new FrameReader({ maxHeaderBytes: 2 ** 30 })).not.toThrow();
   });
 });
 

@@ -17,7 +17,7 @@ import {
   type HelloFrame,
   type StreamRole,
 } from '../src/index.js';
-import { header, hex, readPieces, refusal, toHex } from './support.js';
+import { header, hex, readPieces, rejection, toHex } from './support.js';
 
 /** Returns `code field clause` of an encoding error. */
 function unwritable(frame: unknown, options?: EncodeOptions): string {
@@ -107,8 +107,8 @@ describe('frames', () => {
       expect(header(kind as Frame['kind'], `a${all.length}${all.join('')}`).kind).toBe(kind);
       for (const left of all) {
         const rest = all.filter((entry) => entry !== left);
-        expect(refusal(kind as Frame['kind'], `a${rest.length}${rest.join('')}`)).toBe('missing-key W-122');
-        expect(refusal(kind as Frame['kind'], `a${rest.length + 1}${rest.join('')}184000`)).toBe('missing-key W-122');
+        expect(rejection(kind as Frame['kind'], `a${rest.length}${rest.join('')}`)).toBe('missing-key W-122');
+        expect(rejection(kind as Frame['kind'], `a${rest.length + 1}${rest.join('')}184000`)).toBe('missing-key W-122');
       }
     }
     for (const frame of [{ kind: 'ERROR' }, { kind: 'SUBSCRIBE', endpoint: '/t' }, { kind: 'CREDIT', endpoint: '/t', filter: '' }, { kind: 'CURSOR' }, { kind: 'HELLO' }]) expect(unwritable(frame)).toMatch(/^invalid-field /);
@@ -117,22 +117,22 @@ describe('frames', () => {
   it('values of wrong types are rejected [W-125, W-181, W-183, W-184, W-186, W-194, W-199, W-203, W-204, W-206]', () => {
     const wrong = ['20', '4100', 'f5', 'fa00000000', 'f6'];
     for (const value of [...wrong, '00']) {
-      expect(refusal('HELLO', `a500${value}011940000219040003800480`)).toBe('wrong-type W-125');
-      expect(refusal('HELLO', `a50081${value === '00' ? '6130' : value}011940000219040003800480`)).toBe('wrong-type W-125');
-      expect(refusal('HELLO', `a5008100011940000219040003${value}0480`)).toBe('wrong-type W-125');
-      expect(refusal('HELLO', `a500810001194000021904000380048181${value}`)).toBe('wrong-type W-125');
+      expect(rejection('HELLO', `a500${value}011940000219040003800480`)).toBe('wrong-type W-125');
+      expect(rejection('HELLO', `a50081${value === '00' ? '6130' : value}011940000219040003800480`)).toBe('wrong-type W-125');
+      expect(rejection('HELLO', `a5008100011940000219040003${value}0480`)).toBe('wrong-type W-125');
+      expect(rejection('HELLO', `a500810001194000021904000380048181${value}`)).toBe('wrong-type W-125');
     }
     for (const value of [...wrong, '6130', '80']) {
-      expect(refusal('HELLO', `a500810001${value}0219040003800480`)).toBe('wrong-type W-125');
-      expect(refusal('HELLO', `a50081000119400002${value}03800480`)).toBe('wrong-type W-125');
-      for (const key of ['01', '06', '08', '0b', '0c']) expect(refusal('DATA', `a1${key}${value}`)).toBe('wrong-type W-125');
-      expect(refusal('DATA', `a209${value}0a8102`)).toBe('wrong-type W-125');
-      expect(refusal('DATA', `a209010a81${value}`)).toBe('wrong-type W-125');
-      expect(refusal('CREDIT', `a300622f71016002${value}`)).toBe('wrong-type W-125');
-      expect(refusal('CURSOR', `a100${value}`)).toBe('wrong-type W-125');
-      expect(refusal('ERROR', `a100${value}`)).toBe('wrong-type W-125');
+      expect(rejection('HELLO', `a500810001${value}0219040003800480`)).toBe('wrong-type W-125');
+      expect(rejection('HELLO', `a50081000119400002${value}03800480`)).toBe('wrong-type W-125');
+      for (const key of ['01', '06', '08', '0b', '0c']) expect(rejection('DATA', `a1${key}${value}`)).toBe('wrong-type W-125');
+      expect(rejection('DATA', `a209${value}0a8102`)).toBe('wrong-type W-125');
+      expect(rejection('DATA', `a209010a81${value}`)).toBe('wrong-type W-125');
+      expect(rejection('CREDIT', `a300622f71016002${value}`)).toBe('wrong-type W-125');
+      expect(rejection('CURSOR', `a100${value}`)).toBe('wrong-type W-125');
+      expect(rejection('ERROR', `a100${value}`)).toBe('wrong-type W-125');
     }
-    expect(refusal('DATA', 'a209010a02')).toBe('wrong-type W-125');
+    expect(rejection('DATA', 'a209010a02')).toBe('wrong-type W-125');
   });
 });
 
@@ -187,7 +187,7 @@ describe('maximum length of strings in bytes', () => {
       expect(header(kind, `a1${key}${text(length)}`)).toEqual({ kind, [field]: 'a'.repeat(length) });
       expect(written({ kind, [field]: 'a'.repeat(length) })).toBe(`a1${key}${text(length)}`);
     }
-    expect(refusal(kind, `a1${key}${text(cap + 1)}`)).toBe('too-long W-126');
+    expect(rejection(kind, `a1${key}${text(cap + 1)}`)).toBe('too-long W-126');
     expect(data({ [field]: 'a'.repeat(cap + 1) })).toBe(`too-long ${field} ${clause}`);
     // Bytes count, not characters.
     expect(data({ [field]: 'é'.repeat(cap / 2) })).toBe('written');
@@ -198,8 +198,8 @@ describe('maximum length of strings in bytes', () => {
 
   it('message of an ERROR has a maximum length [W-250]', () => {
     expect(header('ERROR', `a2000101${text(1024)}`)).toEqual({ kind: 'ERROR', code: 1, message: 'a'.repeat(1024) });
-    expect(refusal('ERROR', `a2000101${text(1025)}`)).toBe('too-long W-126');
-    expect(refusal('ERROR', 'a200010105')).toBe('wrong-type W-125');
+    expect(rejection('ERROR', `a2000101${text(1025)}`)).toBe('too-long W-126');
+    expect(rejection('ERROR', 'a200010105')).toBe('wrong-type W-125');
     expect(header('ERROR', 'a10001')).toStrictEqual({ kind: 'ERROR', code: 1 });
     expect(unwritable({ kind: 'ERROR', code: 1, message: 'a'.repeat(1025) })).toBe('too-long message W-250');
   });
@@ -208,10 +208,10 @@ describe('maximum length of strings in bytes', () => {
     for (const [kind, tail] of [['SUBSCRIBE', ''], ['UNSUBSCRIBE', ''], ['CREDIT', '0205']] as const) {
       const count = kind === 'CREDIT' ? 'a3' : 'a2';
       expect(header(kind, `${count}00${text(512)}01${text(256)}${tail}`)).toMatchObject({ endpoint: 'a'.repeat(512), filter: 'a'.repeat(256) });
-      expect(refusal(kind, `${count}00${text(513)}0160${tail}`)).toBe('too-long W-126');
-      expect(refusal(kind, `${count}006001${text(257)}${tail}`)).toBe('too-long W-126');
-      expect(refusal(kind, `${count}00010160${tail}`)).toBe('wrong-type W-125');
-      expect(refusal(kind, `${count}00600100${tail}`)).toBe('wrong-type W-125');
+      expect(rejection(kind, `${count}00${text(513)}0160${tail}`)).toBe('too-long W-126');
+      expect(rejection(kind, `${count}006001${text(257)}${tail}`)).toBe('too-long W-126');
+      expect(rejection(kind, `${count}00010160${tail}`)).toBe('wrong-type W-125');
+      expect(rejection(kind, `${count}00600100${tail}`)).toBe('wrong-type W-125');
       expect(unwritable({ ...sample(kind), endpoint: 'a'.repeat(513) })).toBe('too-long endpoint W-193');
       expect(unwritable({ ...sample(kind), filter: 'a'.repeat(257) })).toBe('too-long filter W-258');
     }
@@ -233,15 +233,15 @@ describe('HELLO', () => {
     expect(header('HELLO', `a6${HELLO}05a10401`)).toEqual({ ...V0, guaranteesOffered: { ordering: 1 } });
     expect(header('HELLO', `a6${HELLO}06a0`)).toEqual({ ...V0, guaranteesRequired: {} });
     expect(written({ ...V0, guaranteesOffered: { ordering: 1 }, guaranteesRequired: { ordering: 1 } })).toBe(`a7${HELLO}05a1040106a10401`);
-    expect(refusal('HELLO', `a6${HELLO}0500`)).toBe('wrong-type W-125');
-    expect(refusal('HELLO', `a6${HELLO}0680`)).toBe('wrong-type W-125');
+    expect(rejection('HELLO', `a6${HELLO}0500`)).toBe('wrong-type W-125');
+    expect(rejection('HELLO', `a6${HELLO}0680`)).toBe('wrong-type W-125');
   });
 
   it('HELLO must not require more than it offers [W-190]', () => {
-    expect(refusal('HELLO', `a6${HELLO}06a10401`)).toBe('requires-more-than-offered W-190');
+    expect(rejection('HELLO', `a6${HELLO}06a10401`)).toBe('requires-more-than-offered W-190');
     // A missing set requires core levels for acknowledgement, backpressure and naming (OPEN-11).
     for (const set of ['a10100', 'a10702', 'a10801']) {
-      expect(refusal('HELLO', `a6${HELLO}05${set}`)).toBe('requires-more-than-offered W-190');
+      expect(rejection('HELLO', `a6${HELLO}05${set}`)).toBe('requires-more-than-offered W-190');
       expect(header('HELLO', `a7${HELLO}05${set}06${set}`).kind).toBe('HELLO');
     }
     expect(unwritable({ ...V0, guaranteesRequired: { ordering: 1 } })).toBe('forbidden-combination guaranteesRequired.ordering W-190');
@@ -278,11 +278,11 @@ describe('DATA', () => {
     const digest = hex('9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08');
     expect(header('DATA', `a1075820${toHex(digest)}`)).toEqual({ kind: 'DATA', producer: digest });
     for (const length of [0, 1, 31, 33, 64]) {
-      expect(refusal('DATA', `a10758${length.toString(16).padStart(2, '0')}${'00'.repeat(length)}`)).toBe('producer-length W-201');
+      expect(rejection('DATA', `a10758${length.toString(16).padStart(2, '0')}${'00'.repeat(length)}`)).toBe('producer-length W-201');
       expect(data({ producer: new Uint8Array(length) })).toBe('invalid-field producer W-200');
     }
-    expect(refusal('DATA', 'a1075bffffffffffffffff')).toBe('producer-length W-201');
-    expect(refusal('DATA', `a1077820${'61'.repeat(32)}`)).toBe('wrong-type W-125');
+    expect(rejection('DATA', 'a1075bffffffffffffffff')).toBe('producer-length W-201');
+    expect(rejection('DATA', `a1077820${'61'.repeat(32)}`)).toBe('wrong-type W-125');
     expect(data({ producer: `sha256:${toHex(digest)}` })).toBe('invalid-field producer W-200');
   });
 
@@ -302,7 +302,7 @@ describe('DATA', () => {
 
   it('DATA achieved must be 0 to 5 [W-202, W-232]', () => {
     for (let level = 0; level <= 5; level++) expect(header('DATA', `a1080${level}`)).toEqual({ kind: 'DATA', achieved: level });
-    for (const level of ['06', '0f', '10', '1818', '1bffffffffffffffff']) expect(refusal('DATA', `a108${level}`)).toBe('undefined-value W-232');
+    for (const level of ['06', '0f', '10', '1818', '1bffffffffffffffff']) expect(rejection('DATA', `a108${level}`)).toBe('undefined-value W-232');
     for (const achieved of [6, 16, -1, 0.5, 2n, '2']) expect(data({ achieved })).toBe('invalid-field achieved W-202');
   });
 
@@ -313,14 +313,14 @@ describe('DATA', () => {
   });
 
   it('DATA must have both report and report_id, or neither [W-233, W-234]', () => {
-    expect(refusal('DATA', 'a10a8102')).toBe('report-pairing W-233');
-    expect(refusal('DATA', 'a10901')).toBe('report-pairing W-234');
+    expect(rejection('DATA', 'a10a8102')).toBe('report-pairing W-233');
+    expect(rejection('DATA', 'a10901')).toBe('report-pairing W-234');
     expect(data({ report: [2] })).toBe('forbidden-combination report W-233');
     expect(data({ reportId: 1 })).toBe('forbidden-combination reportId W-234');
   });
 
   it('DATA report must ascend [W-235]', () => {
-    for (const list of ['820302', '820202', '83021110', '821b7fffffffffffffff10']) expect(refusal('DATA', `a209010a${list}`)).toBe('report-order W-235');
+    for (const list of ['820302', '820202', '83021110', '821b7fffffffffffffff10']) expect(rejection('DATA', `a209010a${list}`)).toBe('report-order W-235');
     expect(data({ reportId: 1, report: [3, 2] })).toBe('invalid-field report[1] W-235');
     expect(data({ reportId: 1, report: [3, 3n] })).toBe('invalid-field report[1] W-235');
   });
@@ -329,8 +329,8 @@ describe('DATA', () => {
     const levels = Array.from({ length: 17 }, (_, i) => 16 + i);
     const list = (count: number): string => (0x80 + count).toString(16) + levels.slice(0, count).map((level) => (level < 24 ? level.toString(16) : `18${level.toString(16)}`)).join('');
     expect(header('DATA', `a209010a${list(16)}`)).toEqual({ kind: 'DATA', reportId: 1, report: levels.slice(0, 16) });
-    expect(refusal('DATA', `a209010a${list(17)}`)).toBe('too-many-items W-236');
-    expect(refusal('DATA', 'a209010a80')).toBe('report-empty OPEN-4');
+    expect(rejection('DATA', `a209010a${list(17)}`)).toBe('too-many-items W-236');
+    expect(rejection('DATA', 'a209010a80')).toBe('report-empty OPEN-4');
     expect(data({ reportId: 1, report: levels })).toBe('too-long report W-236');
     expect(data({ reportId: 1, report: [] })).toBe('invalid-field report OPEN-4');
   });
@@ -340,7 +340,7 @@ describe('DATA', () => {
     expect(header('DATA', 'a209010a86000102030405')).toMatchObject({ report: [0, 1, 2, 3, 4, 5] });
     expect(header('DATA', 'a209010a8310111bffffffffffffffff')).toMatchObject({ report: [16, 17, 2n ** 64n - 1n] });
     for (let level = 6; level < 16; level++) {
-      expect(refusal('DATA', `a209010a810${level.toString(16)}`)).toBe('undefined-value W-237');
+      expect(rejection('DATA', `a209010a810${level.toString(16)}`)).toBe('undefined-value W-237');
       expect(data({ reportId: 1, report: [level] })).toBe('invalid-field report[0] W-237');
     }
   });
@@ -348,7 +348,7 @@ describe('DATA', () => {
   it('DATA report_mode must be 0 or 1, and 0 is never written [W-205, W-239]', () => {
     expect(header('DATA', 'a309010a81020b00')).toMatchObject({ reportMode: 0 });
     expect(header('DATA', 'a309010a81020b01')).toMatchObject({ reportMode: 1 });
-    expect(refusal('DATA', 'a309010a81020b02')).toBe('undefined-value W-205');
+    expect(rejection('DATA', 'a309010a81020b02')).toBe('undefined-value W-205');
     expect(written({ kind: 'DATA', reportId: 1, report: [2], reportMode: 0 })).toBe('a209010a8102');
     for (const reportMode of [2, -1, '1', 1n]) expect(data({ reportId: 1, report: [2], reportMode })).toBe('invalid-field reportMode W-205');
   });
@@ -412,7 +412,7 @@ describe('SUBSCRIBE, UNSUBSCRIBE and CREDIT', () => {
       for (const [filter, expected] of Object.entries(bad)) {
         const octets = toHex(new TextEncoder().encode(filter));
         const entry = `01${(0x60 + filter.length).toString(16)}${octets}`;
-        expect(refusal(kind, kind === 'CREDIT' ? `a30060${entry}0205` : `a20060${entry}`)).toBe(expected);
+        expect(rejection(kind, kind === 'CREDIT' ? `a30060${entry}0205` : `a20060${entry}`)).toBe(expected);
         expect(unwritable({ ...sample(kind), filter })).toBe(`invalid-field filter ${expected.split(' ')[1]}`);
       }
       expect(unwritable({ ...sample(kind), filter: '*.#' })).toBe('written');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { BACKPRESSURE, beyondCore, DEDUPLICATION, DELIVERY, encodeHeader, guaranteeIssue, ORDERING, type WeidaEncodeError, type GuaranteeSet, type HelloFrame } from '../src/index.js';
-import { header, refusal, toHex } from './support.js';
+import { BACKPRESSURE, withoutDefaults, DEDUPLICATION, DELIVERY, encodeHeader, guaranteeIssue, ORDERING, type WeidaEncodeError, type GuaranteeSet, type HelloFrame } from '../src/index.js';
+import { header, rejection, toHex } from './support.js';
 
 const V0 = '008100011940000219040003800480';
 /** A HELLO that offers a guarantee set, given as a map in hex. */
@@ -18,7 +18,7 @@ describe('a guarantee set', () => {
     ['backpressure', '07', 4, 'W-293', ''],
     ['producerNaming', '08', 1, 'W-294', ''],
     ['controlIsolated', '09', 1, 'W-295', ''],
-  ] as const)('has %s from 0 to its last level, and no further [W-288, W-289, W-290, W-291, W-292, W-293, W-294, W-295, W-296, W-129]', (name, key, most, clause, before) => {
+  ] as const)('guarantee set accepts %s from 0 to its highest level, and rejects other values [W-288, W-289, W-290, W-291, W-292, W-293, W-294, W-295, W-296, W-129]', (name, key, most, clause, before) => {
     const count = before === '' ? 1 : 2;
     for (let level = 0; level <= most; level++) {
       // Bounded deduplication requires a window.
@@ -27,10 +27,10 @@ describe('a guarantee set', () => {
       // A missing set requires core levels, so lower or different offers must also be required (OPEN-11).
       expect(header('HELLO', `a7${V0}05${set}06${set}`)).toMatchObject({ guaranteesOffered: { [name]: level } });
     }
-    expect(refusal('HELLO', offering(`a${count}${before}${key}0${most + 1}`))).toBe(`undefined-value ${clause}`);
-    expect(refusal('HELLO', offering(`a${count}${before}${key}1bffffffffffffffff`))).toBe(`undefined-value ${clause}`);
-    expect(refusal('HELLO', offering(`a${count}${before}${key}f5`))).toBe('wrong-type W-125');
-    expect(guaranteeIssue({ [name]: most + 1 })).toMatchObject({ dimension: name, clause, combination: false });
+    expect(rejection('HELLO', offering(`a${count}${before}${key}0${most + 1}`))).toBe(`undefined-value ${clause}`);
+    expect(rejection('HELLO', offering(`a${count}${before}${key}1bffffffffffffffff`))).toBe(`undefined-value ${clause}`);
+    expect(rejection('HELLO', offering(`a${count}${before}${key}f5`))).toBe('wrong-type W-125');
+    expect(guaranteeIssue({ [name]: most + 1 })).toMatchObject({ dimension: name, clause, isCombination: false });
   });
 
   it.each([
@@ -43,10 +43,10 @@ describe('a guarantee set', () => {
     ['a window without bounded deduplication', { dedupWindowMs: 1000 }, 'a1061903e8', 'W-304'],
     ['a window with durable deduplication', { deduplication: 2, dedupWindowMs: 1000 }, 'a20502061903e8', 'W-304'],
     ['coalescing with reassembly', { ordering: 2, backpressure: 4 }, 'a204020704', 'W-305'],
-  ] as const)('never combines %s [W-300, W-301, W-302, W-303, W-304, W-305, W-129]', (_, set, octets, clause) => {
-    expect(guaranteeIssue(set)).toMatchObject({ clause, combination: true });
-    expect(refusal('HELLO', offering(octets))).toBe(`guarantee-combination ${clause}`);
-    expect(refusal('HELLO', `a7${V0}05a006${octets}`)).toBe(`guarantee-combination ${clause}`);
+  ] as const)('guarantee set with %s is rejected [W-300, W-301, W-302, W-303, W-304, W-305, W-129]', (_, set, octets, clause) => {
+    expect(guaranteeIssue(set)).toMatchObject({ clause, isCombination: true });
+    expect(rejection('HELLO', offering(octets))).toBe(`guarantee-combination ${clause}`);
+    expect(rejection('HELLO', `a7${V0}05a006${octets}`)).toBe(`guarantee-combination ${clause}`);
     const hello = { kind: 'HELLO', versions: [0], maxHeaderBytes: 1, maxTransfers: 1, capabilities: [], requiredCapabilities: [], guaranteesOffered: set } as const;
     expect(() => encodeHeader(hello)).toThrow(expect.objectContaining({ code: 'forbidden-combination', clause }) as WeidaEncodeError);
   });
@@ -64,7 +64,7 @@ describe('a guarantee set', () => {
   it('missing dimensions and empty guarantee sets mean core levels [W-297, W-298]', () => {
     expect(offered('a0')).toEqual({});
     expect(guaranteeIssue({})).toBeUndefined();
-    expect(beyondCore({ delivery: 0, acknowledgement: 1, ordering: 0, deduplication: 0, backpressure: 0, producerNaming: 0, controlIsolated: 0 })).toEqual({});
+    expect(withoutDefaults({ delivery: 0, acknowledgement: 1, ordering: 0, deduplication: 0, backpressure: 0, producerNaming: 0, controlIsolated: 0 })).toEqual({});
   });
 
   it('core levels are not written, but acknowledgement 0 is [W-299]', () => {
@@ -72,17 +72,17 @@ describe('a guarantee set', () => {
     const hello = { kind: 'HELLO', versions: [0], maxHeaderBytes: 16_384, maxTransfers: 1024, capabilities: [], requiredCapabilities: [], guaranteesOffered: set, guaranteesRequired: { acknowledgement: 0 } } as const;
     expect(toHex(encodeHeader(hello))).toBe(`a7${V0}05a301000401090106a10100`);
     // These dimensions have no core level that could be omitted.
-    expect(beyondCore({ acknowledgement: 3, durability: 0 })).toEqual({ acknowledgement: 3, durability: 0 });
+    expect(withoutDefaults({ acknowledgement: 3, durability: 0 })).toEqual({ acknowledgement: 3, durability: 0 });
   });
 
   it('guarantee set has ascending, unique and unsigned keys [W-177]', () => {
-    expect(refusal('HELLO', offering('a204010001'))).toBe('key-order W-161');
-    expect(refusal('HELLO', offering('a204010401'))).toBe('duplicate-key W-123');
-    expect(refusal('HELLO', offering('a1616101'))).toBe('key-type W-124');
-    expect(refusal('HELLO', offering('a12001'))).toBe('key-type W-124');
-    expect(refusal('HELLO', offering('bf0401ff'))).toBe('indefinite-length W-167');
-    expect(refusal('HELLO', offering('a10a81818181818181818100'))).toBe('too-deep W-158');
-    expect(refusal('HELLO', offering('bbffffffffffffffff'))).toBe('malformed W-121');
+    expect(rejection('HELLO', offering('a204010001'))).toBe('key-order W-161');
+    expect(rejection('HELLO', offering('a204010401'))).toBe('duplicate-key W-123');
+    expect(rejection('HELLO', offering('a1616101'))).toBe('key-type W-124');
+    expect(rejection('HELLO', offering('a12001'))).toBe('key-type W-124');
+    expect(rejection('HELLO', offering('bf0401ff'))).toBe('indefinite-length W-167');
+    expect(rejection('HELLO', offering('a10a81818181818181818100'))).toBe('too-deep W-158');
+    expect(rejection('HELLO', offering('bbffffffffffffffff'))).toBe('malformed W-121');
   });
 
   it('unknown keys in a guarantee set are skipped [W-178]', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { belongsToGroup, decodeFrame, decodeHeader, dispatch, encodeFrame, encodeLocalPreamble, encodePipeChunk, type Frame, FRAME_KINDS, FrameReader, type GuaranteeSet, hello, LocalPreambleReader, negotiate, PipeReader, ReorderBuffer, type StreamRole, TopicFilter, TopicFilterIndex, WeidaDecodeError, WeidaEncodeError } from '../src/index.js';
+import { belongsToGroup, decodeFrame, decodeHeader, dispatch, encodeFrame, encodeLocalPreamble, encodePipeChunk, type Frame, FRAME_KINDS, FrameReader, type GuaranteeSet, hello, decodeLocalPreamble, negotiate, PipeReader, ReorderBuffer, type StreamRole, TopicFilter, TopicFilterIndex, WeidaDecodeError, WeidaEncodeError } from '../src/index.js';
 import { arbitraryFrame } from './arbitraries.js';
 import { errorOf, hex, toHex, VECTORS, watchedReader } from './support.js';
 
@@ -199,9 +199,10 @@ describe('the codecs of local transports', () => {
   it('readers for local transports only throw errors of this package', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 1, max: 9 }), (octets, size) => {
-        for (const reader of [new PipeReader(), new LocalPreambleReader()]) {
+        const reader = new PipeReader();
+        for (const read of [(i: number) => reader.push(octets.subarray(i, i + size)), (i: number) => decodeLocalPreamble(octets.subarray(0, i + size))]) {
           try {
-            for (let i = 0; i < octets.length; i += size) if (reader.push(octets.subarray(i, i + size)) !== undefined && reader instanceof LocalPreambleReader) break;
+            for (let i = 0; i < octets.length; i += size) read(i);
           } catch (error) {
             expect(error).toBeInstanceOf(WeidaDecodeError);
           }
@@ -231,7 +232,7 @@ it('failed encoding does not affect the next one', () => {
 });
 
 describe('a mistake of the caller', () => {
-  const refused = (call: () => unknown): string => {
+  const rejected = (call: () => unknown): string => {
     try {
       call();
     } catch (error) {
@@ -249,11 +250,11 @@ describe('a mistake of the caller', () => {
         () => new FrameReader().push(other),
         () => decodeFrame(other),
         () => decodeHeader('DATA', other),
-        () => new LocalPreambleReader().push(other),
+        () => decodeLocalPreamble(other),
         () => new PipeReader().push(other),
         () => encodePipeChunk({ type: 'payload', bytes: other }),
       ]) {
-        expect(refused(call)).toBe('TypeError');
+        expect(rejected(call)).toBe('TypeError');
       }
     }
   });
@@ -273,13 +274,13 @@ describe('a mistake of the caller', () => {
 
   it('unknown kinds, roles, transfers and authorizations throw TypeError', () => {
     for (const name of ['', 'constructor', '__proto__', 'denied', null] as unknown as never[]) {
-      expect(refused(() => decodeHeader(name, frame.subarray(3)))).toBe('TypeError');
-      expect(refused(() => new FrameReader({ stream: name }))).toBe('TypeError');
-      expect(refused(() => encodeFrame({ kind: 'DATA' }, { stream: name }))).toBe('TypeError');
-      expect(refused(() => encodeLocalPreamble({ role: name, token: new Uint8Array(16) }))).toBe('TypeError');
-      expect(refused(() => dispatch(name, 'puller'))).toBe('TypeError');
-      expect(refused(() => dispatch('uni', name))).toBe('TypeError');
-      expect(refused(() => dispatch('uni', 'puller', { authorization: name }))).toBe('TypeError');
+      expect(rejected(() => decodeHeader(name, frame.subarray(3)))).toBe('TypeError');
+      expect(rejected(() => new FrameReader({ stream: name }))).toBe('TypeError');
+      expect(rejected(() => encodeFrame({ kind: 'DATA' }, { stream: name }))).toBe('TypeError');
+      expect(rejected(() => encodeLocalPreamble({ role: name, token: new Uint8Array(16) }))).toBe('TypeError');
+      expect(rejected(() => dispatch(name, 'puller'))).toBe('TypeError');
+      expect(rejected(() => dispatch('uni', name))).toBe('TypeError');
+      expect(rejected(() => dispatch('uni', 'puller', { authorization: name }))).toBe('TypeError');
     }
   });
 
@@ -296,15 +297,15 @@ describe('a mistake of the caller', () => {
     let reads = 0;
     const report = Object.defineProperty([2, 3], 1, { get: () => (reads++ === 0 ? 3 : 'zz') });
     expect(toHex(encodeFrame({ kind: 'DATA', reportId: 1, report }))).toBe('570107a209010a820203');
-    expect(refused(() => encodeFrame({ kind: 'DATA', reportId: Symbol('1') as never, report: [2] }))).toBe('invalid-field reportId W-125');
+    expect(rejected(() => encodeFrame({ kind: 'DATA', reportId: Symbol('1') as never, report: [2] }))).toBe('invalid-field reportId W-125');
   });
 
   it('guarantee sets accept bigints like numbers [W-299, W-303, W-305]', () => {
     const offering = (offered: object, required?: object): Frame => ({ ...hello(), guaranteesOffered: offered, guaranteesRequired: required as GuaranteeSet });
     expect(toHex(encodeFrame(offering({ delivery: 0n, acknowledgement: 1n })))).toBe(toHex(encodeFrame(hello())));
     expect(toHex(encodeFrame(offering({ ordering: 1n }, { ordering: 1n })))).toBe(toHex(encodeFrame(offering({ ordering: 1 }, { ordering: 1 }))));
-    expect(refused(() => encodeFrame(offering({ backpressure: 4n, ordering: 2n }, { backpressure: 4n })))).toBe('forbidden-combination guaranteesOffered.backpressure W-305');
-    expect(refused(() => encodeFrame(offering({ deduplication: 1n })))).toBe('forbidden-combination guaranteesOffered.dedupWindowMs W-303');
+    expect(rejected(() => encodeFrame(offering({ backpressure: 4n, ordering: 2n }, { backpressure: 4n })))).toBe('forbidden-combination guaranteesOffered.backpressure W-305');
+    expect(rejected(() => encodeFrame(offering({ deduplication: 1n })))).toBe('forbidden-combination guaranteesOffered.dedupWindowMs W-303');
     const plain = hello({ offered: { deduplication: 1, dedupWindowMs: 5, backpressure: 2 } });
     const big = hello({ offered: { deduplication: 1n, dedupWindowMs: 5n, backpressure: 2n } as never });
     expect(negotiate(big, plain)).toEqual(negotiate(plain, plain));
@@ -314,10 +315,10 @@ describe('a mistake of the caller', () => {
 
 describe('an error of a local layer', () => {
   it('readers for local transports throw the same error at every later call [W-028, W-054]', () => {
-    for (const reader of [new LocalPreambleReader(), new PipeReader()]) {
-      const first = errorOf(() => reader.push(hex('09')));
-      expect(errorOf(() => reader.push(hex('01')))).toBe(first);
-    }
+    const reader = new PipeReader();
+    const first = errorOf(() => reader.push(hex('09')));
+    expect(errorOf(() => reader.push(hex('01')))).toBe(first);
+    expect(errorOf(() => decodeLocalPreamble(hex('0901')))).toEqual(errorOf(() => decodeLocalPreamble(hex('09'))));
   });
 
   it('invalid tokens and peers without a user belong to no group [W-034, W-035]', () => {
@@ -330,7 +331,7 @@ describe('an error of a local layer', () => {
 });
 
 it('reorder buffer without limit releases many messages quickly, in order per scope', () => {
-  const buffer = new ReorderBuffer<number>({ maxHold: Infinity });
+  const buffer = new ReorderBuffer<number>({ maxWaiting: Infinity });
   buffer.push('s', 0, 0);
   for (let i = 2; i < 200_000; i++) buffer.push('s', i, i);
   expect(buffer.flush().length).toBe(199_998);

@@ -81,11 +81,8 @@ describe('the limits', () => {
   it('limits must be positive integers or Infinity', () => {
     for (const bad of [0, -1, 1.5, NaN, '5' as unknown as number]) {
       for (const make of [
-        () => new weida.Credit({ maxUnsettled: bad }),
         () => new weida.SubscriptionTable({ maxSubscriptions: bad }),
-        () => new weida.ReorderBuffer({ maxHold: bad === 0 ? -1 : bad }),
-        () => new weida.ReorderBuffer({ maxScopes: bad }),
-        () => new weida.DedupWindow({ windowMs: 1, maxEntries: bad }),
+        () => new weida.ReorderBuffer({ maxWaiting: bad === 0 ? -1 : bad }),
       ]) {
         expect(make).toThrow(RangeError);
       }

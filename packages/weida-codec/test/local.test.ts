@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { belongsToGroup, decodeFrame, encodeLocalPreamble, encodePipeChunk, FrameReader, GROUP_TOKEN_BYTES, LocalPreambleReader, PipeReader, type LocalGroup, type PipeEvent } from '../src/index.js';
-import { errorOf, feedings, hex, toHex } from './support.js';
+import { belongsToGroup, decodeFrame, encodeLocalPreamble, encodePipeChunk, FrameReader, GROUP_TOKEN_BYTES, decodeLocalPreamble, PipeReader, type LocalGroup, type PipeEvent } from '../src/index.js';
+import { errorOf, allSplits, hex, toHex } from './support.js';
 
 const TOKEN = hex('000102030405060708090a0b0c0d0e0f');
 
@@ -16,27 +16,20 @@ describe('a local preamble', () => {
 
   it('data after a local preamble is returned unchanged', () => {
     for (const preamble of [{ role: 'control' }, { role: 'transfer', token: TOKEN }, { role: 'reverse', token: TOKEN }] as const) {
-      for (const pieces of feedings(Uint8Array.of(...encodeLocalPreamble(preamble), 0x57, 0x01))) {
-        const reader = new LocalPreambleReader();
-        let found: unknown;
-        let rest = '';
+      for (const pieces of allSplits(Uint8Array.of(...encodeLocalPreamble(preamble), 0x57, 0x01))) {
+        let bytes = hex('');
         for (const piece of pieces) {
-          if (found !== undefined) rest += toHex(piece);
-          else {
-            const result = reader.push(piece);
-            if (result === undefined) continue;
-            found = result.preamble;
-            rest += toHex(result.rest);
-          }
+          bytes = Uint8Array.of(...bytes, ...piece);
+          const length = preamble.role === 'control' ? 1 : 17;
+          expect(decodeLocalPreamble(bytes)).toEqual(bytes.length < length ? undefined : { preamble, rest: bytes.slice(length) });
         }
-        expect([found, rest]).toEqual([preamble, '5701']);
-        expect(() => reader.push(hex('00'))).toThrow(TypeError);
+        expect(toHex(decodeLocalPreamble(bytes)!.rest)).toBe('5701');
       }
     }
   });
 
   it('unknown first byte of a local connection is rejected [W-028]', () => {
-    for (const octet of [0, 4, 0x57, 255]) expect(errorOf(() => new LocalPreambleReader().push(Uint8Array.of(octet)))).toMatchObject({ code: 'local-preamble', offset: 0 });
+    for (const octet of [0, 4, 0x57, 255]) expect(errorOf(() => decodeLocalPreamble(Uint8Array.of(octet)))).toMatchObject({ code: 'local-preamble', offset: 0 });
   });
 
   it('local preamble differs from the start of a QUIC stream [W-029]', () => {
@@ -99,7 +92,7 @@ describe('the chunks of a pipe', () => {
     expect(toHex(encodePipeChunk({ type: 'reset', code: 3 }))).toBe('020300000000000000');
     expect(toHex(encodePipeChunk({ type: 'reset', code: 2n ** 63n + 258n }))).toBe('020201000000000080');
     for (const code of [3, 7, 0xffff_ffff, 2 ** 40 + 5, 2n ** 63n + 258n, 2n ** 64n - 1n]) {
-      for (const pieces of feedings(encodePipeChunk({ type: 'reset', code }))) expect(joined(pieces)).toBe(` RESET ${code}`);
+      for (const pieces of allSplits(encodePipeChunk({ type: 'reset', code }))) expect(joined(pieces)).toBe(` RESET ${code}`);
     }
     const reader = new PipeReader();
     reader.push(hex('020300000000000000'));
@@ -114,7 +107,7 @@ describe('the chunks of a pipe', () => {
   it('payload that looks like a chunk is returned as payload [W-055, W-056]', () => {
     for (const bytes of ['01', '02', '0102', '020300000000000000', '00']) {
       const whole = encodePipeChunk({ type: 'payload', bytes: hex(bytes) });
-      for (const pieces of feedings(Uint8Array.of(...whole, 1))) expect(joined(pieces)).toBe(`${bytes} FIN`);
+      for (const pieces of allSplits(Uint8Array.of(...whole, 1))) expect(joined(pieces)).toBe(`${bytes} FIN`);
     }
   });
 
@@ -138,7 +131,7 @@ describe('the chunks of a pipe', () => {
   });
 
   it('chunks start after the preamble, and the group token is sent without a chunk [W-031, W-048]', () => {
-    const opened = new LocalPreambleReader().push(Uint8Array.of(...encodeLocalPreamble({ role: 'transfer', token: TOKEN }), ...encodePipeChunk({ type: 'fin' })));
+    const opened = decodeLocalPreamble(Uint8Array.of(...encodeLocalPreamble({ role: 'transfer', token: TOKEN }), ...encodePipeChunk({ type: 'fin' })));
     expect(new PipeReader().push(opened!.rest)).toEqual([{ type: 'fin' }]);
   });
 });

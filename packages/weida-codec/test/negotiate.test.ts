@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { APPLICATION_CODE, beyondCore, encodeFrame, FrameReader, guaranteeIssue, type GuaranteeSet, hello, type HelloFrame, negotiate, type Uint, WeidaEncodeError } from '../src/index.js';
+import { APPLICATION_CODE, withoutDefaults, encodeFrame, FrameReader, guaranteeIssue, type GuaranteeSet, hello, type HelloFrame, negotiate, type Uint, WeidaEncodeError } from '../src/index.js';
 import { arbitrarySet } from './arbitraries.js';
 
 const V0 = hello();
@@ -11,7 +11,7 @@ const anything = (offer: GuaranteeSet): GuaranteeSet => ({ acknowledgement: 0, b
 /** Returns the dimensions beyond core that two offers agree on, or why they do not agree. */
 function agreed(ours: GuaranteeSet, theirs: GuaranteeSet, theyRequire: GuaranteeSet = anything(theirs)): unknown {
   const outcome = negotiate(offering(ours), offering(theirs, theyRequire));
-  return outcome.ok ? beyondCore(outcome.guarantees) : `${outcome.reason} ${outcome.dimension ?? ''}`;
+  return outcome.ok ? withoutDefaults(outcome.guarantees) : `${outcome.reason} ${outcome.dimension ?? ''}`;
 }
 const versions = (ours: readonly Uint[], theirs: readonly Uint[]): unknown => {
   const outcome = negotiate({ ...V0, versions: ours }, { ...V0, versions: theirs });

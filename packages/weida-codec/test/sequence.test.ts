@@ -34,13 +34,13 @@ describe('sequence', () => {
   });
 
   it('gaps are found per scope, starting at the first number (OPEN-15) [W-222, W-400]', () => {
-    const buffer = new ReorderBuffer<null>({ maxHold: 0 });
+    const buffer = new ReorderBuffer<null>({ maxWaiting: 0 });
     const messages: [string, Uint][] = [['a', 7], ['a', 8], ['b', 0], ['a', 12], ['a', 10], ['a', 12], ['b', 1], ['b', 2n ** 60n]];
     expect(messages.map(([scope, sequence]) => buffer.push(scope, sequence, null)[0]!.missed)).toEqual([0, 0, 0, 3, 0, 0, 0, 2n ** 60n - 2n]);
   });
 
   it('receiver keeps 1024 scopes and forgets the one that was idle for longest [W-407]', () => {
-    const buffer = new ReorderBuffer<null>({ maxHold: 0 });
+    const buffer = new ReorderBuffer<null>({ maxWaiting: 0 });
     for (let i = 0; i < 1024; i++) buffer.push(`/${i}`, 0, null);
     buffer.push('/0', 1, null);
     buffer.push('/more', 0, null);
@@ -73,7 +73,7 @@ describe('reassembly', () => {
   });
 
   it('reorder buffer releases earlier and directly following messages together with the oldest', () => {
-    const buffer = new ReorderBuffer<string>({ maxHold: 3 });
+    const buffer = new ReorderBuffer<string>({ maxWaiting: 3 });
     buffer.push('s', 0, '0');
     for (const sequence of [5, 3, 6]) expect(buffer.push('s', sequence, `${sequence}`)).toEqual([]);
     expect(order(buffer.push('s', 9, '9'))).toEqual([['3', 'gap'], ['5', 'gap'], '6']);
@@ -83,11 +83,11 @@ describe('reassembly', () => {
 
   it('reorder buffer neither loses nor repeats messages, and keeps their order except for gaps', () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 0, max: 30 })), { maxLength: 60 }), fc.integer({ min: 1, max: 8 }), (messages, maxHold) => {
-        const buffer = new ReorderBuffer<number>({ maxHold });
+      fc.property(fc.array(fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 0, max: 30 })), { maxLength: 60 }), fc.integer({ min: 1, max: 8 }), (messages, maxWaiting) => {
+        const buffer = new ReorderBuffer<number>({ maxWaiting });
         const out = messages.flatMap(([scope, sequence], i) => {
           const released = buffer.push(scope, sequence, i);
-          expect(buffer.size).toBeLessThanOrEqual(maxHold);
+          expect(buffer.size).toBeLessThanOrEqual(maxWaiting);
           return released;
         });
         out.push(...buffer.flush());
@@ -98,9 +98,10 @@ describe('reassembly', () => {
   });
 
   it('reorder buffer releases the messages of a scope that it forgets [W-407]', () => {
-    const buffer = new ReorderBuffer<string>({ maxScopes: 1 });
+    const buffer = new ReorderBuffer<string>();
     buffer.push('a', 0, 'x');
     buffer.push('a', 2, 'w');
+    for (let i = 1; i < 1024; i++) buffer.push(`${i}`, 0, 'other');
     expect(order(buffer.push('b', 5, 'y'))).toEqual([['w', 'gap'], 'y']);
     expect(order(buffer.push('b', 9, 'z'))).toEqual([]);
   });
@@ -108,7 +109,7 @@ describe('reassembly', () => {
 
 describe('deduplication', () => {
   it('deduplication remembers 4096 identities and forgets the oldest [W-409]', () => {
-    const window = new DedupWindow({ windowMs: Infinity });
+    const window = new DedupWindow(Infinity);
     for (let i = 0; i < 4096; i++) expect(window.admit(`${i}`)).toBe(true);
     expect([window.admit('0'), window.size]).toEqual([false, 4096]);
     expect(window.admit('new')).toBe(true);
@@ -118,14 +119,14 @@ describe('deduplication', () => {
   it('deduplication remembers identities for the negotiated window', () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
-    const window = new DedupWindow({ windowMs: 100 });
+    const window = new DedupWindow(100);
     window.admit('a');
     vi.advanceTimersByTime(99);
     expect(window.admit('a')).toBe(false);
     vi.advanceTimersByTime(1);
     expect(window.admit('a')).toBe(true);
-    expect(() => new DedupWindow({ windowMs: -1 })).toThrow(RangeError);
-    expect(new DedupWindow({ windowMs: 0 }).admit('a')).toBe(true);
+    expect(() => new DedupWindow(-1)).toThrow(RangeError);
+    expect(new DedupWindow(0).admit('a')).toBe(true);
   });
 
   it('repeated delivery only means a possible duplicate [W-245, W-246]', () => {

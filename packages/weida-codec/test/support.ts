@@ -25,11 +25,11 @@ export function errorOf(call: () => unknown): WeidaDecodeError {
     if (error instanceof WeidaDecodeError) return error;
     throw error;
   }
-  throw new Error('nothing was refused');
+  throw new Error('nothing was rejected');
 }
 
 /** Returns `code clause` of the error for a stream with this header. */
-export function refusal(kind: Frame['kind'], header: string): string {
+export function rejection(kind: Frame['kind'], header: string): string {
   const { code, clause } = errorOf(() => decodeFrame(stream(kind, header)));
   return `${code} ${clause}`;
 }
@@ -95,7 +95,7 @@ export function readPieces(pieces: Iterable<Uint8Array>, options: WatchOptions &
 }
 
 /** All ways to split a stream: in one chunk, in two at each position, and byte by byte. */
-export function* feedings(octets: Uint8Array): Generator<Uint8Array[]> {
+export function* allSplits(octets: Uint8Array): Generator<Uint8Array[]> {
   yield [octets];
   for (let cut = 0; cut <= octets.length; cut++) yield [octets.subarray(0, cut), octets.subarray(cut)];
   yield Array.from(octets, (_, i) => octets.subarray(i, i + 1));

@@ -8,7 +8,7 @@ import { errorOf } from './support.js';
 const matches = (filter: string, ...topics: string[]): boolean[] => topics.map((topic) => TopicFilter.parse(filter).matches(topic));
 const all = (filter: string, ...topics: string[]): void => expect(matches(filter, ...topics)).toEqual(topics.map(() => true));
 const none = (filter: string, ...topics: string[]): void => expect(matches(filter, ...topics)).toEqual(topics.map(() => false));
-const refused = (filter: string): string => {
+const rejected = (filter: string): string => {
   const { code, clause, offset } = errorOf(() => TopicFilter.parse(filter));
   return `${code} ${offset} ${clause}`;
 };
@@ -71,7 +71,7 @@ describe('a topic filter', () => {
   });
 
   it('filter has no escape character [W-267]', () => {
-    for (const filter of ['\\*', '\\#', 'a.\\*', '%*']) expect(refused(filter)).toMatch(/^filter-wildcard/);
+    for (const filter of ['\\*', '\\#', 'a.\\*', '%*']) expect(rejected(filter)).toMatch(/^filter-wildcard/);
     all('\\', '\\');
     none('%2a', '*');
   });
@@ -111,7 +111,7 @@ describe('a topic filter', () => {
   });
 
   it('filter is rejected if * or # is not a whole segment, or # is not the last one', () => {
-    expect(['a*', '*a', 'a.b*', '**', 'a.**', 'a.*b', 'a.b*.c', 'é*'].map(refused)).toEqual([
+    expect(['a*', '*a', 'a.b*', '**', 'a.**', 'a.*b', 'a.b*.c', 'é*'].map(rejected)).toEqual([
       'filter-wildcard 1 W-275',
       'filter-wildcard 0 W-275',
       'filter-wildcard 3 W-275',
@@ -121,15 +121,15 @@ describe('a topic filter', () => {
       'filter-wildcard 3 W-275',
       'filter-wildcard 2 W-275',
     ]);
-    expect(['a#', '#a', 'a.#b', '##', '#*', 'a.##'].map(refused)).toEqual(['1', '0', '2', '0', '0', '2'].map((at) => `filter-wildcard ${at} W-276`));
-    expect(['#.a', 'a.#.b', '#.#', '#.', 'a.#.'].map(refused)).toEqual(['0', '2', '0', '0', '2'].map((at) => `filter-rest ${at} W-277`));
+    expect(['a#', '#a', 'a.#b', '##', '#*', 'a.##'].map(rejected)).toEqual(['1', '0', '2', '0', '0', '2'].map((at) => `filter-wildcard ${at} W-276`));
+    expect(['#.a', 'a.#.b', '#.#', '#.', 'a.#.'].map(rejected)).toEqual(['0', '2', '0', '0', '2'].map((at) => `filter-rest ${at} W-277`));
   });
 
   it('filter must be valid Unicode with at most 256 bytes', () => {
     expect(TopicFilter.parse('a'.repeat(256)).text).toHaveLength(256);
-    expect(refused('a'.repeat(257))).toBe('too-long 256 W-258');
-    expect(refused('é'.repeat(129))).toBe('too-long 256 W-258');
-    expect(refused('\ud800')).toBe('invalid-utf8 0 OPEN-1');
+    expect(rejected('a'.repeat(257))).toBe('too-long 256 W-258');
+    expect(rejected('é'.repeat(129))).toBe('too-long 256 W-258');
+    expect(rejected('\ud800')).toBe('invalid-utf8 0 OPEN-1');
     expect(String(TopicFilter.parse('a.*'))).toBe('a.*');
   });
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 
 import {
-  beyondCore,
+  withoutDefaults,
   decodeFrame,
   encodeFrame,
   encodeRecord,
-  LocalPreambleReader,
+  decodeLocalPreamble,
   negotiate,
   PipeReader,
   TopicFilter,
@@ -18,7 +18,7 @@ import {
   type PipeEvent,
   type StreamRole,
 } from '../src/index.js';
-import { errorOf, feedings, fieldsOf, hex, readPieces, toHex, VECTORS, type NegotiationResult, type Vector } from './support.js';
+import { errorOf, allSplits, fieldsOf, hex, readPieces, toHex, VECTORS, type NegotiationResult, type Vector } from './support.js';
 
 /** The start of a stream, for records without one. */
 const HEAD = '570603a10001';
@@ -29,7 +29,7 @@ const frameOf = (vector: Vector): Frame => ({ kind: vector.frame, ...fieldsOf(ve
 function expectRead(vector: Vector, payload = ''): void {
   const records = ofRecords(vector) ? ([vector.fields].flat() as CursorRecord[]) : [];
   const frame = ofRecords(vector) ? { kind: 'CURSOR', reportId: 1 } : frameOf(vector);
-  for (const pieces of feedings(octetsOf(vector))) expect(readPieces(pieces)).toStrictEqual({ frame, payload, records });
+  for (const pieces of allSplits(octetsOf(vector))) expect(readPieces(pieces)).toStrictEqual({ frame, payload, records });
 }
 
 describe('golden vectors', () => {
@@ -56,7 +56,7 @@ describe('invalid vectors', () => {
     const octets = octetsOf(vector);
     const whole = readPieces([octets], { fin: vector.fin ?? false });
     expect(whole.error).toBeDefined();
-    for (const pieces of feedings(octets)) expect(readPieces(pieces, { fin: vector.fin ?? false }).error).toBe(whole.error);
+    for (const pieces of allSplits(octets)) expect(readPieces(pieces, { fin: vector.fin ?? false }).error).toBe(whole.error);
   });
 
   it('decoder reports the violated clause', () => {
@@ -92,7 +92,7 @@ describe('answers that the specification leaves open', () => {
   it.each(VECTORS.open)('$name: $recommend', (vector) => {
     const octets = hex(vector.hex);
     const whole = readPieces([octets]);
-    for (const pieces of feedings(octets)) expect(readPieces(pieces)).toStrictEqual(whole);
+    for (const pieces of allSplits(octets)) expect(readPieces(pieces)).toStrictEqual(whole);
     expect(whole.error === undefined ? 'accept' : 'reject').toBe(vector.recommend.startsWith('reject') ? 'reject' : 'accept');
     expect(whole.payload).toBe('');
     if (vector.name === 'delivery-attempt-0') expect(whole.frame).toStrictEqual({ kind: 'DATA', endpoint: '/t', deliveryAttempt: 1 });
@@ -104,7 +104,7 @@ describe('the stream decides', () => {
   const ROLES: Record<string, StreamRole> = { uni: 'uni', 'bidi-initiating': 'initiating', 'bidi-reply': 'reply' };
 
   it.each(VECTORS.context)('$name: $outcome', ({ stream, hex: octets, outcome }) => {
-    for (const pieces of feedings(hex(octets))) {
+    for (const pieces of allSplits(hex(octets))) {
       const { error, frame } = readPieces(pieces, { stream: ROLES[stream]! });
       if (outcome === 'PROTOCOL_VIOLATION') expect(error).toMatch(/^(frame-not-allowed|missing-endpoint) /);
       else expect([error, frame]).toEqual([undefined, expect.anything()]);
@@ -132,7 +132,7 @@ describe('negotiation', () => {
 
   function expectOutcome(outcome: Negotiation, wanted: NegotiationResult): void {
     if (outcome.ok) {
-      expect([outcome.version, outcome.sendMaxHeaderBytes, beyondCore(outcome.guarantees)]).toEqual([wanted.version, wanted.send_max_header_bytes, fieldsOf(wanted.guarantees)]);
+      expect([outcome.version, outcome.sendMaxHeaderBytes, withoutDefaults(outcome.guarantees)]).toEqual([wanted.version, wanted.send_max_header_bytes, fieldsOf(wanted.guarantees)]);
       return;
     }
     const [, kind, dimension] = /^(incomparable|requirement not reached):? (\w+)$/.exec(wanted.reason ?? '') ?? [];
@@ -155,13 +155,14 @@ describe('negotiation', () => {
 
 describe('local transports', () => {
   function readPreamble(pieces: Uint8Array[]): unknown {
-    const reader = new LocalPreambleReader();
+    let received = '';
     let rest = '';
     let preamble: Record<string, unknown> | undefined;
     for (const piece of pieces) {
       if (preamble !== undefined) rest += toHex(piece);
       else {
-        const found = reader.push(piece);
+        received += toHex(piece);
+        const found = decodeLocalPreamble(hex(received));
         if (found === undefined) continue;
         preamble = { ...found.preamble, ...('token' in found.preamble && { token: toHex(found.preamble.token) }) };
         rest += toHex(found.rest);
@@ -188,7 +189,7 @@ describe('local transports', () => {
   }
 
   it.each(VECTORS.local)('$layer $name: $verdict', ({ layer, hex: octets, parsed, verdict }) => {
-    for (const pieces of feedings(hex(octets))) {
+    for (const pieces of allSplits(hex(octets))) {
       if (layer === 'local-preamble') expect(readPreamble(pieces)).toEqual(verdict === 'incomplete' ? 'incomplete' : [parsed, '']);
       else expect(readPipe(pieces)).toEqual(verdict === 'reject' ? 'pipe-chunk' : parsed);
     }

@@ -1,18 +1,42 @@
 import { type Authorization, type CreditFrame, dispatch, type Registration, type SubscriptionFrame, SubscriptionTable } from '@aepkit/weida-codec';
 
-import { ByteBudget } from './byte-budget.js';
 import { fromWire, toWeidaError, WeidaError } from './errors.js';
-import { type CommonOptions, type Limits } from './options.js';
+import type { Authorize, Settings } from './options.js';
 import { checkPath } from './payload.js';
 import { answer, type Session, type SessionHandler, type Transfer } from './session.js';
-import { type PeerIdentity } from './transport/link.js';
 
-/** A pattern at a path of a server. */
+/** A stored message counts as this many bytes more than it has, so that tiny ones cannot fill the memory (weida §10). */
+export const MESSAGE_OVERHEAD_BYTES = 1024;
+
+/** Limits the bytes that a queue or a subscriber keeps in memory. */
+export class ByteBudget {
+  usedBytes = 0;
+  readonly #maxBytes: number;
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
+  }
+
+  /** Counts the bytes if they fit. Returns whether they did. */
+  tryTake(bytes: number): boolean {
+    if (this.usedBytes + bytes > this.#maxBytes) return false;
+    this.usedBytes += bytes;
+    return true;
+  }
+
+  release(bytes: number): void {
+    this.usedBytes -= bytes;
+  }
+}
+
+/** The handler at a path of a server. Its pattern says what it does: reply to requests, pull messages, publish, or act as a queue. */
 export interface Endpoint {
   readonly pattern: NonNullable<Registration>;
+  /** A message for this path has started to arrive. */
   onTransfer?(transfer: Transfer): void;
-  /** The subscriptions, credit or free streams of a client have changed, or it has left. */
+  /** A client may be able to take more messages, or has left. */
   onChange?(client: Client): void;
+  /** The server has closed. */
   onClose?(): void;
 }
 
@@ -20,29 +44,24 @@ export interface Endpoint {
 export interface Client {
   readonly session: Session;
   readonly subscriptions: SubscriptionTable;
-  /** Counts the publications that it has not taken yet. */
+  /** Counts the bytes of publications that it has not taken yet. */
   readonly buffer: ByteBudget;
   /** Paths at which it has a subscription. */
   readonly paths: Set<string>;
 }
 
-/** Decides whether a user may use a path. `hidden` answers as if the path did not exist. `user` is `undefined` for `weida+inproc://`. */
-export type Authorize = (user: Pick<PeerIdentity, 'uid' | 'gid'> | undefined, path: string) => Authorization;
-
 /** The paths of a server and their subscribers. Passes each frame to its endpoint (weida §6.4, §9.4). */
 export class Endpoints implements SessionHandler {
-  readonly limits: Limits;
-  readonly onError: CommonOptions['onError'];
+  readonly settings: Settings;
   readonly #authorize: Authorize | undefined;
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #clients = new Map<Session, Client>();
   readonly #subscribers = new Map<string, Set<Client>>();
   #isClosed = false;
 
-  constructor(limits: Limits, authorize: Authorize | undefined, onError: CommonOptions['onError']) {
-    this.limits = limits;
-    this.#authorize = authorize;
-    this.onError = onError;
+  constructor(settings: Settings) {
+    this.settings = settings;
+    this.#authorize = settings.options.authorize;
   }
 
   /** Throws unless a path is valid and free. */
@@ -78,20 +97,21 @@ export class Endpoints implements SessionHandler {
     if (decision.action === 'accept') endpoint?.onTransfer?.(transfer);
     else {
       answer(transfer, decision.reply, decision.code);
-      // A socket cannot tell the sender, so this is the only trace (OPEN-27).
-      if (decision.reply === undefined) this.onError?.(fromWire('application', decision.code, `dropped a message for ${path}: the path does not take it from this sender`));
+      // On a socket, a path that never replies cannot inform the sender. So report the loss on this side (OPEN-27).
+      const message = `dropped a message for ${path}: the path does not take it from this sender. Check its pattern and the option authorize`;
+      if (decision.reply === undefined) this.settings.options.onError?.(fromWire('application', decision.code, message));
     }
   }
 
   onSubscription(session: Session, frame: SubscriptionFrame | CreditFrame): void {
     const { endpoint: path, filter } = frame;
     if (frame.kind !== 'UNSUBSCRIBE' && this.#authorization(session, path) !== 'allowed') return;
-    const client = this.#clients.get(session) ?? { session, subscriptions: new SubscriptionTable(this.limits), buffer: new ByteBudget(this.limits.subscriberBufferBytes), paths: new Set() };
+    const client = this.#clients.get(session) ?? { session, subscriptions: new SubscriptionTable(this.settings), buffer: new ByteBudget(this.settings.subscriberBufferBytes), paths: new Set() };
     this.#clients.set(session, client);
     if (frame.kind === 'CREDIT') client.subscriptions.grant(path, filter, frame.limit);
     else if (frame.kind === 'UNSUBSCRIBE') client.subscriptions.unsubscribe(path, filter);
     else if (client.subscriptions.subscribe(path, filter) === 'limit-exceeded') {
-      session.link.close(new WeidaError('limit-exceeded', `closed a connection with more than ${this.limits.maxSubscriptions} filters. Use fewer, or raise maxSubscriptions`));
+      session.link.close(new WeidaError('limit-exceeded', `closed a connection with more than ${this.settings.maxSubscriptions} filters. Use fewer, or raise maxSubscriptions`));
     }
     this.#update(client, path);
   }
@@ -103,7 +123,7 @@ export class Endpoints implements SessionHandler {
   }
 
   onEnd(session: Session, reason: WeidaError): void {
-    if (reason.code !== 'shutdown') this.onError?.(reason);
+    if (reason.code !== 'shutdown') this.settings.options.onError?.(reason);
     const client = this.#clients.get(session);
     if (client === undefined) return;
     this.#clients.delete(session);
@@ -124,14 +144,14 @@ export class Endpoints implements SessionHandler {
     this.#endpoints.get(path)?.onChange?.(client);
   }
 
-  /** Any other result than `allowed`, and any error, denies access. The pid is left out on purpose (weida §9.4). */
+  /** Any other result than `allowed`, and any error, denies access. `authorize` gets no process id, because those are reused (weida §9.4). */
   #authorization({ link: { identity } }: Session, path: string): Authorization {
     if (this.#authorize === undefined) return 'allowed';
     try {
       const result = this.#authorize(identity && { uid: identity.uid, gid: identity.gid }, path);
       return result === 'allowed' || result === 'hidden' ? result : 'rejected';
     } catch (error) {
-      this.onError?.(toWeidaError(error));
+      this.settings.options.onError?.(toWeidaError(error));
       return 'rejected';
     }
   }

@@ -29,7 +29,7 @@ const MESSAGES = {
 export class WeidaError extends Error {
   override readonly name = 'WeidaError';
   readonly code: WeidaErrorCode;
-  /** The number that the other side sent in an ERROR frame, a reset, a stop or a close. */
+  /** The number that the other side sent for this error, if it sent one. */
   readonly wireCode: Uint | undefined;
   /** True if the message was sent but no complete answer came. The server may have processed it, so a retry can repeat its effect. */
   readonly indeterminate: boolean;
@@ -42,24 +42,24 @@ export class WeidaError extends Error {
   }
 }
 
-/** An error, or only its code. The end of a stream is rarely reported, and creating an error takes time. */
+/** An error, or only its code. Streams store the code, because creating an error takes time and most are never thrown. */
 export type Failure = WeidaError | WeidaErrorCode;
 
 /** Returns the error of a failure. */
 export const errorOf = (failure: Failure): WeidaError => (typeof failure === 'string' ? new WeidaError(failure) : failure);
 
-/** Numbers in a close, reset or stop, and numbers in an ERROR frame. */
+/** The protocol has two sets of numbers: `application` to abort a stream or a connection, and `frame` for an ERROR in place of a reply. */
 const WIRE_CODES: Readonly<Record<'application' | 'frame', Readonly<Record<string, number>>>> = { application: APPLICATION_CODE, frame: ERROR_CODE };
 
 /** Returns the name that the codec has for a code: `noReply` for `no-reply`. */
 const codecName = (code: WeidaErrorCode): string => code.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
-/** Returns the number that stands for an error in a close, reset or stop. */
+/** Returns the number to send when this error aborts a stream or a connection. */
 export const applicationCodeOf = (error: WeidaError): number => WIRE_CODES.application[codecName(error.code)] ?? APPLICATION_CODE.canceled;
 
 /** Creates the error for a number from the other side. An unknown number is a general failure (weida §6.3). */
-export function fromWire(space: 'application' | 'frame', wireCode: Uint, message?: string): WeidaError {
-  const code = (Object.keys(MESSAGES) as WeidaErrorCode[]).find((each) => WIRE_CODES[space][codecName(each)] === wireCode);
+export function fromWire(set: 'application' | 'frame', wireCode: Uint, message?: string): WeidaError {
+  const code = (Object.keys(MESSAGES) as WeidaErrorCode[]).find((each) => WIRE_CODES[set][codecName(each)] === wireCode);
   return new WeidaError(code ?? 'internal', message, { wireCode });
 }
 
@@ -68,7 +68,8 @@ export function toWeidaError(cause: unknown): WeidaError {
   if (cause instanceof WeidaError) return cause;
   if (cause instanceof WeidaEncodeError) return new WeidaError('invalid-argument', cause.message, { cause });
   if (cause instanceof WeidaDecodeError) {
-    return new WeidaError(cause.scope === 'connection' ? 'protocol-violation' : 'connection-lost', `the other side sent invalid data: ${cause.message}`, { cause });
+    const code = cause.scope === 'connection' ? 'protocol-violation' : 'connection-lost';
+    return new WeidaError(code, `the other side sent invalid data: ${cause.message}. Check that it speaks weida 0`, { cause });
   }
   return new WeidaError('internal', cause instanceof Error ? cause.message : String(cause), { cause });
 }

@@ -2,8 +2,8 @@ import { Wakeup } from '@aepkit/envelope/internal';
 import { APPLICATION_CODE } from '@aepkit/weida-codec';
 
 import { WeidaError } from './errors.js';
-import { type Message } from './message.js';
-import { type Limits } from './options.js';
+import type { Message } from './message.js';
+import type { Settings } from './options.js';
 import { answer, type Transfer } from './session.js';
 import { Semaphore } from './waiting.js';
 
@@ -13,23 +13,29 @@ export interface Messages<M = Message> extends AsyncIterableIterator<M, undefine
   close(): void;
 }
 
-/** Messages that wait for the application. Beyond `endpointQueue`, their streams stay open, which slows their senders down (weida §10). */
+/**
+ * Messages that wait for the application. The option `endpointQueue` limits their number. The streams of further messages stay open, which
+ * slows their senders down (weida §10).
+ */
 export class Inbox<M> implements Messages<M> {
-  readonly #places: Semaphore;
+  readonly #slots: Semaphore;
   readonly #toMessage: (transfer: Transfer) => M;
   readonly #onClose: () => void;
   readonly #queue: Transfer[] = [];
   readonly #changed = new Wakeup();
+  /** The source has ended. Queued messages can still be read. */
   #isEnded = false;
+  /** The application has stopped reading. */
   #isClosed = false;
   #error: WeidaError | undefined;
 
-  constructor(limits: Limits, toMessage: (transfer: Transfer) => M, onClose: () => void) {
-    this.#places = new Semaphore(limits.endpointQueue);
+  constructor(settings: Settings, toMessage: (transfer: Transfer) => M, onClose: () => void) {
+    this.#slots = new Semaphore(settings.endpointQueue);
     this.#toMessage = toMessage;
     this.#onClose = onClose;
   }
 
+  /** Queues an incoming message as soon as there is space. */
   add(transfer: Transfer): void {
     const { stream, session } = transfer;
     if (this.#isClosed) {
@@ -37,10 +43,11 @@ export class Inbox<M> implements Messages<M> {
       return;
     }
     let isQueued = false;
-    const stopWaiting = this.#places.acquire(() => {
+    const stopWaiting = this.#slots.acquire(() => {
       isQueued = true;
       this.#queue.push(transfer);
       this.#changed.wake();
+      // The end of our direction tells the sender that we have taken the message.
       stream.endWriting();
     });
     stream.onClose(() => {
@@ -85,7 +92,7 @@ export class Inbox<M> implements Messages<M> {
 
   #take(): Transfer | undefined {
     const transfer = this.#queue.shift();
-    if (transfer !== undefined) this.#places.release();
+    if (transfer !== undefined) this.#slots.release();
     return transfer;
   }
 }

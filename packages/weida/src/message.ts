@@ -2,8 +2,8 @@ import { after, checkLimit, systemTimers } from '@aepkit/envelope/internal';
 import { APPLICATION_CODE, type DataFrame, type TraceContext, traceContext } from '@aepkit/weida-codec';
 
 import { asIndeterminate, WeidaError } from './errors.js';
-import { type Transfer } from './session.js';
-import { type PeerIdentity } from './transport/link.js';
+import type { Transfer } from './session.js';
+import type { PeerIdentity } from './transport/link.js';
 
 const DEFAULT_MAX_BYTES = 1_048_576;
 
@@ -18,7 +18,7 @@ export interface ReadOptions {
  * reading throws a {@link WeidaError}.
  */
 export class Message implements AsyncIterable<Uint8Array> {
-  /** All header fields, such as `contentType`. They are claims of the sender. */
+  /** All header fields, such as `contentType`. The sender has set them, so they can be untrue. */
   readonly header: DataFrame;
   /** The topic, or an empty string. */
   readonly topic: string;
@@ -28,7 +28,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   readonly missed: number;
   protected readonly transfer: Transfer;
   protected bytesRead = 0;
-  #isUsed = false;
+  #hasReader = false;
 
   constructor(transfer: Transfer) {
     this.transfer = transfer;
@@ -39,9 +39,9 @@ export class Message implements AsyncIterable<Uint8Array> {
     // A large payload that nobody reads would occupy its stream for ever.
     if (!transfer.stream.isReadEnded) {
       const discardIfUnused = (): void => {
-        if (!this.#isUsed) this.discard();
+        if (!this.#hasReader) this.discard();
       };
-      transfer.stream.onClose(after(systemTimers, transfer.session.limits.idleTimeoutMs, discardIfUnused));
+      transfer.stream.onClose(after(systemTimers, transfer.session.link.settings.idleTimeoutMs, discardIfUnused));
     }
   }
 
@@ -77,6 +77,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   discard(): void {
     const { stream } = this.transfer;
     if (stream.role === 'reply') stream.cancel();
+    // If the whole payload has arrived, the sender has nothing to stop.
     else stream.stop(stream.isReadEnded ? undefined : APPLICATION_CODE.rejected);
   }
 
@@ -87,6 +88,7 @@ export class Message implements AsyncIterable<Uint8Array> {
     try {
       for (; chunk !== undefined; chunk = await this.#next()) yield chunk;
     } finally {
+      // The loop was left before the end.
       if (chunk !== undefined) this.discard();
     }
   }
@@ -97,10 +99,10 @@ export class Message implements AsyncIterable<Uint8Array> {
     this.#startReading();
     let whole = stream.readNow() ?? Buffer.alloc(0);
     this.bytesRead = whole.length;
-    const cancelTimer = stream.isReadEnded ? undefined : stream.abortAfter(session.limits.idleTimeoutMs);
+    const cancelTimer = stream.isReadEnded ? undefined : stream.abortAfter(session.link.settings.idleTimeoutMs);
     try {
       checkLength(this.bytesRead);
-      if (stream.isReadCompletely) return whole;
+      if (stream.isFullyRead) return whole;
       for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {
         checkLength(this.bytesRead);
         // One growing buffer, because a list of tiny chunks would take far more memory than their bytes.
@@ -117,8 +119,8 @@ export class Message implements AsyncIterable<Uint8Array> {
   }
 
   #startReading(): void {
-    if (this.#isUsed) throw new WeidaError('invalid-argument', 'a payload can be read only once. Keep the first result');
-    this.#isUsed = true;
+    if (this.#hasReader) throw new WeidaError('invalid-argument', 'a payload can be read only once. Keep the first result');
+    this.#hasReader = true;
   }
 
   async #next(): Promise<Uint8Array | undefined> {
@@ -126,11 +128,12 @@ export class Message implements AsyncIterable<Uint8Array> {
     try {
       const chunk = await stream.read();
       this.bytesRead += chunk?.length ?? 0;
-      // The announced length never overrules a FIN (weida §6.2). Without chunks, it is the only sign that a sender has died.
+      // The announced length is only a hint (weida §6.2). But `plain` framing has no end marker, so there it is the only sign of a dead sender.
       if (chunk === undefined && stream.isEndUncertain && this.bytesRead < (this.header.contentLen ?? 0)) throw new WeidaError('connection-lost');
       return chunk;
     } catch (cause) {
-      const error = session.check(cause);
+      const error = session.handleReadError(cause);
+      // If a reply breaks off, the server may still have processed the request.
       throw stream.role === 'reply' ? asIndeterminate(error) : error;
     }
   }

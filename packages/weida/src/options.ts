@@ -1,7 +1,7 @@
 import { checkInteger, resolveLimits } from '@aepkit/envelope/internal';
-import { BACKPRESSURE, type ConnectionLimits, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, type GuaranteeSet, ORDERING, type RuntimeLimits } from '@aepkit/weida-codec';
+import { type Authorization, BACKPRESSURE, type ConnectionLimits, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, type GuaranteeSet, type HelloOptions, ORDERING, type RuntimeLimits } from '@aepkit/weida-codec';
 
-import { type WeidaError } from './errors.js';
+import type { WeidaError } from './errors.js';
 
 type ConnectionLimit = 'maxHeaderBytes' | 'maxHeaderStreams' | 'headerTimeoutMs' | 'helloTimeoutMs' | 'idleTimeoutMs' | 'maxLocalStreams';
 type PatternLimit = 'maxSubscriptions' | 'subscriberBufferBytes' | 'maxParkedReverse' | 'endpointQueue';
@@ -17,19 +17,56 @@ export interface CommonOptions extends Partial<Limits> {
   readonly onError?: ((error: WeidaError) => void) | undefined;
 }
 
+/** Decides whether a user may use a path. `hidden` answers as if the path did not exist. `user` is `undefined` for `weida+inproc://`. */
+export type Authorize = (user: { readonly uid: number; readonly gid: number } | undefined, path: string) => Authorization;
+
+/** Options of `serve`. */
+export interface ServeOptions extends CommonOptions {
+  /** Default: every user who can open the socket may use every path. */
+  readonly authorize?: Authorize | undefined;
+  /** Permissions of the socket file. Default: `0o600`, only its owner can connect. */
+  readonly socketMode?: number | undefined;
+}
+
+/** A change of the connection for one path or subscription. `disconnected` also reports each failed attempt. */
+export type Status = { readonly type: 'connected'; readonly path: string } | { readonly type: 'disconnected'; readonly path: string; readonly error: WeidaError };
+
+/** Options of `connect`. */
+export interface ConnectOptions extends CommonOptions {
+  /** If false, calls fail instead of waiting for the server, and a subscription ends with its connection. Default: true. */
+  readonly reconnect?: boolean | undefined;
+  /** Numbers pushes and publications. `detect` sets `message.missed`. `reassemble` also restores their order. Default: no numbers. */
+  readonly ordering?: 'detect' | 'reassemble' | undefined;
+  /** The user that the server of a Unix socket must run as. Default: any user. */
+  readonly serverUid?: number | undefined;
+  /** `plain` is for old servers that do not mark the end of a payload. It cannot always tell a cut payload from a whole one. Default: `chunks`. */
+  readonly framing?: 'chunks' | 'plain' | undefined;
+  /** Called when a connection starts or ends. It must not throw. */
+  readonly onStatus?: ((status: Status) => void) | undefined;
+}
+
+/** Everything that a server or client was started with: its checked limits, its guarantees, and the other options. */
+export interface Settings extends Limits {
+  /** The guarantees that this side announces when a connection starts. */
+  readonly guarantees: Pick<HelloOptions, 'offered' | 'required'>;
+  readonly options: ServeOptions & ConnectOptions;
+}
+
 const ORDERINGS = { none: ORDERING.none, detect: ORDERING.perProducerDetect, reassemble: ORDERING.perProducerReassemble };
 
 /** Default time for a call and for `drain`, in milliseconds. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 
-/** Returns the limits with their defaults. Throws `RangeError` for an invalid one. */
-export function limitsOf(options: Partial<Limits>): Limits {
-  const { maxParkedReverse, ...others } = options;
+/** Returns the settings, with a default for each missing limit. Throws `RangeError` for an invalid limit. */
+export function settingsOf(options: Settings['options'], guarantees: Settings['guarantees']): Settings {
+  // This is the only limit that can be 0, so it has its own check.
+  const { maxParkedReverse: wanted, ...others } = options;
   const limits = resolveLimits(others, { ...DEFAULT_CONNECTION_LIMITS, ...DEFAULT_RUNTIME_LIMITS });
   checkInteger('maxHeaderBytes', limits.maxHeaderBytes, 1, 2 ** 30);
-  // One stream must remain for SUBSCRIBE.
-  const maxParked = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;
-  return { ...limits, maxParkedReverse: checkInteger('maxParkedReverse', maxParkedReverse ?? Math.min(limits.maxParkedReverse, maxParked), 0, maxParked) };
+  // The sockets that a subscriber opens in advance ("parks") count as streams. One stream must remain for SUBSCRIBE.
+  const most = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;
+  const maxParkedReverse = checkInteger('maxParkedReverse', wanted ?? Math.min(limits.maxParkedReverse, most), 0, most);
+  return { ...limits, maxParkedReverse, guarantees, options };
 }
 
 /** Returns the guarantees that a side offers. Throws `RangeError` for an invalid ordering. */

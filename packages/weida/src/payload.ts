@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { type Agreed, type DataFrame, encodeFrame, type Frame } from '@aepkit/weida-codec';
 
 import { ignoreError, toWeidaError, WeidaError } from './errors.js';
-import { type Stream } from './transport/stream.js';
+import type { Stream } from './transport/stream.js';
 
 /** Large payloads are written in pieces of this size, so that the idle timeout sees their progress. */
 const PIECE_BYTES = 65_536;
@@ -50,7 +50,10 @@ function toJson(value: unknown): Uint8Array {
   }
 }
 
-/** Encodes a frame. Throws `invalid-argument` if a field is invalid, or too large for the peer. */
+/**
+ * Encodes a frame as the "head" of a stream: all bytes before the payload. Throws `invalid-argument` if a field is invalid, or too large
+ * for the limit `agreed` with the peer.
+ */
 export function encodeHead(frame: Frame, agreed?: Agreed): Uint8Array {
   try {
     return encodeFrame(frame, { agreed });
@@ -73,25 +76,25 @@ export async function* piecesOf(body: Outgoing['body']): AsyncGenerator<Uint8Arr
   }
 }
 
-/** Writes an encoded header, its body and FIN. If that fails, resets the stream, so that the part is never read as the whole. */
-export async function writeTransfer(stream: Stream, head: Uint8Array, body: Outgoing['body'], timeoutMs?: number): Promise<void> {
+/** Writes a whole message and ends the stream. If that fails, it aborts the stream, so that a part is never read as the whole. */
+export async function writeTransfer(stream: Stream, head: Uint8Array, body: Outgoing['body']): Promise<void> {
   try {
-    if (!isStreamed(body) && body.length <= PIECE_BYTES) await stream.write([head, body], true, timeoutMs);
-    // The source may be silent when the stream fails.
-    else await Promise.race([writePieces(stream, head, body, timeoutMs), stream.failed().then((error) => Promise.reject(error))]);
+    if (!isStreamed(body) && body.length <= PIECE_BYTES) await stream.write([head, body], 'fin');
+    // Also watch the stream, because it can fail while we wait for the next piece of the source.
+    else await Promise.race([writePieces(stream, head, body), stream.failed().then((error) => Promise.reject(error))]);
   } catch (cause) {
     const error = toWeidaError(cause);
     if (body instanceof Readable) body.destroy();
-    // If the other side has stopped the stream, its answer may still arrive.
+    // If the other side has declined the payload, its answer may still arrive. Then give up only our direction.
     if (stream.failure === undefined) stream.cancel(error);
     else stream.reset();
     throw error;
   }
 }
 
-async function writePieces(stream: Stream, head: Uint8Array, body: Outgoing['body'], timeoutMs?: number): Promise<void> {
+async function writePieces(stream: Stream, head: Uint8Array, body: Outgoing['body']): Promise<void> {
   // If this fails, the next write does too. The loop must start anyway, because only leaving it closes the source.
-  await stream.write([head], false, timeoutMs).catch(ignoreError);
-  for await (const piece of piecesOf(body)) await stream.write([piece], false, timeoutMs);
-  await stream.write([], true, timeoutMs);
+  await stream.write([head], 'more').catch(ignoreError);
+  for await (const piece of piecesOf(body)) await stream.write([piece], 'more');
+  await stream.write([], 'fin');
 }

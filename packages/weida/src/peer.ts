@@ -1,15 +1,16 @@
 import { checkDuration, MAX_TIMER_MS } from '@aepkit/envelope/internal';
-import { type CursorRecord, type DataFrame } from '@aepkit/weida-codec';
+import type { CursorRecord, DataFrame } from '@aepkit/weida-codec';
 
-import { type ConnectOptions, Dialer, type Target } from './dialer.js';
+import { Dialer } from './dialer.js';
 import { asIndeterminate, errorOf, ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { Message } from './message.js';
-import { DEFAULT_TIMEOUT_MS, guaranteesOf, limitsOf } from './options.js';
+import { type ConnectOptions, DEFAULT_TIMEOUT_MS, guaranteesOf, settingsOf } from './options.js';
 import { checkPath, encodeHead, isStreamed, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
-import { type Session } from './session.js';
+import type { Session } from './session.js';
 import { Subscriber, type SubscriberOptions, type Subscription } from './subscription.js';
 import { transportOf } from './transport/address.js';
-import { type Stream } from './transport/stream.js';
+import type { Transport } from './transport/link.js';
+import type { Stream } from './transport/stream.js';
 import { Cancellation, Condition, onAbort } from './waiting.js';
 
 /** Maximum number of unfinished calls for one path. */
@@ -28,13 +29,17 @@ export interface CallOptions extends Readonly<Metadata> {
 
 /** Options of a push. */
 export interface PushOptions extends CallOptions {
-  /** Asks a queue to report these levels (weida §6.7). The push then lasts until the report ends. Unix sockets cannot carry such a report. */
+  /**
+   * Asks a queue to report when the message reaches these levels: 2 is accepted, and 5 is processed (weida §6.7). The push then lasts until
+   * the report ends. Unix sockets cannot carry such a report.
+   */
   readonly report?: { readonly levels: readonly number[]; readonly onRecord: (record: CursorRecord) => void } | undefined;
 }
 
 /** The connection for the calls to one path. */
 interface Route {
   readonly dialer: Dialer;
+  /** The calls that wait for a stream, or whose stream is open. */
   readonly calls: Set<Cancellation>;
   /** Closes the connection if it is not used. */
   readonly idleTimer: NodeJS.Timeout;
@@ -56,25 +61,26 @@ interface Call {
  */
 export function connect(address: string, options: ConnectOptions = {}): Peer {
   if (![undefined, 'chunks', 'plain'].includes(options.framing)) throw new RangeError('framing must be chunks or plain');
-  return new Peer({ transport: transportOf(address), limits: limitsOf(options), guarantees: guaranteesOf(options, options.ordering), options });
+  const guarantees = guaranteesOf(options, options.ordering);
+  return new Peer(transportOf(address, settingsOf(options, { offered: guarantees, required: guarantees })));
 }
 
-/** The connecting side. It never sends a message twice. Its calls throw {@link WeidaError}. */
+/** A client of one server. It never sends a message twice. Its calls throw {@link WeidaError}. */
 export class Peer implements AsyncDisposable {
-  readonly #target: Target;
+  readonly #transport: Transport;
   readonly #routes = new Map<string, Route>();
   readonly #subscriptions = new Set<Dialer>();
   readonly #changed = new Condition();
   #isClosing = false;
 
-  constructor(target: Target) {
-    this.#target = target;
+  constructor(transport: Transport) {
+    this.#transport = transport;
   }
 
   /** Sends a request. Resolves when the reply starts, which can be before a streamed request has ended (weida §9.1). */
   request(path: string, payload: Payload = '', options: CallOptions = {}): Promise<Message> {
-    return this.#call('bidi', path, payload, options, async ({ session, stream, header, upload }) => {
-      // If the upload fails, the reply direction has the reason.
+    return this.#call(path, payload, options, async ({ session, stream, header, upload }) => {
+      // If the upload fails, reading the reply reports the reason.
       upload(encodeHead(header, session.agreed)).catch(ignoreError);
       if (await stream.hasAnswer()) return new Message(await session.readReply(stream));
       const silence = `the connection ended without a reply. Check that the server still runs and that ${path} takes requests`;
@@ -87,11 +93,11 @@ export class Peer implements AsyncDisposable {
    * A later rejection goes to `onError`. Waits while the server is not reading.
    */
   push(path: string, payload: Payload, options: PushOptions = {}): Promise<void> {
-    return this.#call('uni', path, payload, options, async (call) => {
+    return this.#call(path, payload, options, async (call) => {
       if (options.report !== undefined) return pushWithReport(call, options.report);
       const { session, stream, header, upload } = call;
       await upload(session.encodeNumbered(header));
-      session.taken(stream).catch((error: unknown) => this.#target.options.onError?.(toWeidaError(error)));
+      session.untilTaken(stream).catch((error: unknown) => this.#transport.settings.options.onError?.(toWeidaError(error)));
     });
   }
 
@@ -103,7 +109,7 @@ export class Peer implements AsyncDisposable {
   /** @internal For `consume`. */
   addSubscriber<M>(options: SubscriberOptions<M>): Subscription<M> {
     this.#checkOpen();
-    const subscriber = new Subscriber(this.#target, options);
+    const subscriber = new Subscriber(this.#transport, options);
     this.#subscriptions.add(subscriber.dialer);
     void subscriber.finished.then(() => this.#subscriptions.delete(subscriber.dialer));
     return subscriber;
@@ -125,13 +131,14 @@ export class Peer implements AsyncDisposable {
       await dialer.drain(0);
       return isDone;
     };
-    const results = await Promise.all([...[...this.#routes.values()].map(drainRoute), ...[...this.#subscriptions].map((dialer) => dialer.drain(timeoutMs))]);
-    return results.every(Boolean);
+    const routes = Array.from(this.#routes.values(), drainRoute);
+    const subscriptions = Array.from(this.#subscriptions, (dialer) => dialer.drain(timeoutMs));
+    return (await Promise.all([...routes, ...subscriptions])).every(Boolean);
   }
 
   /** Drains for at most `shutdownTimeoutMs`. Afterwards, nothing keeps the process alive. */
   async close(): Promise<void> {
-    await this.drain(this.#target.limits.shutdownTimeoutMs);
+    await this.drain(this.#transport.settings.shutdownTimeoutMs);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -139,14 +146,17 @@ export class Peer implements AsyncDisposable {
   }
 
   /** Opens a stream and runs a call on it, with its timeout and signal. */
-  async #call<T>(kind: 'uni' | 'bidi', path: string, payload: Payload, options: CallOptions, run: (call: Call) => Promise<T>): Promise<T> {
+  async #call<T>(path: string, payload: Payload, options: CallOptions, run: (call: Call) => Promise<T>): Promise<T> {
     const timeoutMs = checkDuration('timeoutMs', options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
     const { header, body } = toOutgoing(path, payload, options);
-    const { dialer, calls, idleTimer } = this.#route(path);
+    this.#checkOpen();
+    const { dialer, calls, idleTimer } = this.#routes.get(path) ?? this.#addRoute(path);
+    if (calls.size >= MAX_CALLS) throw new WeidaError('limit-exceeded', `${MAX_CALLS} calls to ${path} are unfinished. Await some before you start more`);
     const cancellation = new Cancellation();
-    let isUploading = false;
+    // The default timeout does not count a streamed upload, and starts again after it.
+    let isTimerPaused = false;
     const timer = setTimeout(() => {
-      if (isUploading || timeoutMs === Infinity) return;
+      if (isTimerPaused || timeoutMs === Infinity) return;
       const advice = dialer.lastError?.message ?? 'check the server, or allow more time';
       cancellation.cancel(new WeidaError('timeout', `the call to ${path} took more than ${timeoutMs} ms: ${advice}`, { cause: dialer.lastError }));
     }, Math.min(timeoutMs, MAX_TIMER_MS));
@@ -160,14 +170,14 @@ export class Peer implements AsyncDisposable {
     calls.add(cancellation);
     let opened: Stream | undefined;
     try {
-      const { session, stream } = await dialer.open(kind, cancellation);
+      const { session, stream } = await dialer.open(cancellation);
       opened = stream;
       cancellation.onCancel((error) => stream.cancel(error));
       const upload = async (head: Uint8Array): Promise<void> => {
-        isUploading = isStreamed(body) && options.timeoutMs === undefined;
+        isTimerPaused = isStreamed(body) && options.timeoutMs === undefined;
         await writeTransfer(stream, head, body).finally(() => {
-          if (isUploading) timer.refresh();
-          isUploading = false;
+          if (isTimerPaused) timer.refresh();
+          isTimerPaused = false;
         });
       };
       return await run({ session, stream, header, cancellation, upload });
@@ -176,16 +186,10 @@ export class Peer implements AsyncDisposable {
       throw toWeidaError(cause);
     } finally {
       clearTimeout(timer);
+      // The call counts until its stream closes, because the caller may still read the reply.
       if (opened === undefined) forget();
       else opened.onClose(forget);
     }
-  }
-
-  #route(path: string): Route {
-    this.#checkOpen();
-    const route = this.#routes.get(path) ?? this.#addRoute(path);
-    if (route.calls.size >= MAX_CALLS) throw new WeidaError('limit-exceeded', `${MAX_CALLS} calls to ${path} are unfinished. Await some before you start more`);
-    return route;
   }
 
   #addRoute(path: string): Route {
@@ -195,8 +199,8 @@ export class Peer implements AsyncDisposable {
       this.#routes.delete(path);
       void route.dialer.drain(0);
     };
-    const idleTimer = setTimeout(closeIfUnused, Math.min(this.#target.limits.idleTimeoutMs, MAX_TIMER_MS)).unref();
-    const route: Route = { dialer: new Dialer(this.#target, path), calls: new Set(), idleTimer };
+    const idleTimer = setTimeout(closeIfUnused, Math.min(this.#transport.settings.idleTimeoutMs, MAX_TIMER_MS)).unref();
+    const route: Route = { dialer: new Dialer(this.#transport, path), calls: new Set(), idleTimer };
     this.#routes.set(path, route);
     return route;
   }
@@ -209,13 +213,13 @@ export class Peer implements AsyncDisposable {
 async function pushWithReport({ session, stream, header, cancellation, upload }: Call, { levels, onRecord }: NonNullable<PushOptions['report']>): Promise<void> {
   if (!session.link.canServerReport) throw new WeidaError('unsupported', 'a Unix socket cannot carry a report to the client. Use request() to get a confirmation');
   const ended = Promise.withResolvers<WeidaError | undefined>();
-  const order = session.orderReport(levels, { onRecord, onEnd: ended.resolve });
+  const reportFields = session.requestReport(levels, { onRecord, onEnd: ended.resolve });
   try {
-    await upload(session.encodeNumbered({ ...header, ...order }));
-    await session.taken(stream);
+    await upload(session.encodeNumbered({ ...header, ...reportFields }));
+    await session.untilTaken(stream);
     const error = await cancellation.race(ended.promise).catch(toWeidaError);
     if (error !== undefined) throw asIndeterminate(error);
   } finally {
-    session.endReport(order.reportId);
+    session.endReport(reportFields.reportId);
   }
 }

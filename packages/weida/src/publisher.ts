@@ -1,14 +1,13 @@
 import { setImmediate } from 'node:timers/promises';
 
-import { checkDuration } from '@aepkit/envelope/internal';
+import { checkDuration, serial } from '@aepkit/envelope/internal';
 import { BACKPRESSURE, type DataFrame, SequenceCounter, sequenceScope } from '@aepkit/weida-codec';
 
-import { MESSAGE_OVERHEAD_BYTES } from './byte-budget.js';
-import { type Client, type Endpoints } from './endpoints.js';
+import { type Client, type Endpoints, MESSAGE_OVERHEAD_BYTES } from './endpoints.js';
 import { ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { encodeHead, isStreamed, type Metadata, type Payload, piecesOf, toOutgoing, writeTransfer } from './payload.js';
-import { type Session } from './session.js';
-import { type Stream } from './transport/stream.js';
+import type { Session } from './session.js';
+import type { Next, Stream } from './transport/stream.js';
 import { Condition } from './waiting.js';
 
 const DEFAULT_READY_TIMEOUT_MS = 1000;
@@ -18,25 +17,25 @@ const MIN_PIECE_BYTES = 256;
 /** One subscriber's copy of a message. */
 interface Copy {
   readonly client: Client;
+  /** The encoded header. */
   readonly head: Uint8Array;
-}
-
-/** A copy that waits for a free stream. */
-interface Unsent {
-  readonly copy: Copy;
   readonly body: Uint8Array;
-  /** Its part of `subscriberBufferBytes`. */
-  readonly bytes: number;
 }
 
-/** Sends each message to all subscribers whose filter matches. A subscriber that cannot take its copy loses it (weida §9.5). */
+/** Returns the part of `subscriberBufferBytes` that an unsent copy takes. */
+const bytesOf = ({ head, body }: Copy): number => MESSAGE_OVERHEAD_BYTES + head.length + body.length;
+
+/**
+ * Sends each message to all subscribers whose filter matches. Each copy needs a free stream of its subscriber, and space in its buffer.
+ * Otherwise, that subscriber loses the copy (weida §9.5).
+ */
 export class Publisher {
   readonly #endpoints: Endpoints;
   readonly #path: string;
   readonly #counter = new SequenceCounter();
   readonly #changed = new Condition();
   /** With `coalesce`: the newest unsent message of each subscriber, by topic. */
-  readonly #unsent = new Map<Client, Map<string, Unsent>>();
+  readonly #unsent = new Map<Client, Map<string, Copy>>();
   readonly #remove: () => void;
   #dropped = 0;
   #isClosed = false;
@@ -44,7 +43,7 @@ export class Publisher {
   constructor(endpoints: Endpoints, path: string) {
     this.#endpoints = endpoints;
     this.#path = path;
-    this.#remove = endpoints.add(path, { pattern: 'publisher', onChange: (client) => this.#update(client), onClose: () => this.close() });
+    this.#remove = endpoints.add(path, { pattern: 'publisher', onChange: (client) => this.#sendUnsent(client), onClose: () => this.close() });
   }
 
   /** Number of subscribed connections. */
@@ -65,12 +64,11 @@ export class Publisher {
   publish(topic: string, payload: Payload, metadata?: Omit<Metadata, 'topic'>): number {
     const { header, body } = toOutgoing(this.#path, payload, { ...metadata, topic });
     if (isStreamed(body)) throw new WeidaError('invalid-argument', 'publish() takes a whole payload. Use stream() for an async iterable');
-    const max = this.#endpoints.limits.subscriberBufferBytes;
+    const max = this.#endpoints.settings.subscriberBufferBytes;
     if (body.length > max) throw new WeidaError('too-large', `the payload has more than ${max} bytes. Use stream(), or raise subscriberBufferBytes`);
     // The caller may reuse its memory when we return.
-    const bytes = Buffer.from(body);
-    const copies = this.#copiesOf(header);
-    const taken = copies.filter((copy) => this.#send(copy, bytes) || this.#keep(copy, topic, bytes)).length;
+    const copies = this.#copiesOf(header, Buffer.from(body));
+    const taken = copies.filter((copy) => this.#send(copy) || this.#keep(copy, topic)).length;
     this.#dropped += copies.length - taken;
     return taken;
   }
@@ -81,26 +79,23 @@ export class Publisher {
     const copies = this.#copiesOf(header).flatMap(({ client, head }) => {
       const stream = this.#open(client, 0);
       if (stream === undefined) this.#dropped++;
-      return stream === undefined ? [] : { stream, head, buffer: client.buffer, writes: Promise.resolve() };
+      return stream === undefined ? [] : { stream, head, buffer: client.buffer, inOrder: serial() };
     });
-    const append = (copy: (typeof copies)[number], parts: Uint8Array[], size: number): void => {
-      if (copy.stream.isClosed || !copy.buffer.tryTake(size)) copy.stream.cancel();
-      else {
-        copy.writes = copy.writes
-          .then(() => copy.stream.write(parts, parts.length === 0))
-          .catch(() => copy.stream.cancel())
-          .finally(() => copy.buffer.release(size));
-      }
+    // Queues a write, which takes `size` bytes of the subscriber's buffer until it is done.
+    const append = ({ stream, buffer, inOrder }: (typeof copies)[number], parts: Uint8Array[], size: number, next: Next): void => {
+      const write = (): Promise<void> => stream.write(parts, next).catch(() => stream.cancel());
+      if (stream.isClosed || !buffer.tryTake(size)) stream.cancel();
+      else void inOrder(write).then(() => buffer.release(size));
     };
     try {
-      for (const copy of copies) append(copy, [copy.head], 0);
+      for (const copy of copies) append(copy, [copy.head], 0, 'more');
       for await (const piece of piecesOf(body)) {
         const bytes = Buffer.from(piece);
-        for (const copy of copies) append(copy, [bytes], Math.max(bytes.length, MIN_PIECE_BYTES));
+        for (const copy of copies) append(copy, [bytes], Math.max(bytes.length, MIN_PIECE_BYTES), 'more');
         // Let the sockets work, even if the source never waits.
         await setImmediate();
       }
-      for (const copy of copies) append(copy, [], 0);
+      for (const copy of copies) append(copy, [], 0, 'fin');
     } catch (error) {
       for (const copy of copies) copy.stream.cancel();
       throw toWeidaError(error);
@@ -128,11 +123,11 @@ export class Publisher {
   close(): void {
     this.#isClosed = true;
     this.#remove();
-    for (const client of this.#unsent.keys()) this.#update(client);
+    for (const client of this.#unsent.keys()) this.#sendUnsent(client);
   }
 
-  /** Returns a copy for each matching subscriber that accepts its header. */
-  #copiesOf(header: DataFrame): Copy[] {
+  /** Returns a copy for each matching subscriber that accepts its header. A streamed message has no `body` yet. */
+  #copiesOf(header: DataFrame, body: Uint8Array = new Uint8Array()): Copy[] {
     if (this.#isClosed) throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
     const plain = encodeHead(header);
     const numbered = this.#counter.use(sequenceScope(header), (sequence) => encodeHead({ ...header, sequence }));
@@ -140,9 +135,9 @@ export class Publisher {
     for (const client of this.#endpoints.subscribersOf(this.#path)) {
       if (client.subscriptions.match(this.#path, header.topic ?? '').length === 0) continue;
       // An older message must never follow this one.
-      if (this.#unsent.has(client)) this.#update(client);
+      if (this.#unsent.has(client)) this.#sendUnsent(client);
       const head = client.session.isNumbered ? numbered : plain;
-      if (fitsPeer(head, client.session)) copies.push({ client, head });
+      if (fitsPeer(head, client.session)) copies.push({ client, head, body });
       else this.#dropped++;
     }
     return copies;
@@ -159,40 +154,40 @@ export class Publisher {
   }
 
   /** Sends a copy. Returns false if the subscriber cannot take it now. */
-  #send({ client, head }: Copy, body: Uint8Array): boolean {
+  #send({ client, head, body }: Copy): boolean {
     const stream = this.#open(client, body.length);
     if (stream !== undefined) writeTransfer(stream, head, body).catch(ignoreError);
     return stream !== undefined;
   }
 
-  /** Keeps a copy for later, if coalescing was negotiated and it fits. Returns whether it did. */
-  #keep(copy: Copy, topic: string, body: Uint8Array): boolean {
+  /** Keeps a copy for later, if both sides have set `coalesce` and it fits. Returns whether it did. */
+  #keep(copy: Copy, topic: string): boolean {
     const { client } = copy;
     if (client.session.agreed?.guarantees.backpressure !== BACKPRESSURE.coalesce) return false;
-    const unsent = this.#unsent.get(client) ?? new Map<string, Unsent>();
-    const bytes = MESSAGE_OVERHEAD_BYTES + copy.head.length + body.length;
-    if (!client.buffer.tryTake(bytes - (unsent.get(topic)?.bytes ?? 0))) return false;
-    if (unsent.has(topic)) this.#dropped++;
+    const unsent = this.#unsent.get(client) ?? new Map<string, Copy>();
+    const older = unsent.get(topic);
+    if (!client.buffer.tryTake(bytesOf(copy) - (older === undefined ? 0 : bytesOf(older)))) return false;
+    if (older !== undefined) this.#dropped++;
     // The new message takes the place of the old one, so that a busy topic still gets its turn.
-    this.#unsent.set(client, unsent.set(topic, { copy, body, bytes }));
+    this.#unsent.set(client, unsent.set(topic, copy));
     return true;
   }
 
   /** Sends the unsent messages that a subscriber can take now. Drops them if either side has left. */
-  #update(client: Client): void {
+  #sendUnsent(client: Client): void {
     const isGone = this.#isClosed || !client.paths.has(this.#path);
-    for (const [topic, { copy, body, bytes }] of this.#unsent.get(client) ?? []) {
+    for (const [topic, copy] of this.#unsent.get(client) ?? []) {
       if (!isGone && !client.session.link.canOpen) break;
       this.#unsent.get(client)?.delete(topic);
-      client.buffer.release(bytes);
-      if (isGone || !this.#send(copy, body)) this.#dropped++;
+      client.buffer.release(bytesOf(copy));
+      if (isGone || !this.#send(copy)) this.#dropped++;
     }
     if (isGone) this.#unsent.delete(client);
     this.#changed.notify();
   }
 }
 
-/** Returns whether a peer accepts the header of an encoded frame. The preamble has three bytes, or four from a length of 64. */
+/** Returns whether a peer accepts the header of an encoded frame. Three bytes precede a header below 64 bytes, and four a longer one. */
 function fitsPeer(head: Uint8Array, { agreed }: Session): boolean {
-  return head.length - (head.length < 67 ? 3 : 4) <= (agreed?.sendMaxHeaderBytes ?? 0);
+  return head.length - (head.length < 3 + 64 ? 3 : 4) <= (agreed?.sendMaxHeaderBytes ?? 0);
 }

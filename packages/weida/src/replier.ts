@@ -5,7 +5,7 @@ import { Message } from './message.js';
 import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
 import { answer, type Transfer } from './session.js';
 
-/** Keeps the reason for a rejection within the 1024 bytes of an ERROR frame. */
+/** Maximum length of the reason for a rejection. Each unit of a string takes up to 3 bytes, and an ERROR frame allows 1024. */
 const MAX_REASON_LENGTH = 300;
 /** Errors that the requester has caused, so it learns the reason. */
 const REJECTIONS: readonly WeidaErrorCode[] = ['rejected', 'too-large', 'invalid-payload'];
@@ -42,13 +42,14 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
     }
     const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
     await writeTransfer(stream, encodeHead(header, session.agreed), body);
+    // Discard any part of the request that the handler has not read.
     stream.stop();
   } catch (cause) {
     answerError(transfer, cause);
   }
 }
 
-/** Answers a request with the ERROR frame for a thrown value. Details of other errors than rejections stay on the server. */
+/** Answers a request with the ERROR frame for a thrown value. The requester gets the message of a rejection, but of no other error. */
 export function answerError(transfer: Transfer, cause: unknown): void {
   const error = toWeidaError(cause);
   if (REJECTIONS.includes(error.code)) {

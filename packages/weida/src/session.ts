@@ -1,17 +1,19 @@
+// Each stream starts with a frame. HELLO starts the connection, and both sides then agree on limits and guarantees. DATA is a message.
+// SUBSCRIBE, UNSUBSCRIBE and CREDIT say which messages a client wants, and how many. CURSOR is a report: a series of records that say which
+// "levels" a message has reached at its receiver, such as accepted or processed.
 import { after, systemTimers } from '@aepkit/envelope/internal';
-import { type Agreed, APPLICATION_CODE, type CreditFrame, Cursor, type CursorRecord, type DataFrame, encodeFrame, type ErrorFrame, type Frame, type FrameEvent, FrameReader, hello, type HelloFrame, type HelloOptions, negotiate, ORDERING, type Released, ReorderBuffer, SequenceCounter, sequenceScope, type SubscriptionFrame, type Uint } from '@aepkit/weida-codec';
+import { type Agreed, APPLICATION_CODE, type CreditFrame, Cursor, type CursorRecord, type DataFrame, encodeFrame, type ErrorFrame, type Frame, type FrameEvent, FrameReader, hello, type HelloFrame, negotiate, ORDERING, type Released, ReorderBuffer, SequenceCounter, sequenceScope, type SubscriptionFrame, type Uint } from '@aepkit/weida-codec';
 
 import { asIndeterminate, errorOf, fromWire, ignoreError, toWeidaError, WeidaError } from './errors.js';
-import { type CommonOptions, type Limits } from './options.js';
 import { encodeHead } from './payload.js';
-import { type Link } from './transport/link.js';
-import { type Stream } from './transport/stream.js';
+import type { Link } from './transport/link.js';
+import type { Stream } from './transport/stream.js';
 import { Semaphore } from './waiting.js';
 
 /** A message waits this long for missing earlier ones, in milliseconds. A dropped publication never arrives. */
 const REORDER_WAIT_MS = 1000;
 
-/** A DATA stream whose header was read. */
+/** An incoming message whose header was read. Its payload follows on the stream. */
 export interface Transfer {
   readonly session: Session;
   readonly stream: Stream;
@@ -24,9 +26,9 @@ export interface Transfer {
 export interface SessionHandler {
   onTransfer(transfer: Transfer): void;
   onSubscription?(session: Session, frame: SubscriptionFrame | CreditFrame): void;
+  /** The link may have a free stream again. */
   onCapacity?(session: Session): void;
   onEnd?(session: Session, reason: WeidaError): void;
-  readonly onError: CommonOptions['onError'];
 }
 
 /** Events of a report that this side has requested. */
@@ -36,6 +38,7 @@ export interface ReportHandler {
   onEnd(error?: WeidaError): void;
 }
 
+/** The start of a stream. `reader` can continue with the bytes after `events`. */
 interface Head {
   readonly frame: Frame;
   readonly reader: FrameReader;
@@ -43,18 +46,18 @@ interface Head {
   readonly events: readonly FrameEvent[];
 }
 
-/** The protocol on one link, the same for both sides: HELLO, headers, ordering and reports. */
+/** The protocol on one connection (link). Client and server use the same class. */
 export class Session {
   readonly link: Link;
-  readonly limits: Limits;
   /** Resolves when the negotiation has succeeded. */
   readonly ready: Promise<unknown>;
   readonly #ended = Promise.withResolvers<WeidaError>();
   /** Resolves when the link has ended. */
   readonly ended: Promise<WeidaError> = this.#ended.promise;
+  /** The result of the negotiation, after it has succeeded. */
   agreed: Agreed | undefined;
   readonly #handler: SessionHandler;
-  readonly #hello: HelloFrame;
+  readonly #ourHello: HelloFrame;
   readonly #negotiated = Promise.withResolvers<Agreed>();
   readonly #headerSlots: Semaphore;
   /** The open reports that this side has requested, by id. */
@@ -65,19 +68,18 @@ export class Session {
   #reorder = new ReorderBuffer<Transfer>();
   #lastReportId = 0;
 
-  constructor(link: Link, limits: Limits, guarantees: Pick<HelloOptions, 'offered' | 'required'>, handler: SessionHandler) {
-    const ours = hello({ ...guarantees, maxHeaderBytes: limits.maxHeaderBytes });
+  constructor(link: Link, handler: SessionHandler) {
+    const { settings } = link;
+    this.#ourHello = hello({ ...settings.guarantees, maxHeaderBytes: settings.maxHeaderBytes });
     this.link = link;
-    this.limits = limits;
     this.ready = this.#negotiated.promise;
     this.ready.catch(ignoreError);
     this.#handler = handler;
-    this.#hello = ours;
-    this.#headerSlots = new Semaphore(limits.maxHeaderStreams);
-    this.#cancelHelloTimer = after(systemTimers, limits.helloTimeoutMs, () => {
+    this.#headerSlots = new Semaphore(settings.maxHeaderStreams);
+    this.#cancelHelloTimer = after(systemTimers, settings.helloTimeoutMs, () => {
       link.close(new WeidaError('negotiation-failed', 'the other side sent no HELLO within helloTimeoutMs. Check that it speaks weida and is not full', { cause: 'timeout' }));
     });
-    link.start({ onStream: (stream) => void this.#accept(stream), onCapacity: () => handler.onCapacity?.(this), onEnd: (reason) => this.#end(reason) }, encodeFrame(ours));
+    link.start({ onStream: (stream) => void this.#accept(stream), onCapacity: () => handler.onCapacity?.(this), onEnd: (reason) => this.#end(reason) }, encodeFrame(this.#ourHello));
   }
 
   /** Whether one-way transfers carry sequence numbers. */
@@ -94,18 +96,18 @@ export class Session {
   /** Sends a frame without payload. Resolves when the other side has closed the stream, so it has read the frame. */
   async send(frame: SubscriptionFrame | CreditFrame): Promise<void> {
     const head = encodeHead(frame, this.agreed);
-    await this.finish(await this.link.open('uni'), [head]);
+    await this.finish(await this.link.open(), [head]);
   }
 
   /** Writes the end of a one-way stream, and waits until the other side has taken it. */
   async finish(stream: Stream, parts: readonly Uint8Array[]): Promise<void> {
-    stream.abortAfter(this.limits.idleTimeoutMs);
-    await stream.write(parts, true).catch(() => stream.reset());
-    await this.taken(stream);
+    stream.abortAfter(this.link.settings.idleTimeoutMs);
+    await stream.write(parts, 'fin').catch(() => stream.reset());
+    await this.untilTaken(stream);
   }
 
   /** Waits until the other side closes a one-way stream. Throws if it is known to have rejected or lost the transfer. */
-  async taken(stream: Stream): Promise<void> {
+  async untilTaken(stream: Stream): Promise<void> {
     try {
       if (await stream.hasAnswer()) await this.readReply(stream);
       else if (stream.failure !== undefined) throw errorOf(stream.failure);
@@ -117,14 +119,14 @@ export class Session {
   /** Reads the header of a reply. Throws for an ERROR frame. */
   async readReply(stream: Stream): Promise<Transfer> {
     const head = await this.#readHead(stream).catch((error: unknown) => {
-      throw asIndeterminate(this.check(error));
+      throw asIndeterminate(this.handleReadError(error));
     });
     if (head.frame.kind === 'ERROR') throw fromWire('frame', head.frame.code, head.frame.message);
     return { session: this, stream, header: head.frame as DataFrame };
   }
 
   /** Requests a report of levels in any order. Returns the fields for the DATA header, whose encoder checks them. */
-  orderReport(levels: readonly Uint[], handler: ReportHandler): { reportId: number; report: readonly Uint[] } {
+  requestReport(levels: readonly Uint[], handler: ReportHandler): { reportId: number; report: readonly Uint[] } {
     const report = [...new Set(levels)].sort((a, b) => (a < b ? -1 : 1));
     const reportId = ++this.#lastReportId;
     this.#reports.set(reportId, { ...handler, cursor: new Cursor(report) });
@@ -139,23 +141,24 @@ export class Session {
   }
 
   /** Converts an error from reading a stream. Closes the link if the other side broke the protocol (weida §3.2). */
-  check(cause: unknown): WeidaError {
+  handleReadError(cause: unknown): WeidaError {
     const error = toWeidaError(cause);
     if (error.code === 'protocol-violation') this.link.close(error);
     return error;
   }
 
-  /** Reports an error that no call can throw. */
+  /** Reports an error that no call can throw. Skips the error that ended the link, because all its streams fail with that. */
   warn(error: WeidaError): void {
-    if (error !== this.link.endReason) this.#handler.onError?.(error);
+    if (error !== this.link.endReason) this.link.settings.options.onError?.(error);
   }
 
+  /** Handles a stream that the other side has opened. The `control` stream carries its HELLO. */
   async #accept(stream: Stream): Promise<void> {
     try {
-      const head = await (stream.role === 'control' ? this.#readHead(stream) : this.#readHeadInTurn(stream));
+      const head = await (stream.role === 'control' ? this.#readHead(stream) : this.#readHeadWhenAllowed(stream));
       const { frame } = head;
       if (frame.kind === 'DATA') {
-        this.#order({ session: this, stream, header: frame });
+        this.#deliverInOrder({ session: this, stream, header: frame });
         return;
       }
       if (frame.kind === 'HELLO') this.#negotiate(frame);
@@ -164,14 +167,14 @@ export class Session {
       stream.stop();
       stream.endWriting();
     } catch (cause) {
-      const error = this.check(cause);
+      const error = this.handleReadError(cause);
       stream.abort(error);
       if (error.code !== 'canceled' && stream.role !== 'control') this.warn(error);
     }
   }
 
-  /** Parks a stream until HELLO has arrived (weida §2.2), and while `maxHeaderStreams` other headers are being read. */
-  async #readHeadInTurn(stream: Stream): Promise<Head> {
+  /** Reads a header after HELLO has arrived (weida §2.2). Waits while `maxHeaderStreams` other headers are being read. */
+  async #readHeadWhenAllowed(stream: Stream): Promise<Head> {
     if (this.agreed === undefined) await this.ready;
     if (!this.#headerSlots.tryAcquire()) await this.#headerSlots.wait();
     try {
@@ -185,9 +188,10 @@ export class Session {
   }
 
   async #readHead(stream: Stream): Promise<Head> {
-    const reader = new FrameReader({ stream: stream.role, maxHeaderBytes: this.limits.maxHeaderBytes });
-    const tooSlow = (): WeidaError => new WeidaError('timeout', 'the other side did not complete a header within headerTimeoutMs');
-    const cancelTimer = stream.isReadEnded || stream.role === 'control' ? undefined : stream.abortAfter(this.limits.headerTimeoutMs, tooSlow);
+    const reader = new FrameReader({ stream: stream.role, maxHeaderBytes: this.link.settings.maxHeaderBytes });
+    const tooSlow = (): WeidaError => new WeidaError('timeout', 'the other side did not complete a header in time. Check its load, or raise headerTimeoutMs');
+    // An ended stream cannot make us wait, and HELLO has its own timer.
+    const cancelTimer = stream.isReadEnded || stream.role === 'control' ? undefined : stream.abortAfter(this.link.settings.headerTimeoutMs, tooSlow);
     for (;;) {
       const chunk = stream.readNow() ?? (await stream.read(Infinity));
       // Without a complete header, `end` throws.
@@ -202,11 +206,11 @@ export class Session {
 
   #negotiate(theirs: HelloFrame): void {
     // Only the control stream can carry a HELLO, so there is no second one.
-    const outcome = negotiate(this.#hello, theirs);
+    const outcome = negotiate(this.#ourHello, theirs);
     this.#cancelHelloTimer();
     if (outcome.ok) {
       this.agreed = outcome;
-      if (outcome.guarantees.ordering === ORDERING.perProducerDetect) this.#reorder = new ReorderBuffer({ maxHold: 0 });
+      if (outcome.guarantees.ordering === ORDERING.perProducerDetect) this.#reorder = new ReorderBuffer({ maxWaiting: 0 });
       this.#negotiated.resolve(outcome);
     } else {
       const reason = `${outcome.reason} ${outcome.dimension ?? ''}`.trim();
@@ -214,6 +218,7 @@ export class Session {
     }
   }
 
+  /** Passes the records of a report to its handler. Declines a report that this side has not requested. */
   async #readReport(stream: Stream, reportId: Uint, { reader, events }: Head): Promise<void> {
     const cursor = this.#reports.get(reportId)?.cursor;
     if (cursor === undefined) {
@@ -233,12 +238,12 @@ export class Session {
       reader.end();
       this.endReport(reportId);
     } catch (error) {
-      this.endReport(reportId, this.check(error));
+      this.endReport(reportId, this.handleReadError(error));
     }
   }
 
   /** Passes a transfer on, in the order of its sequence number if that was negotiated. */
-  #order(transfer: Transfer): void {
+  #deliverInOrder(transfer: Transfer): void {
     const { header } = transfer;
     if (header.sequence === undefined || !this.isNumbered) this.#handler.onTransfer(transfer);
     else this.#release(this.#reorder.push(sequenceScope(header), header.sequence, transfer));
@@ -264,12 +269,12 @@ export class Session {
   }
 }
 
-/** Ends our side of an incoming transfer, with a frame if one is given. Discards any unread payload. */
+/** Ends our side of an incoming transfer, with a frame if one is given. Discards any unread payload, with `stopCode` as the reason. */
 export function answer({ session, stream }: Transfer, frame?: DataFrame | ErrorFrame, stopCode?: number): void {
   stream.stop(stopCode);
   const write = async (): Promise<void> => {
     if (frame === undefined) stream.endWriting();
-    else await stream.write([encodeHead(frame, session.agreed)], true);
+    else await stream.write([encodeHead(frame, session.agreed)], 'fin');
   };
   write().catch(() => stream.cancel());
 }

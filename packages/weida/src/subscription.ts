@@ -1,11 +1,10 @@
-import { type SubscriptionFrame } from '@aepkit/weida-codec';
-
-import { Dialer, type Target } from './dialer.js';
+import { Dialer } from './dialer.js';
 import { ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { Inbox, type Messages } from './inbox.js';
-import { type Message } from './message.js';
+import type { Message } from './message.js';
 import { encodeHead } from './payload.js';
-import { type Session, type Transfer } from './session.js';
+import type { Session, Transfer } from './session.js';
+import type { Transport } from './transport/link.js';
 import { onAbort } from './waiting.js';
 
 /** The messages of a subscription. It subscribes again after each reconnect. */
@@ -14,11 +13,12 @@ export interface Subscription<M = Message> extends Messages<M> {
   readonly ready: Promise<void>;
 }
 
-/** Description of a subscription. */
+/** Options of {@link Subscriber}. */
 export interface SubscriberOptions<M> {
   readonly path: string;
   readonly filters: readonly string[];
   readonly signal: AbortSignal | undefined;
+  /** Creates the value that the loop yields for an incoming message. */
   readonly toMessage: (transfer: Transfer) => M;
   /** Called after the filters were sent on a new connection. */
   readonly onSubscribed?: (session: Session) => Promise<void>;
@@ -26,45 +26,45 @@ export interface SubscriberOptions<M> {
 
 /** A subscription with a connection of its own. So a slow one delays no other, and closing it needs no UNSUBSCRIBE. */
 export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
-  readonly ready: Promise<void>;
+  readonly #subscribed = Promise.withResolvers<undefined>();
+  readonly ready: Promise<void> = this.#subscribed.promise;
   readonly dialer: Dialer;
   /** Resolves when it has stopped connecting. */
   readonly finished: Promise<void>;
 
-  constructor(target: Target, options: SubscriberOptions<M>) {
-    const { path: endpoint, filters } = options;
-    const { limits } = target;
-    if (filters.length === 0 || filters.length > limits.maxSubscriptions) {
-      throw new WeidaError('invalid-argument', `a subscription needs 1 to ${limits.maxSubscriptions} filters`);
+  constructor(transport: Transport, options: SubscriberOptions<M>) {
+    const { path, filters } = options;
+    const { settings } = transport;
+    if (filters.length === 0 || filters.length > settings.maxSubscriptions) {
+      throw new WeidaError('invalid-argument', `a subscription needs 1 to ${settings.maxSubscriptions} filters`);
     }
-    const frames = filters.map((filter): SubscriptionFrame<'SUBSCRIBE'> => ({ kind: 'SUBSCRIBE', endpoint, filter }));
-    for (const frame of frames) encodeHead(frame);
-    super(limits, options.toMessage, () => void this.dialer.drain(limits.shutdownTimeoutMs));
-    this.dialer = new Dialer(target, endpoint, (transfer) => this.add(transfer));
-    const ready = Promise.withResolvers<undefined>();
-    const stopListening = onAbort(options.signal, () => this.close());
-    this.ready = ready.promise;
+    // Encoding throws for an invalid path or filter.
+    for (const filter of filters) encodeHead({ kind: 'SUBSCRIBE', endpoint: path, filter });
+    super(settings, options.toMessage, () => void this.dialer.drain(settings.shutdownTimeoutMs));
+    this.dialer = new Dialer(transport, path, (transfer) => this.add(transfer));
     this.ready.catch(ignoreError);
-    this.finished = this.#keepSubscribed(async (session) => {
-      await session.link.expectStreams?.();
-      for (const frame of frames) await session.send(frame);
-      await options.onSubscribed?.(session);
-      ready.resolve(undefined);
-    }).then((error) => {
-      stopListening();
-      ready.reject(error);
-      this.end(this.dialer.isClosed ? undefined : error);
-    });
+    const stopListening = onAbort(options.signal, () => this.close());
+    this.finished = this.#keepSubscribed(options).finally(stopListening);
   }
 
-  /** Subscribes on each new connection. Resolves to the error that ended the last one. */
-  async #keepSubscribed(subscribe: (session: Session) => Promise<void>): Promise<WeidaError> {
-    for (;;) {
-      const error = await this.dialer.session().then((session) => {
-        subscribe(session).catch((cause: unknown) => session.link.close(toWeidaError(cause)));
-        return session.ended;
-      }, toWeidaError);
-      if (!this.dialer.shouldRetry(error)) return error;
-    }
+  async #keepSubscribed(options: SubscriberOptions<M>): Promise<void> {
+    let error = await this.#runConnection(options).catch(toWeidaError);
+    while (this.dialer.shouldRetry(error)) error = await this.#runConnection(options).catch(toWeidaError);
+    this.#subscribed.reject(error);
+    this.end(this.dialer.isClosed ? undefined : error);
+  }
+
+  /** Connects and subscribes. Resolves to the error that ends this connection. */
+  async #runConnection(options: SubscriberOptions<M>): Promise<WeidaError> {
+    const session = await this.dialer.session();
+    this.#subscribe(session, options).catch((cause: unknown) => session.link.close(toWeidaError(cause)));
+    return session.ended;
+  }
+
+  async #subscribe(session: Session, { path, filters, onSubscribed }: SubscriberOptions<M>): Promise<void> {
+    await session.link.expectStreams?.();
+    for (const filter of filters) await session.send({ kind: 'SUBSCRIBE', endpoint: path, filter });
+    await onSubscribed?.(session);
+    this.#subscribed.resolve(undefined);
   }
 }

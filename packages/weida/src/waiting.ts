@@ -15,14 +15,14 @@ export class Semaphore {
     return this.#free > 0;
   }
 
-  /** Takes a place and then calls back, immediately if one is free. Returns a function that stops the wait. */
+  /** Takes a slot and then calls back, immediately if one is free. Returns a function that stops the wait. */
   acquire(callback: () => void): () => void {
     if (this.tryAcquire()) callback();
     else this.#waiting.add(callback);
     return () => this.#waiting.delete(callback);
   }
 
-  /** Resolves when it has taken a place. Rejects if the call is canceled before. */
+  /** Resolves when it has taken a slot. Rejects if the call is canceled before. */
   wait(cancellation?: Cancellation): Promise<void> {
     return new Promise((resolve, reject) => {
       const stopWaiting = this.acquire(resolve);
@@ -33,12 +33,14 @@ export class Semaphore {
     });
   }
 
+  /** Takes a slot if one is free. Returns whether it did. */
   tryAcquire(): boolean {
     if (!this.isFree) return false;
     this.#free--;
     return true;
   }
 
+  /** Passes a slot to the first waiting caller, or frees it. */
   release(): void {
     const [next] = this.#waiting;
     if (next === undefined) this.#free++;
@@ -51,7 +53,7 @@ export class Semaphore {
 
 /** Lets callers wait until some state is reached. */
 export class Condition {
-  /** Each returns whether it still waits. */
+  /** One function for each waiting caller. It returns whether the caller still waits. */
   #checks: (() => boolean)[] = [];
 
   /** Call this after the state has changed. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 import { consume } from '../src/broker/index.js';
 import { WeidaError } from '../src/index.js';
-import { limitsOf } from '../src/options.js';
+import { settingsOf } from '../src/options.js';
 import { Session } from '../src/session.js';
 import { transportOf } from '../src/transport/address.js';
 import { chunk, codeOf, collect, data, FIN, pair, place, plain, Raw, rawClient, rawServer, reset, settle, stopTimers, take, textOf, until, whole } from './support.js';
@@ -373,11 +373,10 @@ describe('hostile servers', () => {
   it.each([['restarting', 2], ['shutdown', 1]] as const)('client that is closed with %s makes %i connections before its first delay [W-432]', async (code, expected) => {
     const { address, client } = await place('inproc');
     stopTimers();
-    const limits = limitsOf({});
     let count = 0;
-    await transportOf(address).listen(limits, {}, (link) => {
+    await transportOf(address, settingsOf({}, {})).listen((link) => {
       count++;
-      new Session(link, limits, {}, { onTransfer() {}, onError() {}, onSubscription: () => link.close(new WeidaError(code)) });
+      new Session(link, { onTransfer() {}, onSubscription: () => link.close(new WeidaError(code)) });
     });
     client().subscribe('/p');
     await settle();

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 
 import { expect, it } from 'vitest';
 
-import { type Limits, limitsOf } from '../src/options.js';
+import { type Limits, settingsOf } from '../src/options.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 const readme = read('../README.md');
@@ -20,5 +20,5 @@ it('README explains every error code and states the right limits', () => {
   for (const [, code] of codes) expect(readme).toContain(`\`${code!}\``);
   const rows = [...readme.matchAll(/^\| `(\w+)` \| ([\d,]+) \|/gm)];
   expect(rows).toHaveLength(12);
-  for (const [, name, value] of rows) expect(limitsOf({})[name as keyof Limits].toLocaleString('en')).toBe(value);
+  for (const [, name, value] of rows) expect(settingsOf({}, {})[name as keyof Limits].toLocaleString('en')).toBe(value);
 });

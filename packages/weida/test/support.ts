@@ -7,7 +7,7 @@ import { type DecodedFrame, decodeFrame, encodeFrame, encodePipeChunk, type Fram
 import { onTestFinished, vi } from 'vitest';
 
 import { connect, type ConnectOptions, type Message, type Messages, serve, type ServeOptions, unixAddress } from '../src/index.js';
-import { loadIdentify } from '../src/transport/credentials.js';
+import { loadIdentify } from '../src/transport/system-calls.js';
 
 // Loading takes time, which `settle` does not wait for.
 await loadIdentify();

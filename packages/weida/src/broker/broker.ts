@@ -1,8 +1,17 @@
-import { DEFAULT_BROKER_LIMITS } from '@aepkit/weida-codec';
+// A producer sends a message to a queue, and the queue delivers it to one consumer that has "credit", which means that it has asked for more.
+// The consumer answers with a report of the "levels" that the message reaches. When that report ends, the message is "settled": the queue
+// removes it if it has reached the level Processed, and otherwise delivers it again. A producer can ask the queue for such a report too.
+import { checkLimit } from '@aepkit/envelope/internal';
+import { APPLICATION_LEVEL_FLOOR, type DataFrame, DEFAULT_BROKER_LIMITS, LEVEL, type Uint } from '@aepkit/weida-codec';
 
-import { WeidaError } from '../errors.js';
-import { type Server } from '../server.js';
-import { Queue, type QueueStats } from './queue.js';
+import { ByteBudget, type Client, type Endpoint, type Endpoints, MESSAGE_OVERHEAD_BYTES } from '../endpoints.js';
+import { toWeidaError, WeidaError } from '../errors.js';
+import { Message } from '../message.js';
+import { toOutgoing, writeTransfer } from '../payload.js';
+import { answerError } from '../replier.js';
+import type { Server } from '../server.js';
+import { answer, type Transfer } from '../session.js';
+import { Reporter } from './reporter.js';
 
 /** Options of a queue. */
 export interface QueueOptions {
@@ -30,5 +39,156 @@ export class Broker {
   /** Returns the state of the queue at a path, or `undefined` if there is none. */
   stats(path: string): QueueStats | undefined {
     return this.#queues.get(path)?.stats;
+  }
+}
+
+/** The state of a queue. */
+export interface QueueStats {
+  /** Messages that wait for a consumer. */
+  readonly waiting: number;
+  /** Messages that a consumer has but has not settled. */
+  readonly unsettled: number;
+  /** Used part of `queueBytes`. */
+  readonly bytes: number;
+}
+
+/** A message in a queue. */
+interface Entry {
+  /** Its part of `queueBytes`. */
+  readonly bytes: number;
+  readonly header: DataFrame;
+  readonly body: Uint8Array;
+  /** The levels to request from a consumer. */
+  readonly levels: readonly Uint[];
+  /** Reports to the producer, if it has asked. */
+  readonly reporter: Reporter | undefined;
+  attempts: number;
+}
+
+/** Maximum number of a producer's levels that we request from a consumer. A report has at most 16, and Processed is one of them. */
+const MAX_RELAYED_LEVELS = 15;
+
+const NO_SPACE = 'the queue has no space for this message. Try later, or raise queueBytes';
+
+/** A queue in memory. It gives each message to one consumer, and keeps it until that consumer reports Processed (weida §6.6). */
+class Queue implements Endpoint {
+  readonly pattern = 'queue';
+  readonly #endpoints: Endpoints;
+  readonly #path: string;
+  readonly #budget: ByteBudget;
+  /** Messages that are still arriving have a second budget of the same size. */
+  readonly #arriving: ByteBudget;
+  readonly #waiting = new Set<Entry>();
+  #unsettled = 0;
+  #nextConsumer = 0;
+
+  constructor(endpoints: Endpoints, path: string, queueBytes: number = DEFAULT_BROKER_LIMITS.queueBytes) {
+    this.#endpoints = endpoints;
+    this.#path = path;
+    this.#budget = new ByteBudget(checkLimit('queueBytes', queueBytes));
+    this.#arriving = new ByteBudget(queueBytes);
+  }
+
+  get stats(): QueueStats {
+    return { waiting: this.#waiting.size, unsettled: this.#unsettled, bytes: this.#budget.usedBytes };
+  }
+
+  onTransfer(transfer: Transfer): void {
+    this.#accept(transfer).catch((error: unknown) => answerError(transfer, error));
+  }
+
+  onChange(client: Client): void {
+    const subscriptions = client.subscriptions.at(this.#path);
+    for (const entry of this.#waiting) {
+      if (!client.session.link.canOpen || !subscriptions.some(({ credit }) => credit.available)) return;
+      this.#deliver(entry, client);
+    }
+  }
+
+  async #accept(transfer: Transfer): Promise<void> {
+    const upload = new Message(transfer);
+    const body = await this.#read(upload);
+    const { topic, contentType, report } = transfer.header;
+    const reporter = report !== undefined && transfer.session.link.canServerReport ? new Reporter(transfer) : undefined;
+    // A consumer's claim to have stored a message says nothing about this queue, so pass on only the levels that applications define.
+    const relayed = reporter && report?.filter((level) => level >= APPLICATION_LEVEL_FLOOR).slice(0, MAX_RELAYED_LEVELS);
+    const entry: Entry = {
+      header: toOutgoing(this.#path, body, { topic, contentType, ...upload.trace }).header,
+      body,
+      bytes: MESSAGE_OVERHEAD_BYTES + body.length + Buffer.byteLength(`${topic ?? ''}${contentType ?? ''}`),
+      levels: [LEVEL.processed, ...(relayed ?? [])],
+      reporter,
+      attempts: 0,
+    };
+    if (!this.#budget.tryTake(entry.bytes)) throw new WeidaError('rejected', NO_SPACE);
+    // Accepted means that the whole message is in the queue, so it must not be sent earlier.
+    answer(transfer, { kind: 'DATA', achieved: LEVEL.accepted });
+    reporter?.record({ level: LEVEL.accepted, offset: body.length });
+    // If the producer wants no level that a consumer reports, its report is complete.
+    if (report?.some((level) => level >= LEVEL.processed) === false) void reporter?.end();
+    this.#enqueue(entry);
+  }
+
+  /** Returns the payload in memory of its own, so that it keeps no larger buffer alive. */
+  async #read(upload: Message): Promise<Uint8Array> {
+    let counted = 0;
+    const count = (length: number): void => {
+      if (!this.#arriving.tryTake(length - counted)) throw new WeidaError('rejected', NO_SPACE);
+      counted = length;
+    };
+    return new Uint8Array(await upload.collect(count).finally(() => this.#arriving.release(counted)));
+  }
+
+  /** Adds a message to the waiting ones, and offers it to the consumers in turn. */
+  #enqueue(entry: Entry): void {
+    this.#waiting.add(entry);
+    const clients = [...this.#endpoints.subscribersOf(this.#path)];
+    for (let left = clients.length; left > 0 && this.#waiting.has(entry); left--) {
+      const client = clients[this.#nextConsumer++ % clients.length];
+      if (client !== undefined) this.#deliver(entry, client);
+    }
+  }
+
+  /** Sends a message if the client has a matching subscription with credit, and a free stream. */
+  #deliver(entry: Entry, client: Client): void {
+    const { session } = client;
+    const credit = client.subscriptions.match(this.#path, entry.header.topic ?? '').find((each) => each.credit.available)?.credit;
+    const stream = credit && session.link.tryOpen?.();
+    if (credit === undefined || stream === undefined) return;
+    credit.deliver();
+    this.#waiting.delete(entry);
+    this.#unsettled++;
+    entry.attempts++;
+    let isProcessed = false;
+    const reportFields = session.requestReport(entry.levels, {
+      onRecord: (record) => {
+        entry.reporter?.record(record);
+        isProcessed = record.level === LEVEL.processed && record.offset >= entry.body.length;
+        if (isProcessed) session.endReport(reportFields.reportId);
+      },
+      onEnd: () => {
+        credit.settle();
+        this.#unsettled--;
+        // A settled message no longer counts, so a consumer must not keep it in memory by not reading.
+        stream.cancel();
+        if (isProcessed) {
+          this.#budget.release(entry.bytes);
+          void entry.reporter?.end();
+        } else this.#waiting.add(entry);
+        // Older messages are sent first, so that one message that always fails does not block the queue.
+        this.onChange(client);
+        if (this.#waiting.has(entry)) this.#enqueue(entry);
+      },
+    });
+    // A consumer reads a large message only after it has processed the earlier ones, which can take any time.
+    stream.idleTimeoutMs = Infinity;
+    const header = { ...entry.header, ...reportFields, deliveryAttempt: entry.attempts };
+    const send = async (): Promise<void> => writeTransfer(stream, session.encodeNumbered(header), entry.body);
+    send().catch((cause: unknown) => {
+      const error = toWeidaError(cause);
+      if (error.code === 'invalid-argument') session.link.close(new WeidaError('limit-exceeded', 'closed a consumer that cannot take the header of a message. Raise its maxHeaderBytes'));
+      // A consumer that only discards the payload can still settle the message.
+      else if (error.code !== 'rejected') session.endReport(reportFields.reportId);
+    });
   }
 }

@@ -1,11 +1,11 @@
-import { checkInteger } from '@aepkit/envelope/internal';
+import { checkInteger, coalesced } from '@aepkit/envelope/internal';
 import { DEFAULT_BROKER_LIMITS, LEVEL } from '@aepkit/weida-codec';
 
 import { toWeidaError, WeidaError } from '../errors.js';
 import { Message } from '../message.js';
-import { type Peer } from '../peer.js';
-import { type Session, type Transfer } from '../session.js';
-import { type Subscription } from '../subscription.js';
+import type { Peer } from '../peer.js';
+import type { Session, Transfer } from '../session.js';
+import type { Subscription } from '../subscription.js';
 import { Reporter } from './reporter.js';
 
 const DEFAULT_CREDIT = 32;
@@ -14,7 +14,7 @@ const DEFAULT_CREDIT = 32;
 export interface ConsumeOptions {
   /** Topic filter. Default: all messages. */
   readonly filter?: string | undefined;
-  /** Maximum number of messages that this consumer has but has not settled, up to 256. Default: 32. */
+  /** Maximum number of messages that this consumer has received but not yet processed or released, up to 256. Default: 32. */
   readonly credit?: number | undefined;
   /** Ends the loop. */
   readonly signal?: AbortSignal | undefined;
@@ -44,6 +44,7 @@ export class Delivery extends Message {
     await this.#settle();
   }
 
+  /** Ends our report to the queue. The queue removes the message only if that report has the level Processed. */
   #settle(): Promise<boolean> {
     return (this.#settling ??= this.#reporter.end().then((isTaken) => {
       if (!this.transfer.stream.isReadEnded) this.discard();
@@ -55,30 +56,27 @@ export class Delivery extends Message {
   }
 }
 
-/** Returns the messages of a queue. Each settled message gives the queue credit for another one (weida §6.6). */
+/**
+ * Returns the messages of a queue. The queue only sends as many as we grant it ("credit", weida §6.6). Each message that you process or
+ * release grants another one.
+ */
 export function consume(peer: Peer, path: string, options: ConsumeOptions = {}): Subscription<Delivery> {
   const { filter = '', signal } = options;
   const credit = checkInteger('credit', options.credit ?? DEFAULT_CREDIT, 1, DEFAULT_BROKER_LIMITS.maxUnsettled);
-  // Credit is a total that starts again with each connection.
-  const totals = new WeakMap<Session, { limit: number; sent: number }>();
+  // Credit starts again with each connection, so each has its own function.
+  const grantAnother = new WeakMap<Session, () => void>();
 
-  /** Raises the credit. Only one frame is in flight, and the next one includes all grants since. */
-  async function grant(session: Session, more: number): Promise<void> {
-    const total = totals.get(session) ?? { limit: 0, sent: 0 };
-    const isSending = total.sent < total.limit;
-    totals.set(session, total);
-    total.limit += more;
-    while (!isSending && total.sent < total.limit) {
-      const { limit } = total;
-      await session.send({ kind: 'CREDIT', endpoint: path, filter, limit });
-      total.sent = limit;
-    }
+  function onSubscribed(session: Session): Promise<void> {
+    let limit = credit;
+    // A CREDIT frame states the total so far. So only one is in flight, and the next one includes all grants since.
+    const sendCredit = coalesced(() => session.send({ kind: 'CREDIT', endpoint: path, filter, limit }));
+    grantAnother.set(session, () => {
+      limit++;
+      sendCredit().catch((error: unknown) => session.link.close(toWeidaError(error)));
+    });
+    return sendCredit();
   }
 
-  function toMessage(transfer: Transfer): Delivery {
-    const { session } = transfer;
-    return new Delivery(transfer, () => void grant(session, 1).catch((error: unknown) => session.link.close(toWeidaError(error))));
-  }
-
-  return peer.addSubscriber({ path, filters: [filter], signal, toMessage, onSubscribed: (session) => grant(session, credit) });
+  const toMessage = (transfer: Transfer): Delivery => new Delivery(transfer, () => grantAnother.get(transfer.session)?.());
+  return peer.addSubscriber({ path, filters: [filter], signal, toMessage, onSubscribed });
 }

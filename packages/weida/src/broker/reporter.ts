@@ -1,55 +1,58 @@
-import { type CursorRecord, type DataFrame, encodeRecord, type Uint } from '@aepkit/weida-codec';
+import { coalesced } from '@aepkit/envelope/internal';
+import { type CursorRecord, encodeRecord, type Uint } from '@aepkit/weida-codec';
 
 import { encodeHead } from '../payload.js';
-import { type Session, type Transfer } from '../session.js';
-import { type Stream } from '../transport/stream.js';
+import type { Transfer } from '../session.js';
+import type { Stream } from '../transport/stream.js';
 
-/** Writes the report that the sender of a transfer has requested (weida §6.7). All records share one CURSOR stream. */
+/** The `reportMode` of a sender that wants all records at the end. */
+const FINAL_ONLY = 1;
+
+/**
+ * Writes the progress report that the sender of a message has requested (weida §6.7). Each record says how many bytes of the payload
+ * (`offset`) have reached a level, such as accepted or processed. All records share one stream, which starts with a CURSOR frame.
+ */
 export class Reporter {
-  readonly #session: Session;
-  readonly #header: DataFrame;
+  readonly #transfer: Transfer;
   /** The largest unsent offset of each level. */
   readonly #unsent = new Map<Uint, Uint>();
+  /** Writes the unsent records after the current write. */
+  readonly #flush = coalesced(() => this.#write());
   #stream: Stream | undefined;
-  /** Resolves after the writes so far, to false if one has failed. */
-  #writes: Promise<boolean>;
-  #isEnded = false;
+  #ending: Promise<boolean> | undefined;
+  #hasFailed = false;
 
-  constructor({ session, header }: Transfer) {
-    this.#session = session;
-    this.#header = header;
-    this.#writes = Promise.resolve(header.reportId !== undefined);
+  constructor(transfer: Transfer) {
+    this.#transfer = transfer;
   }
 
   /** Adds a record, if its level was requested. */
   record({ level, offset }: CursorRecord): void {
-    if (this.#isEnded || this.#header.report?.includes(level) !== true) return;
-    if (this.#unsent.size === 0 && this.#header.reportMode !== 1) this.#enqueue(false);
+    const { report = [], reportMode } = this.#transfer.header;
+    if (this.#ending !== undefined || !report.includes(level)) return;
     if (offset >= (this.#unsent.get(level) ?? 0)) this.#unsent.set(level, offset);
+    if (reportMode !== FINAL_ONLY) void this.#flush();
   }
 
   /** Ends the report. Resolves to true if the other side has taken it. */
   end(): Promise<boolean> {
-    if (!this.#isEnded) this.#enqueue(true);
-    this.#isEnded = true;
-    return this.#writes;
+    return (this.#ending ??= this.#flush());
   }
 
-  #enqueue(isLast: boolean): void {
-    this.#writes = this.#writes.then((isHealthy) => isHealthy && this.#write(isLast));
-  }
-
-  async #write(isLast: boolean): Promise<boolean> {
-    // The last write follows and takes these records along.
-    if (this.#isEnded && !isLast) return true;
+  /** Resolves to false if no report was requested, or if this or an earlier write has failed. */
+  async #write(): Promise<boolean> {
+    const { session, header: { reportId } } = this.#transfer;
+    if (reportId === undefined || this.#hasFailed) return false;
+    const isLast = this.#ending !== undefined;
     try {
-      const head = this.#stream === undefined ? [encodeHead({ kind: 'CURSOR', reportId: this.#header.reportId ?? 0 }, this.#session.agreed)] : [];
-      this.#stream ??= await this.#session.link.open('uni');
+      const head = this.#stream === undefined ? [encodeHead({ kind: 'CURSOR', reportId }, session.agreed)] : [];
+      this.#stream ??= await session.link.open();
       const parts = [...head, ...Array.from(this.#unsent, ([level, offset]) => encodeRecord({ level, offset }))];
       this.#unsent.clear();
-      await (isLast ? this.#session.finish(this.#stream, parts) : this.#stream.write(parts, false));
+      await (isLast ? session.finish(this.#stream, parts) : this.#stream.write(parts, 'more'));
       return true;
     } catch {
+      this.#hasFailed = true;
       this.#stream?.cancel();
       return false;
     }

@@ -2,11 +2,12 @@ import { resolve } from 'node:path';
 import { unescape } from 'node:querystring';
 
 import { WeidaError } from '../errors.js';
+import type { Settings } from '../options.js';
 import { inProcessTransport } from './in-process.js';
-import { type Transport } from './link.js';
+import type { Transport } from './link.js';
 import { checkSocketPath } from './socket-file.js';
-import { connectUnix } from './unix-dialer.js';
-import { listenUnix } from './unix-listener.js';
+import { connectUnix } from './unix-client.js';
+import { listenUnix } from './unix-server.js';
 
 const EXAMPLES = 'Use weida+unix://%2Frun%2Fapp.sock for the socket /run/app.sock, or weida+inproc://name inside one process';
 
@@ -15,8 +16,8 @@ export function unixAddress(path: string): string {
   return `weida+unix://${encodeURIComponent(resolve(path))}`;
 }
 
-/** Returns the transport that an address names. No transport ever replaces another (weida §2.1). */
-export function transportOf(address: string): Transport {
+/** Returns the transport that an address names. It never falls back to another transport (weida §2.1). */
+export function transportOf(address: string, settings: Settings): Transport {
   if (address.startsWith('weida://')) {
     throw new WeidaError('unavailable', `weida:// needs QUIC, and official builds of Node.js do not have node:quic yet. ${EXAMPLES}`);
   }
@@ -26,11 +27,12 @@ export function transportOf(address: string): Transport {
   const [, scheme, encoded = ''] = /^weida\+(unix|inproc):\/\/([^/]+)$/.exec(address) ?? [];
   const name = unescape(encoded);
   if (scheme === undefined || name.includes('\0')) throw new WeidaError('invalid-argument', `${JSON.stringify(address)} is not a weida address. ${EXAMPLES}`);
-  if (scheme === 'inproc') return inProcessTransport(name);
+  if (scheme === 'inproc') return inProcessTransport(name, settings);
   const path = resolve(name);
   checkSocketPath(path);
   return {
-    listen: (limits, options, onLink) => listenUnix(path, limits, options, onLink),
-    connect: (limits, options) => connectUnix(path, limits, options),
+    settings,
+    listen: (onLink) => listenUnix(path, settings, onLink),
+    connect: () => connectUnix(path, settings),
   };
 }

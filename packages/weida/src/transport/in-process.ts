@@ -1,108 +1,108 @@
 import { applicationCodeOf, fromWire, ignoreError, WeidaError } from '../errors.js';
-import { type Limits } from '../options.js';
+import type { Settings } from '../options.js';
 import { Link, type LinkHandler, type Transport } from './link.js';
-import { Stream } from './stream.js';
+import { type Next, Stream } from './stream.js';
 
 /** A server in this thread. */
-interface Bus {
+interface MemoryServer {
   readonly name: string;
-  readonly limits: Limits;
+  readonly settings: Settings;
   readonly onLink: (link: Link) => void;
+  /** Number of connected clients. */
   links: number;
 }
 
 /** The servers of this thread by name. */
-const buses = new Map<string, Bus>();
+const servers = new Map<string, MemoryServer>();
 
-/** Returns the transport for `weida+inproc://name`. It carries the same bytes as a socket, and also the codes of stops and closes. */
-export function inProcessTransport(name: string): Transport {
+/** Returns the transport for `weida+inproc://name`. It carries the same bytes as a socket, and also the reason for each abort. */
+export function inProcessTransport(name: string, settings: Settings): Transport {
   return {
-    listen(limits, _options, onLink) {
-      if (buses.has(name)) return Promise.reject(new WeidaError('unavailable', `a server already listens at weida+inproc://${name}. Choose another name`));
-      buses.set(name, { name, limits, onLink, links: 0 });
-      return Promise.resolve({ close: () => void buses.delete(name) });
+    settings,
+    listen(onLink) {
+      if (servers.has(name)) return Promise.reject(new WeidaError('unavailable', `a server already listens at weida+inproc://${name}. Choose another name`));
+      servers.set(name, { name, settings, onLink, links: 0 });
+      return Promise.resolve(() => void servers.delete(name));
     },
-    connect(limits) {
-      const bus = buses.get(name);
-      if (bus === undefined) return Promise.reject(new WeidaError('unreachable'));
-      if (bus.links >= bus.limits.maxConnections) return Promise.reject(new WeidaError('unreachable', 'the server is full. Raise its maxConnections'));
-      const link = new MemoryLink(limits, bus);
-      bus.links++;
-      void link.other.closed().then(() => bus.links--);
-      bus.onLink(link.other);
+    connect() {
+      const server = servers.get(name);
+      if (server === undefined) return Promise.reject(new WeidaError('unreachable'));
+      if (server.links >= server.settings.maxConnections) return Promise.reject(new WeidaError('unreachable', 'the server is full. Raise its maxConnections'));
+      const link = new MemoryLink(settings, server);
+      server.links++;
+      void link.other.closed().then(() => server.links--);
+      server.onLink(link.other);
       return Promise.resolve(link);
     },
   };
 }
 
+/** One end of a connection. The end of the client creates the `other` one for the server. */
 class MemoryLink extends Link {
   readonly canServerReport = true;
   readonly other: MemoryLink;
-  readonly #bus: Bus;
+  readonly #server: MemoryServer;
   /** Receives the HELLO of the other side. */
   readonly #control = new MemoryStream('control', Infinity);
 
-  constructor(limits: Limits, bus: Bus, other?: MemoryLink) {
-    super(limits);
-    this.#bus = bus;
-    this.other = other ?? new MemoryLink(bus.limits, bus, this);
+  constructor(settings: Settings, server: MemoryServer, other?: MemoryLink) {
+    super(settings);
+    this.#server = server;
+    this.other = other ?? new MemoryLink(server.settings, server, this);
   }
 
   get canOpen(): boolean {
     return this.endReason === undefined && this.slots.isFree;
   }
 
-  start(handler: LinkHandler, greeting: Uint8Array): void {
+  start(handler: LinkHandler, hello: Uint8Array): void {
     this.handler = handler;
-    this.other.#control.connect(Infinity).write([greeting], true).catch(ignoreError);
+    this.other.#control.createOpposite(Infinity).write([hello], 'fin').catch(ignoreError);
     if (this.endReason === undefined) handler.onStream(this.#control);
     else handler.onEnd(this.endReason);
   }
 
   override tryOpen(): Stream | undefined {
     if (!this.canOpen || !this.slots.tryAcquire()) return undefined;
-    return this.track(this.freeSlotAfter(this.#pair()));
+    return this.track(this.releaseSlotOnClose(this.#createPair()));
   }
 
   protected createStream(): Stream {
-    if (buses.get(this.#bus.name) !== this.#bus) throw new WeidaError('unreachable');
-    return this.#pair();
+    if (servers.get(this.#server.name) !== this.#server) throw new WeidaError('unreachable');
+    return this.#createPair();
   }
 
   protected disconnect(reason: WeidaError): void {
     this.#control.abort(reason);
-    this.other.close(fromWire('application', applicationCodeOf(reason)));
+    if (this.other.endReason === undefined) this.other.close(fromWire('application', applicationCodeOf(reason)));
   }
 
-  #pair(): Stream {
-    const theirs = new MemoryStream('transfer', this.other.limits.idleTimeoutMs);
-    const ours = theirs.connect(this.limits.idleTimeoutMs);
+  /** Creates a stream. Passes one end to the other side, and returns ours. */
+  #createPair(): Stream {
+    const theirs = new MemoryStream('transfer', this.other.settings.idleTimeoutMs);
+    const ours = theirs.createOpposite(this.settings.idleTimeoutMs);
     ours.onClose(() => queueMicrotask(() => this.handler?.onCapacity()));
     this.other.handler?.onStream(this.other.track(theirs));
     return ours;
   }
-
-  override close(reason: WeidaError): void {
-    if (this.endReason === undefined) super.close(reason);
-  }
 }
 
+/** One end of a stream. It passes everything directly to the opposite end. */
 class MemoryStream extends Stream {
   #other: MemoryStream = this;
 
-  /** Creates the opposite end. */
-  connect(idleTimeoutMs: number): MemoryStream {
+  createOpposite(idleTimeoutMs: number): MemoryStream {
     this.#other = new MemoryStream('reply', idleTimeoutMs);
     this.#other.#other = this;
     return this.#other;
   }
 
-  protected send(parts: readonly Uint8Array[], isLast: boolean): boolean {
+  protected send(parts: readonly Uint8Array[], next: Next): boolean {
     // A copy, because the sender may reuse its memory.
     const bytes = Buffer.concat(parts);
     const hasSpace = this.#other.receive(bytes, bytes.length);
-    if (isLast) this.#other.receiveEnd('fin');
-    return hasSpace || isLast;
+    if (next === 'fin') this.#other.receiveEnd('fin');
+    return hasSpace || next === 'fin';
   }
 
   protected sendReset(code: number): void {

@@ -1,9 +1,9 @@
 import { WeidaError } from '../errors.js';
-import { type CommonOptions, type Limits } from '../options.js';
+import type { Settings } from '../options.js';
 import { type Cancellation, Condition, Semaphore } from '../waiting.js';
-import { type Stream } from './stream.js';
+import type { Stream } from './stream.js';
 
-/** Time for admitted transfers after the other side has left, in milliseconds (weida §2.1). */
+/** Time for open streams to finish after the other side has left, in milliseconds (weida §2.1). */
 const GRACE_MS = 10_000;
 
 /** The other process, as the kernel reports it. */
@@ -14,24 +14,15 @@ export interface PeerIdentity {
   readonly pid?: number | undefined;
 }
 
-/** Options that a transport may use. */
-export interface TransportOptions extends CommonOptions {
-  readonly socketMode?: number | undefined;
-  readonly serverUid?: number | undefined;
-  readonly framing?: 'chunks' | 'plain' | undefined;
-}
-
-/** A way to reach other programs. As in `node:quic`, it listens and connects, and a connection opens and accepts streams. */
+/** A way to listen at one address, or to connect to it. */
 export interface Transport {
-  listen(limits: Limits, options: TransportOptions, onLink: (link: Link) => void): Promise<Listener>;
-  connect(limits: Limits, options: TransportOptions): Promise<Link>;
+  readonly settings: Settings;
+  listen(onLink: (link: Link) => void): Promise<StopListening>;
+  connect(): Promise<Link>;
 }
 
-/** An address at which a server listens. */
-export interface Listener {
-  /** Frees the address. Existing links finish their streams, but get no new ones. Call it only once. */
-  close(): Promise<void> | undefined;
-}
+/** Frees the address of a server. Existing links finish their streams, but get no new ones. Call it only once. */
+export type StopListening = () => Promise<void> | undefined;
 
 /** Events of a {@link Link}. */
 export interface LinkHandler {
@@ -41,51 +32,51 @@ export interface LinkHandler {
   onEnd(reason: WeidaError): void;
 }
 
-/** A connection to one peer, which carries streams. */
+/** A connection to one peer, which carries one stream for each message. Each transport has its own subclass. */
 export abstract class Link {
   readonly identity: PeerIdentity | undefined;
-  /** Whether the server can open CURSOR streams. A reverse connection only carries DATA (weida §2.1). */
+  /** Whether the server can send progress reports. On sockets, it can only send messages and replies (weida §2.1). */
   abstract readonly canServerReport: boolean;
   /** Why the link has ended. Its last streams may still be open. */
   endReason: WeidaError | undefined;
-  protected readonly limits: Limits;
-  /** One place for each of `maxLocalStreams`. */
+  readonly settings: Settings;
+  /** Limits the open streams to `maxLocalStreams`. */
   readonly slots: Semaphore;
   protected handler: LinkHandler | undefined;
   readonly #streams = new Set<Stream>();
   readonly #changed = new Condition();
 
-  constructor(limits: Limits, identity?: PeerIdentity) {
-    this.limits = limits;
+  constructor(settings: Settings, identity?: PeerIdentity) {
+    this.settings = settings;
     this.identity = identity;
-    this.slots = new Semaphore(limits.maxLocalStreams);
+    this.slots = new Semaphore(settings.maxLocalStreams);
   }
 
   /** Whether `tryOpen` would succeed. */
   abstract readonly canOpen: boolean;
 
-  /** Sends our HELLO. The HELLO of the other side arrives as a stream. */
-  abstract start(handler: LinkHandler, greeting: Uint8Array): void;
+  /** Sends our HELLO, the frame that starts a connection. The HELLO of the other side arrives as a stream. */
+  abstract start(handler: LinkHandler, hello: Uint8Array): void;
 
-  /** Opens a one-way stream if that needs no wait. */
+  /** On a server: opens a stream to the client, if that needs no wait. */
   tryOpen?(): Stream | undefined;
 
-  /** Prepares for streams that the server opens. */
+  /** On a client: prepares for streams that the server opens. */
   expectStreams?(): Promise<void>;
 
   /** Opens a stream, and waits while `maxLocalStreams` are open. If it throws, nothing was sent. */
-  async open(kind: 'uni' | 'bidi', cancellation?: Cancellation): Promise<Stream> {
+  async open(cancellation?: Cancellation): Promise<Stream> {
     if (!this.slots.tryAcquire()) await this.slots.wait(cancellation);
     try {
       if (this.endReason !== undefined) throw this.endReason;
-      return this.track(this.freeSlotAfter(await this.createStream(kind)));
+      return this.track(this.releaseSlotOnClose(await this.createStream()));
     } catch (error) {
       this.slots.release();
       throw error;
     }
   }
 
-  /** Closes with SHUTDOWN when no stream is open or the time has passed. Resolves to false if it aborted a stream. */
+  /** Closes when no stream is open or the time has passed. Resolves to false if it aborted a stream. */
   async drain(timeoutMs: number): Promise<boolean> {
     const isDone = await this.#changed.until(() => this.#streams.size === 0, timeoutMs);
     this.close(new WeidaError('shutdown'));
@@ -103,7 +94,8 @@ export abstract class Link {
     for (const stream of this.#streams) stream.abort(reason);
   }
 
-  protected abstract createStream(kind: 'uni' | 'bidi'): Promise<Stream> | Stream;
+  protected abstract createStream(): Promise<Stream> | Stream;
+  /** Frees the resources of the link, except its streams. */
   protected abstract disconnect(reason: WeidaError): void;
 
   /** Ends the link. Open streams get some time to finish. */
@@ -127,7 +119,7 @@ export abstract class Link {
     return stream;
   }
 
-  protected freeSlotAfter<S extends Stream>(stream: S): S {
+  protected releaseSlotOnClose<S extends Stream>(stream: S): S {
     stream.onClose(() => this.slots.release());
     return stream;
   }

@@ -59,6 +59,7 @@ async function removeStale(path: string): Promise<void> {
   removeIfSame(path, found);
 }
 
+/** Removes a file, unless another server has replaced it in the meantime. */
 function removeIfSame(path: string, expected: Stats): void {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found?.ino === expected.ino && found.birthtimeMs === expected.birthtimeMs) rmSync(path, { force: true });

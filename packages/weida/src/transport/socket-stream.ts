@@ -1,35 +1,40 @@
 import type { Socket } from 'node:net';
 
+import { after, systemTimers, Wakeup } from '@aepkit/envelope/internal';
 import { encodePipeChunk, PipeReader, type StreamRole } from '@aepkit/weida-codec';
 
 import { fromWire, toWeidaError } from '../errors.js';
-import { type Limits } from '../options.js';
-import { writeNow } from './descriptor.js';
-import { Stream } from './stream.js';
+import type { Settings } from '../options.js';
+import { type Next, Stream } from './stream.js';
+import { writeNow } from './system-calls.js';
 
-/** The two forms of a stream on a socket. Only chunks can tell a finished stream from an abandoned one. */
+/**
+ * The two forms of a stream on a socket. `plain` sends the bytes as they are. `chunks` gives each write a length, and adds an end marker
+ * (FIN). Only that marker can tell a finished stream from an abandoned one.
+ */
 export type Framing = 'chunks' | 'plain';
 
 /** No bytes. */
 export const NOTHING: Uint8Array = new Uint8Array(0);
 const FIN = encodePipeChunk({ type: 'fin' });
 
-/** Returns the form of a stream from its first byte. Chunks start with 0, 1 or 2. */
+/** Returns the form of a stream from its first byte. Chunks start with 0, 1 or 2, and a plain stream with 0x57. */
 const framingOf = (bytes: Uint8Array): Framing => ((bytes[0] ?? 0) > 2 ? 'plain' : 'chunks');
 
 /** Returns the bytes for one write. Unlike `encodePipeChunk`, it copies the payload only once. */
-export function toWire(framing: Framing, parts: readonly Uint8Array[], isLast: boolean, prefix: Uint8Array = NOTHING): Buffer {
+export function toWire(framing: Framing, parts: readonly Uint8Array[], next: Next, prefix: Uint8Array = NOTHING): Buffer {
   if (framing === 'plain') return Buffer.concat([prefix, ...parts]);
+  // A payload chunk starts with the byte 0, and its length in four bytes.
   const head = Buffer.alloc(5);
   head.writeUInt32LE(parts.reduce((sum, part) => sum + part.length, 0), 1);
-  return Buffer.concat([prefix, head, ...parts, isLast ? FIN : NOTHING]);
+  return Buffer.concat([prefix, head, ...parts, next === 'fin' ? FIN : NOTHING]);
 }
 
 /** A stream that has a socket of its own (weida §2.1). Its creator passes the incoming bytes to `push`. */
 export class SocketStream extends Stream {
   /** If it is not set, the first incoming byte decides. */
   framing: Framing | undefined;
-  /** The local preamble. It leaves with the first write, which saves a system call. */
+  /** The first bytes of a client's socket, which tell the server whose it is. They leave with the first write, which saves a system call. */
   preamble: Uint8Array = NOTHING;
   /** Called before the first incoming bytes are handled. */
   onFirstBytes: ((framing: Framing) => void) | undefined;
@@ -39,8 +44,8 @@ export class SocketStream extends Stream {
   readonly #reader = new PipeReader();
   #hasBytes = false;
 
-  constructor(socket: Socket, role: StreamRole, limits: Limits, framing?: Framing) {
-    super(role, limits.idleTimeoutMs);
+  constructor(socket: Socket, role: StreamRole, settings: Settings, framing?: Framing) {
+    super(role, settings.idleTimeoutMs);
     this.#socket = socket;
     this.framing = framing;
     socket.on('end', () => this.pushEnd());
@@ -68,7 +73,7 @@ export class SocketStream extends Stream {
     }
   }
 
-  /** Handles the end of the incoming bytes. */
+  /** Handles the end of the socket's incoming bytes. Only the first `receiveEnd` counts, so an earlier FIN chunk stays valid. */
   pushEnd(): void {
     const mayBeFin = this.framing === 'plain' && this.#hasBytes;
     if (!mayBeFin) this.receiveEnd('connection-lost');
@@ -79,19 +84,14 @@ export class SocketStream extends Stream {
     this.receiveEnd('fin');
   }
 
-  /** Makes this a one-way stream, which closes after our FIN. */
-  endReading(): void {
-    this.receiveEnd('fin');
-  }
-
-  protected send(parts: readonly Uint8Array[], isLast: boolean): boolean {
+  protected send(parts: readonly Uint8Array[], next: Next): boolean {
     const socket = this.#socket;
-    const hasLeft = writeNow(socket, toWire(this.framing ?? 'chunks', parts, isLast, this.preamble), (error) => {
+    const hasLeft = writeNow(socket, toWire(this.framing ?? 'chunks', parts, next, this.preamble), (error) => {
       if (error) this.fail('connection-lost');
       else if (!socket.destroyed && socket.writableLength === 0) this.flushed();
     });
     this.preamble = NOTHING;
-    if (isLast && this.framing === 'plain') socket.end();
+    if (next === 'fin' && this.framing === 'plain') socket.end();
     return hasLeft;
   }
 
@@ -105,11 +105,50 @@ export class SocketStream extends Stream {
   }
 
   protected release(): void {
-    // The control connection stays open after HELLO, because its end is the end of the peer.
+    // The first socket of a client stays open after its stream, because closing it means that the client has left.
     if (this.role === 'control') this.#socket.resume();
     else if (this.failure !== undefined) this.#socket.destroy();
     // Closing takes longer than a write, so other messages come first.
     else if (this.closeAfter === undefined) setImmediate(() => this.#socket.destroy());
     else void this.closeAfter.then(() => this.#socket.destroy());
   }
+}
+
+// Closing and opening sockets takes much longer than delivering a message. These functions let that work wait for a better moment.
+
+/** A burst has ended if no message has arrived for this long, in milliseconds. */
+const PAUSE_MS = 5;
+/** A burst also ends after this time, in milliseconds. Otherwise a series of new peers could keep sockets open for ever. */
+const MAX_BURST_MS = 100;
+/** Maximum number of used sockets that all subscriptions together replace in one tick. */
+const REPLACEMENTS_PER_TICK = 32;
+
+const pause = new Wakeup();
+const replacements: (() => void)[] = [];
+let cancelPause: (() => void) | undefined;
+let cancelLimit: (() => void) | undefined;
+
+/** Call this for each message. Resolves when there was no further call for 5 ms, and after 100 ms at the latest. */
+export function endOfBurst(): Promise<void> {
+  cancelPause?.();
+  cancelPause = after(systemTimers, PAUSE_MS, endBurst);
+  cancelLimit ??= after(systemTimers, MAX_BURST_MS, endBurst);
+  return pause.wait();
+}
+
+function endBurst(): void {
+  cancelLimit?.();
+  cancelLimit = undefined;
+  pause.wake();
+}
+
+/** Resolves in a later tick, for a few callers at a time. So messages are read in between, and the server works at the same time. */
+export function nextReplacementTick(): Promise<void> {
+  if (replacements.length === 0) setImmediate(startReplacements);
+  return new Promise((resolve) => replacements.push(resolve));
+}
+
+function startReplacements(): void {
+  for (const start of replacements.splice(0, REPLACEMENTS_PER_TICK)) start();
+  if (replacements.length > 0) setImmediate(startReplacements);
 }

@@ -9,9 +9,17 @@ const WINDOW_BYTES = 65_536;
 /** A chunk counts as at least this many bytes, so that tiny chunks cannot fill the memory. */
 const MIN_CHUNK_BYTES = 256;
 
+/** Whether more bytes follow a write, or the regular end of the payload (FIN). */
+export type Next = 'more' | 'fin';
+
 /**
- * One transfer, with the operations of a QUIC stream: read, write, finish, reset and stop. It closes when both directions have ended. A
- * transport implements the abstract methods and calls the protected ones.
+ * The bytes of one message and its reply. As in QUIC, each direction ends separately, and the stream closes when both have ended.
+ *
+ * - FIN: the sender has finished its payload.
+ * - Reset: the sender gives up its payload.
+ * - Stop: the receiver does not want the rest of the payload.
+ *
+ * A transport implements the abstract methods, and calls `receive`, `receiveEnd`, `flushed` and `fail`.
  */
 export abstract class Stream {
   /** Decides which frames can arrive. */
@@ -20,11 +28,14 @@ export abstract class Stream {
   failure: Failure | undefined;
   /** True if the transport cannot tell whether the sender finished or died. */
   isEndUncertain = false;
-  readonly #idleTimeoutMs: number;
+  /** Maximum time that a read or write waits, in milliseconds. */
+  idleTimeoutMs: number;
   readonly #changed = new Condition();
+  /** `undefined` after the stream has closed. */
   #closeListeners: (() => void)[] | undefined = [];
   #chunks: Uint8Array[] = [];
   #unreadBytes = 0;
+  /** How the incoming direction has ended. */
   #readEnd: 'fin' | Failure | undefined;
   #isDiscarding = false;
   #isFlushing = false;
@@ -32,7 +43,7 @@ export abstract class Stream {
 
   constructor(role: StreamRole, idleTimeoutMs: number) {
     this.role = role;
-    this.#idleTimeoutMs = idleTimeoutMs;
+    this.idleTimeoutMs = idleTimeoutMs;
   }
 
   get isClosed(): boolean {
@@ -45,7 +56,7 @@ export abstract class Stream {
   }
 
   /** Whether the sender has certainly finished, and all its bytes were read. */
-  get isReadCompletely(): boolean {
+  get isFullyRead(): boolean {
     return this.#readEnd === 'fin' && this.#chunks.length === 0 && !this.#isDiscarding && !this.isEndUncertain;
   }
 
@@ -61,14 +72,14 @@ export abstract class Stream {
     return errorOf(this.failure ?? 'canceled');
   }
 
-  /** Waits for data or the end. Resolves to true if there is data, or a reset to report. */
+  /** Waits for data or the end. Resolves to true if there is data, or an error with details, such as the code of a reset. */
   async hasAnswer(): Promise<boolean> {
     await this.#changed.until(() => this.#isReadable());
     return this.#chunks.length > 0 || typeof this.#readEnd === 'object';
   }
 
   /** Returns the next bytes, or `undefined` after FIN. Throws after any other end, so a part never looks like the whole. */
-  async read(timeoutMs: number = this.#idleTimeoutMs): Promise<Uint8Array | undefined> {
+  async read(timeoutMs: number = this.idleTimeoutMs): Promise<Uint8Array | undefined> {
     if (!this.#isReadable() && !(await this.#changed.until(() => this.#isReadable(), timeoutMs))) this.abort('timeout');
     if (this.#isDiscarding) throw new WeidaError('canceled', 'the payload was discarded. Read it earlier');
     const chunk = this.readNow();
@@ -88,12 +99,12 @@ export abstract class Stream {
     if (!this.#isDiscarding) this.#chunks = [bytes, ...this.#chunks];
   }
 
-  /** Writes bytes, and then FIN if `isLast` is set. Resolves when the transport of the other side has them. Writes must not overlap. */
-  async write(parts: readonly Uint8Array[], isLast: boolean, timeoutMs: number = this.#idleTimeoutMs): Promise<void> {
+  /** Writes bytes. Resolves when the transport of the other side has them. Writes must not overlap. */
+  async write(parts: readonly Uint8Array[], next: Next): Promise<void> {
     if (this.failure !== undefined || this.#isWriteEnded) throw errorOf(this.failure ?? 'canceled');
-    this.#isFlushing = !this.send(parts, isLast);
-    if (this.#isFlushing) await this.#flush(timeoutMs);
-    if (isLast) this.endWriting();
+    this.#isFlushing = !this.send(parts, next);
+    if (this.#isFlushing) await this.#flush();
+    if (next === 'fin') this.endWriting();
   }
 
   /** Ends our direction without sending anything more. */
@@ -108,14 +119,14 @@ export abstract class Stream {
     this.endWriting();
   }
 
-  /** Discards the incoming payload. A sender that does not end it loses the stream after `idleTimeoutMs`. Without a code, it is not told. */
+  /** Discards the incoming payload. A sender that does not end it loses the stream after `idleTimeoutMs`. With a code, it gets a stop. */
   stop(code?: number): void {
     if (this.#isDiscarding) return;
     this.#isDiscarding = true;
     if (code !== undefined) this.sendStop?.(code);
     this.#clear();
     this.#changed.notify();
-    if (!this.isReadEnded) this.abortAfter(this.#idleTimeoutMs);
+    if (!this.isReadEnded) this.abortAfter(this.idleTimeoutMs);
   }
 
   /** Closes the stream now. A payload that has arrived completely stays readable. */
@@ -126,7 +137,7 @@ export abstract class Stream {
     this.endWriting();
   }
 
-  /** Gives up both directions with CANCELED (weida §9.3). */
+  /** Like `abort`, but first sends a stop and a reset to the other side (weida §9.3). */
   cancel(failure: Failure = 'canceled'): void {
     if (this.isClosed) return;
     this.fail(failure);
@@ -143,11 +154,12 @@ export abstract class Stream {
   }
 
   /** Returns true if the bytes have left. Otherwise, the transport calls `flushed` or `fail` later. */
-  protected abstract send(parts: readonly Uint8Array[], isLast: boolean): boolean;
+  protected abstract send(parts: readonly Uint8Array[], next: Next): boolean;
   protected abstract sendReset(code: number): void;
   protected sendStop?(code: number): void;
   /** Continues after `receive` has returned false. */
   protected abstract resume(): void;
+  /** Frees the resources of a closed stream. */
   protected abstract release(): void;
 
   /** Stores incoming bytes that keep `memoryBytes` in use. Returns false if the transport must pause. */
@@ -159,7 +171,8 @@ export abstract class Stream {
     return this.#unreadBytes < WINDOW_BYTES;
   }
 
-  protected receiveEnd(end: 'fin' | Failure): void {
+  /** Ends the incoming direction. Only the first call counts. */
+  receiveEnd(end: 'fin' | Failure): void {
     if (this.isReadEnded) return;
     this.#readEnd = end;
     if (end !== 'fin') this.#chunks = [];
@@ -167,6 +180,7 @@ export abstract class Stream {
     this.#closeIfDone();
   }
 
+  /** Records that the bytes of the last write have left. */
   protected flushed(): void {
     this.#isFlushing = false;
     this.#changed.notify();
@@ -179,8 +193,8 @@ export abstract class Stream {
     this.#changed.notify();
   }
 
-  async #flush(timeoutMs: number): Promise<void> {
-    if (!(await this.#changed.until(() => !this.#isFlushing || this.failure !== undefined, timeoutMs))) this.abort('timeout');
+  async #flush(): Promise<void> {
+    if (!(await this.#changed.until(() => !this.#isFlushing || this.failure !== undefined, this.idleTimeoutMs))) this.abort('timeout');
     if (this.#isFlushing) throw errorOf(this.failure ?? 'canceled');
   }
 

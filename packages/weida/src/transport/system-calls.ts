@@ -1,8 +1,29 @@
+// Two things that `node:net` cannot do with a Unix socket: write without any delay, and find out which process is at the other end.
+import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
+import { ignoreErrors } from '@aepkit/envelope/internal';
+
 import { WeidaError } from '../errors.js';
-import { descriptorOf } from './descriptor.js';
-import { type PeerIdentity } from './link.js';
+import type { PeerIdentity } from './link.js';
+
+/** Returns the file descriptor of an open socket. Node.js has no public way to get it. Do not store it, because the number is reused. */
+function descriptorOf(socket: Socket): number | undefined {
+  return (socket as { _handle?: { fd?: number } | null })._handle?.fd;
+}
+
+/**
+ * Writes bytes, and returns true if the kernel has taken all of them. Otherwise, it calls back later. It never blocks. Unlike `socket.write`,
+ * it does not wait for the event `connect`, which comes a tick after a Unix socket has connected.
+ */
+export function writeNow(socket: Socket, bytes: Uint8Array, onWritten?: (error?: Error | null) => void): boolean {
+  const fd = socket.writable && socket.writableLength === 0 ? descriptorOf(socket) : undefined;
+  // If the socket is full or broken, the ordinary write waits or reports the error.
+  const written = fd === undefined ? undefined : ignoreErrors(() => writeSync(fd, bytes));
+  if (written === bytes.length) return true;
+  socket.write(bytes.subarray(written), onWritten);
+  return false;
+}
 
 /** Returns the process at the other end of a socket, or `undefined` if the kernel does not report it. */
 export type Identify = (socket: Socket) => PeerIdentity | undefined;
@@ -29,8 +50,9 @@ async function load(): Promise<Identify> {
   const { default: koffi } = await import('koffi').catch((cause: unknown) => {
     throw new WeidaError('unavailable', 'Unix sockets need the package koffi to identify peers, and it did not load. Install it: npm install koffi', { cause });
   });
+  // koffi calls C functions. `null` stands for the running process, which contains the C library.
   const getsockopt = koffi.load(null).func('int getsockopt(int, int, int, void *, void *)');
-  // Large enough for `struct xucred` of macOS.
+  // Linux writes pid, uid and gid. macOS writes a version, the uid, the number of groups, and up to 16 groups.
   const value = new Uint32Array(19);
   const length = new Uint32Array(1);
   return (socket) => {

@@ -1,17 +1,20 @@
+// A Unix socket has no streams, so a client opens several sockets (weida §2.1). Each starts with a preamble that states its role.
+//
+// - `control`: the first one. The server sends a secret token, and both sides send HELLO. It stays open as long as the link.
+// - `transfer`: one for each message to the server. Its preamble repeats the token.
+// - `reverse`: one for each message from the server. A server cannot connect, so a subscriber opens these in advance and "parks" them.
 import { createConnection, type Socket } from 'node:net';
 
 import { backgroundTimers, delay } from '@aepkit/envelope/internal';
 import { encodeLocalPreamble, GROUP_TOKEN_BYTES, type StreamRole } from '@aepkit/weida-codec';
 
 import { ignoreError, WeidaError } from '../errors.js';
-import { type Limits } from '../options.js';
+import type { Settings } from '../options.js';
 import { Semaphore } from '../waiting.js';
-import { type Identify, loadIdentify } from './credentials.js';
-import { writeNow } from './descriptor.js';
-import { Link, type LinkHandler, type PeerIdentity, type TransportOptions } from './link.js';
-import { endOfBurst, turnToReplace } from './pauses.js';
-import { type Framing, SocketStream, toWire } from './socket-stream.js';
-import { type Stream } from './stream.js';
+import { Link, type LinkHandler, type PeerIdentity } from './link.js';
+import { endOfBurst, type Framing, nextReplacementTick, SocketStream, toWire } from './socket-stream.js';
+import type { Stream } from './stream.js';
+import { type Identify, loadIdentify, writeNow } from './system-calls.js';
 
 /** Delay before the next try to park a connection, in milliseconds. */
 const PARK_RETRY_MS = 50;
@@ -58,53 +61,54 @@ function connectError(path: string, cause: NodeJS.ErrnoException): WeidaError {
 }
 
 /** Opens the control connection to a Unix socket (weida §2.1). */
-export async function connectUnix(path: string, limits: Limits, options: TransportOptions): Promise<Link> {
+export async function connectUnix(path: string, settings: Settings): Promise<Link> {
   const identify = await loadIdentify();
-  const control = await openSocket(path, identify, options.serverUid);
+  const control = await openSocket(path, identify, settings.options.serverUid);
   // Check each further connection too, because another user could replace the socket file.
-  return new DialedLink(control, () => openSocket(path, identify, control.identity.uid), limits, options.framing ?? 'chunks');
+  return new ClientLink(control, () => openSocket(path, identify, control.identity.uid), settings);
 }
 
-class DialedLink extends Link {
+class ClientLink extends Link {
   readonly canServerReport = false;
   readonly canOpen = false;
   readonly #control: Connection;
-  readonly #greeting: SocketStream;
+  readonly #helloStream: SocketStream;
   readonly #openSocket: () => Promise<Connection>;
-  readonly #framing: Framing;
+  readonly #framing: Framing = this.settings.options.framing ?? 'chunks';
   readonly #parked = new Set<Socket>();
-  /** Limits parked and used reverse connections, so that unread messages leave slots for CREDIT and CURSOR. */
+  /** Limits parked and used reverse connections, so that unread messages leave slots for our answers to a queue. */
   readonly #reverseSlots: Semaphore;
   readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
   #token = Buffer.alloc(0);
 
-  constructor(control: Connection, open: () => Promise<Connection>, limits: Limits, framing: Framing) {
-    super(limits, control.identity);
+  constructor(control: Connection, open: () => Promise<Connection>, settings: Settings) {
+    super(settings, control.identity);
     this.#control = control;
-    this.#greeting = new SocketStream(control.socket, 'control', limits, framing);
+    this.#helloStream = new SocketStream(control.socket, 'control', settings, this.#framing);
     this.#openSocket = open;
-    this.#framing = framing;
-    this.#reverseSlots = new Semaphore(Math.max(limits.maxParkedReverse, Math.floor(limits.maxLocalStreams / 2)));
+    this.#reverseSlots = new Semaphore(Math.max(settings.maxParkedReverse, Math.floor(settings.maxLocalStreams / 2)));
   }
 
-  start(handler: LinkHandler, greeting: Uint8Array): void {
+  start(handler: LinkHandler, hello: Uint8Array): void {
     const { socket } = this.#control;
     // Wait a tick, because the last messages of the server may be ready on parked connections.
     const onGone = (): unknown => setImmediate(() => this.end(new WeidaError('connection-lost')));
     this.handler = handler;
     this.#control.onBytes = (bytes) => {
+      // The server sends the token and then its HELLO. We send ours when the token is complete.
       const missing = GROUP_TOKEN_BYTES - this.#token.length;
       this.#token = Buffer.concat([this.#token, bytes.subarray(0, missing)]);
-      if (missing > 0 && bytes.length >= missing) socket.write(toWire(this.#framing, [greeting], true));
-      this.#greeting.push(bytes.subarray(missing));
+      if (missing > 0 && bytes.length >= missing) socket.write(toWire(this.#framing, [hello], 'fin'));
+      this.#helloStream.push(bytes.subarray(missing));
     };
     socket.on('end', onGone).on('error', onGone).write(encodeLocalPreamble({ role: 'control' }));
-    handler.onStream(this.#greeting);
+    handler.onStream(this.#helloStream);
   }
 
   override async expectStreams(): Promise<void> {
-    const length = this.limits.maxParkedReverse;
+    const length = this.settings.maxParkedReverse;
     if (length === 0) throw new WeidaError('invalid-argument', 'a subscriber on a socket needs parked connections. Set maxParkedReverse to 1 or more');
+    // Start one loop for each connection, and wait until all have parked their first one.
     await Promise.all(Array.from({ length }, () => new Promise<void>((resolve) => void this.#keepParked(resolve))));
   }
 
@@ -116,7 +120,7 @@ class DialedLink extends Link {
 
   protected disconnect(reason: WeidaError): void {
     for (const socket of [this.#control.socket, ...this.#parked]) socket.destroy();
-    this.#greeting.abort(reason);
+    this.#helloStream.abort(reason);
   }
 
   #preamble(role: 'transfer' | 'reverse'): Buffer {
@@ -124,7 +128,7 @@ class DialedLink extends Link {
   }
 
   #streamOf(connection: Connection, role: StreamRole): SocketStream {
-    const stream = new SocketStream(connection.socket, role, this.limits, this.#framing);
+    const stream = new SocketStream(connection.socket, role, this.settings, this.#framing);
     connection.onBytes = (bytes) => stream.push(bytes);
     return stream;
   }
@@ -138,28 +142,29 @@ class DialedLink extends Link {
       const connection = await this.#openSocket().catch(ignoreError);
       if (connection !== undefined) {
         onParked();
-        if (await this.#park(connection, release)) continue;
+        // A used connection releases its slots when its stream closes.
+        if ((await this.#park(connection, release)) === 'used') continue;
       }
       release();
       await delay(backgroundTimers, PARK_RETRY_MS);
     }
   }
 
-  /** Resolves when it is time to replace the connection: to true if the server has used it, or to false if it has ended unused. */
-  #park(connection: Connection, onStreamClose: () => void): Promise<boolean> {
+  /** Offers a connection to the server. Resolves when it is time to replace it. */
+  #park(connection: Connection, onStreamClose: () => void): Promise<'used' | 'unused'> {
     const { socket } = connection;
     if (this.endReason === undefined) writeNow(socket, this.#preamble('reverse'));
     else socket.destroy();
     this.#parked.add(socket);
     return new Promise((resolve) => {
       socket.on('end', () => this.#parked.has(socket) && socket.destroy());
-      socket.on('close', () => this.#parked.delete(socket) && resolve(false));
+      socket.on('close', () => this.#parked.delete(socket) && resolve('unused'));
       connection.onBytes = (bytes) => {
         // While all others are still parked, the messages of other subscriptions are more urgent than replacing this one.
-        const hasReserve = this.#parked.size === this.limits.maxParkedReverse && this.#parked.size > 1;
+        const hasReserve = this.#parked.size === this.settings.maxParkedReverse && this.#parked.size > 1;
         this.#parked.delete(socket);
         const stream = this.#streamOf(connection, 'reverse');
-        stream.closeAfter = (hasReserve ? endOfBurst() : turnToReplace()).then(() => resolve(true));
+        stream.closeAfter = (hasReserve ? endOfBurst() : nextReplacementTick()).then(() => resolve('used'));
         stream.onClose(onStreamClose);
         stream.push(bytes);
         this.handler?.onStream(this.track(stream));
