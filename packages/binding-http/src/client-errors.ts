@@ -1,4 +1,4 @@
-import { defined } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/envelope/internal';
 
 /**
  * Code of an {@link HttpEmitError}. Only `network`, `unavailable` and `overloaded` were tried several times.
@@ -17,28 +17,38 @@ import { defined } from '@aepkit/envelope/internal';
  * - `aborted`: the signal of the caller was aborted.
  * - `queue-full`: too many Events are waiting. Nothing was sent.
  */
-export type HttpEmitErrorCode =
-  | 'invalid-event'
-  | 'unauthorized'
-  | 'forbidden'
-  | 'too-large'
-  | 'unsupported-media-type'
-  | 'unsupported-version'
-  | 'refused'
-  | 'unexpected-answer'
-  | 'overloaded'
-  | 'unavailable'
-  | 'network'
-  | 'aborted'
-  | 'queue-full';
+export type HttpEmitErrorCode = keyof typeof STATUSES;
+
+/** The HTTP status that leads to each code, if there is exactly one. */
+const STATUSES = {
+  'invalid-event': 400,
+  unauthorized: 401,
+  forbidden: 403,
+  'too-large': 413,
+  'unsupported-media-type': 415,
+  'unsupported-version': 426,
+  refused: undefined,
+  'unexpected-answer': undefined,
+  overloaded: 429,
+  unavailable: undefined,
+  network: 408,
+  aborted: undefined,
+  'queue-full': undefined,
+} as const;
+
+/** Returns the code for a response with another status than 202. */
+export function errorCodeOf(status: number): HttpEmitErrorCode {
+  if (status >= 500 && status <= 599) return 'unavailable';
+  const exact = (Object.keys(STATUSES) as HttpEmitErrorCode[]).find((code) => STATUSES[code] === status);
+  return exact ?? (status >= 400 && status <= 499 ? 'refused' : 'unexpected-answer');
+}
 
 /** Details of an {@link HttpEmitError}. */
 export type HttpEmitErrorDetails = Partial<Omit<HttpEmitError, 'name' | 'code' | 'message' | 'stack'>>;
 
 /** Thrown by {@link HttpEmitter.send}. Never contains a token. */
-export class HttpEmitError extends Error {
+export class HttpEmitError extends CodedError<HttpEmitErrorCode> {
   override readonly name = 'HttpEmitError';
-  readonly code: HttpEmitErrorCode;
   /** Status of the last response, if there was one. */
   readonly status: number | undefined;
   /** The `error` member of the response. */
@@ -57,8 +67,7 @@ export class HttpEmitError extends Error {
   readonly attempts: number = 0;
 
   constructor(code: HttpEmitErrorCode, message: string, { cause, ...details }: HttpEmitErrorDetails = {}) {
-    super(message, defined({ cause }));
-    this.code = code;
+    super(code, message, { cause });
     Object.assign(this, details);
   }
 }
@@ -75,15 +84,13 @@ export class HttpEmitError extends Error {
 export type DiscoverErrorCode = 'network' | 'unauthorized' | 'not-found' | 'invalid-document' | 'aborted';
 
 /** Thrown by {@link discover}. Never contains a token. */
-export class DiscoverError extends Error {
+export class DiscoverError extends CodedError<DiscoverErrorCode> {
   override readonly name = 'DiscoverError';
-  readonly code: DiscoverErrorCode;
   /** Status of the response, if there was one. */
   readonly status: number | undefined;
 
   constructor(code: DiscoverErrorCode, message: string, details: { readonly status?: number; readonly cause?: unknown } = {}) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause });
-    this.code = code;
+    super(code, message, details);
     this.status = details.status;
   }
 }

@@ -70,7 +70,7 @@ export async function discover(url: string | URL, options: DiscoverOptions = {})
   }).catch((cause: unknown) => {
     if (cause instanceof DiscoverError) throw cause;
     if (signal?.aborted === true) throw new DiscoverError('aborted', 'the caller aborted the request', { cause: signal.reason });
-    throw new DiscoverError('network', 'the endpoint did not answer', { cause });
+    throw new DiscoverError('network', 'the endpoint did not answer. Check its URL, and that it runs', { cause });
   });
 }
 

@@ -4,18 +4,9 @@ import { defined, ignoreErrors, resolveLimits, type RouteError } from '@aepkit/e
 import { type Hub, HubError } from '@aepkit/hub';
 import { Hono } from 'hono';
 
-import { type BodyReaderOptions, resolveBodyOptions, createWithBody, type WithBody } from './read-body.js';
-import { readEvents } from './read-events.js';
-import { errorResponse, type HttpRejection, rejection, rejectionOf } from './http-statuses.js';
-import { bodyShape, corsHeaders, preflightHeaders, requestView, type RequestView } from './request.js';
-
-/** Default limits of Events. */
-const EVENT_LIMITS = {
-  /** Maximum size of an Event in bytes. Default: 1 MiB. */
-  maxEventBytes: 1_048_576,
-  /** Maximum number of Events in one request. As many blank lines are skipped. Default: 10,000. */
-  maxLines: 10_000,
-};
+import { type HttpRejection, rejection, rejectionOf } from './http-statuses.js';
+import { type BodyReaderOptions, EVENT_LIMITS, type EventBounds, type ReadBody, readEvents, resolveBodyOptions, sharedBodyReader } from './read-body.js';
+import { bodyShape, corsHeaders, errorResponse, preflightHeaders, requestView, type RequestView } from './request.js';
 
 /**
  * URL references of the routes in the discovery document (AEP-0003 §3.4). Each has to start with `/` or be a full URL, because the document
@@ -31,7 +22,7 @@ export interface HttpEndpoints {
 }
 
 /** Options of {@link httpBinding}. `Infinity` means no limit. */
-export interface HttpBindingOptions extends BodyReaderOptions, Partial<Readonly<typeof EVENT_LIMITS>> {
+export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventBounds> {
   /** Receives the Events, and describes the endpoint for the discovery document. */
   readonly hub: Pick<Hub, 'ingest' | 'info'>;
   /** Decides who may emit, whether discovery is public, and which origins get CORS headers. */
@@ -73,7 +64,7 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
  */
 export function httpBinding(options: HttpBindingOptions): Hono {
   const resolved = resolveOptions(options);
-  const settings = { ...resolved, withBody: createWithBody(resolved) };
+  const settings = { ...resolved, readBody: sharedBodyReader(resolved) };
   // Use one handler per path, because Hono then does not create a chain.
   const app = new Hono();
   app.all('/events', (c) => answer(requestView(c), 'events', settings));
@@ -81,7 +72,7 @@ export function httpBinding(options: HttpBindingOptions): Hono {
   return app;
 }
 
-type Settings = Required<HttpBindingOptions> & { readonly withBody: WithBody };
+type Settings = Required<HttpBindingOptions> & { readonly readBody: ReadBody };
 
 async function answer(request: RequestView, route: HttpRejection['route'], settings: Settings): Promise<Response> {
   const { hub, access, endpoints, onRejection } = settings;
@@ -111,12 +102,12 @@ async function answer(request: RequestView, route: HttpRejection['route'], setti
 
 /** Checks a POST and passes its Events to the hub. Resolves with their number after the commit. */
 function ingest(request: RequestView, settings: Settings): Promise<number> {
-  const { hub, access, maxEventBytes, maxBodyBytes, withBody } = settings;
+  const { hub, access, maxEventBytes, maxBodyBytes, readBody } = settings;
   const principal = access.admit(request.info, 'emit', { queryToken: false });
   const version = request.header('aep-version');
   if (!isSupportedVersion(version)) throw unsupportedVersion(version, hub.info().versions);
   const shape = bodyShape(request.header('content-type'));
-  return withBody(request, shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes, async (body) => {
+  return readBody(request, shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes, async (body) => {
     const { events, lines } = await readEvents(body, shape, settings);
     try {
       await hub.ingest(events, { principal, via: 'post' });

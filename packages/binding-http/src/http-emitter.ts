@@ -1,7 +1,7 @@
 import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, utf8Length, withDeadline, within } from '@aepkit/envelope/internal';
+import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isCount, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, utf8Length, withDeadline, within } from '@aepkit/envelope/internal';
 
-import { HttpEmitError, type HttpEmitErrorCode } from './client-errors.js';
+import { errorCodeOf, HttpEmitError, type HttpEmitErrorCode } from './client-errors.js';
 
 /** Default limits of {@link HttpEmitter}. */
 const LIMITS = {
@@ -102,7 +102,7 @@ export class HttpEmitter {
     const { maxQueuedBytes, maxBatchEvents, maxBatchBytes } = this.#settings;
     const lines = [events].flat().map(encodeEvent);
     const bytes = lines.reduce((sum, line) => sum + utf8Length(line), 0);
-    if (this.#queuedBytes + bytes > maxQueuedBytes) throw new HttpEmitError('queue-full', `more than ${maxQueuedBytes} bytes are waiting`);
+    if (this.#queuedBytes + bytes > maxQueuedBytes) throw new HttpEmitError('queue-full', `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls, or raise maxQueuedBytes`);
     this.#queuedBytes += bytes;
     // An aborted call settles immediately, but later calls still wait for earlier ones.
     const sending = within(systemTimers, Infinity, this.#tail, signal).then(() => this.#sendBatches(splitBatches(lines, maxBatchEvents, maxBatchBytes), signal));
@@ -160,13 +160,13 @@ export class HttpEmitter {
     if (status === 202) return undefined;
     const [reason, detail] = [body.error, body.detail].map((text) => safeText(text, token));
     const problem = [reason, detail].filter((text) => text !== undefined).join(': ');
-    const hasIndex = Number.isSafeInteger(body.index) && Number(body.index) >= 0;
     // If the request had only one Event, that one is invalid.
-    const index = hasIndex ? offset + Number(body.index) : lines.length === 1 && (status === 400 || status === 413) ? offset : undefined;
+    const onlyEvent = lines.length === 1 && (status === 400 || status === 413) ? offset : undefined;
+    const index = isCount(body.index) ? offset + body.index : onlyEvent;
     const versions = Array.isArray(body.versions) ? body.versions.filter((version) => typeof version === 'string') : undefined;
     const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'));
     const message = `the endpoint answered ${status}${problem === '' ? '' : `, ${problem}`}`;
-    return new HttpEmitError(codeOf(status), message, { status, accepted: offset, attempts, reason, detail, index, versions, retryAfterMs });
+    return new HttpEmitError(errorCodeOf(status), message, { status, accepted: offset, attempts, reason, detail, index, versions, retryAfterMs });
   }
 }
 
@@ -178,22 +178,6 @@ function safeText(value: unknown, token: string | undefined): string | undefined
 
 /** Errors after which a request is sent again. */
 const TEMPORARY: ReadonlySet<HttpEmitErrorCode> = new Set(['network', 'overloaded', 'unavailable']);
-
-const CODES: ReadonlyMap<number, HttpEmitErrorCode> = new Map([
-  [400, 'invalid-event'],
-  [401, 'unauthorized'],
-  [403, 'forbidden'],
-  [408, 'network'],
-  [413, 'too-large'],
-  [415, 'unsupported-media-type'],
-  [426, 'unsupported-version'],
-  [429, 'overloaded'],
-]);
-
-function codeOf(status: number): HttpEmitErrorCode {
-  if (status >= 500 && status <= 599) return 'unavailable';
-  return CODES.get(status) ?? (status >= 400 && status <= 499 ? 'refused' : 'unexpected-answer');
-}
 
 /** Events of one request. A repeated request sends the same bytes. */
 interface OutgoingBatch {

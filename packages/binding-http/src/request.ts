@@ -1,8 +1,9 @@
-// Reads the headers of a request, and creates the CORS headers of its response.
+// Reads the headers of a request, and creates its CORS headers and its error response.
 import type { IncomingMessage } from 'node:http';
+import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { type RequestInfo, requestInfo } from '@aepkit/access';
-import type { RouteError } from '@aepkit/envelope/internal';
+import { type RouteError, systemTimers, within } from '@aepkit/envelope/internal';
 import type { Context } from 'hono';
 
 import { rejection } from './http-statuses.js';
@@ -48,10 +49,8 @@ const SHAPES: ReadonlyMap<string, BodyShape> = new Map([['application/json', 'si
 /** Reads a `Content-Type` header (AEP-0003 §3.2). Ignores the case of the media type. Parameters are allowed, but no charset except UTF-8. */
 export function bodyShape(header: string | null | undefined): BodyShape {
   if (header === null || header === undefined) throw unsupported('Content-Type is missing; use application/json for one Event, application/x-ndjson for a batch');
-  return SHAPES.get(header) ?? shapeWithParameters(header);
-}
-
-function shapeWithParameters(header: string): BodyShape {
+  const exact = SHAPES.get(header);
+  if (exact !== undefined) return exact;
   // Split at semicolons outside quoted strings.
   const [type = '', ...parameters] = Array.from(header.toLowerCase().matchAll(/(?:"(?:\\.|[^"\\])*"?|[^;"])*;?/g), ([part]) => part.replace(/;$/, '').trim());
   const shape = SHAPES.get(type);
@@ -93,4 +92,45 @@ export function preflightHeaders(origin: string): Record<string, string> {
     'access-control-allow-headers': 'authorization, content-type, content-encoding, aep-version',
     'access-control-max-age': '600',
   };
+}
+
+/** How much of a rejected body is read, and for how long. */
+const LINGER_BYTES = 67_108_864;
+const LINGER_MS = 3_000;
+
+/**
+ * Returns an error response. If the body of the request may still arrive, the whole response is sent immediately. But the connection closes
+ * only after the rest of the body was read, up to a limit. If it closed on unread data, the system of the client would drop the response.
+ */
+export async function errorResponse({ incoming, header }: RequestView, error: RouteError, cors: Record<string, string> | undefined): Promise<Response> {
+  const { status, members: { index, line, path, code, versions } } = error;
+  const text = JSON.stringify({ error: error.code, detail: error.message, index, line, path, code, versions });
+  const headers = { 'content-type': 'application/json', ...error.headers, ...(status === 503 ? { 'retry-after': '1' } : {}), ...cors };
+  const hasBody = header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
+  // A body that arrived together with its head is complete one tick later. Then the connection can stay open.
+  if (hasBody && incoming?.complete === false) await nextTick();
+  // HTTP/2 can end a request without closing the connection.
+  const mustLinger = hasBody && incoming?.complete === false && !incoming.destroyed && incoming.httpVersionMajor < 2;
+  if (!mustLinger) return new Response(text, { status, headers });
+  const bytes = Buffer.from(text);
+  const body = new ReadableStream<Uint8Array>({
+    async start(controller) {
+      controller.enqueue(bytes);
+      await within(systemTimers, LINGER_MS, discardBody(incoming));
+      controller.close();
+    },
+  });
+  return new Response(body, { status, headers: { ...headers, 'content-length': String(bytes.length), connection: 'close' } });
+}
+
+/** Reads and drops data until the end or the limit. */
+function discardBody(incoming: IncomingMessage): Promise<unknown> {
+  return new Promise((resolve) => {
+    let size = 0;
+    incoming.on('data', (chunk: Buffer) => {
+      size += chunk.length;
+      if (size > LINGER_BYTES) resolve(undefined);
+    });
+    incoming.on('end', resolve).on('close', resolve).on('error', resolve).resume();
+  });
 }

@@ -1,7 +1,7 @@
 import { buildEvent, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type EventBounds, readEvents } from '../src/read-events.js';
+import { type EventBounds, readEvents } from '../src/read-body.js';
 import type { BodyShape } from '../src/request.js';
 import { outcome } from './support.js';
 

@@ -1,3 +1,4 @@
+import { CodedError } from '@aepkit/envelope/internal';
 import { errorCode } from '@aepkit/spool/files';
 
 /**
@@ -31,16 +32,14 @@ export type JsonlWriteErrorCode =
   | 'closed';
 
 /** Common members of the errors of this package. */
-abstract class JsonlError<Code> extends Error {
-  readonly code: Code;
+abstract class JsonlError<Code extends string> extends CodedError<Code> {
   /** Path of the file, if the error concerns one. */
   readonly path: string | undefined;
   /** Error code of the system, for example `ENOSPC`. */
   readonly errno: string | undefined;
 
   constructor(code: Code, message: string, { path, cause }: { readonly path?: string | undefined; readonly cause?: unknown } = {}) {
-    super(message, cause === undefined ? undefined : { cause });
-    this.code = code;
+    super(code, message, { cause });
     this.path = path;
     this.errno = errorCode(cause);
   }

@@ -30,6 +30,7 @@ export function logPath(root: string, event: { readonly agent: string; readonly 
 export const MAX_NAME_LENGTH = 160;
 /** Reserved device names on Windows, with any extension. */
 const DEVICE = /^(?:con|prn|aux|nul|com[0-9]|lpt[0-9]|conin\$|conout\$)(?=\.|$)/i;
+/** Neither mark is a valid escape, so no encoded id contains one. */
 const CASE_MARK = '%=';
 const HASH_MARK = '%+';
 

@@ -8,12 +8,6 @@ import { type FollowItem, type FollowOptions, type FollowSettings, type JsonlPos
 import { type Batches, Tail } from './tail.js';
 import { compareAge, type FoundFile, lastingId, Watcher } from './watcher.js';
 
-/** A followed file. Iterate over it once. */
-export interface JsonlFollower extends AsyncIterable<FollowItem> {
-  /** Returns the position after the last item that the caller received, or `undefined` if no file was found yet. */
-  position(): JsonlPosition | undefined;
-}
-
 /**
  * Follows a growing JSONL file (AEP-0003 §3.1). Continues after rotation, deletion, truncation and changed symbolic links, and waits
  * for a missing file. After a rotation, the old file is read to its end and then checked for late lines during `lateMs`.
@@ -33,11 +27,15 @@ export interface JsonlFollower extends AsyncIterable<FollowItem> {
  * ```
  */
 export function followJsonl(path: string, options: FollowOptions = {}): JsonlFollower {
-  return new Follower(pathOption('path', path), resolveFollowOptions(options));
+  return new JsonlFollower(pathOption('path', path), resolveFollowOptions(options));
 }
 
-/** Decides which file to read next. A {@link Tail} reads one open file, and the {@link Watcher} says when to check again. */
-class Follower implements JsonlFollower {
+/**
+ * A followed file. Iterate over it once.
+ *
+ * This class decides which file to read next. A `Tail` reads one open file, and the `Watcher` says when to check again.
+ */
+export class JsonlFollower implements AsyncIterable<FollowItem> {
   readonly #path: string;
   readonly #settings: FollowSettings;
   readonly #watcher: Watcher;
@@ -57,6 +55,7 @@ class Follower implements JsonlFollower {
     this.#watcher = new Watcher(path, settings);
   }
 
+  /** Returns the position after the last item that the caller received, or `undefined` if no file was found yet. */
   position(): JsonlPosition | undefined {
     const late = this.#late.map((tail) => tail.position());
     // Between two files, continue after the earlier one.
@@ -88,13 +87,13 @@ class Follower implements JsonlFollower {
           const isExpired = performance.now() >= tail.lateUntil;
           if ((yield* tail.read()) === 'truncated' || isExpired) yield* this.#closeLate(tail);
         }
-        yield* this.#checkPath(reason === 'poll');
+        yield* this.#checkPath(reason);
         if (this.#settings.once === true) return;
       }
     } catch (cause) {
       const errno = errorCode(cause);
       if (cause instanceof JsonlFollowError || errno === undefined) throw cause;
-      throw new JsonlFollowError('unreadable', `${this.#path}: ${errno}`, { path: this.#path, cause });
+      throw new JsonlFollowError('unreadable', `cannot read ${this.#path}: ${errno}`, { path: this.#path, cause });
     } finally {
       await Promise.all(this.#openFiles().map(({ file }) => file.close()));
     }
@@ -144,7 +143,7 @@ class Follower implements JsonlFollower {
   }
 
   /** Switches files until the current one is the file at the path. */
-  async *#checkPath(isPoll: boolean): Batches {
+  async *#checkPath(reason: 'poll' | 'change'): Batches {
     for (let stats = await this.#stat(); stats !== undefined; stats = await this.#stat()) {
       const id = fileId(stats);
       this.#isReportedMissing = false;
@@ -157,8 +156,8 @@ class Follower implements JsonlFollower {
       else yield [];
     }
     // During a rotation the file is missing for a moment, so only a poll reports that.
-    if (isPoll && !this.#isReportedMissing) yield [{ type: 'missing', path: this.#path }];
-    this.#isReportedMissing ||= isPoll;
+    if (reason === 'poll' && !this.#isReportedMissing) yield [{ type: 'missing', path: this.#path }];
+    this.#isReportedMissing ||= reason === 'poll';
     const rotated = await this.#scan();
     if (rotated.length > 0) yield* this.#switchFile(rotated);
   }
@@ -247,7 +246,7 @@ class Follower implements JsonlFollower {
   /** Call this before opening the path. Reading from a pipe would remove its content. */
   async #stat(): Promise<BigIntStats | undefined> {
     const stats = await statPath(this.#path);
-    if (stats?.isFile() === false) throw new JsonlFollowError('not-a-file', `${this.#path} is not a regular file`, { path: this.#path });
+    if (stats?.isFile() === false) throw new JsonlFollowError('not-a-file', `${this.#path} is not a regular file. Read pipes with readJsonl`, { path: this.#path });
     return stats;
   }
 

@@ -1,8 +1,8 @@
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope';
-import { checkLimit, isObject, resolveLimits } from '@aepkit/envelope/internal';
+import { DEFAULT_MAX_BYTES, type JsonObject } from '@aepkit/envelope';
+import { checkLimit, isCount, isObject, resolveLimits } from '@aepkit/envelope/internal';
 
 import { JsonlFollowError } from './errors.js';
-import type { JsonlItem } from './jsonl-item.js';
+import type { JsonlItem } from './jsonl-reader.js';
 import type { LineReaderOptions } from './line-reader.js';
 
 /** Position in a followed file, as plain JSON. Pass it as `from` to continue there (AEP-0003 §7). */
@@ -35,10 +35,8 @@ export type FollowedLine = JsonlItem & { readonly file: string };
  */
 export type FollowNote =
   | { readonly type: 'opened'; readonly file: string; readonly path: string; readonly offset: number; readonly line: number }
-  | { readonly type: 'rotated'; readonly file: string; readonly offset: number }
-  | { readonly type: 'truncated'; readonly file: string; readonly offset: number }
+  | { readonly type: 'rotated' | 'truncated' | 'lost'; readonly file: string; readonly offset: number }
   | { readonly type: 'missing'; readonly path: string }
-  | { readonly type: 'lost'; readonly file: string; readonly offset: number }
   | { readonly type: 'polling'; readonly directory: string; readonly errno: string | undefined };
 
 /** An item that a follower yields. */
@@ -84,13 +82,15 @@ export function resolveFollowOptions(options: FollowOptions): FollowSettings {
   return { ...options, ...limits, from, lateMs: checkLimit('lateMs', lateMs, 0), maxLateFiles: checkLimit('maxLateFiles', maxLateFiles, 0) };
 }
 
-function isPosition(value: unknown, isLate = false): boolean {
-  if (!isObject(value)) return false;
-  const { file, offset, line, check, late } = value;
-  const hasValidLate = late === undefined || (!isLate && Array.isArray(late) && late.every((position) => isPosition(position, true)));
-  return typeof file === 'string' && typeof check === 'string' && isWhole(offset, 0) && isWhole(line, 1) && hasValidLate;
+/** Only the outer position can have late ones, so the check does not recurse. */
+function isPosition(value: unknown): boolean {
+  if (!isFilePosition(value)) return false;
+  const { late = [] } = value;
+  return Array.isArray(late) && late.every((position) => isFilePosition(position) && position.late === undefined);
 }
 
-function isWhole(value: unknown, least: number): boolean {
-  return typeof value === 'number' && Number.isSafeInteger(value) && value >= least;
+function isFilePosition(value: unknown): value is JsonObject {
+  if (!isObject(value)) return false;
+  const { file, offset, line, check } = value;
+  return typeof file === 'string' && typeof check === 'string' && isCount(offset) && isCount(line) && line > 0;
 }

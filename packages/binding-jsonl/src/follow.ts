@@ -3,6 +3,6 @@ export { JsonlFollowError } from './errors.js';
 export { isRotatedName } from './file-names.js';
 
 export type { FollowedLine, FollowItem, FollowNote, FollowOptions, JsonlPosition } from './follow-options.js';
-export type { JsonlBadCode, JsonlItem, JsonlLineRange } from './jsonl-item.js';
+export type { JsonlBadCode, JsonlItem, JsonlLineRange } from './jsonl-reader.js';
 export type { JsonlFollowErrorCode } from './errors.js';
 export type { JsonlFollower } from './follow-jsonl.js';

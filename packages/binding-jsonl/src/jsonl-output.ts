@@ -21,7 +21,7 @@ export function outgoingLines(events: Writable | readonly Writable[], maxLineByt
 export function checkRoom(lines: readonly OutgoingLine[], queuedBytes: number, maxQueuedBytes: number): number {
   const size = lines.reduce((sum, line) => sum + line.size, 0);
   // If nothing is waiting, accept a call of any size: its Events are in memory anyway.
-  if (queuedBytes > 0 && queuedBytes + size > maxQueuedBytes) throw new JsonlWriteError('queue-full', `more than ${maxQueuedBytes} bytes are waiting`);
+  if (queuedBytes > 0 && queuedBytes + size > maxQueuedBytes) throw new JsonlWriteError('queue-full', `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls`);
   return size;
 }
 
@@ -30,10 +30,10 @@ function outgoingLine(event: Writable, maxLineBytes: number): OutgoingLine {
   const wire = isWireEvent(event) ? event : wireEvent(event, { maxBytes: Infinity });
   const { json } = wire;
   if (json === '' || json.includes('\n') || json.includes('\r')) {
-    throw new JsonlWriteError('not-one-line', 'the JSON text of the Event contains a line break');
+    throw new JsonlWriteError('not-one-line', 'the JSON text of the Event must be one line');
   }
   const size = Buffer.byteLength(json) + 1;
-  if (size - 1 > maxLineBytes) throw new JsonlWriteError('too-large', `the Event is larger than ${String(maxLineBytes)} bytes`);
+  if (size - 1 > maxLineBytes) throw new JsonlWriteError('too-large', `the Event is larger than ${maxLineBytes} bytes. Shorten it, or raise maxLineBytes`);
   return { event: wire.event, json, size };
 }
 

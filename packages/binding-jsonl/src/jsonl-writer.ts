@@ -6,12 +6,13 @@ import { logPath } from './file-names.js';
 import { pathOption } from './file-system.js';
 import { checkRoom, outgoingLines, type Writable } from './jsonl-output.js';
 import { LogFile, type QueuedLine } from './log-file.js';
-import { type JsonlCommonOptions, type JsonlLogOptions, type JsonlWriterOptions, resolveWriterOptions, type WriterSettings } from './writer-options.js';
+import { type JsonlLogOptions, type JsonlWriterOptions, resolveWriterOptions, type WriterSettings } from './writer-options.js';
 
 /** Common part of {@link JsonlWriter} and {@link JsonlLog}: queues calls, and writes their lines to one file or many. */
 abstract class Appender implements AsyncDisposable {
   /** Open files by path, least recently used first. */
   readonly #files = new Map<string, LogFile>();
+  /** Runs writes, syncs and rotations one after the other. */
   protected readonly enqueue: ReturnType<typeof serial> = serial();
   readonly #settings: WriterSettings;
   readonly #maxOpenFiles: number;
@@ -22,7 +23,7 @@ abstract class Appender implements AsyncDisposable {
   #cancelSync: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(options: JsonlCommonOptions, maxOpenFiles: number) {
+  constructor({ maxOpenFiles = 64, ...options }: Omit<JsonlLogOptions, 'root'>) {
     this.#settings = resolveWriterOptions(options);
     this.#maxOpenFiles = checkLimit('maxOpenFiles', maxOpenFiles);
   }
@@ -76,7 +77,7 @@ abstract class Appender implements AsyncDisposable {
   protected abstract pathOf(event: AepEvent): string;
 
   protected checkOpen(): void {
-    if (this.#closing !== undefined) throw new JsonlWriteError('closed', 'the writer is closed');
+    if (this.#closing !== undefined) throw new JsonlWriteError('closed', 'the writer is closed. Create a new one');
   }
 
   /** Returns the file for a path, and makes it the most recently used one. */
@@ -127,7 +128,7 @@ export class JsonlWriter extends Appender {
   readonly path: string;
 
   constructor(options: JsonlWriterOptions) {
-    super(options, 1);
+    super({ ...options, maxOpenFiles: 1 });
     this.path = pathOption('path', options.path);
   }
 
@@ -160,7 +161,7 @@ export class JsonlLog extends Appender {
   readonly root: string;
 
   constructor(options: JsonlLogOptions) {
-    super(options, options.maxOpenFiles ?? 64);
+    super(options);
     this.root = pathOption('root', options.root);
   }
 

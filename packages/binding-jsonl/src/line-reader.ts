@@ -67,7 +67,7 @@ export type LineItem =
 export class LineReader {
   readonly #maxLineBytes: number;
   readonly #pending: LineBuffer;
-  #first = true;
+  #isFirstLine = true;
 
   constructor(options: LineReaderOptions = {}) {
     this.#maxLineBytes = checkLimit('maxLineBytes', options.maxLineBytes ?? DEFAULT_MAX_BYTES);
@@ -78,8 +78,8 @@ export class LineReader {
   push(chunk: Uint8Array): LineItem[] {
     const items: LineItem[] = [];
     splitLines(chunk, this.#pending, this.#maxLineBytes, (size, line) => {
-      const text = line?.replace(this.#first ? /^\ufeff|\r$/g : /\r$/, '');
-      this.#first = false;
+      const text = line?.replace(this.#isFirstLine ? /^\ufeff|\r$/g : /\r$/, '');
+      this.#isFirstLine = false;
       if (text === undefined) items.push({ type: 'bad', code: size > this.#maxLineBytes ? 'line-too-long' : 'invalid-utf8' });
       else if (!isBlank(text)) items.push({ type: 'line', text });
     });

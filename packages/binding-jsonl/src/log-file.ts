@@ -132,6 +132,7 @@ export class LogFile {
     } catch (error) {
       failure = writeError(error, this.#path);
     }
+    // Only lines that were not written completely have failed. After a failed sync, all have.
     let lineEnd = 1;
     for (const line of lines) {
       lineEnd += line.size;

@@ -1,8 +1,7 @@
-export { SseConsumerError } from './errors.js';
+export { SubscriptionError } from '@aepkit/resume';
 export { formatEventId, parseEventId } from './format.js';
 export { SseConsumer } from './sse-consumer.js';
 
 export type { FetchLike } from '@aepkit/envelope/internal';
 export type { ClosedReason, SseConsumerOptions, SseItem } from './stream-request.js';
-export type { SseConsumerErrorCode } from './errors.js';
-export type { GapReason, PositionStore, ResumeMode, SavedPosition, SubscriptionStats } from '@aepkit/resume';
+export type { GapReason, PositionStore, ResumeMode, SavedPosition, SubscriptionErrorCode, SubscriptionStats } from '@aepkit/resume';

@@ -1,4 +1,7 @@
-import { Fifo } from '@aepkit/envelope/internal';
+import { Wakeup } from '@aepkit/envelope/internal';
+
+/** Unsent bytes of one response that make the hub wait. */
+const HIGH_WATER_MARK_BYTES = 65_536;
 
 /** The part of `http.ServerResponse` and `http2.Http2ServerResponse` that a stream needs. */
 export interface NodeResponse {
@@ -11,46 +14,46 @@ export interface NodeResponse {
   on(event: 'close' | 'drain' | 'error', listener: () => void): unknown;
 }
 
-/** Callbacks of a {@link ResponseWriter}. */
-interface WriterEvents {
-  /** Bytes were sent. */
-  readonly onSent: () => void;
-  /** Called once: the peer has disconnected, or everything was sent after `end`. */
-  readonly onClose: () => void;
-}
-
 /**
  * Writes the body of one response as a web stream. On Node, it writes to the raw response whenever the server has sent all earlier bytes, which is
  * faster. The server still sends the head and the end. So middlewares can add headers.
  */
 export class ResponseWriter {
   readonly body: ReadableStream<Uint8Array>;
-  readonly #events: WriterEvents;
+  readonly #onClose: () => void;
   readonly #outgoing: NodeResponse | undefined;
+  readonly #drain = new Wakeup();
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
-  /** The stream itself has no queue, so that we notice each chunk that is read. */
-  readonly #queue = new Fifo<Uint8Array>();
-  #queuedBytes = 0;
+  /** Whether the server has read all chunks of `body`, and has asked for the next one. */
   #isReaderWaiting = false;
   #state: 'open' | 'ending' | 'closed' = 'open';
 
-  constructor(events: WriterEvents, outgoing?: NodeResponse) {
-    this.#events = events;
+  /** Calls `onClose` once: when the peer has disconnected, or everything was sent after `end`. */
+  constructor(onClose: () => void, outgoing?: NodeResponse) {
+    this.#onClose = onClose;
     this.#outgoing = outgoing;
-    const pull = (): void => {
-      this.#isReaderWaiting = true;
-      this.#passChunk();
-      events.onSent();
-    };
-    this.body = new ReadableStream<Uint8Array>({ start: (controller) => (this.#controller = controller), pull, cancel: () => this.#close() }, { highWaterMark: 0 });
+    this.body = new ReadableStream<Uint8Array>(
+      { start: (controller) => (this.#controller = controller), pull: () => this.#pull(), cancel: () => this.#close() },
+      // With this limit, `pull` runs only if the queue is empty, and `desiredSize` is minus the size of the queue.
+      new ByteLengthQueuingStrategy({ highWaterMark: 0 }),
+    );
     outgoing?.on('close', () => this.#close());
     outgoing?.on('error', () => this.#close());
-    outgoing?.on('drain', events.onSent);
+    outgoing?.on('drain', this.#onSent);
   }
 
   /** Number of bytes that were written, but not sent. */
   get buffered(): number {
-    return this.#queuedBytes + (this.#outgoing?.writableLength ?? 0);
+    return (this.#outgoing?.writableLength ?? 0) - (this.#controller?.desiredSize ?? 0);
+  }
+
+  get isFull(): boolean {
+    return this.buffered >= HIGH_WATER_MARK_BYTES;
+  }
+
+  /** Resolves when there is room again, or the response ends. */
+  drained(): Promise<void> {
+    return this.isOpen && this.isFull ? this.#drain.wait() : Promise.resolve();
   }
 
   /** Whether bytes can still be written. */
@@ -64,38 +67,38 @@ export class ResponseWriter {
     if (!this.isOpen) return;
     if (this.#isReaderWaiting && outgoing?.headersSent === true) {
       // `drain` fires only above the limit of Node. The callback also works for a lower one.
-      outgoing.write(bytes, this.#events.onSent);
+      outgoing.write(bytes, this.#onSent);
       return;
     }
     // Close the connection with the stream, so that a shutdown does not wait for an idle one.
     if (outgoing?.shouldKeepAlive === true) outgoing.shouldKeepAlive = false;
-    this.#queue.push(bytes);
-    this.#queuedBytes += bytes.length;
-    this.#passChunk();
+    this.#isReaderWaiting = false;
+    this.#controller?.enqueue(bytes);
   }
 
   /** Writes the last bytes, then ends the response normally. */
   end(bytes: Uint8Array): void {
     this.write(bytes);
     if (this.isOpen) this.#state = 'ending';
-    this.#passChunk();
+    this.#drain.wake();
+    if (this.#isReaderWaiting) this.#pull();
   }
 
   /** Ends the response immediately, without the bytes that wait. */
   destroy(): void {
-    if (this.#outgoing === undefined) this.#controller?.error(new Error('The stream was closed.'));
+    if (this.#outgoing === undefined) this.#controller?.error(new Error('the client did not read the end of the stream in time'));
     this.#outgoing?.destroy();
     this.#close();
   }
 
-  #passChunk(): void {
-    const chunk = this.#isReaderWaiting ? this.#queue.shift() : undefined;
-    if (chunk !== undefined) {
-      this.#isReaderWaiting = false;
-      this.#queuedBytes -= chunk.length;
-      this.#controller?.enqueue(chunk);
-    }
-    if (this.#state !== 'ending' || this.#queue.length > 0) return;
+  readonly #onSent = (): void => {
+    if (this.buffered <= HIGH_WATER_MARK_BYTES / 2) this.#drain.wake();
+  };
+
+  #pull(): void {
+    this.#isReaderWaiting = true;
+    this.#onSent();
+    if (this.#state !== 'ending') return;
     this.#controller?.close();
     // A raw response reports its end later, after it has sent everything.
     if (this.#outgoing === undefined) this.#close();
@@ -104,6 +107,7 @@ export class ResponseWriter {
   #close(): void {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
-    this.#events.onClose();
+    this.#drain.wake();
+    this.#onClose();
   }
 }

@@ -5,6 +5,7 @@ import type { Position } from '@aepkit/envelope';
 import { checkInteger, defined, ignoreErrors, queryParameters, type RejectedRequest, resolveLimits, RouteError } from '@aepkit/envelope/internal';
 import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { type Context, Hono } from 'hono';
+import { parseAccept } from 'hono/utils/accept';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
 import { readLastEventId } from './format.js';
@@ -146,7 +147,6 @@ function rejectionOf(thrown: unknown): RouteError<SseRejectionError> {
 
 /** Media ranges that include an event stream, the most specific first. */
 const RANGES = [['text/event-stream'], ['text/*'], ['*/*', '*']];
-const QVALUE = /^q=(0(?:\.\d{0,3})?|1(?:\.0{0,3})?)$/;
 
 /**
  * Whether an `Accept` header allows an event stream. Only a header that clearly excludes it does not, because many simple clients send
@@ -154,11 +154,7 @@ const QVALUE = /^q=(0(?:\.\d{0,3})?|1(?:\.0{0,3})?)$/;
  */
 export function acceptsEventStream(accept: string | undefined): boolean {
   if (accept === undefined || accept.trim() === '') return true;
-  const entries = accept.toLowerCase().split(',').map((entry) => entry.split(';').map((part) => part.trim()));
-  const byRange = RANGES.map((names) => entries.filter(([range = '']) => names.includes(range)));
-  return byRange.find((matching) => matching.length > 0)?.some((entry) => weightOf(entry) > 0) ?? false;
-}
-
-function weightOf(parameters: readonly string[]): number {
-  return Number(parameters.flatMap((parameter) => QVALUE.exec(parameter.replaceAll(' ', ''))?.[1] ?? [])[0] ?? 1);
+  const entries = parseAccept(accept.toLowerCase());
+  const byRange = RANGES.map((names) => entries.filter(({ type }) => names.includes(type)));
+  return byRange.find((matching) => matching.length > 0)?.some(({ q }) => q > 0) ?? false;
 }

@@ -2,16 +2,15 @@ import { EnvelopeError, parseEvent, type Position } from '@aepkit/envelope';
 import { defined, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
 import { Reconnector, type Refused, type ResumeRequest, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
-import { SseConsumerError, type SseConsumerErrorCode } from './errors.js';
 import { CLOSING_COMMENTS, parseExhausted } from './format.js';
-import { sseReader, type SseStep } from './sse-reader.js';
+import { sseReader } from './sse-reader.js';
 import { type ClosedReason, type ConsumerSettings, type Ending, openStream, resolveConsumerOptions, type SseConsumerOptions, streamUrl } from './stream-request.js';
 
 /**
  * Reads an event stream (AEP-0003 §3.3). Reconnects after each break, and continues where it was or reports what is missing. Runs in browsers and Node.
  *
  * Duplicates of a `(source, id)` are dropped, unless you set `redeliveries`. An item counts as processed when you ask for the next one. Only then its
- * position is saved. Problems of the endpoint are items. The iteration throws only {@link SseConsumerError}.
+ * position is saved. Problems of the endpoint are items. The iteration throws only `SubscriptionError`.
  *
  * @example
  * const consumer = new SseConsumer({ url: 'http://127.0.0.1:4319/stream', filter: { severity: { gte: 'notice' } } });
@@ -46,6 +45,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
     return { ...this.counts };
   }
 
+  /** The first call starts the consumer, so it does not connect before its loop begins. */
   protected override onIdle(): void {
     this.#idle.wake();
     if (this.#hasStarted) return;
@@ -72,10 +72,6 @@ export class SseConsumer extends Subscription<ClosedReason> {
     return positions.length;
   }
 
-  protected createError(code: SseConsumerErrorCode, message: string, cause?: unknown): Error {
-    return new SseConsumerError(code, message, cause);
-  }
-
   /** Tries the possible requests, best first, and reads the stream. If all fail, it returns the first rejection. */
   async #attempt(): Promise<Refused | Ending> {
     this.#request = new AbortController();
@@ -90,7 +86,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
       // Another request can only help if this one was malformed or too long.
       if (![400, 413, 414, 431].includes(answer.status ?? 0)) break;
     }
-    return rejection ?? { type: 'refused', code: 'limit-exceeded', detail: 'No position fits into the URL. Raise maxUrlChars.' };
+    return rejection ?? { type: 'refused', code: 'limit-exceeded', detail: 'no position fits into the URL. Raise maxUrlChars' };
   }
 
   /** Reports the end of an attempt, and plans the next one. */
@@ -119,7 +115,12 @@ export class SseConsumer extends Subscription<ClosedReason> {
 
   async #readChunks(source: ReadableStreamDefaultReader<Uint8Array>): Promise<ClosedReason> {
     const { heartbeatTimeoutMs, maxMessageBytes } = this.#settings;
-    const parse = sseReader(maxMessageBytes, (step) => this.#handle(step));
+    const parse = sseReader(maxMessageBytes, {
+      onMessage: (data) => this.#handleMessage(data),
+      onDamage: (code) => this.push({ type: 'invalid', code, detail: 'cannot read the data of a message' }),
+      onComment: (text) => this.#handleComment(text),
+      onRetry: (ms) => (this.#reconnector.retryMs = ms),
+    });
     try {
       for (;;) {
         // Measure time only while waiting for bytes. A slow reader does not mean that the endpoint is dead.
@@ -137,13 +138,6 @@ export class SseConsumer extends Subscription<ClosedReason> {
   /** Limits the queue to the items of one chunk. */
   async #waitForReader(): Promise<void> {
     if (this.queuedBytes > 0 && !this.ended.aborted) await this.#idle.wait();
-  }
-
-  #handle(step: SseStep): void {
-    if (step.type === 'message') this.#handleMessage(step.data);
-    else if (step.type === 'comment') this.#handleComment(step.text);
-    else if (step.type === 'retry') this.#reconnector.retryMs = step.ms;
-    else this.push({ type: 'invalid', code: step.code, detail: 'The data of a message could not be read.' });
   }
 
   #handleMessage(data: string): void {

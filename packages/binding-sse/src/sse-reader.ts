@@ -1,14 +1,15 @@
 import { decodeUtf8 } from '@aepkit/envelope';
 import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/envelope/internal';
-import { createParser } from 'eventsource-parser';
+import { createParser, type ParserCallbacks } from 'eventsource-parser';
 
-/** One part of an event stream. */
-export type SseStep =
-  | { readonly type: 'message'; readonly data: string }
-  /** The data of the message was cut or changed, so it must not be used. */
-  | { readonly type: 'damaged'; readonly code: 'invalid-utf8' | 'too-large' }
-  | { readonly type: 'comment'; readonly text: string }
-  | { readonly type: 'retry'; readonly ms: number };
+type Damage = 'invalid-utf8' | 'too-large';
+
+/** Callbacks for the parts of an event stream. */
+interface SseCallbacks extends Pick<ParserCallbacks, 'onComment' | 'onRetry'> {
+  onMessage(data: string): void;
+  /** The data of a message was cut or changed, so it must not be used. */
+  onDamage(code: Damage): void;
+}
 
 const CR = 13;
 const LF = 10;
@@ -17,25 +18,26 @@ const LF = 10;
  * Returns a function that parses the bytes of one response, cut anywhere. It throws `RangeError` if a message with many lines is too large.
  * `eventsource-parser` gets only checked lines, because it would accept invalid UTF-8 and lines of any length.
  */
-export function sseReader(maxMessageBytes: number, onStep: (step: SseStep) => void): (chunk: Uint8Array) => void {
+export function sseReader(maxMessageBytes: number, callbacks: SseCallbacks): (chunk: Uint8Array) => void {
   const line = new LineBuffer(maxMessageBytes);
-  let damage: 'invalid-utf8' | 'too-large' | undefined;
+  let damage: Damage | undefined;
   const parser = createParser({
+    ...callbacks,
     maxBufferSize: maxMessageBytes,
     onEvent({ data }) {
-      onStep(damage === undefined ? { type: 'message', data } : { type: 'damaged', code: damage });
+      if (damage === undefined) callbacks.onMessage(data);
+      else callbacks.onDamage(damage);
       damage = undefined;
     },
-    onComment: (text) => onStep({ type: 'comment', text }),
-    onRetry: (ms) => onStep({ type: 'retry', ms }),
     onError({ type }) {
-      if (type === 'max-buffer-size-exceeded') throw new RangeError(`A message is larger than ${maxMessageBytes} bytes.`);
+      if (type === 'max-buffer-size-exceeded') throw new RangeError(`a message is larger than ${maxMessageBytes} bytes. Raise maxMessageBytes`);
     },
   });
   const decode = ({ bytes, size }: BufferedLine): string => {
     const isTooLong = size > maxMessageBytes;
     const text = isTooLong ? undefined : ignoreErrors(() => decodeUtf8(bytes));
     if (text !== undefined) return text;
+    // Other lines contain no Event. A long one becomes an empty comment.
     if (!isData(bytes)) return isTooLong ? ':' : new TextDecoder().decode(bytes);
     damage ??= isTooLong ? 'too-large' : 'invalid-utf8';
     // Pass empty data, so that the loss is reported at the end of the message.

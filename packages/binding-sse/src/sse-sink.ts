@@ -1,12 +1,10 @@
 import { headOf, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, Wakeup } from '@aepkit/envelope/internal';
+import { after, backgroundTimers } from '@aepkit/envelope/internal';
 import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
 
 import { type CLOSING_COMMENTS, formatEventId, formatExhausted } from './format.js';
 import { type NodeResponse, ResponseWriter } from './response-writer.js';
 
-/** Unsent bytes of one response that make the hub wait. */
-const HIGH_WATER_MARK_BYTES = 65_536;
 /** Time for the last bytes of a stream that ends. Then it is destroyed. */
 const CLOSE_GRACE_MS = 2_000;
 /** The same for a complete replay. This time starts again while the client reads. */
@@ -16,21 +14,17 @@ const REPLAY_GRACE_MS = 30_000;
 export class SseSink implements Sink {
   readonly #heartbeatMs: number;
   readonly #writer: ResponseWriter;
-  readonly #drain = new Wakeup();
   #wroteAt = 0;
   #cancelTimer: (() => void) | undefined;
   #onClose: (() => void) | undefined;
 
   constructor(heartbeatMs: number, outgoing?: NodeResponse) {
     this.#heartbeatMs = heartbeatMs;
-    const onSent = (): void => {
-      if (this.#writer.buffered <= HIGH_WATER_MARK_BYTES / 2) this.#drain.wake();
-    };
     const onClose = (): void => {
-      this.#stop();
+      this.#cancelTimer?.();
       this.#onClose?.();
     };
-    this.#writer = new ResponseWriter({ onSent, onClose }, outgoing);
+    this.#writer = new ResponseWriter(onClose, outgoing);
   }
 
   /** Sends the first comments, starts the heartbeat, and returns the body. Calls `onClose` when the peer has disconnected or everything was sent. */
@@ -43,11 +37,11 @@ export class SseSink implements Sink {
 
   write(batch: DeliveryBatch): boolean {
     this.#send(batch.encoded(sseEncoder));
-    return this.#writer.isOpen && !this.#isFull();
+    return this.#writer.isOpen && !this.#writer.isFull;
   }
 
   drained(): Promise<void> {
-    return this.#writer.isOpen && this.#isFull() ? this.#drain.wait() : Promise.resolve();
+    return this.#writer.drained();
   }
 
   exhausted(marker: Exhausted): void {
@@ -57,8 +51,8 @@ export class SseSink implements Sink {
   close(reason: CloseReason): void {
     if (!this.#writer.isOpen) return;
     const last = comment((reason === 'shutdown' ? 'shutting-down' : reason) satisfies (typeof CLOSING_COMMENTS)[number]);
-    this.#stop();
-    this.#destroyLater(reason === 'replay-done', this.#writer.buffered + last.length);
+    this.#cancelTimer?.();
+    this.#destroyLater(reason, this.#writer.buffered + last.length);
     this.#writer.end(last);
   }
 
@@ -67,31 +61,23 @@ export class SseSink implements Sink {
     this.#wroteAt = performance.now();
   }
 
-  #isFull(): boolean {
-    return this.#writer.buffered >= HIGH_WATER_MARK_BYTES;
-  }
-
   #heartbeat(): void {
     const now = performance.now();
     if (now - this.#wroteAt >= this.#heartbeatMs) {
       this.#wroteAt = now;
       // If bytes are waiting, the stream is not idle, and a ping after them would be useless.
-      if (!this.#isFull()) this.#writer.write(comment('ping'));
+      if (!this.#writer.isFull) this.#writer.write(comment('ping'));
     }
     if (this.#writer.isOpen) this.#cancelTimer = after(backgroundTimers, Math.max(1, this.#wroteAt + this.#heartbeatMs - now), () => this.#heartbeat());
   }
 
-  /** A full socket does not transmit the end of a response (AEP-0003 §8.4). */
-  #destroyLater(isReplay: boolean, buffered: number): void {
+  /** Destroys the response after a while, because a full socket does not transmit the end of a response (AEP-0003 §8.4). */
+  #destroyLater(reason: CloseReason, buffered: number): void {
+    const isReplay = reason === 'replay-done';
     this.#cancelTimer = after(backgroundTimers, isReplay ? REPLAY_GRACE_MS : CLOSE_GRACE_MS, () => {
-      if (isReplay && this.#writer.buffered < buffered) this.#destroyLater(true, this.#writer.buffered);
+      if (isReplay && this.#writer.buffered < buffered) this.#destroyLater(reason, this.#writer.buffered);
       else this.#writer.destroy();
     });
-  }
-
-  #stop(): void {
-    this.#cancelTimer?.();
-    this.#drain.wake();
   }
 }
 

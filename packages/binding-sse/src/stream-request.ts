@@ -1,5 +1,5 @@
 // Options of the SSE client, and the HTTP request that opens one stream.
-import { after, bearer, defined, endpointUrl, type FetchLike, parseRetryAfter, resolveLimits, responseObject, systemTimers } from '@aepkit/envelope/internal';
+import { after, bearer, defined, endpointUrl, type FetchLike, isTemporaryStatus, parseRetryAfter, resolveLimits, responseObject, systemTimers } from '@aepkit/envelope/internal';
 import type { Closed, MemoryOptions, ReconnectOptions, Refused, ResumeItem, ResumeRequest, SubscribeOptions } from '@aepkit/resume';
 
 /**
@@ -84,7 +84,7 @@ export async function openStream(settings: ConsumerSettings, url: string, abort:
   } catch (thrown) {
     // Do not pass on the message, because it can contain the URL with a token.
     const code = (thrown as { cause?: { code?: unknown } } | undefined)?.cause?.code;
-    return { type: 'closed', reason: 'no-answer', detail: abort.signal.aborted ? 'No answer in time.' : (shorten(code) ?? 'No connection.') };
+    return { type: 'closed', reason: 'no-answer', detail: abort.signal.aborted ? 'no answer in time' : (shorten(code) ?? 'no connection') };
   } finally {
     cancel();
   }
@@ -93,17 +93,18 @@ export async function openStream(settings: ConsumerSettings, url: string, abort:
 async function readAnswer(response: Response): Promise<Answer> {
   const { status, headers, body } = response;
   if (status === 204) return { type: 'closed', reason: 'no-content' };
-  if (status === 429 || status === 408 || status === 425 || status >= 500) {
+  if (isTemporaryStatus(status)) {
     return { type: 'closed', reason: 'unavailable', status, retryAfterMs: parseRetryAfter(headers.get('retry-after')) };
   }
   if (status !== 200) {
     const { error, detail } = await responseObject(response);
-    return { type: 'refused', status, code: shorten(error) ?? 'refused', detail: shorten(detail) ?? `The endpoint answered ${status}.` };
+    return { type: 'refused', status, code: shorten(error) ?? 'refused', detail: shorten(detail) ?? `the endpoint answered ${status}` };
   }
   if (body !== null && /^text\/event-stream\s*(?:;|$)/i.test(headers.get('content-type') ?? '')) return { type: 'stream', body };
-  return { type: 'refused', status, code: 'not-an-event-stream', detail: 'The response is not a text/event-stream.' };
+  return { type: 'refused', status, code: 'not-an-event-stream', detail: 'the response is not a text/event-stream. Check the URL' };
 }
 
+/** Limits a string that the endpoint has chosen. Returns undefined for other values. */
 function shorten(value: unknown): string | undefined {
   return typeof value === 'string' ? value.slice(0, 1_000) : undefined;
 }

@@ -265,7 +265,7 @@ describe('shutdown with open streams', () => {
   });
 });
 
-describe('who asks for a position', () => {
+describe('requests with a position', () => {
   it('a client gets no information about sessions that its filter excludes', async () => {
     const { get, emit } = await endpoint({ buffer: { perSession: 2 } });
     await emit(...buildSession(5, { session: 'secret' }));

@@ -10,12 +10,4 @@ describe('@aepkit/binding-sse', () => {
     const store: client.PositionStore = { load: (): client.SavedPosition[] => [{ source: 'a:', session: 's', epoch: 0, seq: 0 }], save: () => undefined };
     expect([reasons, modes, items, store].map((words) => Object.keys(words).length)).toEqual([3, 3, 7, 2]);
   });
-
-  it('SseConsumerError has these codes', () => {
-    const codes: Record<client.SseConsumerErrorCode, true> = { 'already-running': true, 'store-failed': true };
-    for (const code of Object.keys(codes) as client.SseConsumerErrorCode[]) {
-      const cause = new Error('x');
-      expect(new client.SseConsumerError(code, 'message', cause)).toMatchObject({ name: 'SseConsumerError', code, message: 'message', cause });
-    }
-  });
 });

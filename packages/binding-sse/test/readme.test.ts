@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import type { SseConsumerErrorCode } from '../src/client.js';
+import type { SubscriptionErrorCode } from '../src/client.js';
 import type { SseRejectionError } from '../src/server.js';
 import { follow } from './example-client.js';
 
@@ -41,7 +41,7 @@ describe('README', () => {
       unavailable: true,
       'internal-error': true,
     };
-    const errors: Record<SseConsumerErrorCode, true> = { 'already-running': true, 'store-failed': true };
+    const errors: Record<SubscriptionErrorCode, true> = { 'already-running': true, 'store-failed': true };
     for (const code of Object.keys({ ...refusals, ...errors })) expect(readme).toContain(`\`${code}\``);
   });
 

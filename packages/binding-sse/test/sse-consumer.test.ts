@@ -1,7 +1,7 @@
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type SavedPosition, SseConsumer, SseConsumerError } from '../src/client.js';
+import { type SavedPosition, SseConsumer, SubscriptionError } from '../src/client.js';
 import { scripted, settle } from './scripted.js';
 
 const at = (seq: number, overrides: EventOverrides = {}) => buildWire({ id: `${(overrides.session as string | undefined) ?? 's1'}-${seq}`, seq, ...overrides });
@@ -88,7 +88,7 @@ describe('SseConsumer', () => {
     consumer.close();
   });
 
-  describe('comes back', () => {
+  describe('reconnects', () => {
     it('SseConsumer asks for everything after a break if its filter names no sessions, and drops duplicates [B-001, B-002, B-217]', async () => {
       const { next, again, ids, of, consumer } = scripted({ from: 'all' });
       const first = await next();
@@ -284,7 +284,7 @@ describe('SseConsumer', () => {
     });
   });
 
-  describe('says what it may have missed', () => {
+  describe('gaps', () => {
     it('SseConsumer reports a gap if the endpoint has evicted Events', async () => {
       const { next, again, items, consumer } = scripted({ sessions: ['a b'] });
       const first = await next();
@@ -523,7 +523,7 @@ describe('SseConsumer', () => {
     it('SseConsumer ends with store-failed if positions cannot be loaded', async () => {
       const cause = new Error('disk');
       const { run } = scripted({ positions: { load: () => Promise.reject(cause), save: () => undefined } });
-      await expect(run).rejects.toMatchObject({ name: 'SseConsumerError', code: 'store-failed', cause });
+      await expect(run).rejects.toMatchObject({ name: 'SubscriptionError', code: 'store-failed', cause });
     });
 
     it('SseConsumer ends with store-failed if positions cannot be saved', async () => {
@@ -548,7 +548,7 @@ describe('SseConsumer', () => {
     const { consumer, next } = scripted();
     await next();
     const again = consumer[Symbol.asyncIterator]();
-    await expect(again.next()).rejects.toBeInstanceOf(SseConsumerError);
+    await expect(again.next()).rejects.toBeInstanceOf(SubscriptionError);
     await expect(consumer.run(() => undefined)).rejects.toMatchObject({ code: 'already-running' });
     consumer.close();
   });

@@ -1,13 +1,20 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { sseReader, type SseStep } from '../src/sse-reader.js';
+import { sseReader } from '../src/sse-reader.js';
+
+type SseStep = Readonly<Record<string, string | number>>;
 
 const utf8 = new TextEncoder();
 
 function read(chunks: readonly Uint8Array[], max = 1_000_000): SseStep[] {
   const steps: SseStep[] = [];
-  const feed = sseReader(max, (step) => steps.push(step));
+  const feed = sseReader(max, {
+    onMessage: (data) => steps.push({ type: 'message', data }),
+    onDamage: (code) => steps.push({ type: 'damaged', code }),
+    onComment: (text) => steps.push({ type: 'comment', text }),
+    onRetry: (ms) => steps.push({ type: 'retry', ms }),
+  });
   for (const chunk of chunks) feed(chunk);
   return steps;
 }
@@ -73,7 +80,12 @@ describe('sseReader', () => {
 
   it('sseReader limits its memory for a line that never ends', () => {
     const steps: SseStep[] = [];
-    const feed = sseReader(100, (step) => steps.push(step));
+    const feed = sseReader(100, {
+    onMessage: (data) => steps.push({ type: 'message', data }),
+    onDamage: (code) => steps.push({ type: 'damaged', code }),
+    onComment: (text) => steps.push({ type: 'comment', text }),
+    onRetry: (ms) => steps.push({ type: 'retry', ms }),
+  });
     const chunk = utf8.encode('data: x'.repeat(1000));
     for (let index = 0; index < 1000; index += 1) feed(chunk);
     feed(utf8.encode('\n\ndata: 1\n\n'));

@@ -325,7 +325,7 @@ describe('SseSink', () => {
 describe('ResponseWriter', () => {
   const setUpWeb = () => {
     const calls: string[] = [];
-    const writer = new ResponseWriter({ onSent: () => void calls.push('sent'), onClose: () => void calls.push('closed') });
+    const writer = new ResponseWriter(() => void calls.push('closed'));
     const bytes = (text: string) => new TextEncoder().encode(text);
     return { writer, calls, bytes };
   };
@@ -342,15 +342,17 @@ describe('ResponseWriter', () => {
 
   it('ResponseWriter reports when bytes were read, and once when it has ended', async () => {
     const { writer, calls, bytes } = setUpWeb();
-    writer.write(bytes('a'));
+    writer.write(bytes('a'.repeat(70_000)));
     writer.write(bytes('b'));
+    const drained = writer.drained();
+    expect(await settled(drained)).toBe(false);
     const reader = writer.body.getReader();
     await reader.read();
     expect(writer.buffered).toBe(1);
     await reader.read();
     const read = reader.read();
     await tick();
-    expect(calls).toContain('sent');
+    expect(await settled(drained)).toBe(true);
     await reader.cancel();
     expect(await read).toMatchObject({ done: true });
     writer.destroy();

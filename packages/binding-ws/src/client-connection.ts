@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { after, defined, ignoreErrors, systemTimers, utf8Length } from '@aepkit/envelope/internal';
+import { after, defined, ignoreErrors, isLargerThan, isTemporaryStatus, systemTimers } from '@aepkit/envelope/internal';
 import { type Closed, Reconnector, type Refused } from '@aepkit/resume';
 
 import type { ClosedReason, EndpointHello, SocketClientSettings } from './client-options.js';
@@ -27,6 +27,7 @@ type Ending = Pick<SocketEnd, 'status' | 'code'> & { readonly reason: ClosedReas
 
 /** Codes of permanent rejections. Others are temporary, such as too many connections. */
 const PERMANENT_REJECTIONS: ReadonlySet<string> = new Set(['version-unsupported', 'hello-required', 'invalid-hello', 'unauthorized']);
+/** Maximum length of a string from the endpoint that is passed on. */
 const MAX_DETAIL_LENGTH = 1_000;
 /** The `t` of automatic pings. It distinguishes their pongs from those that confirm Events. */
 const KEEPALIVE_PING = 'alive';
@@ -46,6 +47,7 @@ export class ClientConnection {
   #state: 'idle' | 'opening' | 'open' | 'waiting' | 'busy' | 'over' = 'idle';
   /** Reason in the `closing` frame of the endpoint. */
   #closingReason: string | undefined;
+  /** Whether a message has arrived since the last ping. */
   #hasReceived = true;
   #isPaused = false;
   #cancelTimer: () => void = () => undefined;
@@ -61,7 +63,7 @@ export class ClientConnection {
   }
 
   /** Opens the first connection. With `skipDelay`, it also reconnects now. Returns whether a connection is open or being opened. */
-  connect(skipDelay = false): boolean {
+  connect({ skipDelay = false } = {}): boolean {
     if (this.#state === 'idle' || (skipDelay && this.#state === 'waiting')) this.#open();
     return this.#state === 'open' || this.#state === 'opening';
   }
@@ -115,11 +117,12 @@ export class ClientConnection {
     this.reconnector.cancel();
     this.#state = this.#events.isBusy?.() === true ? 'busy' : 'opening';
     if (this.#state === 'busy') return;
+    // `ws` uses 0 for no limit.
     const maxPayload = Number.isFinite(maxMessageBytes) ? maxMessageBytes : 0;
     // Do not pass on an error, because it can contain the URL with the token.
     const socket = ignoreErrors(() => new webSocket(String(url), [], { headers, maxPayload, perMessageDeflate: false }));
     if (socket === undefined) {
-      this.#fail({ reason: 'no-answer', detail: 'The connection could not be opened.' });
+      this.#fail({ reason: 'no-answer', detail: 'cannot open the connection' });
       return;
     }
     this.#socket = socket;
@@ -131,7 +134,7 @@ export class ClientConnection {
       this.#socket = undefined;
       this.#handleEnd(end);
     });
-    this.#setTimer(connectTimeoutMs, () => this.#fail({ reason: 'no-answer', detail: 'No hello in time.' }));
+    this.#setTimer(connectTimeoutMs, () => this.#fail({ reason: 'no-answer', detail: 'no hello in time' }));
   }
 
   #handleMessage(data: unknown): void {
@@ -139,9 +142,9 @@ export class ClientConnection {
     this.#hasReceived = true;
     if (typeof data !== 'string') {
       // AEP 0.1 has no binary messages (AEP-0003 §3.5).
-      this.#fail({ reason: 'protocol', detail: 'The endpoint sent a binary message.' }, CLOSE_CODES.binary);
-    } else if (data.length * 3 > maxMessageBytes && utf8Length(data) > maxMessageBytes) {
-      this.#fail({ reason: 'protocol', detail: 'The endpoint sent a message above maxMessageBytes.' }, CLOSE_CODES.tooLarge);
+      this.#fail({ reason: 'protocol', detail: 'the endpoint sent a binary message' }, CLOSE_CODES.binary);
+    } else if (isLargerThan(data, maxMessageBytes)) {
+      this.#fail({ reason: 'protocol', detail: 'a message of the endpoint is too large. Raise maxMessageBytes' }, CLOSE_CODES.tooLarge);
     } else {
       const message = decodeMessage(data, { maxEventBytes: Infinity });
       if (this.#state === 'opening') this.#handleFirst(message);
@@ -161,16 +164,16 @@ export class ClientConnection {
       if (PERMANENT_REJECTIONS.has(frame.code)) this.#handleRejection(rejection);
       else this.#fail({ reason: 'unavailable', detail: rejection.detail || rejection.code });
     } else if (message.type === 'invalid' && message.frame === 'hello') {
-      this.#rejectOpening(message.code, `The hello of the endpoint is invalid: ${message.detail}`.slice(0, MAX_DETAIL_LENGTH));
+      this.#rejectOpening(message.code, `the hello of the endpoint is invalid: ${message.detail}`.slice(0, MAX_DETAIL_LENGTH));
     } else {
-      this.#rejectOpening('hello-required', 'The first message of the endpoint is not a hello.');
+      this.#rejectOpening('hello-required', 'the first message of the endpoint must be a hello');
     }
   }
 
   #handleHello(hello: HelloFrame): void {
     const [version, ...others] = hello.versions;
     if (version === undefined || others.length > 0 || !this.#settings.versions.includes(version)) {
-      this.#rejectOpening('version-unsupported', 'The endpoint did not select one of the offered versions.', this.#settings.versions);
+      this.#rejectOpening('version-unsupported', 'the endpoint must select one of the offered versions', this.#settings.versions);
       return;
     }
     this.#state = 'open';
@@ -222,13 +225,14 @@ export class ClientConnection {
       const detail = this.#closingReason ?? (typeof reason === 'string' && reason !== '' ? reason.slice(0, MAX_DETAIL_LENGTH) : undefined);
       // 1005 and 1006 mean that the endpoint sent no close code (RFC 6455 §7.4.1).
       const isCut = this.#closingReason === undefined && (code === undefined || code === 1005 || code === 1006);
-      this.#fail({ reason: code === CLOSE_CODES.overload ? 'unavailable' : isCut ? 'cut' : 'ended', code, detail });
-    } else if (status !== undefined && status >= 400 && status < 500 && ![408, 425, 429].includes(status)) {
-      this.#handleRejection({ type: 'refused', code: status === 401 || status === 403 ? 'unauthorized' : 'refused', detail: `The endpoint answered ${status}.`, status });
+      if (code === CLOSE_CODES.overload) this.#fail({ reason: 'unavailable', code, detail });
+      else this.#fail({ reason: isCut ? 'cut' : 'ended', code, detail });
+    } else if (status !== undefined && status >= 400 && !isTemporaryStatus(status)) {
+      this.#handleRejection({ type: 'refused', code: status === 401 || status === 403 ? 'unauthorized' : 'refused', detail: `the endpoint answered ${status}`, status });
     } else if (code === CLOSE_CODES.overload || (status !== undefined && status >= 400)) {
       this.#fail({ reason: 'unavailable', status, code });
     } else {
-      this.#fail({ reason: 'no-answer', status, code, detail: errno ?? 'No connection.' });
+      this.#fail({ reason: 'no-answer', status, code, detail: errno ?? 'no connection' });
     }
   }
 
@@ -248,6 +252,7 @@ export class ClientConnection {
     this.#events.closed(defined({ type: 'closed', ...ending, retryInMs: this.reconnector.schedule() }));
   }
 
+  /** Forgets the current socket, and closes it. */
   async #release(closeCode: number): Promise<void> {
     const socket = this.#socket;
     this.#cancelTimer();

@@ -4,6 +4,7 @@ import { resolveClientOptions, type SocketClientOptions } from './client-options
 import { SocketClient } from './socket-client.js';
 
 // The Node version of client.ts, which contains the types of both.
+export { SubscriptionError } from '@aepkit/resume';
 export { CLOSE_CODES } from './frame.js';
 export { SocketClientError } from './errors.js';
 

@@ -27,9 +27,6 @@ export type EndpointHello = HelloFrame & { readonly version: string };
 /** State of the connection for sending and commands. */
 export type SocketStatus = { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Refused;
 
-/** Receives commands for this peer. */
-export type CommandDelivery = (command: WireEvent) => void;
-
 /** Limits of a client, with defaults. */
 const LIMITS = {
   /** Time for connecting, including the `hello` of the endpoint, in milliseconds. Default: 15 s. */
@@ -78,12 +75,15 @@ export interface SocketClientOptions extends MemoryOptions, ReconnectOptions, Pa
   /** Offered versions, newest first. Default: those of `@aepkit/envelope`. */
   readonly versions?: readonly string[];
   /** Receives commands that the endpoint delivers to this client as their target (AEP-0004 §4). Exceptions are ignored. */
-  readonly onCommand?: CommandDelivery;
+  readonly onCommand?: (command: WireEvent) => void;
   /** Called with the state of the connection for sending and commands. Exceptions are ignored. */
   readonly onStatus?: (status: SocketStatus) => void;
   /** Called if the endpoint rejects a command or an Event. Exceptions are ignored. */
-  readonly onRefused?: (refusal: ErrorFrame & { readonly cause: string }) => void;
-  /** Whether to reconnect after a permanent rejection, because someone may correct the configuration. Default: `false`. */
+  readonly onRefused?: (frame: ErrorFrame & { readonly cause: string }) => void;
+  /**
+   * Whether to reconnect after a permanent rejection, because someone may correct the configuration. The status is then
+   * `closed` with the reason `unavailable`. Default: `false`.
+   */
   readonly retryRefused?: boolean;
   /** Default: `ws` in Node, otherwise the global WebSocket. */
   readonly webSocket?: WebSocketConstructor;

@@ -1,6 +1,9 @@
 // Hides the differences between the WebSocket of browsers and that of the `ws` package.
 import { systemTimers, within } from '@aepkit/envelope/internal';
 
+/** Time for closing a connection, in milliseconds. */
+export const CLOSE_TIMEOUT_MS = 2_000;
+
 /** Information about the end of a socket. */
 export interface SocketEnd {
   readonly code?: number | undefined;
@@ -66,6 +69,3 @@ export async function closeSocket(socket: WebSocketLike, code: number): Promise<
   }
   if (!(await within(systemTimers, CLOSE_TIMEOUT_MS, closed))) socket.terminate?.();
 }
-
-/** Time for closing a connection, in milliseconds. */
-export const CLOSE_TIMEOUT_MS = 2_000;

@@ -4,7 +4,6 @@ import { type Refused, type ResumeRequest, type SubscribeOptions, Subscription, 
 
 import { ClientConnection, refusedItem } from './client-connection.js';
 import type { ClosedReason, SocketClientSettings } from './client-options.js';
-import { SocketClientError, type SocketClientErrorCode } from './errors.js';
 import { encodeFrame, type Frame } from './frame.js';
 
 /** The client of a {@link SocketSubscription}. */
@@ -80,16 +79,13 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     return positions.slice(0, MAX_POSITIONS).filter(({ session }) => (length += session.length + POSITION_OVERHEAD) <= MAX_POSITIONS_LENGTH).length;
   }
 
-  protected createError(code: SocketClientErrorCode, message: string, cause?: unknown): Error {
-    return new SocketClientError(code, message, { cause });
-  }
-
   /** Stops or continues reading, so that unread items stay below `maxReceivedBytes`. */
   protected override onQueueChange(): void {
     const load = this.queuedBytes / this.#maxBytes;
     if (load <= RESUME_BELOW) this.#connection.resume();
+    if (load <= PAUSE_ABOVE || this.#connection.pause()) return;
     // A socket that cannot be paused must be closed. The next one resumes at the last received Event (AEP-0003 §7).
-    else if (load > PAUSE_ABOVE && !this.#connection.pause() && load > 1) this.#connection.drop('overrun', 'Events were not read in time.');
+    if (load > 1) this.#connection.drop('overrun', 'Events were not read in time. Read faster, or raise maxReceivedBytes');
   }
 
   /** Returns false if there is no request. */

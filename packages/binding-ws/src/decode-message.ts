@@ -1,5 +1,5 @@
 import { decodeUtf8, DEFAULT_MAX_BYTES, EnvelopeError, parseEvent, parseJson, type WireEvent } from '@aepkit/envelope';
-import { defined, ignoreErrors, isObject } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors, isCount, isObject } from '@aepkit/envelope/internal';
 import type { DeliveredPosition } from '@aepkit/hub';
 
 import type { Frame } from './frame.js';
@@ -43,7 +43,7 @@ const MAX_FRAME_LENGTH = 1024 * 1024;
 /** Maximum length of a ping, which is copied into the answer. */
 const MAX_PING_LENGTH = 64 * 1024;
 /** Maximum length of an `id` that is copied into an error frame. */
-const MAX_ECHO = 1024;
+const MAX_ECHOED_ID_LENGTH = 1024;
 
 /**
  * Decodes a text message: an Event if its `type` has a dot, otherwise a frame (AEP-0003 §2). Never throws for invalid messages.
@@ -87,16 +87,16 @@ function decodeText(text: string, maxEventBytes: number): DecodedMessage {
 }
 
 /**
- * Handles text that is too long or not strict JSON. Parses it again leniently, because the answer depends on the intended type. `subscribe` is
+ * Handles text that is too long or not strict JSON. Parses it again leniently, because the answer depends on the intended type. `subscribeCode` is
  * the error code for a `subscribe`, which only allows certain codes (AEP-0003 §6.5).
  */
-function describeInvalid(text: string, reason: unknown, subscribe: 'invalid-filter' | 'limit-exceeded'): DecodedMessage {
+function describeInvalid(text: string, reason: unknown, subscribeCode: 'invalid-filter' | 'limit-exceeded'): DecodedMessage {
   const { type, id } = membersOf(ignoreErrors((): unknown => JSON.parse(text)));
   if (typeof type !== 'string') return invalid('invalid-message', reason);
   if (type.includes('.')) return defined({ ...invalid('invalid-event', reason), cause: echoed(id) });
   if (!isFrameType(type)) return { type: 'unknown' };
-  const code = type === 'subscribe' ? subscribe : type === 'hello' ? 'invalid-hello' : 'invalid-request';
-  return defined({ ...invalid(code, reason), frame: type, id: echoed(id) });
+  const codes: Partial<Record<Frame['type'], InvalidMessageCode>> = { subscribe: subscribeCode, hello: 'invalid-hello' };
+  return defined({ ...invalid(codes[type] ?? 'invalid-request', reason), frame: type, id: echoed(id) });
 }
 
 function isFrameType(type: string): type is Frame['type'] {
@@ -105,7 +105,7 @@ function isFrameType(type: string): type is Frame['type'] {
 
 /** Returns an `id` if it can be copied into an error frame. */
 function echoed(id: unknown): string | undefined {
-  return isName(id) && id.length <= MAX_ECHO && id.isWellFormed() ? id : undefined;
+  return isName(id) && id.length <= MAX_ECHOED_ID_LENGTH && id.isWellFormed() ? id : undefined;
 }
 
 function readEvent(text: string, maxBytes: number): { readonly type: 'event'; readonly wire: WireEvent } | InvalidMessage {
@@ -117,6 +117,7 @@ function readEvent(text: string, maxBytes: number): { readonly type: 'event'; re
   }
 }
 
+/** `reason` is a message, or an error of the parser. Any other error is a bug, and is thrown again. */
 function invalid(code: InvalidMessageCode, reason: unknown): InvalidMessage {
   if (typeof reason === 'string') return { type: 'invalid', code, detail: reason };
   if (reason instanceof EnvelopeError) return { type: 'invalid', code, detail: reason.message };
@@ -183,4 +184,3 @@ function membersOf(value: unknown): Members {
 const asString = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 const isName = (value: unknown): value is string => typeof value === 'string' && value !== '';
 const isStrings = (value: unknown): value is string[] => Array.isArray(value) && value.every((item) => typeof item === 'string');
-const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;

@@ -17,7 +17,7 @@ const MESSAGE_OVERHEAD_BYTES = 64;
 const OVERLOAD_RETRY_MS = 20;
 
 /** A {@link Message} after decoding. */
-export type Read = DecodedMessage | { readonly type: 'binary' | 'leaving' };
+export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leaving' };
 
 /** Functions of the connection. They are called in the order of the messages. */
 interface InboundHost {
@@ -25,7 +25,7 @@ interface InboundHost {
   readonly options: ResolvedBindingOptions;
   readonly ingress: Ingress;
   /** Handles a message that is neither an Event nor a ping. */
-  handle(message: Read): void;
+  handle(message: InboundMessage): void;
   send(frame: Frame): void;
   /** No more Events can be stored, so the connection must end and stop this queue. */
   fail(reason: 'unavailable' | 'internal-error', error: unknown): void;
@@ -54,7 +54,7 @@ export class InboundQueue {
   readonly #host: InboundHost;
   readonly #messages = new Fifo<Message>();
   /** The next message, already decoded. */
-  #next: Read | undefined;
+  #next: InboundMessage | undefined;
   /** Batches from the oldest one that is not stored yet. */
   readonly #batches: Batch[] = [];
   /** The last batch, until the hub has accepted it. */
@@ -95,7 +95,14 @@ export class InboundQueue {
     // Combine all answers of this tick into one write.
     this.#host.wire.cork();
     try {
-      while (!this.#isStopped && this.#offered === undefined && this.#step());
+      while (!this.#isStopped && this.#offered === undefined) {
+        const next = this.#peek();
+        if (next === undefined || this.#mustWait(next)) break;
+        this.#next = undefined;
+        if (next.type === 'event') this.#ingest(next.wire);
+        else if (next.type === 'frame' && next.frame.type === 'ping') this.#answerPing({ type: 'pong', t: next.frame.t });
+        else this.#host.handle(next);
+      }
     } catch (error) {
       this.#host.fail('internal-error', error);
     }
@@ -103,19 +110,8 @@ export class InboundQueue {
     this.#host.onProgress();
   }
 
-  /** Handles a batch of Events or another message. Returns false if nothing more can be done now. */
-  #step(): boolean {
-    const next = this.#peek();
-    if (next === undefined || this.#mustWait(next)) return false;
-    this.#next = undefined;
-    if (next.type === 'event') this.#ingest(next.wire);
-    else if (next.type === 'frame' && next.frame.type === 'ping') this.#answerPing({ type: 'pong', t: next.frame.t });
-    else this.#host.handle(next);
-    return true;
-  }
-
   /** A message that gets an answer waits while too many bytes are unsent, and for earlier pongs. */
-  #mustWait(next: Read): boolean {
+  #mustWait(next: InboundMessage): boolean {
     if (next.type === 'leaving' || (next.type === 'event' && !isCommand(next.wire.event.type))) return false;
     if (this.#host.wire.buffered >= this.#host.options.maxBufferedBytes) return true;
     const isPing = next.type === 'frame' && next.frame.type === 'ping';
@@ -128,7 +124,7 @@ export class InboundQueue {
     return message;
   }
 
-  #peek(): Read | undefined {
+  #peek(): InboundMessage | undefined {
     const message = this.#next === undefined ? this.#take() : undefined;
     if (message !== undefined) this.#next = typeof message === 'string' ? { type: message } : decodeMessage(message, this.#host.options);
     return this.#next;
@@ -187,6 +183,7 @@ export class InboundQueue {
     }
   }
 
+  /** Records that a batch was stored or rejected. Sends the pongs that no longer wait for any batch. */
   #settle(batch: Batch): void {
     batch.isSettled = true;
     this.pendingBytes -= batch.bytes;

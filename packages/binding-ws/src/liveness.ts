@@ -56,12 +56,12 @@ export class Liveness {
     const { buffered } = this.#host.wire;
     this.#ping();
     this.#stopProbe = after(backgroundTimers, probeTimeoutMs, () => {
-      // With a full buffer, no ping can be sent. But if the buffer shrinks, the peer is still reading.
-      const isDead = (): boolean => this.#arrivals === arrivalsBefore && !(buffered >= highWaterMarkBytes && this.#host.wire.buffered < buffered);
       // If this process was blocked, the answer may be unread. So decide one tick later.
       this.#stopProbe = after(backgroundTimers, 1, () => {
         this.#stopProbe = undefined;
-        if (isDead()) this.#host.end('idle-timeout');
+        // With a full buffer, no ping can be sent. But if the buffer shrinks, the peer is still reading.
+        const isReading = buffered >= highWaterMarkBytes && this.#host.wire.buffered < buffered;
+        if (this.#arrivals === arrivalsBefore && !isReading) this.#host.end('idle-timeout');
       });
     });
   }
@@ -72,14 +72,14 @@ export class Liveness {
     // We stopped reading from this peer, so its silence proves nothing.
     if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
     const { unfinished } = wire;
-    const idle = performance.now() - this.#aliveAt >= idleTimeoutMs;
-    const late = unfinished !== undefined && !this.#host.paused() && performance.now() - unfinished.since >= messageTimeoutMs;
-    if ((idle || late) && this.#isSuspected) {
-      this.#host.end(idle ? 'idle-timeout' : 'message-timeout');
+    const isIdle = performance.now() - this.#aliveAt >= idleTimeoutMs;
+    const isLate = unfinished !== undefined && !this.#host.paused() && performance.now() - unfinished.since >= messageTimeoutMs;
+    if ((isIdle || isLate) && this.#isSuspected) {
+      this.#host.end(isIdle ? 'idle-timeout' : 'message-timeout');
       return;
     }
     // If this process was blocked, data may have arrived but not been read. So check twice.
-    this.#isSuspected = idle || late;
+    this.#isSuspected = isIdle || isLate;
     if (!this.#isSuspected && performance.now() >= this.#pingAt) {
       this.#pingAt = performance.now() + pingMs;
       this.#ping();

@@ -4,10 +4,21 @@ import { isWireEvent, utf8Length } from '@aepkit/envelope/internal';
 import { type ClientConnection, refusedItem } from './client-connection.js';
 import type { SocketClientSettings } from './client-options.js';
 import { SocketClientError } from './errors.js';
-import type { ErrorFrame } from './frame.js';
+import { CLOSE_CODES, type ErrorFrame } from './frame.js';
 
 /** Additional memory for a queued Event in bytes. */
 const ENTRY_OVERHEAD_BYTES = 512;
+
+/** Options of `send`. */
+export interface SendOptions {
+  /**
+   * Whether to send unconfirmed Events again after a reconnect. With `false`, the call fails with `disconnected`, and a missing connection
+   * is opened immediately. Default: `true`.
+   */
+  readonly resend?: boolean;
+  /** Aborts the call. Events that were not written yet are not sent. */
+  readonly signal?: AbortSignal;
+}
 
 /** A call of `send`. It ends when all its Events are settled. */
 interface Call {
@@ -57,12 +68,12 @@ export class SendQueue {
   }
 
   /** Adds all Events of a call, or throws. */
-  async add(events: readonly (WireEvent | AepEvent)[], once: boolean, signal?: AbortSignal): Promise<void> {
+  async add(events: readonly (WireEvent | AepEvent)[], { resend = true, signal }: SendOptions): Promise<void> {
     if (events.length === 0) return;
-    const call: Call = { once, settle: Promise.withResolvers(), left: events.length };
+    const call: Call = { once: !resend, settle: Promise.withResolvers(), left: events.length };
     const entries = events.map((event, index) => this.#entry(event, index, call));
     const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
-    if (this.bytes + bytes > this.#settings.maxQueuedBytes) throw new SocketClientError('queue-full', `More than ${this.#settings.maxQueuedBytes} bytes wait.`);
+    if (this.bytes + bytes > this.#settings.maxQueuedBytes) throw new SocketClientError('queue-full', 'the queue is full. Wait for earlier calls, or raise maxQueuedBytes');
     this.bytes += bytes;
     for (const entry of entries) this.#waiting.push(entry);
     const abort = (): void => this.#giveUp(entries, signal?.reason);
@@ -71,22 +82,24 @@ export class SendQueue {
     await call.settle.promise.finally(() => signal?.removeEventListener('abort', abort));
   }
 
-  /** Called after the connection has ended. `tooLarge` means that a message was too large for the endpoint. */
-  closed(tooLarge: boolean): void {
-    if (tooLarge && this.#written.length === 1) {
-      this.#settle(0, 1, { code: 'too-large', detail: 'The endpoint closed the connection because this Event is too large.' });
+  /** Called after the connection has ended, with its close code. */
+  closed(code: number | undefined): void {
+    const isTooLarge = code === CLOSE_CODES.tooLarge;
+    if (isTooLarge && this.#written.length === 1) {
+      this.#settle(0, 1, { code: 'too-large', detail: 'the Event is too large for the endpoint. Shorten it' });
     }
     const written = this.#written.splice(0);
     this.#writtenBytes = 0;
-    this.#isOneByOne = tooLarge;
+    this.#isOneByOne = isTooLarge;
     this.#waiting = [...written, ...this.#waiting];
     this.#giveUp(written.filter(({ call }) => call.once), disconnectedError('written'));
     this.#giveUp(this.#waiting.filter(({ call }) => call.once), disconnectedError('not-written'));
   }
 
-  /** Rejects all calls. */
+  /** Rejects all calls. Those in flight get the reason `written`, because their Events may have arrived. */
   end(error: SocketClientError): void {
-    this.#giveUp([...this.#written, ...this.#waiting], error);
+    this.#giveUp(this.#written, new SocketClientError(error.code, error.message, { reason: 'written' }));
+    this.#giveUp(this.#waiting, error);
   }
 
   /** Confirms the Events before the ping with this `t`. */
@@ -110,7 +123,7 @@ export class SendQueue {
     const wire = isWireEvent(event) ? event : wireEvent(event);
     const size = utf8Length(wire.json);
     if (size > this.#settings.maxEventBytes) {
-      throw new SocketClientError('too-large', `An Event has ${size} bytes, more than ${this.#settings.maxEventBytes}.`, { index });
+      throw new SocketClientError('too-large', `an Event has ${size} bytes. Shorten it, or raise maxEventBytes`, { index });
     }
     return { text: wire.json, id: wire.event.id, bytes: size + ENTRY_OVERHEAD_BYTES, index, call, ping: 0 };
   }
@@ -139,7 +152,7 @@ export class SendQueue {
       this.#writtenBytes -= bytes;
       if (rejection !== undefined && index < (call.rejection?.index ?? Infinity)) {
         const { code, detail } = rejection;
-        call.rejection = new SocketClientError(code === 'too-large' ? code : 'refused', detail || 'The endpoint rejected an Event.', { reason: code, index });
+        call.rejection = new SocketClientError(code === 'too-large' ? code : 'refused', detail || 'the endpoint rejected an Event', { reason: code, index });
       }
       if (--call.left > 0) continue;
       if (call.rejection === undefined) call.settle.resolve(undefined);
@@ -160,5 +173,5 @@ export class SendQueue {
 }
 
 function disconnectedError(reach: 'written' | 'not-written'): SocketClientError {
-  return new SocketClientError('disconnected', 'The connection ended before the endpoint confirmed the Events.', { reason: reach });
+  return new SocketClientError('disconnected', 'the connection ended before the endpoint confirmed the Events. Send them again', { reason: reach });
 }

@@ -6,10 +6,10 @@ import type { Connection, DeliveredPosition, PeerConnection, Sink } from '@aepki
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { decodeMessage, type InvalidMessage } from './decode-message.js';
 import { CLOSE_CODES, type CloseCode, encodeFrame, type ErrorFrame, type Frame, type HelloFrame, type SubscribeFrame } from './frame.js';
-import { InboundQueue, type Read } from './inbound-queue.js';
+import { type InboundMessage, InboundQueue } from './inbound-queue.js';
 import { Liveness } from './liveness.js';
 import { closingText, END_CODES, type EndReason, errorFrameOf, rosterText, selectVersion, textFrame, wsEncoder, type WsErrorCode } from './server-frames.js';
-import type { Message, Wire, WireEvents } from './wire.js';
+import type { Message, Wire, WireListener } from './wire.js';
 
 /** Options of a connection. */
 interface ServerConnectionInit {
@@ -30,7 +30,7 @@ interface ServerConnectionInit {
  * In the state `opening`, only a `hello` is accepted. In `open`, {@link InboundQueue} handles messages in order. In `closing`, the close
  * handshake has started and further messages are ignored. In `over`, the socket is closed.
  */
-export class ServerConnection implements WireEvents {
+export class ServerConnection implements WireListener {
   readonly id: string;
   readonly #wire: Wire;
   readonly #options: ResolvedBindingOptions;
@@ -42,7 +42,7 @@ export class ServerConnection implements WireEvents {
   #isPaused = false;
   #liveness: Liveness | undefined;
   readonly #stopHelloTimer: () => void;
-  #stopGrace: (() => void) | undefined;
+  #cancelDestroy: (() => void) | undefined;
   readonly #drained = new Wakeup();
 
   constructor(init: ServerConnectionInit) {
@@ -89,7 +89,7 @@ export class ServerConnection implements WireEvents {
     if (this.#state === 'over') return;
     this.#leave();
     this.#state = 'over';
-    this.#stopGrace?.();
+    this.#cancelDestroy?.();
     this.#init.gone();
   }
 
@@ -163,7 +163,7 @@ export class ServerConnection implements WireEvents {
     return { send, canSend };
   }
 
-  #handle(message: Read): void {
+  #handle(message: InboundMessage): void {
     if (message.type === 'frame') this.#handleFrame(message.frame);
     else if (message.type === 'leaving') this.#leave();
     else if (message.type === 'binary') this.#endWithError('binary-unsupported', 'AEP 0.1 has no binary messages');
@@ -273,7 +273,7 @@ export class ServerConnection implements WireEvents {
 
   /** Destroys the socket after `closeGraceMs`, because a full one transmits neither `closing` nor a close frame (AEP-0003 §8.4). */
   #destroyLater(): void {
-    this.#stopGrace ??= after(backgroundTimers, this.#options.closeGraceMs, () => {
+    this.#cancelDestroy ??= after(backgroundTimers, this.#options.closeGraceMs, () => {
       this.#leave();
       this.#wire.destroy();
     });

@@ -12,15 +12,18 @@ const FIN_TEXT = 0x81;
 /** Returns a text message as a server sends it, with its frame header. It has no mask, so it can be shared between all clients. */
 export function textFrame(text: string): Uint8Array {
   const length = Buffer.byteLength(text);
-  const headerBytes = length < 126 ? 2 : length < 65_536 ? 4 : 10;
-  const frame = Buffer.allocUnsafe(headerBytes + length);
-  frame[0] = FIN_TEXT;
-  // 126 and 127 announce a length of 16 and 64 bits.
-  frame[1] = headerBytes === 2 ? length : headerBytes === 4 ? 126 : 127;
-  if (headerBytes === 4) frame.writeUInt16BE(length, 2);
-  if (headerBytes === 10) frame.writeBigUInt64BE(BigInt(length), 2);
-  frame.write(text, headerBytes);
+  const header = frameHeader(length);
+  const frame = Buffer.allocUnsafe(header.length + length);
+  frame.set(header);
+  frame.write(text, header.length);
   return frame;
+}
+
+/** 126 and 127 announce a length of 16 and 64 bits. A buffer keeps only the lowest byte of each number. */
+function frameHeader(length: number): number[] {
+  if (length < 126) return [FIN_TEXT, length];
+  if (length < 65_536) return [FIN_TEXT, 126, length >>> 8, length];
+  return [FIN_TEXT, 127, 0, 0, 0, 0, length >>> 24, length >>> 16, length >>> 8, length];
 }
 
 /**
@@ -56,7 +59,7 @@ export function closingText(reason: string, delivered: readonly DeliveredPositio
 export function rosterText(id: string, entries: readonly RosterEntry[], maxBytes: number): string | undefined {
   const head = `{"type":"roster","id":${JSON.stringify(id)},"entries":[`;
   const parts: string[] = [];
-  let bytes = utf8Length(head) + 2;
+  let bytes = utf8Length(`${head}]}`);
   for (const { session, agent, instance, control, emits } of entries) {
     const part = exactJson({ session, agent, instance, control, emits });
     bytes += utf8Length(part) + (parts.length === 0 ? 0 : 1);

@@ -7,8 +7,8 @@ import { ClientConnection, refusedItem } from './client-connection.js';
 import { type EndpointHello, resolveClientOptions, type SocketClientOptions, type SocketClientSettings, type SocketStatus } from './client-options.js';
 import { SocketSubscription } from './client-subscription.js';
 import { SocketClientError } from './errors.js';
-import { CLOSE_CODES, type Frame } from './frame.js';
-import { SendQueue } from './send-queue.js';
+import type { Frame } from './frame.js';
+import { type SendOptions, SendQueue } from './send-queue.js';
 
 /**
  * Result of sending a command. The answer of its target arrives as Events (AEP-0004 §3).
@@ -23,17 +23,6 @@ export type CommandReceipt =
   | { readonly type: 'refused'; readonly code: string; readonly detail: string }
   | { readonly type: 'unknown'; readonly detail: string }
   | { readonly type: 'not-sent'; readonly detail: string };
-
-/** Options of `send`. */
-export interface SendOptions {
-  /**
-   * Whether to send unconfirmed Events again after a reconnect. With `false`, the call fails with `disconnected`, and a missing connection
-   * is opened immediately. Default: `true`.
-   */
-  readonly resend?: boolean;
-  /** Aborts the call. Events that were not written yet are not sent. */
-  readonly signal?: AbortSignal;
-}
 
 /** Counts of a {@link SocketClient}. */
 export interface SocketClientStats extends Readonly<SubscriptionStats> {
@@ -95,20 +84,21 @@ export class SocketClient implements AsyncDisposable {
    * Rejects with {@link SocketClientError}: `refused` contains `index` and `reason` of the first rejected Event, and all others were
    * accepted. Rejects with `EnvelopeError` for an invalid Event.
    */
-  async send(events: readonly (WireEvent | AepEvent)[], { resend = true, signal }: SendOptions = {}): Promise<void> {
+  async send(events: readonly (WireEvent | AepEvent)[], options: SendOptions = {}): Promise<void> {
+    const { resend = true, signal } = options;
     if (this.#failure !== undefined) throw this.#failure;
     signal?.throwIfAborted();
-    const isConnected = this.#connection.connect(!resend);
-    if (!isConnected && !resend) throw new SocketClientError('disconnected', 'There is no connection.', { reason: 'not-written' });
-    await this.#queue.add(events, !resend, signal);
+    const isConnected = this.#connection.connect({ skipDelay: !resend });
+    if (!isConnected && !resend) throw new SocketClientError('disconnected', 'there is no connection. Try again later', { reason: 'not-written' });
+    await this.#queue.add(events, options);
   }
 
   /** Sends a command once, over the current or next connection. Retry it yourself if necessary (AEP-0004 §2). */
   async command(command: WireEvent | AepEvent): Promise<CommandReceipt> {
     if (this.#failure?.code === 'closed') throw this.#failure;
-    if (!this.#connection.connect()) return { type: 'not-sent', detail: this.#failure?.message ?? 'There is no connection.' };
+    if (!this.#connection.connect()) return { type: 'not-sent', detail: this.#failure?.message ?? 'there is no connection. Try again later' };
     try {
-      await this.#queue.add([command], true);
+      await this.#queue.add([command], { resend: false });
       return { type: 'sent' };
     } catch (error) {
       if (!(error instanceof SocketClientError)) throw error;
@@ -120,13 +110,13 @@ export class SocketClient implements AsyncDisposable {
 
   /** Returns the claims of connected peers (AEP-0003 §4.1). Rejects with `not-offered`, `refused`, `timeout`, `disconnected` or `closed`. */
   async roster(): Promise<readonly RosterEntry[]> {
-    if (!this.#connection.connect()) throw this.#failure ?? new SocketClientError('disconnected', 'There is no connection.');
+    if (!this.#connection.connect()) throw this.#failure ?? new SocketClientError('disconnected', 'there is no connection. Try again later');
     const id = `r-${++this.#lastRoster}`;
     const answer = Promise.withResolvers<readonly RosterEntry[]>();
     this.#rosters.set(id, answer);
     this.#requestRoster(id);
     const entries = await within(systemTimers, this.#settings.requestTimeoutMs, answer.promise).finally(() => this.#rosters.delete(id));
-    if (entries === undefined) throw new SocketClientError('timeout', 'No answer in time.');
+    if (entries === undefined) throw new SocketClientError('timeout', 'the roster did not arrive in time. Try again, or raise requestTimeoutMs');
     return entries;
   }
 
@@ -139,7 +129,7 @@ export class SocketClient implements AsyncDisposable {
   async close(): Promise<void> {
     const closing = [this.#connection, ...this.#subscriptions.values()].map((connection) => connection.close('client-closed'));
     for (const subscription of this.#subscriptions.keys()) subscription.close();
-    this.#fail(new SocketClientError('closed', 'The client was closed.'));
+    this.#fail(new SocketClientError('closed', 'the client was closed. Create a new one'));
     await Promise.all(closing);
   }
 
@@ -151,7 +141,7 @@ export class SocketClient implements AsyncDisposable {
     const { endpoint } = this.#connection;
     // Unknown frames are ignored, so an endpoint without this capability would not answer.
     if (isObject(endpoint?.capabilities?.roster)) this.#connection.send({ type: 'roster', id });
-    else if (endpoint !== undefined) this.#rosters.get(id)?.reject(new SocketClientError('not-offered', 'The endpoint has no roster.'));
+    else if (endpoint !== undefined) this.#rosters.get(id)?.reject(new SocketClientError('not-offered', 'the endpoint has no roster. Check endpoint.capabilities.roster first'));
   }
 
   #handleStatus(status: SocketStatus): void {
@@ -160,8 +150,8 @@ export class SocketClient implements AsyncDisposable {
       this.#queue.flush();
       for (const id of this.#rosters.keys()) this.#requestRoster(id);
     } else if (status.type === 'closed') {
-      this.#queue.closed(status.code === CLOSE_CODES.tooLarge);
-      for (const { reject } of this.#rosters.values()) reject(new SocketClientError('disconnected', 'The connection ended.'));
+      this.#queue.closed(status.code);
+      for (const { reject } of this.#rosters.values()) reject(new SocketClientError('disconnected', 'the connection ended. Try again later'));
     } else {
       this.#fail(rejectionError(status, 'connection'));
     }
@@ -187,7 +177,7 @@ export class SocketClient implements AsyncDisposable {
 }
 
 function rejectionError({ code, detail }: Refused, subject: string): SocketClientError {
-  return new SocketClientError('refused', detail || `The endpoint rejected the ${subject}.`, { reason: code });
+  return new SocketClientError('refused', detail || `the endpoint rejected the ${subject}`, { reason: code });
 }
 
 /**

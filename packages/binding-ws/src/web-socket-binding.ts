@@ -11,6 +11,11 @@ import { nodeWire, type Wire } from './wire.js';
 
 const RETRY_AFTER = { 'Retry-After': '1' };
 
+/** Maximum number of fragments of a message. */
+const MAX_FRAGMENTS = 4_096;
+/** The largest message can only be sent if its fragments have at least this size on average. */
+const MIN_CHUNK_BYTES = 512;
+
 let lastId = 0;
 
 /**
@@ -33,6 +38,7 @@ export class WebSocketBinding {
   readonly #empty = new Wakeup();
   /** Number of connections that have not sent `hello` yet. */
   #opening = 0;
+  /** Size of the incomplete messages of all connections. */
   #unfinishedBytes = 0;
   #isClosed = false;
 
@@ -120,10 +126,6 @@ function createUpgradeServer({ maxMessageBytes }: ResolvedBindingOptions): WebSo
   };
   return new WebSocketServer(options);
 }
-
-const MAX_FRAGMENTS = 4_096;
-/** The largest message can only be sent if its fragments have at least this size on average. */
-const MIN_CHUNK_BYTES = 512;
 
 /**
  * Serves a binding at a path of a Node HTTP or HTTPS server, by default `/socket` (AEP-0003 §3.5). Upgrades of other paths go to other

@@ -1,3 +1,4 @@
+// A wire is the socket of one connection, as the server uses it. It is not related to a `WireEvent`, which is an Event with its text.
 import type { Duplex } from 'node:stream';
 
 import type { WebSocket } from 'ws';
@@ -30,8 +31,8 @@ export interface Wire {
   destroy(): void;
 }
 
-/** Events of a {@link Wire}. */
-export interface WireEvents {
+/** Callbacks of a {@link Wire}. */
+export interface WireListener {
   /** Data has arrived, even if it is only part of a message. */
   alive(): void;
   /** Some buffered bytes were sent. */
@@ -52,11 +53,11 @@ const CONTROL_HEADER_BYTES = 6;
  * An incomplete message counts with the bytes since the last complete one, without control frames. If a chunk completes a message, the rest of
  * this chunk is not counted. `onUnfinished` receives every change, for a sum over all connections.
  */
-export function nodeWire(ws: WebSocket, socket: Duplex, events: () => WireEvents, onUnfinished: (change: number) => void): Wire {
+export function nodeWire(ws: WebSocket, socket: Duplex, listener: () => WireListener, onUnfinished: (change: number) => void): Wire {
   let unfinished: Wire['unfinished'];
   /** Bytes of the current chunk that do not count. */
   let finishedBytes = 0;
-  const sent = (): void => events().sent();
+  const sent = (): void => listener().sent();
   const setUnfinished = (bytes: number): void => {
     const change = bytes - (unfinished?.bytes ?? 0);
     unfinished = bytes === 0 ? undefined : { bytes, since: unfinished?.since ?? performance.now() };
@@ -64,20 +65,20 @@ export function nodeWire(ws: WebSocket, socket: Duplex, events: () => WireEvents
   };
   ws.on('message', (data, isBinary) => {
     finishedBytes = Infinity;
-    events().receive(isBinary ? 'binary' : (data as Buffer));
+    listener().receive(isBinary ? 'binary' : (data as Buffer));
   });
   for (const name of ['ping', 'pong'] as const) ws.on(name, (data) => (finishedBytes += CONTROL_HEADER_BYTES + data.length));
   // Runs after the listener of `ws`, when all messages of the chunk are complete.
   socket.on('data', (chunk: Uint8Array) => {
     if (!socket.destroyed) setUnfinished(Math.max(0, (unfinished?.bytes ?? 0) + chunk.length - finishedBytes));
     finishedBytes = 0;
-    events().alive();
-    if (ws.readyState !== ws.OPEN) events().receive('leaving');
+    listener().alive();
+    if (ws.readyState !== ws.OPEN) listener().receive('leaving');
   });
-  ws.on('error', () => events().receive('leaving'));
+  ws.on('error', () => listener().receive('leaving'));
   ws.on('close', () => {
     setUnfinished(0);
-    events().gone();
+    listener().gone();
   });
   return {
     get buffered() {

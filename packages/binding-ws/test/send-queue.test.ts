@@ -221,6 +221,14 @@ describe('a command', () => {
     await client.close();
   });
 
+  it('command has the result unknown if the client closes after it was written', async () => {
+    const { client, socket } = scripted();
+    const sending = client.command(command());
+    socket().greet();
+    void client.close();
+    expect(await sending).toMatchObject({ type: 'unknown' });
+  });
+
   it('command is never repeated automatically', async () => {
     const { client, socket, clock } = scripted();
     const sending = client.command(command());

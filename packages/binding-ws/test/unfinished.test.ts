@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { nodeWire } from '../src/wire.js';
 
-describe('Unfinished', () => {
+describe('incomplete messages', () => {
   const make = () => {
     let now = 100;
     let sum = 0;

@@ -3,9 +3,8 @@ import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { formatPath, ignoreErrors, isObject, isPlain } from '@aepkit/envelope/internal';
 
 import { EmitterError, type EmitterErrorCode } from './errors.js';
+import { MAX_IDENTIFIER_LENGTH } from './members.js';
 
-/** Maximum length of agent, session, run, step and cause, in UTF-16 code units. */
-export const MAX_IDENTIFIER_LENGTH = 512;
 /** Maximum length of a subject, in UTF-16 code units. */
 export const MAX_SUBJECT_LENGTH = 256;
 /** Maximum number of words in a subject. More words are probably content. */
@@ -32,7 +31,7 @@ export function identifier(name: string, value: unknown, maxLength: number = MAX
 export function subjectIdentifier(value: unknown): string {
   const subject = identifier('subject', value, MAX_SUBJECT_LENGTH);
   if (subject.split(/\s+/, MAX_SUBJECT_WORDS + 1).length > MAX_SUBJECT_WORDS) {
-    throw new EmitterError('invalid-identifier', 'the subject must be a name with at most 8 words', { path: '$.subject' });
+    throw new EmitterError('invalid-identifier', `the subject must be a name with at most ${MAX_SUBJECT_WORDS} words`, { path: '$.subject' });
   }
   return subject;
 }
@@ -75,6 +74,7 @@ export function snapshot(root: unknown, name: string, maxDepth: number, maxLengt
     for (const key of Object.keys(value)) {
       if (!key.isWellFormed()) throw invalid('must not have a name with half of a surrogate pair');
       const item: unknown = Reflect.get(value, key);
+      // An undefined member is left out, but counts towards the limit.
       const member = copyMember(key, item ?? null);
       if (item === undefined) continue;
       // An assignment to this name would set the prototype.

@@ -24,7 +24,7 @@ export function commandInbox(settings: EmitterSettings, sender: Sender, findSess
   if (accepts === undefined || onCommand === undefined) return undefined;
   const sessionOf = (name = ''): OwnedSession => {
     const session = findSession(name);
-    if (session === undefined) throw new EmitterError('closed', 'the session was released');
+    if (session === undefined) throw new EmitterError('closed', 'the session was released. Open it again with emitter.session');
     return session;
   };
   return createInbox({

@@ -42,14 +42,11 @@ export interface EmissionAttributes {
   readonly late?: boolean;
 }
 
-/** `data` of a type. Required if it has required members. */
-type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType
-  ? object extends PayloadOf<Type>
-    ? { readonly data?: PayloadOf<Type> }
-    : JsonObject extends PayloadOf<Type>
-      ? { readonly data?: PayloadOf<Type> }
-      : { readonly data: PayloadOf<Type> }
-  : { readonly data?: JsonObject };
+/** The member `data`. It is optional if an empty object would be valid. */
+type DataMember<Data> = Record<string, never> extends Data ? { readonly data?: Data } : { readonly data: Data };
+
+/** `data` of a type. A vendor type can have any. */
+type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType ? DataMember<PayloadOf<Type>> : DataMember<JsonObject>;
 
 /** Attributes that a type requires. */
 type EmissionNeeds<Type extends string> = (Type extends `run.${string}` ? { readonly run: string } : unknown) &
@@ -60,15 +57,14 @@ type EmissionNeeds<Type extends string> = (Type extends `run.${string}` ? { read
 /** Attributes and `data` of an Event. */
 export type Emission<Type extends PayloadType | VendorType> = EmissionAttributes & EmissionData<Type> & EmissionNeeds<Type>;
 
-/** Arguments of `emit` after the type. Optional if the type requires nothing. */
-export type EmissionArguments<Type extends PayloadType | VendorType> = object extends Emission<Type>
-  ? [emission?: Emission<Type>]
-  : [emission: Emission<Type>];
+/** A list of one argument. It is optional if all its members are. */
+type OneArgument<Value> = object extends Value ? [emission?: Value] : [emission: Value];
 
-/** Attributes of an Event about an agent, which has no session, run or step. */
-export type AgentEmissionArguments<Type extends AgentType> = object extends EmissionData<Type>
-  ? [emission?: Omit<EmissionAttributes, 'run' | 'step' | 'late'> & EmissionData<Type>]
-  : [emission: Omit<EmissionAttributes, 'run' | 'step' | 'late'> & EmissionData<Type>];
+/** Arguments of `emit` after the type. */
+export type EmissionArguments<Type extends PayloadType | VendorType> = OneArgument<Emission<Type>>;
+
+/** Arguments of `emitAgent` after the type. An Event about an agent has no session, run or step. */
+export type AgentEmissionArguments<Type extends AgentType> = OneArgument<Omit<EmissionAttributes, 'run' | 'step' | 'late'> & EmissionData<Type>>;
 
 /** Default attributes for all Events of a session. */
 export type SessionAttributes = Pick<EmissionAttributes, 'extensions' | 'traceparent'>;

@@ -1,4 +1,4 @@
-import { defined } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/envelope/internal';
 import type { PayloadIssue } from '@aepkit/taxonomy';
 
 /**
@@ -57,9 +57,8 @@ export type EmitterErrorCode =
   | 'closed';
 
 /** Thrown by all functions that emit. Recognise it by `name` and `code`. The message never contains your values. */
-export class EmitterError extends Error {
+export class EmitterError extends CodedError<EmitterErrorCode> {
   override readonly name = 'EmitterError';
-  readonly code: EmitterErrorCode;
   /** Path of the invalid member: `$.subject`, `$.data.tool`. */
   readonly path: string;
   /** With `invalid-payload`: the problems that validation found. */
@@ -67,8 +66,7 @@ export class EmitterError extends Error {
 
   constructor(code: EmitterErrorCode, message: string, { path = '$', issues = [], cause }: Partial<Pick<EmitterError, 'path' | 'issues' | 'cause'>> = {}) {
     // Messages of validation already start with the path.
-    super(message.startsWith(`${path}: `) ? message : `${path}: ${message}`, defined({ cause }));
-    this.code = code;
+    super(code, message.startsWith(`${path}: `) ? message : `${path}: ${message}`, { cause });
     this.path = path;
     this.issues = issues;
   }
@@ -113,12 +111,13 @@ export function transportErrorInfo(error: unknown, events: number): Pick<Transpo
   const isKnown = error instanceof Error && error.name === 'TransportError';
   const { retryable, accepted = 0, index = -1, retryAfterMs } = (isKnown ? error : {}) as Partial<TransportErrorInfo>;
   const taken = Number.isInteger(accepted) ? Math.max(0, Math.min(accepted, events)) : 0;
-  const known = Number.isInteger(index) && index >= taken && index < events;
+  const isIndexValid = Number.isInteger(index) && index >= taken && index < events;
+  // A single Event needs no index.
+  const onlyEvent = events - taken === 1 ? taken : undefined;
   return {
     retryable: retryable !== false,
     accepted: taken,
-    // A single Event needs no index.
-    index: known ? index : events - taken === 1 ? taken : undefined,
+    index: isIndexValid ? index : onlyEvent,
     retryAfterMs: typeof retryAfterMs === 'number' && retryAfterMs > 0 ? retryAfterMs : undefined,
   };
 }
@@ -133,12 +132,6 @@ export function transportErrorInfo(error: unknown, events: number): Pick<Transpo
 export type EpochStoreErrorCode = 'not-a-store' | 'unavailable' | 'closed';
 
 /** Thrown by the epoch store of `./epoch-file`. */
-export class EpochStoreError extends Error {
+export class EpochStoreError extends CodedError<EpochStoreErrorCode> {
   override readonly name = 'EpochStoreError';
-  readonly code: EpochStoreErrorCode;
-
-  constructor(code: EpochStoreErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }

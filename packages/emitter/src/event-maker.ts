@@ -1,5 +1,5 @@
 import { AEP_VERSION, type AepEvent, createId, EnvelopeError, validateEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { utf8Length } from '@aepkit/envelope/internal';
+import { isLargerThan } from '@aepkit/envelope/internal';
 import { checkEmission, type FieldSpec, lowerData, type PayloadIssue, validatePayload } from '@aepkit/taxonomy';
 
 import { ceilingOf, lowerLevel } from './ceilings.js';
@@ -60,8 +60,7 @@ export class EventMaker {
     // `wireEvent` is slower, because it parses the text again. But `JSON.stringify` cannot write a `bigint`.
     const hasBigint = Object.values(draft.extensions ?? {}).some((value) => typeof value === 'bigint');
     const wire = hasBigint ? wireEvent(event, { maxBytes: Infinity }) : { event, json: JSON.stringify(event) };
-    // A character has at most three bytes, so most Events need no count.
-    if (wire.json.length * 3 <= maxEventBytes || utf8Length(wire.json) <= maxEventBytes) return wire;
+    if (!isLargerThan(wire.json, maxEventBytes)) return wire;
     throw new EmitterError('too-large', `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`);
   }
 

@@ -27,6 +27,7 @@ export function isDroppable(wire: WireEvent): boolean {
 interface QueueEntry {
   readonly wire: WireEvent;
   readonly bytes: number;
+  /** Number of the Event, from 1, in the order of arrival. */
   readonly order: number;
 }
 
@@ -66,7 +67,7 @@ export class EventQueue {
   offer(wire: WireEvent, size: number): readonly QueueEntry[] | undefined {
     const priority = priorityOf(wire);
     const bytes = size + ENTRY_OVERHEAD_BYTES;
-    const dropped = this.#hasRoom(1, bytes) ? [] : this.#makeRoom(bytes, this.#levels.slice(0, priority === 0 ? 1 : 2));
+    const dropped = this.#hasRoom(1, bytes) ? [] : this.#makeRoom(bytes, priority);
     if (dropped === undefined) return undefined;
     this.#levels[priority].entries.push({ wire, bytes, order: ++this.newest });
     this.#levels[priority].bytes += bytes;
@@ -110,8 +111,10 @@ export class EventQueue {
     return this.count + count <= this.#limits.maxQueuedEvents && this.bytes + bytes <= this.#limits.maxQueuedBytes;
   }
 
-  /** Drops Events of these levels until a new one fits. Drops none if it would still not fit. */
-  #makeRoom(bytes: number, levels: readonly Level[]): QueueEntry[] | undefined {
+  /** Drops Events until a new one fits. Drops none if it would still not fit. */
+  #makeRoom(bytes: number, priority: Priority): QueueEntry[] | undefined {
+    const [debug, info] = this.#levels;
+    const levels = priority === 0 ? [debug] : [debug, info];
     const droppableCount = levels.reduce((sum, level) => sum + level.entries.length, 0);
     const droppableBytes = levels.reduce((sum, level) => sum + level.bytes, 0);
     if (!this.#hasRoom(1 - droppableCount, bytes - droppableBytes)) return undefined;

@@ -1,8 +1,11 @@
 // Reads members of untrusted JSON. An "own" member is not inherited. A missing or invalid member never causes an error.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { isObject, own, ownString } from '@aepkit/envelope/internal';
+import { isCount, isObject, own, ownString } from '@aepkit/envelope/internal';
 
 export { isObject, own, ownString };
+
+/** Maximum length of an identifier, such as that of an agent, session, run or tool call, in UTF-16 code units. */
+export const MAX_IDENTIFIER_LENGTH = 512;
 
 /** Returns the objects of a list, at most `max` of them. */
 export function objects(value: unknown, max?: number): readonly JsonObject[] {
@@ -12,7 +15,7 @@ export function objects(value: unknown, max?: number): readonly JsonObject[] {
 /** Returns an own member that is a whole number above 0, otherwise 0. */
 export function countOf(value: unknown, name: string): number {
   const member = own(value, name);
-  return typeof member === 'number' && Number.isSafeInteger(member) && member > 0 ? member : 0;
+  return isCount(member) && member > 0 ? member : 0;
 }
 
 /** Returns the text of a message, which is a string or a list of parts. Thoughts, images and tool calls are left out. */

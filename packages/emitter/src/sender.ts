@@ -72,6 +72,7 @@ export class Sender {
   #retryNow = new AbortController();
   #cancelDelay: (() => void) | undefined;
   #running: Promise<void> | undefined;
+  /** Number of flushes that are waiting. */
   #flushes = 0;
   #emitted = 0;
   #failures = 0;
@@ -153,7 +154,8 @@ export class Sender {
 
   #outcome(done: boolean): FlushOutcome {
     const { queued: left, queuedBytes: leftBytes, spooled } = this.stats();
-    const issue = this.#errors.flush ?? (done && spooled === 0 ? this.#errors.loss : (this.#errors.send ?? OUT_OF_TIME));
+    const { flush, loss, send = OUT_OF_TIME } = this.#errors;
+    const issue = flush ?? (done && spooled === 0 ? loss : send);
     return defined({ done, left, leftBytes, spooled, lost: this.#losses.total, issue });
   }
 

@@ -167,7 +167,7 @@ class SpoolTransport implements Required<Transport> {
       this.#waiting += lines.length - dropped;
       accepted += lines.length - returned;
       if (dropped > returned) ignoreErrors(() => this.#options.onDropped?.(dropped - returned));
-      if (returned > 0) throw new TransportError('the spool is full', { retryable: true, code: 'spool-full', accepted });
+      if (returned > 0) throw new TransportError('the spool is full. Make the endpoint reachable, or raise the limits of the spool', { retryable: true, code: 'spool-full', accepted });
     }
   }
 
@@ -242,7 +242,7 @@ class SpoolTransport implements Required<Transport> {
 }
 
 function tookTooLong(): TransportError {
-  return new TransportError('the transport took too long', { retryable: true, code: 'timeout' });
+  return new TransportError('the transport took too long. Check the endpoint, or raise directTimeoutMs', { retryable: true, code: 'timeout' });
 }
 
 /** Groups successive Events by whether they may be dropped. The spool only reports how many of a group it has stored. */

@@ -35,7 +35,7 @@ export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Res
  * Throws RangeError or TypeError for invalid options.
  *
  * @example
- * const transport = webSocketTransport({ url: 'ws://127.0.0.1:8787/socket', token });
+ * const transport = webSocketTransport({ url: 'ws://127.0.0.1:4319/socket', token });
  * const emitter = createEmitter({ agent: 'my-agent', transport, accepts: ['control.cancel'], onCommand });
  */
 export function webSocketTransport(options: WebSocketTransportOptions): Transport {
@@ -44,8 +44,9 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   const attached = Promise.withResolvers<SocketClient>();
   let client: SocketClient | undefined;
   let lastStatus: SocketStatus | undefined;
-  /** Sessions that can get commands, and the last Event of each. */
+  /** Sessions that can get commands. */
   let targets: TransportPeer['openSessions'] = new Set();
+  /** The last Event of each of them. It claims the session for the connection that sends it (AEP-0003 §4.1). */
   const claims = new Map<string, WireEvent>();
 
   function dropClosedClaims(): void {

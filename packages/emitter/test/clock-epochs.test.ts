@@ -34,7 +34,7 @@ describe('epochs from the clock', () => {
     expect(epochs.at(-1)).toBe(START + 10_503);
   });
 
-  it('epochs follow the clock of the process where the wall clock was set back before the first one', async () => {
+  it('epochs follow the clock of the process if the system clock was set back before the first one', async () => {
     setClocks(START, START + 5000.7);
     expect((await clockEpochs().open('s', '')).epoch).toBe(START + 5000);
   });

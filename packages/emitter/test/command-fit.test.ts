@@ -204,7 +204,7 @@ describe('a valid answer', () => {
 });
 
 describe('two answers to one request', () => {
-  it('two answers to one request have one effect: the later one is invalid, also where its decision was begun before', async () => {
+  it('two answers to one request have one effect: the later one is invalid, even if its decision started earlier', async () => {
     const waiting: ((decision: Awaited<ReturnType<CommandHandler>>) => void)[] = [];
     const executed: string[] = [];
     const fixture = await target(() => new Promise((resolve) => waiting.push(resolve)));
@@ -226,7 +226,7 @@ describe('two answers to one request', () => {
     expect(fixture.issues).toEqual([]);
   });
 
-  it('two answers to one request have one effect: the later one is busy while the first is being applied, and taken when that fails', async () => {
+  it('two answers to one request have one effect: the later one is busy while the first is being applied, and accepted if that fails', async () => {
     const { promise, reject } = Promise.withResolvers<undefined>();
     const work = [() => promise, () => undefined];
     const fixture = await target(() => ({

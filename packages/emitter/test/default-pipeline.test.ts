@@ -18,7 +18,7 @@ async function emitted(type: string, data: JsonObject, options: Partial<EmitterO
 }
 
 describe('the default pipeline', () => {
-  it('the default pipeline runs over every field that redacted adds, and the label says so [B-193, B-204, E-102, T-029]', async () => {
+  it('the default pipeline redacts every field of the level redacted, and capture names that level [B-193, B-204, E-102, T-029]', async () => {
     const args = { command: `curl -H "Authorization: Bearer ${TOKEN}"`, env: { DB_PASSWORD: 'x', PORT: 80 }, cwd: '/home/alice/src', list: ['--token', 'y'] };
     const event = await emitted('tool.requested', { tool: { name: 'Bash' }, args }, { ceiling: 'redacted' });
     expect(event.capture).toBe('redacted');
@@ -79,7 +79,7 @@ describe('an open tool call', () => {
     expect(all[4]).toMatchObject({ cause: first, run: 'a', subject: 'Bash', data: { ...tool('1'), inferred: true } });
   });
 
-  it('an open tool call is marked when its session ends, once, and keeps only its place at metadata', async () => {
+  it('an open tool call is marked when its session ends, once, and has no content at metadata', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     const id = emitAny(session, 'tool.requested', { data: { tool: { name: 'Read' } } });

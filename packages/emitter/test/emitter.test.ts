@@ -34,7 +34,7 @@ describe('sessions', () => {
     expect(await events()).toHaveLength(1);
   });
 
-  it('sessions are not given a name that was given before [E-045]', async () => {
+  it('a new session never gets the name of an earlier one [E-045]', async () => {
     vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2026, 0, 2));
     const { emitter } = collect();
     const session = await emitter.session();
@@ -157,7 +157,7 @@ describe('a full queue', () => {
     expect(transport.events.map(({ event }) => event.seq)).toEqual([0, 2]);
   });
 
-  it('a full queue takes a flood with a dead transport in bounded memory, and counts every one [B-182, B-184]', async () => {
+  it('a full queue keeps its memory limit during a flood without a transport, and counts every loss [B-182, B-184]', async () => {
     const { emitter, transport } = collect({ maxQueuedEvents: 100 });
     transport.fail(true);
     const session = await emitter.session();

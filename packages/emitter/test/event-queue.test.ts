@@ -6,7 +6,7 @@ import { ENTRY_OVERHEAD_BYTES, EventQueue, priorityOf } from '../src/event-queue
 const wire = (severity?: string, type = 'progress.status') => buildWire({ type, seq: 0, ...(severity === undefined ? {} : { severity }) });
 const names = (queue: EventQueue): string[] => queue.take(1e9, Infinity).map(({ wire: { event } }) => event.severity ?? 'info');
 
-describe('what is kept', () => {
+describe('priorityOf', () => {
   it.each([
     ['debug', 'progress.status', 0],
     ['info', 'progress.status', 1],
@@ -17,7 +17,7 @@ describe('what is kept', () => {
     ['critical', 'progress.status', 2],
     [undefined, 'control.accepted', 2],
     ['debug', 'control.rejected', 2],
-  ] as const)('%s %s: %i', (severity, type, keep) => {
+  ] as const)('an Event with the severity %s and the type %s has the priority %i', (severity, type, keep) => {
     expect(priorityOf({ json: '', event: { ...wire(severity).event, type } })).toBe(keep);
   });
 });

@@ -5,8 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { nextEpoch } from '../src/epoch-counter.js';
-import { EpochStoreError, fileEpochs } from '../src/epoch-file.js';
+import { EpochStoreError, fileEpochs, nextEpoch } from '../src/epoch-file.js';
 import type { SessionMemory } from '../src/index.js';
 
 const SOURCE = 'aep://h/agent/a/session/s';
@@ -128,7 +127,7 @@ describe('fileEpochs', () => {
     await expect(fileEpochs({ path: '/proc/aepkit/deep' }).open('s', SOURCE)).rejects.toMatchObject({ code: 'unavailable' });
   });
 
-  it('fileEpochs takes any name, and keeps files and folders to their owner [E-122]', async () => {
+  it('fileEpochs accepts any name, and only the owner can read its files and folders [E-122]', async () => {
     await using dir = await tempDir();
     const store = fileEpochs({ path: dir.file('store') });
     for (const name of ['../../escape', 'a/b', '..', 'CON', 'ä', 'a\u0308', 'A', 'a', 'x'.repeat(512)]) await store.open(name, SOURCE);

@@ -56,7 +56,7 @@ describe('a payload', () => {
     expect(await refused(data)).toBe('invalid-payload');
   });
 
-  it('a payload keeps what JSON can hold, at the limit of depth too', async () => {
+  it('a payload keeps all JSON values, also at the maximum depth', async () => {
     expect((await emitted(deep(62))).data).toEqual(deep(62));
     expect((await emitted({ a: undefined, b: null, c: -0, d: 1e300, e: '', f: [], g: {} })).data).toEqual({ b: null, c: 0, d: 1e300, e: '', f: [], g: {} });
     expect((await emitted(Object.assign(Object.create(null) as object, { a: 1 }))).data).toEqual({ a: 1 });
@@ -76,7 +76,7 @@ describe('a payload', () => {
     expect(text).toBe('{"a":1}');
   });
 
-  it('a payload is read once: no getter shows the ceiling one value and the wire another', async () => {
+  it('a payload is read once, so a getter cannot change a value after its check', async () => {
     let reads = 0;
     const flip = { get prompt() { return (reads += 1) === 1 ? 'first' : 'second'; } };
     expect((await emitted(flip, {}, 'run.started')).data).toEqual({ prompt: 'first' });

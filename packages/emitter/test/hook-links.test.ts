@@ -20,7 +20,7 @@ describe('a tool call without an end', () => {
     expect(events[1]).toMatchObject({ cause: tool?.id, run: 'r1', subject: 'T', capture: 'metadata', data: { tool: { name: 'T', call_id: 'c1' }, inferred: true } });
   });
 
-  it('a round marks its open calls once, and a late end still closes them', () => {
+  it('the end of a group of calls marks the open ones once, and a late end still closes them', () => {
     const call = hooksOf();
     const [tool] = call('Tool', { tool: 'T', id: 'c1' });
     call('Tool', { tool: 'T', id: 'c2' });
@@ -86,7 +86,7 @@ describe('a hook call that is reported twice', () => {
     expect(startTwice('b')).toEqual(['session.started']);
   });
 
-  it('two questions about one call, and calls that look the same, are not mistaken for repeats', () => {
+  it('two questions about one call, and calls that look the same, are not mistaken for duplicates', () => {
     const call = hooksOf(testAdapter({ ceiling: 'full' }));
     call('Tool', { tool: 'T', id: 'c1', input: 1 });
     call('Tool', { tool: 'T', id: 'c2', input: 1 });

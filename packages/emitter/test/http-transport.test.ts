@@ -33,7 +33,7 @@ async function against(script: (phases: readonly unknown[], call: number) => Ans
 }
 
 describe('over HTTP', () => {
-  it('Events go as a batch with version and token [B-021]', async () => {
+  it('httpTransport sends a batch with version and token [B-021]', async () => {
     const { emitter, emit, requests } = await against(() => ({ status: 202 }));
     emit('a', 'b');
     expect(await emitter.close()).toMatchObject({ done: true });
@@ -55,7 +55,7 @@ describe('over HTTP', () => {
     },
   );
 
-  it('an Event that the endpoint does not take is lost alone, with the one that is named', async () => {
+  it('httpTransport loses only the Event that the endpoint rejects', async () => {
     const { emitter, emit, requests, losses } = await against((phases) => {
       const index = phases.indexOf('bad');
       return index < 0 ? { status: 202 } : { status: 400, body: { error: 'invalid-event', index, detail: 'x' } };
@@ -73,7 +73,7 @@ describe('over HTTP', () => {
     expect(requests.filter(({ phases }) => phases.length <= 2 && !phases.includes('huge')).flatMap(({ phases }) => phases)).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('a token is in no error', async () => {
+  it('errors never contain the token', async () => {
     const { emitter, emit, failures } = await against(() => ({ status: 401, body: { error: 'secret-token-of-some-length' } }));
     emit('a');
     await emitter.close({ timeoutMs: 300 });

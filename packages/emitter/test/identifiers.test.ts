@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { identifier, MAX_IDENTIFIER_LENGTH, MAX_SUBJECT_LENGTH, MAX_SUBJECT_WORDS, subjectIdentifier } from '../src/check-input.js';
+import { identifier, MAX_SUBJECT_LENGTH, MAX_SUBJECT_WORDS, subjectIdentifier } from '../src/check-input.js';
+import { MAX_IDENTIFIER_LENGTH } from '../src/members.js';
 import { collect, emitAny, refusal, rejection } from './support.js';
 
 describe('an identifier', () => {

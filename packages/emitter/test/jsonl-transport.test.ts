@@ -51,7 +51,7 @@ describe('jsonlTransport', () => {
     await emitter.close();
   });
 
-  it('an Event that no line can hold is lost alone', async () => {
+  it('jsonlTransport loses only the Event that is too large for a line', async () => {
     await using dir = await tempDir();
     const { emitter } = collect({ transport: jsonlTransport({ path: dir.file('log.jsonl'), maxLineBytes: 600 }) });
     const session = await emitter.session();

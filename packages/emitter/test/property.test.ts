@@ -175,7 +175,7 @@ const bounds = fc.record({
   ceiling: fc.constantFrom('none' as const, 'metadata' as const, 'redacted' as const, 'full' as const),
 });
 
-describe('whatever happens', () => {
+describe('random calls of an emitter', () => {
   it('emitter keeps the order and the ceiling, and sends every Event or counts it as lost [E-070, E-071, B-148, B-183, B-184]', { timeout: 300_000 }, async () => {
     await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40 }), bounds, play), { numRuns: 200 });
   });

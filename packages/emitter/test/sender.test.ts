@@ -187,7 +187,7 @@ describe('a rejection', () => {
     expect(losses).toMatchObject([{ reason: 'refused', count: 1 }]);
   });
 
-  it('a rejection costs the Event that is named, and no other', async () => {
+  it('a rejection loses only the Event that it names', async () => {
     const transport = scripted((batch) => {
       const index = phases(batch).indexOf('bad');
       return index < 0 ? undefined : new TransportError('bad', { retryable: false, index });
@@ -268,7 +268,7 @@ describe('flush', () => {
 });
 
 describe('close', () => {
-  it('close delivers what waits, closes the transport, and takes nothing more', async () => {
+  it('close delivers queued Events, closes the transport, and rejects new Events', async () => {
     const { emitter, transport } = collect({ batchDelayMs: 1000 });
     const session = await emitter.session();
     session.emit('progress.status');

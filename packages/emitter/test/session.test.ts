@@ -30,7 +30,7 @@ describe('an Event of a session', () => {
     expect(transport.events[0]!.json).toBe(JSON.stringify(event));
   });
 
-  it('an Event of a session has an id that was never there before and sorts by time [E-010, E-011]', async () => {
+  it('an Event of a session has a new id that sorts by time [E-010, E-011]', async () => {
     let now = Date.UTC(2026, 0, 2);
     const { emitter, events } = collect();
     vi.spyOn(Date, 'now').mockImplementation(() => (now -= 5));
@@ -112,7 +112,7 @@ describe('an Event of a session', () => {
     },
   );
 
-  it('an Event of a session holds a vendor type as it is, and its data at metadata [E-063, E-112, T-127]', async () => {
+  it('an Event of a session keeps its vendor type, and its data at metadata [E-063, E-112, T-127]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('x.my-vendor.tool.cache_hit', { data: { hits: 3 } });
@@ -522,7 +522,7 @@ describe('an extension attribute', () => {
     expect(await events()).toEqual([]);
   });
 
-  it('an extension attribute may be an integer beyond what a number holds', async () => {
+  it('an extension attribute may be an integer above 2^53', async () => {
     const { emitter, transport } = collect();
     const session = await emitter.session();
     session.emit('progress.status', { extensions: { acmebig: 2n ** 70n } });
@@ -531,7 +531,7 @@ describe('an extension attribute', () => {
     expect(transport.events[0]!.event.acmebig).toBe(2n ** 70n);
   });
 
-  it('an extension attribute is sent as it is where it is legal [E-048, E-049, E-052]', async () => {
+  it('an extension attribute is sent unchanged if it is valid [E-048, E-049, E-052]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('progress.status', { extensions: { acmeid: '', ['a'.repeat(20)]: 2 ** 53 - 1, acmeok: true, acme0: -3 } });
@@ -564,7 +564,7 @@ describe('an agent', () => {
   });
 });
 
-describe('a label', () => {
+describe('the attribute capture', () => {
   it('capture names the level that the Event really has', async () => {
     const { emitter, events } = collect({ ceiling: 'full' });
     const session = await emitter.session();

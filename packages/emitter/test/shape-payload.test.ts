@@ -94,13 +94,13 @@ describe('a ceiling', () => {
   });
 });
 
-describe('synthesis', () => {
-  it('synthesis writes prompts and labels from structure at metadata [T-081, T-083, T-093]', async () => {
+describe('derived members', () => {
+  it('emitter writes prompts and labels from structure at metadata [T-081, T-083, T-093]', async () => {
     const event = await emitted('attention.requested', { kind: 'permission', prompt: 'rm -rf?', options: [{ id: 'allow', label: 'Do it' }, { id: 'deny', label: 'Never' }], context: { a: 'b' } }, { ceiling: 'metadata' }, { subject: 'Bash' });
     expect(event.data).toEqual({ kind: 'permission', prompt: 'agent requests permission: Bash', options: [{ id: 'allow', label: 'allow' }, { id: 'deny', label: 'deny' }] });
   });
 
-  it('synthesis runs prompts and labels through the pipeline at redacted, and keeps what is structure [T-082, T-084, T-079]', async () => {
+  it('emitter redacts prompts and labels at redacted, and keeps their structure [T-082, T-084, T-079]', async () => {
     const event = await emitted(
       'attention.requested',
       { kind: 'form', prompt: 'hunter2?', fields: [{ id: 'hunter2', type: 'select', label: 'hunter2!', choices: [{ id: 'a', label: 'hunter2 a' }] }], context: { a: 'hunter2' } },
@@ -114,7 +114,7 @@ describe('synthesis', () => {
     });
   });
 
-  it('synthesis creates the digest before redaction [T-189, B-191]', async () => {
+  it('emitter creates the digest before redaction [T-189, B-191]', async () => {
     const args = { b: 'hunter2', a: 'é' };
     for (const options of [{}, { ceiling: 'redacted', redactor: mask }, { ceiling: 'full' }] as const) {
       const event = await emitted('tool.requested', { tool, args, args_digest: 'made up' }, options);
@@ -125,7 +125,7 @@ describe('synthesis', () => {
     expect((await emitted('resource.retrieval.reranked', { query: 'q' })).data).toEqual({ query_digest: digest('q') });
   });
 
-  it('synthesis makes the redacted twin of documents and citations, and drops the original [T-046, T-048]', async () => {
+  it('emitter makes a redacted copy of documents and citations, and drops the original [T-046, T-048]', async () => {
     const documents = [{ id: 'd', score: 1, metadata: { rank: 1 }, content: 'hunter2' }];
     expect((await emitted('resource.retrieval.returned', { documents })).data).toEqual({ documents: [{ id: 'd', score: 1, metadata: { rank: 1 } }] });
     expect((await emitted('resource.retrieval.returned', { documents }, { ceiling: 'redacted', redactor: mask })).data).toEqual({
@@ -139,7 +139,7 @@ describe('synthesis', () => {
 });
 
 describe('the pipeline', () => {
-  it('the pipeline goes over answers to a form, free text only', async () => {
+  it('the pipeline redacts only free text in the answers to a form', async () => {
     const { emitter, events } = collect({ ceiling: 'redacted', redactor: mask });
     const session = await emitter.session();
     const fields = [{ id: 'a', type: 'string', label: 'A' }, { id: 'b', type: 'select', label: 'B', choices: [{ id: 'hunter2', label: 'x' }] }] as const;

@@ -75,7 +75,7 @@ describe('a flush over a spool', () => {
     expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 1, issue: { code: 'timeout', detail: 'the transport took too long' } });
   });
 
-  it('a flush over a spool gives up a delivery out of the spool that hangs, and keeps what it holds', async () => {
+  it('a flush over a spool stops waiting for a delivery that hangs, and its Events stay in the spool', async () => {
     await using dir = await tempDir();
     const down = memoryTransport();
     down.fail(true);

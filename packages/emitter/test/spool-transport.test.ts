@@ -20,7 +20,7 @@ async function spooled(path: string, more: Partial<SpoolTransportOptions> = {}) 
 }
 
 describe('spoolTransport', () => {
-  it('Events go straight through while they can, and nothing touches the disk', async () => {
+  it('spool writes nothing to the disk while the transport delivers', async () => {
     await using dir = await tempDir();
     const { inner, transport, send } = await spooled(dir.file('spool'));
     await send(wire(0), wire(1));
@@ -216,7 +216,7 @@ describe('spoolTransport', () => {
     await transport.close();
   });
 
-  it('hooks that throw change nothing, and a close ends a drain that fails', async () => {
+  it('spool ignores errors of callbacks, and close ends a drain that fails', async () => {
     await using dir = await tempDir();
     const boom = (): never => { throw new Error('hook'); };
     const { inner, transport, send } = await spooled(dir.file('spool'), { onError: boom, onDropped: boom, onRefused: boom });

@@ -207,7 +207,7 @@ describe('commands over WebSocket', () => {
     return { emitter, session, decided };
   }
 
-  it('commands over WebSocket reach the emitter, whose hello says what it takes, are acked in its session, and a retry draws the same bytes [C-061, E-114]', async () => {
+  it('commands over WebSocket reach an emitter that declares them, and a retry gets the same ack [C-061, E-114]', async () => {
     const { url } = await start();
     const { session, decided } = await controlled(url);
     const { client, events, wires, until } = following(url);
@@ -228,7 +228,7 @@ describe('commands over WebSocket', () => {
     ]);
   });
 
-  it('commands over WebSocket are rejected where the type is not accepted, or nobody has the session', async () => {
+  it('commands over WebSocket are rejected if the type is not accepted, or nobody has the session', async () => {
     const { url } = await start();
     const { emitter, session } = await controlled(url);
     const { client, until } = following(url);

@@ -1,7 +1,7 @@
 // Small helpers for the packages of this project. This entry may change in any release.
 export { after, backgroundTimers, coalesced, delay, Fifo, MAX_TIMER_MS, serial, systemTimers, Wakeup, withDeadline, within } from './internal/async.js';
 export { BoundedMap } from './internal/bounded-map.js';
-export { backoffMs, bearer, endpointUrl, isWireEvent, parseRetryAfter, responseObject, responseText } from './internal/client.js';
+export { backoffMs, bearer, endpointUrl, isTemporaryStatus, isWireEvent, parseRetryAfter, responseObject, responseText } from './internal/client.js';
 export { CodedError, isStatusError, queryParameters, RouteError } from './internal/errors.js';
 export { JsonEditor } from './internal/json-editor.js';
 export { LineBuffer } from './internal/line-buffer.js';
@@ -11,6 +11,7 @@ export { isPlain } from './json-issue.js';
 export { elementsOf, formatPath, isCount, isObject, isPlainObject, memberPath, own, ownString } from './json.js';
 export { isCapture, isSeverity } from './levels.js';
 export { parseStored } from './parse-event.js';
+export { isLargerThan } from './parse-json.js';
 export { isNextPosition, lowestPositions } from './position.js';
 export { timeMs } from './time.js';
 

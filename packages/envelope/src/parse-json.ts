@@ -80,7 +80,8 @@ export function decodeInput(input: string | Uint8Array, maxBytes: number): strin
   return typeof input === 'string' ? input : decodeUtf8(input);
 }
 
-function isLargerThan(input: string | Uint8Array, maxBytes: number): boolean {
+/** Returns whether bytes, or a string in UTF-8, are larger than a limit. */
+export function isLargerThan(input: string | Uint8Array, maxBytes: number): boolean {
   if (typeof input !== 'string') return input.byteLength > maxBytes;
   // A UTF-16 unit needs one to three bytes, so the length alone decides for most strings.
   return input.length > maxBytes || (input.length * 3 > maxBytes && utf8Length(input) > maxBytes);

@@ -1,8 +1,10 @@
+export { SubscriptionError } from './errors.js';
 export { Memory } from './memory.js';
 export { Reconnector } from './reconnector.js';
 export { resumePlan } from './resume-plan.js';
 export { Subscription } from './subscription.js';
 
+export type { SubscriptionErrorCode } from './errors.js';
 export type { Closed, EventItem, ExhaustedItem, GapItem, GapReason, Refused, ResumeItem } from './items.js';
 export type { MemoryOptions, Missing, SavedPosition, Verdict } from './memory.js';
 export type { PositionStore } from './positions.js';

@@ -3,7 +3,7 @@ import { BoundedMap, isNextPosition, lowestPositions, resolveLimits, type SeqPos
 
 import type { ResumeMode } from './resume-plan.js';
 
-/** Progress of one session of one source. */
+/** The last position in one session of one source, as a store saves it. */
 export interface SavedPosition extends Position {
   readonly source: string;
 }
@@ -47,10 +47,11 @@ interface SessionProgress {
   low: SeqPosition | undefined;
   /** Up to here, ids have been forgotten or were never known. Only the position can show that an Event is a duplicate. */
   forgotten: SeqPosition | undefined;
-  /** Whether this connection has sent an Event at or before the position that `high` had at its start. `end`: the one at that position. */
-  touched: 'no' | 'yes' | 'end';
-  /** Whether this connection has passed the position that `high` had at its start. Later Events before that position are not part of the replay. */
-  passed: boolean;
+  /**
+   * How far this connection has come, compared with `resumed`: it has sent `nothing`, only Events `before` it, the Event `at` it, or its replay
+   * is `over`. After that, an Event before `resumed` is live.
+   */
+  replay: 'nothing' | 'before' | 'at' | 'over';
   /** `high` at the start of this connection. Absent if the session was new. */
   resumed: SeqPosition | undefined;
 }
@@ -60,7 +61,7 @@ interface SeenEvent {
   readonly rank: number;
   /** The connection that sent it last. */
   connection: number;
-  readonly track: SessionProgress | undefined;
+  readonly progress: SessionProgress | undefined;
   readonly reached: SeqPosition | undefined;
 }
 
@@ -82,9 +83,7 @@ interface SeenEvent {
  */
 export class Memory {
   /** The least recently used session is dropped first. */
-  readonly #tracks: BoundedMap<SessionProgress>;
-  /** Sessions whose position has changed. Sessions that are dropped leave this set, because a client may never read it. */
-  readonly #changed = new Set<SessionProgress>();
+  readonly #sessions: BoundedMap<SessionProgress>;
   // Events without a position have a map of their own, because only their id shows a duplicate. Others must not evict them.
   readonly #seen: BoundedMap<SeenEvent>;
   readonly #seenWithoutPosition: BoundedMap<SeenEvent>;
@@ -93,6 +92,7 @@ export class Memory {
   #resume: ResumeMode = 'live';
   /** Start of this connection's replay, for each session that it named. */
   #asked: ReadonlyMap<string, SeqPosition> = new Map();
+  /** Number of the current connection. */
   #connection = 0;
   #beganLive = false;
 
@@ -101,15 +101,15 @@ export class Memory {
     const { maxSeen, maxSessions } = resolveLimits(options, MEMORY_LIMITS);
     this.#seen = new BoundedMap(maxSeen, { onEvict: forget });
     this.#seenWithoutPosition = new BoundedMap(maxSeen);
-    this.#tracks = new BoundedMap(maxSessions, { onEvict: (track) => void this.#changed.delete(track) });
+    this.#sessions = new BoundedMap(maxSessions);
   }
 
   /** Continues from the positions that an earlier run saved. */
   restore(saved: readonly SavedPosition[]): void {
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
-      const known = this.#tracks.get(sessionKey({ source, session }));
-      if (known === undefined || comparePositions(known.high, reached) < 0) this.#addTrack(source, session, reached).forgotten = reached;
+      const known = this.#sessions.get(sessionKey({ source, session }));
+      if (known === undefined || comparePositions(known.high, reached) < 0) this.#addSession(source, session, reached).forgotten = reached;
     }
   }
 
@@ -124,19 +124,18 @@ export class Memory {
     this.#resume = resume;
     this.#asked = new Map(positions.map((position) => [position.session, position]));
     this.#connection += 1;
-    for (const track of this.#tracks.values()) {
-      track.touched = 'no';
-      track.passed = false;
-      track.resumed = track.high;
+    for (const progress of this.#sessions.values()) {
+      progress.replay = 'nothing';
+      progress.resumed = progress.high;
     }
   }
 
   /** Returns whether an Event is new, and whether Events before it are missing. Changes no position. */
   judge(wire: WireEvent): { readonly verdict: Verdict; readonly missing?: Missing } {
     const position = positionOf(wire.event);
-    const track = position === undefined ? undefined : this.#tracks.get(sessionKey({ source: wire.event.source, session: position.session }));
-    const missing = position === undefined || track === undefined ? undefined : this.#checkForGap(track, position);
-    const verdict = this.#verdict(wire, position, track);
+    const progress = position === undefined ? undefined : this.#sessions.get(sessionKey({ source: wire.event.source, session: position.session }));
+    const missing = position === undefined || progress === undefined ? undefined : this.#checkForGap(progress, position);
+    const verdict = this.#verdict(wire, position, progress);
     return missing === undefined ? { verdict } : { verdict, missing };
   }
 
@@ -148,19 +147,12 @@ export class Memory {
     const rank = Math.max(captureRank(captureOf(event)), seen.get(key)?.rank ?? 0);
     // Do not keep the session of each Event in memory.
     const reached = position && { epoch: position.epoch, seq: position.seq };
-    seen.set(key, { rank, connection: this.#connection, track: position && this.#advance(event.source, position), reached });
+    seen.set(key, { rank, connection: this.#connection, progress: position && this.#advance(event.source, position), reached });
   }
 
   /** Returns the position of each session of each source. */
   positions(): SavedPosition[] {
-    return Array.from(this.#tracks.values(), saved);
-  }
-
-  /** Returns the positions that have changed since the last call. */
-  takeChanged(): SavedPosition[] {
-    const changed = Array.from(this.#changed, saved);
-    this.#changed.clear();
-    return changed;
+    return Array.from(this.#sessions.values(), ({ source, session, high }) => ({ source, session, ...high }));
   }
 
   /**
@@ -173,74 +165,66 @@ export class Memory {
     return Array.from(lowest.values(), ({ session, epoch, seq }) => ({ session, epoch, seq }));
   }
 
-  #verdict(wire: WireEvent, position: Position | undefined, track: SessionProgress | undefined): Verdict {
+  #verdict(wire: WireEvent, position: Position | undefined, progress: SessionProgress | undefined): Verdict {
     const { event } = wire;
     const seen = (position === undefined ? this.#seenWithoutPosition : this.#seen).get(dedupeKey(event));
     if (seen !== undefined) {
       if (captureRank(captureOf(event)) > seen.rank) return 'replaces';
-      const again = seen.connection === this.#connection || this.#isLive(position, track);
+      const isRedelivery = seen.connection === this.#connection || this.#isLive(position, progress);
       seen.connection = this.#connection;
-      return again ? 'redelivered' : 'duplicate';
+      return isRedelivery ? 'redelivered' : 'duplicate';
     }
     if (position === undefined || this.#resume !== 'all') return 'new';
-    if (track === undefined) {
+    if (progress === undefined) {
       const given = this.#given.get(position.session);
       return given !== undefined && comparePositions(position, given) <= 0 ? 'duplicate' : 'new';
     }
-    if (track.passed) return 'new';
-    if (track.forgotten !== undefined && comparePositions(position, track.forgotten) <= 0) return 'duplicate';
-    return track.low !== undefined && comparePositions(position, track.low) < 0 ? 'duplicate' : 'new';
+    if (progress.replay === 'over') return 'new';
+    if (progress.forgotten !== undefined && comparePositions(position, progress.forgotten) <= 0) return 'duplicate';
+    return progress.low !== undefined && comparePositions(position, progress.low) < 0 ? 'duplicate' : 'new';
   }
 
   /** Whether a known Event cannot come from the replay of this connection. */
-  #isLive(position: Position | undefined, track: SessionProgress | undefined): boolean {
-    if (this.#resume === 'live' || track?.passed === true) return true;
+  #isLive(position: Position | undefined, progress: SessionProgress | undefined): boolean {
+    if (this.#resume === 'live' || progress?.replay === 'over') return true;
     if (this.#resume === 'all' || position === undefined) return false;
     const asked = this.#asked.get(position.session);
     return asked === undefined || comparePositions(position, asked) <= 0;
   }
 
   /** Finds missing Events. A replay of everything has no gap markers (AEP-0003 §5), so the client has to check how far back it reached. */
-  #checkForGap(track: SessionProgress, position: Position): Missing | undefined {
-    const { resumed } = track;
-    if (resumed === undefined || track.passed) return undefined;
+  #checkForGap(progress: SessionProgress, position: Position): Missing | undefined {
+    const { resumed, replay } = progress;
+    if (resumed === undefined || replay === 'over') return undefined;
     const order = comparePositions(position, resumed);
-    const before = track.touched;
-    // A replay is sorted, so an Event before its end is live.
-    track.passed = order > 0 || (order < 0 && before === 'end');
-    if (before !== 'end' && order <= 0) track.touched = order === 0 ? 'end' : 'yes';
-    const follows = isNextPosition(position, resumed);
-    if (order <= 0 || before !== 'no' || follows || this.#resume !== 'all') return undefined;
-    return { source: track.source, session: track.session, after: resumed, earliest: { epoch: position.epoch, seq: position.seq } };
+    // A replay is sorted, so an Event that goes back is live.
+    if (order > 0 || (order < 0 && replay === 'at')) progress.replay = 'over';
+    else progress.replay = order === 0 ? 'at' : 'before';
+    const startsLate = replay === 'nothing' && order > 0 && !isNextPosition(position, resumed);
+    if (!startsLate || this.#resume !== 'all') return undefined;
+    return { source: progress.source, session: progress.session, after: resumed, earliest: { epoch: position.epoch, seq: position.seq } };
   }
 
-  #addTrack(source: string, session: string, high: SeqPosition): SessionProgress {
-    const track: SessionProgress = { source, session, high, low: undefined, forgotten: this.#given.get(session), touched: 'no', passed: false, resumed: undefined };
-    this.#tracks.set(sessionKey({ source, session }), track);
-    return track;
+  #addSession(source: string, session: string, high: SeqPosition): SessionProgress {
+    const progress: SessionProgress = { source, session, high, low: undefined, forgotten: this.#given.get(session), replay: 'nothing', resumed: undefined };
+    this.#sessions.set(sessionKey({ source, session }), progress);
+    return progress;
   }
 
   /** Moves the position of a session, and makes it the most recently used one. */
   #advance(source: string, { session, epoch, seq }: Position): SessionProgress {
     const reached = { epoch, seq };
-    const known = this.#tracks.touch(sessionKey({ source, session }));
-    const track = known ?? this.#addTrack(source, session, reached);
-    if (known === undefined && this.#beganLive && !this.#given.has(session)) track.low = reached;
-    if (track.low !== undefined && comparePositions(reached, track.low) < 0) track.low = reached;
-    if (known === undefined || comparePositions(reached, track.high) > 0) {
-      track.high = reached;
-      this.#changed.add(track);
-    }
-    return track;
+    const known = this.#sessions.touch(sessionKey({ source, session }));
+    const progress = known ?? this.#addSession(source, session, reached);
+    if (known === undefined && this.#beganLive && !this.#given.has(session)) progress.low = reached;
+    if (progress.low !== undefined && comparePositions(reached, progress.low) < 0) progress.low = reached;
+    if (comparePositions(reached, progress.high) > 0) progress.high = reached;
+    return progress;
   }
 }
 
 /** Called when an id is forgotten. From now on, its position shows a duplicate. */
-function forget({ track, reached }: SeenEvent): void {
-  if (track === undefined || reached === undefined) return;
-  if (track.forgotten === undefined || comparePositions(track.forgotten, reached) < 0) track.forgotten = reached;
-}
-
-function saved({ source, session, high }: SessionProgress): SavedPosition {
-  return { source, session, epoch: high.epoch, seq: high.seq };
+function forget({ progress, reached }: SeenEvent): void {
+  if (progress === undefined || reached === undefined) return;
+  if (progress.forgotten === undefined || comparePositions(progress.forgotten, reached) < 0) progress.forgotten = reached;
 }

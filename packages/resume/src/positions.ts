@@ -1,6 +1,7 @@
 import { comparePositions, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
 import { BoundedMap, resolveLimits } from '@aepkit/envelope/internal';
 
+import { SubscriptionError } from './errors.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
 
 /** Storage for positions between runs. There is one record per `(source, session)`. A later one replaces it. */
@@ -19,15 +20,13 @@ export class ProcessedPositions {
   readonly #positions: BoundedMap<SavedPosition>;
   readonly #changed = new Map<string, SavedPosition>();
   readonly #store: PositionStore | undefined;
-  readonly #createError: (message: string, cause: unknown) => Error;
   #saving: Promise<void> | undefined;
   /** The error of the store. After it, nothing more is saved. */
   #failure: Error | undefined;
 
-  constructor(options: MemoryOptions & { readonly positions?: PositionStore }, createError: (message: string, cause: unknown) => Error) {
+  constructor(options: MemoryOptions & { readonly positions?: PositionStore }) {
     this.#positions = new BoundedMap(resolveLimits(options, MEMORY_LIMITS).maxSessions, { onEvict: (_, key) => void this.#changed.delete(key) });
     this.#store = options.positions;
-    this.#createError = createError;
   }
 
   /** Returns the positions that an earlier run saved, and continues from them. */
@@ -35,11 +34,11 @@ export class ProcessedPositions {
     try {
       // The store may be empty, or contain data of another program.
       const saved: unknown = (await this.#store?.load()) ?? [];
-      if (!Array.isArray(saved) || !saved.every(isSaved)) throw new TypeError('The store does not contain positions.');
+      if (!Array.isArray(saved) || !saved.every(isSaved)) throw new TypeError('load must return a list of saved positions');
       for (const position of saved) this.#positions.set(sessionKey(position), position);
       return saved;
     } catch (cause) {
-      throw this.#createError('Positions could not be loaded.', cause);
+      throw new SubscriptionError('store-failed', 'cannot load positions. Repair or empty their store', { cause });
     }
   }
 
@@ -81,7 +80,7 @@ export class ProcessedPositions {
         await store.save(changed);
       }
     } catch (cause) {
-      this.#failure = this.#createError('Positions could not be saved.', cause);
+      this.#failure = new SubscriptionError('store-failed', 'cannot save positions. Check their store, and subscribe again', { cause });
     }
     this.#saving = undefined;
   }

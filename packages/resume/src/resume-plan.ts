@@ -43,39 +43,26 @@ export interface ResumeOptions {
  * resumePlan({ resuming: true, positions: [{ session: 'a', epoch: 0, seq: 7 }] }).map(({ resume }) => resume) // ['all', 'positions', 'live']
  */
 export function resumePlan(options: ResumeOptions): ResumeRequest[] {
-  const { from, sessions } = options;
-  const all: ResumeRequest[] = (options.all ?? true) ? [{ resume: 'all', positions: [], unlisted: false }] : [];
-  if (!options.resuming) {
-    if (from === undefined) return [live(false)];
-    if (from === 'all') return [...all, ...liveFallback(options)];
-    return positionRequests(options, from, all, false);
-  }
-  if (sessions !== undefined) {
-    const listed = new Map(options.positions.map((position) => [position.session, position]));
-    const positions = Array.from(sessions, (session) => listed.get(session)).filter((position) => position !== undefined);
-    const complete = positions.length === sessions.size;
-    return complete ? positionRequests(options, positions, all, false) : [...all, ...positionRequests(options, positions, [], true)];
-  }
-  return [...((options.prefer ?? 'all') === 'all' ? all : []), ...positionRequests(options, options.positions, [], true)];
-}
-
-/** Returns a request with all positions if they fit, then `all`, then one with as many as fit, then a live one. */
-function positionRequests(options: ResumeOptions, given: readonly Position[], all: readonly ResumeRequest[], unlisted: boolean): ResumeRequest[] {
-  if (given.length === 0) return unlisted ? [...all, ...liveFallback(options)] : [live(false)];
-  const positions = given.map(({ session, epoch, seq }) => ({ session, epoch, seq }));
+  const { positions, isComplete } = wantedPositions(options);
+  if (isComplete && positions.length === 0) return [{ resume: 'live', positions: [], unlisted: false }];
   const fitting = positions.slice(0, options.fit?.(positions));
-  const whole = fitting.length === positions.length;
-  const list: ResumeRequest[] = fitting.length === 0 ? [] : [{ resume: 'positions', positions: fitting, unlisted: unlisted || !whole }];
-  return whole ? [...list, ...all, ...liveFallback(options)] : [...all, ...list, ...liveFallback(options)];
+  const isExact = isComplete && fitting.length === positions.length;
+  const prefersPositions = options.resuming && options.sessions === undefined && options.prefer === 'positions';
+  const listed: ResumeRequest[] = fitting.length === 0 ? [] : [{ resume: 'positions', positions: fitting, unlisted: !isExact }];
+  const all: ResumeRequest[] = options.all === false || prefersPositions ? [] : [{ resume: 'all', positions: [], unlisted: false }];
+  const live: ResumeRequest[] = options.live === false ? [] : [{ resume: 'live', positions: [], unlisted: true }];
+  return isExact ? [...listed, ...all, ...live] : [...all, ...listed, ...live];
 }
 
-function live(unlisted: boolean): ResumeRequest {
-  return { resume: 'live', positions: [], unlisted };
-}
-
-/** Returns the last resort, a request without a replay. There is none if only the replay is wanted. */
-function liveFallback(options: ResumeOptions): ResumeRequest[] {
-  return (options.live ?? true) ? [live(true)] : [];
+/** Returns the positions to ask for, and whether they name every session whose earlier Events are wanted. */
+function wantedPositions({ resuming, positions, from = [], sessions }: ResumeOptions): { positions: Position[]; isComplete: boolean } {
+  // A saved position also has a source, which must not be sent.
+  const bare = ({ session, epoch, seq }: Position): Position => ({ session, epoch, seq });
+  if (!resuming) return from === 'all' ? { positions: [], isComplete: false } : { positions: from.map(bare), isComplete: true };
+  if (sessions === undefined) return { positions: positions.map(bare), isComplete: false };
+  const bySession = new Map(positions.map((position) => [position.session, bare(position)]));
+  const known = [...sessions].flatMap((session) => bySession.get(session) ?? []);
+  return { positions: known, isComplete: known.length === sessions.size };
 }
 
 /** A filter as it is sent, with its sessions. */

@@ -1,6 +1,7 @@
 import type { Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
 import { Fifo, Wakeup } from '@aepkit/envelope/internal';
 
+import { SubscriptionError } from './errors.js';
 import { eventItem, exhaustedItems, type ResumeItem } from './items.js';
 import { Memory, type MemoryOptions, type SavedPosition } from './memory.js';
 import { type PositionStore, ProcessedPositions } from './positions.js';
@@ -71,6 +72,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   /** The only sessions to request, if the subscription wants just a replay after positions. */
   #replayed: ReadonlySet<string> | undefined;
   #isResuming = false;
+  /** Whether the endpoint has rejected a request for `all` on this connection. */
   #isAllRejected = false;
   #isAllSupported = true;
   #isBeingRead = false;
@@ -81,7 +83,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
     this.counts = counts;
     this.#options = options;
     this.#memory = new Memory(options);
-    this.#processed = new ProcessedPositions(options, (message, cause) => this.createError('store-failed', message, cause));
+    this.#processed = new ProcessedPositions(options);
   }
 
   /** Returns the position of the last processed Event for each session and source. */
@@ -101,7 +103,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<ResumeItem<Reason>, void, undefined> {
-    if (this.#isBeingRead) throw this.createError('already-running', 'The subscription can be read only once. Create a new one.');
+    if (this.#isBeingRead) throw new SubscriptionError('already-running', 'a subscription can be read only once. Create a new one');
     this.#isBeingRead = true;
     try {
       while (this.#items.length > 0 || !this.ended.aborted) {
@@ -128,8 +130,6 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   protected abstract connect(): void;
   /** Returns how many of these positions fit into one request. */
   protected abstract fit(positions: readonly Position[]): number;
-  /** Creates an error that the iteration throws. */
-  protected abstract createError(code: 'already-running' | 'store-failed', message: string, cause?: unknown): Error;
   /** Called when the reader has processed all items and waits for more. */
   protected onIdle?(): void;
   /** Called when `queuedBytes` has changed. */

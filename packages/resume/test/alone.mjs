@@ -6,17 +6,17 @@ const event = (seq) =>
 
 export const expected = ['live', 'e0', 'e1', 'all', 'e2'];
 
-export function run({ programs: [{ ways, connected, came }] }) {
+export function run({ programs: [{ requests, connected, receive }] }) {
   const seen = [];
   const handle = ({ event: { id } }) => void seen.push(id);
   const ask = (resuming) => {
-    const [best] = ways(resuming);
+    const [best] = requests(resuming);
     connected(best);
     seen.push(best.resume);
   };
   ask(false);
-  for (const seq of [0, 1]) came(event(seq), handle);
+  for (const seq of [0, 1]) receive(event(seq), handle);
   ask(true);
-  for (const seq of [0, 1, 2, 1]) came(event(seq), handle);
+  for (const seq of [0, 1, 2, 1]) receive(event(seq), handle);
   return seen;
 }

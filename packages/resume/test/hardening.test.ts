@@ -20,7 +20,6 @@ describe('bounds', () => {
     for (let i = 0; i < 1_000; i += 1) memory.taken(wire({ id: `e${i}`, session: `s${i}`, seq: 0 }));
     expect(memory.positions()).toHaveLength(10);
     expect(memory.resumePositions()).toHaveLength(10);
-    expect(memory.takeChanged()).toHaveLength(10);
   });
 
   it('Memory keeps a session that changes all the time', () => {
@@ -58,7 +57,7 @@ describe('names that a peer chose', () => {
   });
 });
 
-describe('whatever comes, in any order', () => {
+describe('random Events in any order', () => {
   it('Memory never throws, and never returns an Event twice while it knows the id', () => {
     const step = fc.record({ seq: fc.nat({ max: 8 }), epoch: fc.nat({ max: 2 }), session: fc.constantFrom('a', 'b'), how: fc.constantFrom('receive', 'all', 'live', 'positions') });
     fc.assert(

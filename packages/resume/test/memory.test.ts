@@ -43,7 +43,7 @@ describe('Memory', () => {
     expect(memory.positions()).toEqual([{ source: SOURCE, session: 's1', epoch: 1, seq: 0 }]);
   });
 
-  describe('tells what was sent again from what a replay brings again', () => {
+  describe('redeliveries and duplicates', () => {
     const command = buildWire({ id: 'c1', type: 'control.cancel', seq: undefined });
     const before = () => {
       const memory = fresh();
@@ -79,9 +79,7 @@ describe('Memory', () => {
   it('Memory does not move a position for a duplicate', () => {
     const memory = fresh();
     take(memory, at(5), at(9));
-    memory.takeChanged();
     take(memory, at(5), at(9, { capture: 'full', data: undefined }));
-    expect(memory.takeChanged()).toEqual([]);
     expect(memory.resumePositions()).toEqual([{ session: 's1', epoch: 0, seq: 9 }]);
   });
 
@@ -104,7 +102,7 @@ describe('Memory', () => {
     ]);
   });
 
-  describe('while everything held is replayed', () => {
+  describe('a replay of all stored Events', () => {
     it('Memory drops known Events of a replay, and keeps unknown ones between them', () => {
       const memory = fresh();
       memory.connected('all', []);
@@ -215,11 +213,10 @@ describe('Memory', () => {
     expect(memory.judge(copy('redacted')).verdict).toBe('redelivered');
   });
 
-  it('Memory returns each changed position once', () => {
+  it('Memory returns the last position of each session, with its source', () => {
     const memory = fresh();
     take(memory, at(1), at(2));
-    expect(memory.takeChanged()).toEqual([{ source: SOURCE, session: 's1', epoch: 0, seq: 2 }]);
-    expect(memory.takeChanged()).toEqual([]);
+    expect(memory.positions()).toEqual([{ source: SOURCE, session: 's1', epoch: 0, seq: 2 }]);
   });
 
   describe('against a model of an endpoint with a client that reconnects', () => {

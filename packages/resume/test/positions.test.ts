@@ -6,14 +6,13 @@ import { ProcessedPositions } from '../src/positions.js';
 
 const saved = (session: string, seq: number): SavedPosition => ({ source: 'aep://test/agent/a1/session/s1', session, epoch: 0, seq });
 const at = (session: string, seq: number) => buildWire({ id: `${session}-${seq}`, session, seq });
-const failed = (message: string, cause: unknown): Error => new Error(message, { cause });
 
 /** Returns positions with a store whose calls the test ends. */
 function setup(stored: unknown = [], maxSessions = 10) {
   const calls: { readonly changed: readonly SavedPosition[]; end(error?: Error): void }[] = [];
   const save = (changed: readonly SavedPosition[]) =>
     new Promise<void>((resolve, reject) => void calls.push({ changed, end: (error) => (error === undefined ? resolve() : reject(error)) }));
-  const positions = new ProcessedPositions({ maxSessions, positions: { load: () => stored as SavedPosition[], save } }, failed);
+  const positions = new ProcessedPositions({ maxSessions, positions: { load: () => stored as SavedPosition[], save } });
   return { positions, calls, saves: () => tick().then(() => calls.map(({ changed }) => changed)) };
 }
 
@@ -53,7 +52,7 @@ it('positions are saved one call at a time, and flush waits for the last one', a
 
 it('an error of the store is thrown by flush and by the next Event', async () => {
   const { positions, calls } = setup();
-  const error = { message: 'Positions could not be saved.', cause: new Error('disk full') };
+  const error = { code: 'store-failed', cause: new Error('disk full') };
   positions.processed(at('a', 1));
   await tick();
   calls[0]!.end(error.cause);
@@ -66,7 +65,7 @@ it('load returns saved positions, none for an empty store, and rejects other dat
   expect(await load([saved('a', 1)])).toEqual([saved('a', 1)]);
   expect([await load(null), await load(Promise.resolve())]).toEqual([[], []]);
   for (const junk of ['text', {}, [null], [{ ...saved('a', 1), source: 1 }], [{ ...saved('a', 1), seq: '1' }]]) {
-    await expect(load(junk)).rejects.toThrow('Positions could not be loaded.');
+    await expect(load(junk)).rejects.toThrow('cannot load positions');
   }
   await expect(load(Promise.reject(new Error('gone')))).rejects.toMatchObject({ cause: { message: 'gone' } });
 });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { came, connected, ways } from './example.js';
+import { connected, receive, requests } from './example.js';
 
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 
@@ -13,11 +13,11 @@ describe('the README', () => {
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
     const handled: string[] = [];
     const take = (...seqs: number[]): void => {
-      for (const seq of seqs) came(buildWire({ id: `e${seq}`, seq }), ({ event }) => handled.push(event.id));
+      for (const seq of seqs) receive(buildWire({ id: `e${seq}`, seq }), ({ event }) => handled.push(event.id));
     };
     const ask = (resuming: boolean): string[] => {
-      connected(ways(resuming)[0]!);
-      return ways(resuming).map(({ resume }) => resume);
+      connected(requests(resuming)[0]!);
+      return requests(resuming).map(({ resume }) => resume);
     };
     expect(ask(false)).toEqual(['live']);
     take(0, 1);

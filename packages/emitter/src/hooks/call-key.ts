@@ -5,7 +5,7 @@ import { digest } from '@aepkit/envelope';
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const KEY = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 const TIME_DIGITS = 10;
-const BITS_PER_DIGIT = 5n;
+const RANDOM_DIGITS = 16;
 
 /** Whether a value can name a call: a ULID in capitals. */
 export function isCallKey(value: unknown): value is string {
@@ -18,7 +18,8 @@ export function isCallKey(value: unknown): value is string {
  */
 export function callKey(name: string): string {
   const hash = BigInt(`0x${digest(name)}`);
-  return '0'.repeat(TIME_DIGITS) + Array.from({ length: 16 }, (_, at) => DIGITS[Number((hash >> (BITS_PER_DIGIT * BigInt(at))) & 31n)]).join('');
+  // Stored ids depend on this order: the lowest digit of the hash comes first.
+  return '0'.repeat(TIME_DIGITS) + lowestDigits(hash).reverse().join('');
 }
 
 /**
@@ -26,12 +27,12 @@ export function callKey(name: string): string {
  * twice creates the same ids.
  */
 export function idAfter(key: string, steps: number): string {
-  const digits = key.split('');
-  let carry = steps;
-  for (let at = digits.length - 1; carry > 0 && at >= TIME_DIGITS; at -= 1) {
-    const sum = DIGITS.indexOf(digits[at] ?? '0') + carry;
-    digits[at] = DIGITS[sum % 32] ?? '0';
-    carry = Math.floor(sum / 32);
-  }
-  return digits.join('');
+  const value = Array.from(key.slice(TIME_DIGITS)).reduce((sum, digit) => sum * 32n + BigInt(DIGITS.indexOf(digit)), 0n);
+  return key.slice(0, TIME_DIGITS) + lowestDigits(value + BigInt(steps)).join('');
+}
+
+/** Returns the digits of a number that fit after the time of a ULID. */
+function lowestDigits(value: bigint): string[] {
+  const base32 = value.toString(32).padStart(RANDOM_DIGITS, '0').slice(-RANDOM_DIGITS);
+  return Array.from(base32, (digit) => DIGITS.charAt(Number.parseInt(digit, 32)));
 }

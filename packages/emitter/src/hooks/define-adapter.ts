@@ -4,12 +4,13 @@ import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 
 import { ceilingOf, lowerCeilings, lowerLevel, resolveCeilings } from '../ceilings.js';
+import { MAX_IDENTIFIER_LENGTH } from '../members.js';
 import { REQUEST_ENDS, UNFINISHED, UNITS } from '../session-state.js';
 import { isCallKey } from './call-key.js';
 import { AdapterError } from './errors.js';
 import { idBudget } from './forms.js';
 import type { AdapterOptions, Decision, HookAdapter, TerminalPrompt } from './hook-adapter.js';
-import { type HookCall, hookCall, isRunId, MAX_IDENTIFIER_LENGTH, type PayloadNames } from './hook-call.js';
+import { type HookCall, hookCall, isRunId, type PayloadNames } from './hook-call.js';
 import { type EndedCalls, type HookEvent, lowered, type LowerOptions, recordEvent, SEVERITIES } from './hook-event.js';
 import { MAX_CALLS, MAX_TIME_MS, parseRecord, RECORD_VERSION } from './hook-record.js';
 import { HookSession } from './hook-session.js';
@@ -98,7 +99,8 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
 
 function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' | 'reply'>, options: AdapterOptions): HookAdapter {
   const { agent } = spec;
-  const { host, redactor = defaultRedactor(), maxContentBytes = 262_144, maxSessions = 1000, now = Date.now, createId = () => createUlid(), namedRuns = spec.namedRuns === true } = options;
+  const { host, redactor = defaultRedactor(), maxContentBytes = 262_144, maxSessions = 1000 } = options;
+  const { now = Date.now, createId = () => createUlid(), namedRuns = spec.namedRuns === true } = options;
   if (host === '') throw new RangeError('host must not be empty');
   const lowering: LowerOptions = { agent, ceilings: resolveCeilings(options), redactor, maxContentBytes: checkLimit('maxContentBytes', maxContentBytes) };
   const sessions = new BoundedMap<HookSession>(checkLimit('maxSessions', maxSessions));
@@ -134,12 +136,14 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       if (key !== undefined && !isCallKey(key)) throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
       const call = hookCall(payload, spec);
       const { hook, session } = call;
+      // An unknown hook becomes an empty Event of the default type.
       const mapped = reported ?? (Object.hasOwn(spec.hooks, hook) ? spec.hooks[hook]?.(call) : {});
       const ended = mapped !== undefined && 'endedCalls' in mapped ? mapped.endedCalls : undefined;
       const events = mapped === undefined || 'endedCalls' in mapped ? [] : [mapped].flat();
       const terminal = held ? asking.question(payload) : undefined;
       // A question that the terminal shows as well does not expire.
       const expiry = terminal !== undefined && terminal !== 'meanwhile' && expiresAt !== undefined ? new Date(expiresAt).toISOString() : undefined;
+      // `oob` is out of band: only the terminal of the agent can answer.
       const request = defined({ respond_via: [terminal === undefined ? 'oob' : 'control'], expires_at: expiry });
       const ceilings = ceiling === undefined ? lowering.ceilings : lowerCeilings(lowering.ceilings, { ceiling, ceilings: {} });
       const [run, time] = [spec.run?.(call), given ?? spec.time?.(call) ?? Number.NaN];
@@ -176,7 +180,7 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
 
     createEvent(name, { type, subject, run, cause, data }) {
       const session = sessions.get(name);
-      if (session === undefined) throw new AdapterError('unknown-session', '$.session', 'this session is not in memory');
+      if (session === undefined) throw new AdapterError('unknown-session', '$.session', 'this session is not in memory. Restore it first');
       const level = ceilingOf(lowering.ceilings, type);
       const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
       const shown = data === undefined ? { capture: lowerLevel(level, 'metadata') } : lowered(type, data, level, { subject, fields }, lowering);

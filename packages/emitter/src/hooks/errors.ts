@@ -1,3 +1,5 @@
+import { CodedError } from '@aepkit/envelope/internal';
+
 /**
  * Why an adapter rejects something.
  *
@@ -10,15 +12,13 @@
 export type AdapterErrorCode = 'invalid-payload' | 'invalid-record' | 'invalid-key' | 'invalid-definition' | 'unknown-session';
 
 /** Error of an adapter. Messages name places, never values, because a payload has content. */
-export class AdapterError extends Error {
+export class AdapterError extends CodedError<AdapterErrorCode> {
   override readonly name = 'AdapterError';
-  readonly code: AdapterErrorCode;
   /** JSON path into the payload, the record or the definition, such as `$.session_id`. */
   readonly path: string;
 
   constructor(code: AdapterErrorCode, path: string, message: string) {
-    super(`${path}: ${message}`);
-    this.code = code;
+    super(code, `${path}: ${message}`);
     this.path = path;
   }
 }

@@ -72,7 +72,7 @@ export function schemaFields(schema: JsonObject | undefined): readonly JsonObjec
     const label = labelOr(own(spec, 'title'), id);
     const common = { id, label, required: Array.isArray(required) && required.includes(id) };
     const values = own(spec, 'enum');
-    if (!Array.isArray(values)) return [{ ...common, type: primitive(own(spec, 'type')) }];
+    if (!Array.isArray(values)) return [{ ...common, type: fieldType(own(spec, 'type')) }];
     const names = own(spec, 'enumNames');
     const choices = (values as readonly JsonValue[])
       .flatMap((value, index) => (typeof value === 'string' ? [{ id: value, label: labelOr(Array.isArray(names) ? names[index] : undefined, value) }] : []))
@@ -86,8 +86,9 @@ function labelOr(label: unknown, id: string): string {
   return typeof label === 'string' && label !== '' ? label : id;
 }
 
-function primitive(type: unknown): 'number' | 'boolean' | 'string' {
-  return type === 'number' || type === 'integer' ? 'number' : type === 'boolean' ? 'boolean' : 'string';
+function fieldType(type: unknown): 'number' | 'boolean' | 'string' {
+  if (type === 'integer') return 'number';
+  return type === 'number' || type === 'boolean' ? type : 'string';
 }
 
 /** Returns the answers that a form can have: strings, numbers and booleans by id of their field. */

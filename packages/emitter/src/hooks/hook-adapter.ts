@@ -2,7 +2,7 @@ import type { AepEvent, Capture, JsonObject, Position, WireEvent } from '@aepkit
 import type { Redactor } from '@aepkit/taxonomy';
 
 import type { CeilingOptions } from '../ceilings.js';
-import type { OpenRequest } from '../session-state.js';
+import type { RequestMemory } from '../epoch-store.js';
 import type { HookEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 
@@ -66,7 +66,7 @@ export interface EventDraft {
 /**
  * Turns the hook calls of one agent into Events (AEP-0002 Annex A, AEP-0003 §9).
  *
- * It knows position and open units of each session. Both follow from the Events that it made, so {@link HookAdapter.restore} continues a session
+ * It knows the position of each session, and its open runs, calls and requests. Both follow from the Events that it made, so {@link HookAdapter.restore} continues a session
  * after a restart.
  */
 export interface HookAdapter {
@@ -102,7 +102,7 @@ export interface HookAdapter {
   /** Makes an Event at the next position of a session, such as an ack. Throws {@link AdapterError} `unknown-session`. */
   createEvent(session: string, draft: EventDraft): WireEvent;
   /** Returns the open requests of a session. */
-  requests(session: string): readonly OpenRequest['memory'][];
+  requests(session: string): readonly RequestMemory[];
   /** Returns when the agent's terminal asks the question of a call; undefined if the hook cannot answer it. Throws {@link AdapterError} `invalid-payload`. */
   question(payload: unknown): TerminalPrompt | undefined;
   /** Returns what the hook prints for the agent. Throws {@link AdapterError} `invalid-payload` if the decision does not answer the call. */

@@ -1,13 +1,11 @@
 // Reads the payload of a hook call, which is untrusted JSON.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { isCount } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 
-import { isObject, own } from '../members.js';
+import { firstString, isObject, MAX_IDENTIFIER_LENGTH, own } from '../members.js';
 import { AdapterError, type AdapterErrorCode } from './errors.js';
-
-/** Maximum length of an identifier (session, tool, call, task …), in UTF-16 units. */
-export const MAX_IDENTIFIER_LENGTH = 512;
 
 /** Maximum depth of a value that is taken from a payload. */
 export const MAX_PAYLOAD_DEPTH = 256;
@@ -15,7 +13,7 @@ export const MAX_PAYLOAD_DEPTH = 256;
 // A metadata member may hold structural words only (AEP-0003 §9.2).
 const TOKEN = /^[A-Za-z0-9][A-Za-z0-9._:/@[\]-]{0,127}$/;
 
-// AEP-0003 §9.6.
+// The name of a run is also safe in a path (AEP-0003 §9.6).
 const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 
 let secrets: Redactor | undefined;
@@ -74,7 +72,8 @@ export function hookCall(payload: unknown, { session, hook }: PayloadNames = {})
   const members = membersOf(payload, '$', 'invalid-payload');
   // Own members only, also for the functions of an adapter.
   const plain = { ...(payload as object) };
-  const named = membersOf({ ...plain, ...(session && { session_id: session(plain) }), ...(hook && { hook_event_name: hook(plain) }) }, '$', 'invalid-payload');
+  const names = { session_id: session ? session(plain) : own(plain, 'session_id'), hook_event_name: hook ? hook(plain) : own(plain, 'hook_event_name') };
+  const named = membersOf(names, '$', 'invalid-payload');
   return { session: named.required('session_id'), hook: named.required('hook_event_name'), ...members };
 }
 
@@ -92,31 +91,23 @@ export function membersOf(object: unknown, path: string, code: AdapterErrorCode)
     return value.toWellFormed();
   };
   const value = (name: string): JsonValue => jsonOf(own(object, name), 0, (message) => reject(name, message));
-  const only = <T>(name: string, is: (item: unknown) => item is T): T | undefined => {
+  const ifValid = <T>(name: string, isValid: (item: unknown) => item is T): T | undefined => {
     const item: unknown = own(object, name);
-    return is(item) ? item : undefined;
+    return isValid(item) ? item : undefined;
   };
   return {
     required: (name) => identifier(name) ?? reject(name, 'must be a string that is not empty'),
     identifier,
-    token: (name) => only(name, isToken),
-    count: (name) => only(name, isCount),
+    token: (name) => ifValid(name, isToken),
+    count: (name) => ifValid(name, isCount),
     flag: (name) => own(object, name) === true,
-    text: (name) => only(name, isText)?.toWellFormed(),
+    text: (name) => firstString(object, name)?.toWellFormed(),
     value,
     object: (name) => {
       const item = value(name);
       return isObject(item) ? item : undefined;
     },
   };
-}
-
-function isCount(value: unknown): value is number {
-  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === 'string' && value !== '';
 }
 
 /** Returns a copy without lone surrogates. Numbers that a JSON number of JavaScript cannot hold become strings, as RFC 8785 advises. */

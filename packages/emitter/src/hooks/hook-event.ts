@@ -45,7 +45,7 @@ export interface HookEvent {
   readonly outsideRun?: boolean;
 }
 
-/** Ids of tool calls that have ended. Their open requests were refused, and calls without an end are marked. */
+/** Ids of tool calls that have ended. Their open requests were denied, and calls without an end are marked. */
 export interface EndedCalls {
   readonly endedCalls: readonly string[];
 }
@@ -60,6 +60,12 @@ export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' 
   /** See {@link answerMarks}. */
   readonly marks?: JsonObject;
 }
+
+/** The data of an Event, and its capture level. */
+export type Payload = Pick<RecordedEvent, 'capture' | 'data'>;
+
+/** The members of an Event that decide what remains of its data at a lower level. */
+export type LowerContext = { readonly [Name in 'subject' | 'prompt' | 'fields']?: HookEvent[Name] | undefined };
 
 /** Capture levels and redaction of an adapter. */
 export interface LowerOptions {
@@ -87,17 +93,17 @@ export function recordEvent(event: HookEvent, defaultType: string, common: CallM
   const level = ceilingOf(options.ceilings, type);
   const data = payloadOf(event, type, common);
   const fields = event.fields === undefined ? undefined : (gateData('attention.requested', { fields: event.fields }, 'metadata', { agent: '' })?.fields as readonly JsonObject[]);
-  const shown = level !== 'none';
+  const isShown = level !== 'none';
   return defined({
     type,
     subject,
     severity: event.severity ?? SEVERITIES[type],
     ...(event.isContent === true ? loweredContent(data, level, options) : lowered(type, data, level, { subject, prompt, fields }, options)),
     // At `none` there is no digest and no id of a call.
-    tool: tool === undefined || type === 'tool.requested' ? undefined : { name: tool.name, ...(shown ? defined({ call: tool.call, input: digest(tool.input) }) : {}) },
-    prompt: shown ? prompt : undefined,
-    fields: shown ? fields : undefined,
-    marks: shown && type === 'attention.answered' && fields === undefined ? answerMarks(own(own(data, 'answer'), 'values')) : undefined,
+    tool: tool === undefined || type === 'tool.requested' ? undefined : { name: tool.name, ...(isShown ? defined({ call: tool.call, input: digest(tool.input) }) : {}) },
+    prompt: isShown ? prompt : undefined,
+    fields: isShown ? fields : undefined,
+    marks: isShown && type === 'attention.answered' && fields === undefined ? answerMarks(own(own(data, 'answer'), 'values')) : undefined,
     unless,
     ...(endsCalls === true ? { endsCalls } : {}),
     ...(outsideRun === true ? { outsideRun } : {}),
@@ -112,18 +118,13 @@ function payloadOf({ data = {}, tool }: HookEvent, type: string, { request, help
 }
 
 /** Returns a payload without content above `level`, and the capture level of the result. */
-export function lowered(
-  type: string,
-  data: JsonObject,
-  level: Capture,
-  { subject, prompt, fields }: { readonly subject?: string | undefined; readonly prompt?: string | undefined; readonly fields?: readonly JsonObject[] | undefined },
-  { agent, redactor, maxContentBytes: maxBytes }: LowerOptions,
-): { readonly capture: Capture; readonly data?: JsonObject } {
-  const { capture, data: shown } = lowerData(type, data, level, { agent, subject, prompt, fields: fields as never, redactor, maxBytes });
+export function lowered(type: string, data: JsonObject, level: Capture, context: LowerContext, options: LowerOptions): Payload {
+  const { agent, redactor, maxContentBytes: maxBytes } = options;
+  const { capture, data: shown } = lowerData(type, data, level, { ...context, fields: context.fields as never, agent, redactor, maxBytes });
   return defined({ capture, data: shown });
 }
 
-function loweredContent(data: JsonObject, capture: Capture, { redactor }: LowerOptions): Pick<RecordedEvent, 'capture' | 'data'> {
+function loweredContent(data: JsonObject, capture: Capture, { redactor }: LowerOptions): Payload {
   if (capture === 'redacted') return { capture, data: redactor.value(data) as JsonObject };
   return capture === 'full' ? { capture, data } : { capture };
 }

@@ -8,7 +8,7 @@ import { isCallKey } from './call-key.js';
 import { AdapterError } from './errors.js';
 import { MAX_FORM_ITEMS } from './forms.js';
 import { isRunId, type Members, membersOf } from './hook-call.js';
-import { lowered, type LowerOptions, type RecordedEvent } from './hook-event.js';
+import { type LowerContext, lowered, type LowerOptions, type Payload, type RecordedEvent } from './hook-event.js';
 import { fromVersion2 } from './record-2.js';
 
 /** Version of the records that this release writes. It reads version 2 as well. */
@@ -107,11 +107,11 @@ function parseEvent(value: unknown, path: string, options: LowerOptions): Record
 }
 
 /** Returns the part of a payload that the reader may show. Redacted content passes the pipeline of the reader as well, which may know more secrets. */
-function shownData(type: string, data: JsonObject, capture: Capture, shape: Parameters<typeof lowered>[3], options: LowerOptions): Pick<RecordedEvent, 'capture' | 'data'> {
+function shownData(type: string, data: JsonObject, capture: Capture, context: LowerContext, options: LowerOptions): Payload {
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
   if (level === capture && level !== 'redacted') return { capture, data };
-  const shown = lowered(type, data, level, shape, options);
+  const shown = lowered(type, data, level, context, options);
   // Content may have been cut since its digest was taken.
   return { ...shown, data: { ...shown.data, ...Object.fromEntries(Object.entries(data).filter(([name]) => name.endsWith('_digest'))) } };
 }

@@ -74,7 +74,7 @@ export class HookSession extends SessionState {
   }
 
   /** Returns whether an earlier Event has reported the same start or end. `time` is in milliseconds since 1970. */
-  repeats(event: EventInfo, time: number): boolean {
+  isDuplicate(event: EventInfo, time: number): boolean {
     if (event.type === 'session.started') return this.#start?.digest === dataDigest(event) && Math.abs(time - this.#start.time) <= SAME_START_MS;
     const unit = this.unitOf(event);
     return unit?.type === event.type || isFinal(unit);
@@ -84,16 +84,17 @@ export class HookSession extends SessionState {
    * Finds the open call that a hook is about: by its id or, if a hook has none, by name and input. Of several that look the same, it is the
    * oldest one that is not marked as unfinished.
    *
-   * @param unasked prefer a call without an open request
+   * With `preferUnasked`, a call without an open request comes first.
    */
-  findCall({ name, call, input }: NonNullable<RecordedEvent['tool']>, unasked = false): OpenCall | undefined {
+  findCall({ name, call, input }: NonNullable<RecordedEvent['tool']>, { preferUnasked = false } = {}): OpenCall | undefined {
     const open = [...this.calls.values()];
     const named = call === undefined ? undefined : open.findLast(({ callId }) => callId === call);
     if (named !== undefined) return named;
     // At capture `none` an Event has no digest, so the name has to do.
-    const alike = open.filter((other) => other.name === name && (call === undefined || other.callId === undefined) && (other.digest === undefined || input === undefined || other.digest === input));
+    const agree = (one?: string, other?: string): boolean => one === undefined || other === undefined || one === other;
+    const alike = open.filter((other) => other.name === name && agree(other.callId, call) && agree(other.digest, input));
     const alive = alike.filter(({ unfinished }) => !unfinished);
-    return (unasked ? alive.find(({ id }) => this.requestsAbout(id).length === 0) : undefined) ?? alive[0] ?? alike[0];
+    return (preferUnasked ? alive.find(({ id }) => this.requestsAbout(id).length === 0) : undefined) ?? alive[0] ?? alike[0];
   }
 
   /** The open requests about a tool call. */

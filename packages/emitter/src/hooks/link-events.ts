@@ -32,6 +32,7 @@ export function linkEvents(record: HookRecord, options: LinkOptions): readonly W
 
 type Link = Readonly<Partial<Record<'run' | 'cause', string | undefined>>>;
 
+/** Collects the Events of one hook call. */
 class Linker {
   readonly events: WireEvent[] = [];
   readonly #record: HookRecord;
@@ -49,12 +50,13 @@ class Linker {
   add(event: RecordedEvent): void {
     const { type } = event;
     const { run, time } = this.#record;
+    // An import has already added this run.
     if (type.startsWith('run.') && run !== undefined && run !== this.#session.run?.id && this.#session.hasEndedAfter(run, time)) return;
     if (type === 'run.started') this.#startRun(event);
     else if (RUN_ENDS.has(type)) this.#endRun(event);
     else if (type === 'session.ended') this.#endSession(event);
     // Hooks that are installed twice report a call twice, with the same ids.
-    else if (this.#session.repeats(event, time)) return;
+    else if (this.#session.isDuplicate(event, time)) return;
     else if (type === 'tool.requested' && this.#isCallKnown) return;
     else if (TOOL_ENDS.has(type)) this.#endCall(event);
     else if (type === 'attention.requested') this.#openRequest(event);
@@ -97,9 +99,9 @@ class Linker {
     if (run === undefined || this.#session.hasEnded(run)) return;
     // The end of another run says nothing about what is open in this one.
     if (open === undefined || open.id === run) {
-      const all = event.endsCalls === true || event.type === 'run.cancelled';
-      for (const request of this.#session.requests()) if (all || (request.call === undefined && request.memory.kind === 'permission')) this.#dismiss(request);
-      if (all) this.#markAllUnfinished();
+      const endsCalls = event.endsCalls === true || event.type === 'run.cancelled';
+      for (const request of this.#session.requests()) if (endsCalls || (request.call === undefined && request.memory.kind === 'permission')) this.#dismiss(request);
+      if (endsCalls) this.#markAllUnfinished();
     }
     this.#emit(event, { run, cause: open?.id === run ? open.event : undefined });
   }
@@ -130,13 +132,16 @@ class Linker {
     if (unless !== undefined && open.some(({ memory }) => unless.includes(memory.kind))) return;
     if (unless?.includes('permission') === true && Math.abs(this.#record.time - this.#session.permissionAnsweredAt) < LATE_REMINDER_MS) return;
     // A notification that the agent waits for a person does not name the call, which was reported last.
-    const call = tool === undefined && event.subject === undefined && unless === undefined ? this.#session.openCalls().at(-1) : this.#callOf(event, true);
+    const isAboutLastCall = tool === undefined && event.subject === undefined && unless === undefined;
+    const call = isAboutLastCall ? this.#session.openCalls().at(-1) : tool && this.#session.findCall(tool, { preferUnasked: true });
     // Requests about two calls that were not reported yet look the same, and so do all at `none`.
-    if (event.data !== undefined && (call !== undefined || tool === undefined) && open.some((other) => other.call === call?.id && asksSame(other, event))) return;
+    const isComparable = event.data !== undefined && (call !== undefined || tool === undefined);
+    if (isComparable && open.some((other) => other.call === call?.id && asksSame(other, event))) return;
     const run = this.#runOf(event);
     // A notification about the same dialog can come first. It says less.
-    const replaced = unless !== undefined ? undefined : tool === undefined ? 'input' : 'permission';
-    for (const request of open) if (request.memory.kind === replaced && request.call === undefined && request.memory.subject === undefined) this.#dismiss(request, 'auto', run);
+    const kind = tool === undefined ? 'input' : 'permission';
+    const notifications = open.filter((other) => other.memory.kind === kind && other.call === undefined && other.memory.subject === undefined);
+    if (unless === undefined) for (const request of notifications) this.#dismiss(request, 'auto', run);
     this.#emit(defined({ subject: call?.name, ...event }), { run, cause: call?.id });
   }
 
@@ -173,13 +178,13 @@ class Linker {
     this.#settle(request, data.answer, run, isStructure ? 'metadata' : event.capture);
   }
 
-  /** Records an answer that was given in the interface of the agent, and closes the request. */
+  /** Records an answer that was given in the interface of the agent (`oob`: out of band), and closes the request. */
   #settle({ memory: { id } }: OpenRequest, answer: JsonObject, run = this.#session.run?.id, capture: RecordedEvent['capture'] = 'metadata'): void {
     const cause = this.#emitInferred('attention.answered', { answer, via: 'oob' }, { subject: id, run, cause: id, capture });
     this.#emitInferred('attention.resolved', { resolution: 'answered' }, { subject: id, run, cause });
   }
 
-  /** Closes a request that nobody answered, or that the user refused in the agent (AEP-0002 §7.2). */
+  /** Closes a request that nobody answered, or that the user denied in the agent (AEP-0002 §7.2). */
   #dismiss({ memory: { id } }: OpenRequest, resolution: 'dismissed' | 'auto' = 'dismissed', run = this.#session.run?.id): void {
     this.#emitInferred('attention.resolved', { resolution }, { subject: id, run, cause: id });
   }
@@ -211,8 +216,8 @@ class Linker {
     return id;
   }
 
-  #callOf({ tool }: RecordedEvent, unasked = false): OpenCall | undefined {
-    return tool === undefined ? undefined : this.#session.findCall(tool, unasked);
+  #callOf({ tool }: RecordedEvent): OpenCall | undefined {
+    return tool === undefined ? undefined : this.#session.findCall(tool);
   }
 
   /** Returns the open requests about a call. If the agent asked before it reported the call, a single request about the same tool counts. */

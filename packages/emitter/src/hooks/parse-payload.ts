@@ -1,3 +1,5 @@
+import { ignoreErrors } from '@aepkit/envelope/internal';
+
 import { AdapterError } from './errors.js';
 
 /** A number with 16 digits or an exponent, which JavaScript may have to round. */
@@ -15,17 +17,19 @@ const MAYBE_ROUNDED = /[[:,]\s*-?\d(?:\d{15}|[\d.]*[eE])/;
  * parsePayload('{"id":1497549923779084388}') // { id: '1497549923779084388' }
  */
 export function parsePayload(payload: string | Uint8Array): unknown {
-  // JSON starts with a character of ASCII, so a zero byte after it shows UTF-16 (RFC 4627 §3).
-  const text = typeof payload === 'string' ? payload : new TextDecoder(payload[1] === 0 || (payload[0] === 0xff && payload[1] === 0xfe) ? 'utf-16le' : 'utf-8').decode(payload);
+  const text = typeof payload === 'string' ? payload : decode(payload);
+  // Errors of the parser are not passed on, because they quote the payload.
+  let value = ignoreErrors(() => parse(text));
   // JSON allows control characters between values only, where they are white space.
-  for (const repair of [() => text, () => withoutCutMember(text.replace(/\p{Cc}/gu, ' '))]) {
-    try {
-      return parse(repair());
-    } catch {
-      // The message would quote the payload.
-    }
-  }
-  throw new AdapterError('invalid-payload', '$', 'must be JSON');
+  if (value === undefined) value = ignoreErrors(() => parse(withoutCutMember(text.replace(/\p{Cc}/gu, ' '))));
+  if (value === undefined) throw new AdapterError('invalid-payload', '$', 'must be JSON');
+  return value;
+}
+
+/** UTF-16 starts with its byte-order mark, or has a zero byte after the first character, which is ASCII in JSON (RFC 4627 §3). */
+function decode(bytes: Uint8Array): string {
+  const isUtf16 = bytes[1] === 0 || (bytes[0] === 0xff && bytes[1] === 0xfe);
+  return new TextDecoder(isUtf16 ? 'utf-16le' : 'utf-8').decode(bytes);
 }
 
 function parse(text: string): unknown {
@@ -38,29 +42,14 @@ function parse(text: string): unknown {
 function withoutCutMember(text: string): string {
   const closing: string[] = [];
   let end = 0;
-  for (let at = 0; at < text.length; at += 1) {
-    const character = text[at];
-    if (character === '"') {
-      do at = text.indexOf('"', at + 1);
-      while (at > 0 && isEscaped(text, at));
-      if (at < 0) break;
-    } else if (character === ',') {
-      end = at;
-    } else if (character === '{' || character === '[') {
-      closing.push(character === '{' ? '}' : ']');
-      end = at + 1;
-    } else if (character === '}' || character === ']') {
-      closing.pop();
-      end = at + 1;
-    }
+  // With its escapes blanked out, a string ends at the next quote.
+  for (const { 0: token, index } of text.replace(/\\[\\"]/g, '__').matchAll(/"[^"]*"?|[,{}[\]]/g)) {
+    if (token.startsWith('"')) continue;
+    if (token === '{' || token === '[') closing.push(token === '{' ? '}' : ']');
+    if (token === '}' || token === ']') closing.pop();
+    end = token === ',' ? index : index + 1;
   }
   return text.slice(0, end) + closing.reverse().join('');
-}
-
-function isEscaped(text: string, at: number): boolean {
-  let backslashes = 0;
-  while (text[at - 1 - backslashes] === '\\') backslashes += 1;
-  return backslashes % 2 === 1;
 }
 
 function isRounded(value: number, source: string | undefined): boolean {

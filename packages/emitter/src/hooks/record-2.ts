@@ -1,3 +1,4 @@
+// A record of version 2 has a list of steps. The member `do` of a step is `end-calls`, `answer` (to a form), or a way to add its `event`.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
 
@@ -24,7 +25,8 @@ function eventsOf(step: JsonObject, level: JsonValue): readonly JsonObject[] {
   }
   const about = defined({ tool });
   const hints = defined({ ...about, unless, endsCalls: closes, ...(scope === 'session' ? { outsideRun: true } : {}) });
-  return [...(isObject(answer) ? [{ ...merged(answer), ...about, fields: answeredFields(answer) }] : []), { ...(isObject(event) ? merged(event) : {}), ...hints }];
+  const answered = isObject(answer) ? [{ ...merged(answer), ...about, fields: answeredFields(answer) }] : [];
+  return [...answered, { ...(isObject(event) ? merged(event) : {}), ...hints }];
 }
 
 /** Joins the two parts of a payload of version 2: `data` had the metadata, and `content` the rest. */
@@ -35,7 +37,8 @@ function merged({ data, content, ...event }: JsonObject): JsonObject {
 function merge(under: JsonValue, over: JsonValue): JsonValue {
   if (Array.isArray(under) && Array.isArray(over)) return under.map((item: JsonValue, index) => (index in over ? merge(item, over[index] as JsonValue) : item));
   if (!isObject(under) || !isObject(over)) return over;
-  return Object.fromEntries([...Object.entries(under), ...Object.entries(over).map(([name, value]): [string, JsonValue] => [name, Object.hasOwn(under, name) ? merge(under[name] as JsonValue, value) : value])]);
+  const members = Object.entries(over).map(([name, value]) => [name, merge(own(under, name) ?? null, value)] as const);
+  return { ...under, ...Object.fromEntries(members) };
 }
 
 /** In the answer to a list of questions, `data` had the choices and `content` what people wrote. */

@@ -1,7 +1,7 @@
 import type { JsonObject } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
 
-import { MAX_IDENTIFIER_LENGTH } from './hook-call.js';
+import { MAX_IDENTIFIER_LENGTH } from '../members.js';
 import type { HookEvent } from './hook-event.js';
 
 /**

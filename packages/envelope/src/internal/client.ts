@@ -76,3 +76,8 @@ export function parseRetryAfter(header: string | null): number | undefined {
   const date = HTTP_DATE.test(value) ? Date.parse(value) : Number.NaN;
   return Number.isNaN(date) ? undefined : Math.max(0, date - Date.now());
 }
+
+/** Returns whether a request with this HTTP status may succeed later: it was too slow, too early or one too many, or the server has failed. */
+export function isTemporaryStatus(status: number): boolean {
+  return status === 408 || status === 425 || status === 429 || status >= 500;
+}

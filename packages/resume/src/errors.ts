@@ -1,0 +1,15 @@
+import { CodedError } from '@aepkit/envelope/internal';
+
+/**
+ * Code of a {@link SubscriptionError}. Problems of the endpoint are items, not errors.
+ *
+ * - `already-running`: a subscription can be read only once.
+ * - `store-failed`: positions could not be loaded or saved. `cause` has the error of the store. Events after the saved positions arrive again in the
+ *   next run.
+ */
+export type SubscriptionErrorCode = 'already-running' | 'store-failed';
+
+/** Thrown by the loop over a subscription, with any transport. Never contains a token. */
+export class SubscriptionError extends CodedError<SubscriptionErrorCode> {
+  override readonly name = 'SubscriptionError';
+}
