@@ -60,7 +60,7 @@ async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapt
   const waits = call.holdMs > 0 && (target.own || target.url.protocol === 'https:') && adapter.question(payload) !== undefined;
   const send = (sent: HookRecord, holdMs: number): Promise<Sent> => sendCall(call, { ...recordsOf([JSON.stringify(sent)]), holdMs });
   if (waits) {
-    const result = await send(adapter.read(payload, { key, held: true, expiresAt: Date.now() + call.holdMs }), call.holdMs);
+    const result = await send(adapter.read(payload, { key, isWaiting: true, expiresAt: Date.now() + call.holdMs }), call.holdMs);
     // A collector that does not let the question wait rejects it, and then gets it as an ordinary call.
     if (result !== 'rejected') return result === 'taken';
   }

@@ -61,7 +61,7 @@ async function deskOf(data: string, url: string): Promise<Desk> {
     async answer(request, answer) {
       const { wire, outcome, id } = sender.respond(request, answer);
       const receipt = await client.command(wire);
-      if (receipt.type === 'refused') sender.refused({ cause: id, code: receipt.code });
+      if (receipt.type === 'rejected') sender.refused({ cause: id, code: receipt.code });
       return await outcome;
     },
     async [Symbol.asyncDispose]() {
@@ -205,7 +205,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     const request = await requestOf(desk, 'auth');
     const stranger = connectSocket({ url: `${collector.url.replace('http', 'ws')}/socket`, role: 'both', identity: { agent: 'stranger' } });
     const { wire } = desk.sender.respond(request, { option: 'allow' });
-    expect(await stranger.command(wire)).toMatchObject({ type: 'refused', code: 'unauthorized' });
+    expect(await stranger.command(wire)).toMatchObject({ type: 'rejected', code: 'unauthorized' });
     await stranger.close();
     expect(await desk.answer(request, { option: 'deny' })).toMatchObject({ type: 'accepted' });
     expect(JSON.parse((await held.exit).stdout)).toEqual(reply('deny'));

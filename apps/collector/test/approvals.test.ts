@@ -104,7 +104,7 @@ async function bench(use: (fixture: Bench) => Promise<void>, parts: Partial<Appr
     gate: undefined,
     async hold(payload = asks(), { agent = 'claude-code', waitMs = 60_000, key = callKey() } = {}) {
       const deadline = approvals.deadline(agent, waitMs);
-      const record = adapters.get(agent)?.read(payload, { key, held: deadline !== undefined, expiresAt: deadline });
+      const record = adapters.get(agent)?.read(payload, { key, isWaiting: deadline !== undefined, expiresAt: deadline });
       if (record === undefined) throw new Error(`no adapter of ${agent}`);
       const { events: made, pending } = deadline === undefined ? { events: await hookIngest.take(record, { principal: ANYBODY, via: 'adapter' }), pending: undefined } : await approvals.take(record, deadline, ANYBODY);
       let found: unknown;

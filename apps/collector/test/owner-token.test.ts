@@ -23,7 +23,7 @@ describe('a collector without configured tokens', () => {
     await target.send(buildSession(1, { session: 'run' }));
     const command = (id: string) => buildWire({ type: 'control.cancel', seq: undefined, session: 'run', source: 'aep://test/ops', agent: 'ops', id, data: { reason: 'x' } });
     const refused: string[] = [];
-    const stranger = connectSocket({ url, onRefused: ({ code }) => void refused.push(code) });
+    const stranger = connectSocket({ url, onRejected: ({ code }) => void refused.push(code) });
     await stranger.command(command('c1'));
     await stranger.subscribe().opened;
     expect(refused).toEqual(['unauthorized']);

@@ -122,6 +122,14 @@ it.each([true, false])('a person at the centre can answer a permission prompt on
   expect((await agent).includes('allow')).toBe(answers);
 });
 
+it('a laptop warns if the centre rejects its WebSocket for answers', async () => {
+  const centre = await startCentre();
+  const warn = vi.fn();
+  const uplink = { uplink: centre.url, 'uplink-token': `wrong-${TOKEN}`, 'uplink-capture': 'redacted', 'uplink-answers': true } as const;
+  running.push(await startCollector({ port: 0, data: dir.file('laptop'), spool: 'off', 'shutdown-ms': 50, ...uplink }, { ...SILENT_LOG, warn }));
+  await vi.waitFor(() => expect(warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('rejects the WebSocket')), PATIENT);
+});
+
 it('the centre can answer a readable permission prompt, but not one that arrived without its text', async () => {
   const centre = await startCentre();
   const laptop = await startLaptop(centre.url, { capture: 'full', 'uplink-capture': 'redacted', 'uplink-answers': true });

@@ -49,7 +49,7 @@ describe('relay', () => {
     const target = connectSocket({ url: socketOf(relay.url), role: 'both', identity: { agent: 'a1' }, capabilities: { control: { accepts: ['control.cancel'] } }, onCommand: ({ event }) => void handed.push(event.id) });
     await target.send(buildSession(1));
     const refused: string[] = [];
-    const sender = connectSocket({ url: socketOf(relay.url), onRefused: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
+    const sender = connectSocket({ url: socketOf(relay.url), onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
     await sender.command(cancel('c1'));
     await sender.subscribe().opened;
     await target.send(buildSession(1, { first: 1 }));
@@ -70,7 +70,7 @@ describe('relay', () => {
     const target = connectSocket({ url: socketOf(relay.url), token, role: 'both', identity: { agent: 'a1', instance: 'i1' }, capabilities: { control: { accepts: ['control.cancel'] } }, onCommand: ({ json }) => void handed.push(json) });
     await target.send(buildSession(1));
     const refused: string[] = [];
-    const sender = connectSocket({ url: socketOf(relay.url), token, onRefused: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
+    const sender = connectSocket({ url: socketOf(relay.url), token, onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
     expect(await sender.roster()).toEqual([{ session: 's1', agent: 'a1', instance: 'i1', control: { accepts: ['control.cancel'] } }]);
     await sender.command(cancel('c1'));
     await sender.command(cancel('c2', 'unknown'));
@@ -94,7 +94,7 @@ describe('relay', () => {
     await one.send(buildSession(1));
     await two.send(buildSession(1, { first: 1 }));
     const refused: string[] = [];
-    const sender = connectSocket({ url: socketOf(relay.url), token, onRefused: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
+    const sender = connectSocket({ url: socketOf(relay.url), token, onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
     await sender.command(cancel('c1'));
     await sender.subscribe().opened;
     expect([handed, refused]).toEqual([[], ['ambiguous c1']]);

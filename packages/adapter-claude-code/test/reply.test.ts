@@ -33,7 +33,7 @@ describe('a question of Claude Code', () => {
 
   it('a question of Claude Code says that it is answered through control only while its hook waits [T-125]', () => {
     const claude = testAdapter();
-    const dataOf = (payload: unknown, held: boolean) => claude.handle(payload, { held, expiresAt: Date.UTC(2026, 0, 1) })[0]?.event.data;
+    const dataOf = (payload: unknown, isWaiting: boolean) => claude.handle(payload, { isWaiting, expiresAt: Date.UTC(2026, 0, 1) })[0]?.event.data;
     expect(dataOf(asking[0], true)).toMatchObject({ respond_via: ['control'], options: [{ id: 'allow' }, { id: 'deny' }] });
     expect(dataOf(asking[1], false)).toMatchObject({ respond_via: ['oob'] });
     expect(dataOf(questions, true)).toMatchObject({ kind: 'form', respond_via: ['control'] });

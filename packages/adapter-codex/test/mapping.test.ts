@@ -186,7 +186,7 @@ describe('a permission that is held', () => {
   const payload = { session_id: 's1', hook_event_name: 'PermissionRequest', ...asked };
 
   it('a pending approval can be answered over control [T-212]', () => {
-    const [request] = testAdapter().handle(payload, { held: true, expiresAt: Date.UTC(2026, 0, 1, 0, 1) });
+    const [request] = testAdapter().handle(payload, { isWaiting: true, expiresAt: Date.UTC(2026, 0, 1, 0, 1) });
     expect(data(request?.event)).toMatchObject({ respond_via: ['control'], expires_at: '2026-01-01T00:01:00.000Z' });
   });
 
@@ -211,8 +211,8 @@ describe('what comes of a permission that is held', () => {
   const held = (end: (request: AepEvent, mint: HookAdapter['createEvent']) => void): { readonly events: AepEvent[]; readonly hook: (name: string, members?: Record<string, unknown>) => AepEvent[] } => {
     const tested = testAdapter();
     const events: AepEvent[] = [];
-    const hook = (name: string, members: Record<string, unknown> = {}, held = false): AepEvent[] => {
-      const made = tested.handle({ session_id: 's1', hook_event_name: name, ...members }, { held }).map(({ event }) => event);
+    const hook = (name: string, members: Record<string, unknown> = {}, isWaiting = false): AepEvent[] => {
+      const made = tested.handle({ session_id: 's1', hook_event_name: name, ...members }, { isWaiting }).map(({ event }) => event);
       events.push(...made);
       return made;
     };

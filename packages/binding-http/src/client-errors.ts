@@ -9,7 +9,7 @@ import { CodedError } from '@aepkit/envelope/internal';
  * - `too-large`: 413 for a single Event. A larger batch is split first.
  * - `unsupported-media-type`: 415.
  * - `unsupported-version`: 426. `versions` lists the versions of the endpoint.
- * - `refused`: another 4xx, for example 404 for a wrong URL.
+ * - `rejected`: another 4xx, for example 404 for a wrong URL.
  * - `unexpected-answer`: neither 202 nor an error, for example a redirect or a page of a proxy.
  * - `overloaded`: 429, until no attempts or time were left.
  * - `unavailable`: 5xx, until no attempts or time were left.
@@ -27,7 +27,7 @@ const STATUSES = {
   'too-large': 413,
   'unsupported-media-type': 415,
   'unsupported-version': 426,
-  refused: undefined,
+  rejected: undefined,
   'unexpected-answer': undefined,
   overloaded: 429,
   unavailable: undefined,
@@ -40,7 +40,7 @@ const STATUSES = {
 export function errorCodeOf(status: number): HttpEmitErrorCode {
   if (status >= 500 && status <= 599) return 'unavailable';
   const exact = (Object.keys(STATUSES) as HttpEmitErrorCode[]).find((code) => STATUSES[code] === status);
-  return exact ?? (status >= 400 && status <= 499 ? 'refused' : 'unexpected-answer');
+  return exact ?? (status >= 400 && status <= 499 ? 'rejected' : 'unexpected-answer');
 }
 
 /** Details of an {@link HttpEmitError}. */

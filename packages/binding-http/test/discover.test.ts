@@ -103,7 +103,7 @@ describe('discover', () => {
     let headers: unknown;
     const fetch = (_url: string, init: RequestInit): Promise<Response> => {
       headers = init.headers;
-      return Promise.reject(new Error('refused'));
+      return Promise.reject(new Error('rejected'));
     };
     const error = await failure(discover('http://h/events', { token: 'SECRET', fetch }));
     expect(headers).toEqual({ accept: 'application/json', authorization: 'Bearer SECRET' });

@@ -95,7 +95,7 @@ describe('client and server', () => {
     await expect(emitter.send({ ...small, json: '{}' })).rejects.toMatchObject({ code: 'invalid-event', index: 0 });
     await expect(emitter.send([small, command])).rejects.toMatchObject({ code: 'forbidden', reason: 'command-refused', index: 1, accepted: 0 });
     await expect(emitter.send([small, small, large])).rejects.toMatchObject({ code: 'too-large', status: 413, index: 2, accepted: 2 });
-    await expect(new HttpEmitter({ url: `${at.url}/nowhere`, token: TOKEN }).send(small)).rejects.toMatchObject({ code: 'refused', status: 404 });
+    await expect(new HttpEmitter({ url: `${at.url}/nowhere`, token: TOKEN }).send(small)).rejects.toMatchObject({ code: 'rejected', status: 404 });
     // There are more lines than allowed, so the batch is split until it fits.
     expect(await emitter.send(buildSession(10))).toEqual({ accepted: 10, requests: 7 });
   });

@@ -10,7 +10,7 @@ const EMIT: Readonly<Record<HttpEmitErrorCode, true>> = {
   'too-large': true,
   'unsupported-media-type': true,
   'unsupported-version': true,
-  refused: true,
+  rejected: true,
   'unexpected-answer': true,
   overloaded: true,
   unavailable: true,

@@ -131,9 +131,9 @@ describe('a body in pieces', () => {
       client.write(form === 'content-length' ? body.subarray(0, -1) : chunk(body));
       await tick();
       client.destroy();
-      const seen = at.refusals.length;
-      await until(() => at.refusals.length > seen);
-      expect(at.refusals.at(-1)).toMatchObject({ code: 'body-aborted' });
+      const seen = at.rejections.length;
+      await until(() => at.rejections.length > seen);
+      expect(at.rejections.at(-1)).toMatchObject({ code: 'body-aborted' });
     }
     expect(at.kept).toEqual([]);
     await stillServes(at);
@@ -229,7 +229,7 @@ describe('a body that is too large', () => {
   });
 });
 
-describe('a refusal', () => {
+describe('a rejection', () => {
   it('the server keeps the connection after an error if the body has arrived', async () => {
     await using at = await endpoint();
     const client = await rawClient(at.port);
@@ -302,7 +302,7 @@ describe('compressed bodies', () => {
     for (let left = 1_000; left > 0 && response.status === 202; left -= 1) response = await post(at.url, event.json);
     expect([response.status, response.headers.get('retry-after'), await response.json()]).toMatchObject([503, '1', { error: 'overloaded' }]);
     client.destroy();
-    await until(() => at.refusals.some(({ code }) => code === 'body-aborted'));
+    await until(() => at.rejections.some(({ code }) => code === 'body-aborted'));
     expect((await post(at.url, event.json)).status).toBe(202);
   });
 });

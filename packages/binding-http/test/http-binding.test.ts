@@ -104,7 +104,7 @@ describe('POST /events', () => {
     expect(response.headers.get('content-type')).toBe('application/json');
     expect(await response.json()).toEqual({ error: 'invalid-event', detail: expect.any(String), code, path: expect.any(String), index: 0, line: 1 });
     expect(at.kept).toEqual([]);
-    expect(at.refusals).toEqual([{ route: 'events', status: 400, error: 'invalid-event', code }]);
+    expect(at.rejections).toEqual([{ route: 'events', status: 400, error: 'invalid-event', code }]);
   });
 
   it.each([
@@ -141,7 +141,7 @@ describe('POST /events', () => {
       expect([response.status, await response.json()]).toEqual([426, { error: 'unsupported-version', detail: `${reason}; send AEP-Version: 0.1`, versions: ['0.1'] }]);
       expect(response.headers.has('upgrade')).toBe(false);
       expect(at.kept).toEqual([]);
-      expect(at.refusals).toMatchObject([{ status: 426, error: 'unsupported-version' }]);
+      expect(at.rejections).toMatchObject([{ status: 426, error: 'unsupported-version' }]);
     },
   );
 
@@ -186,8 +186,8 @@ describe('POST /events', () => {
     });
     const text = await response.text();
     expect(response.status).toBe(401);
-    expect(JSON.stringify([text, [...response.headers], at.refusals])).not.toContain(TOKEN);
-    expect(at.refusals).toMatchObject([{ code: 'query-token-not-allowed' }]);
+    expect(JSON.stringify([text, [...response.headers], at.rejections])).not.toContain(TOKEN);
+    expect(at.rejections).toMatchObject([{ code: 'query-token-not-allowed' }]);
     expect(at.kept).toEqual([]);
   });
 
@@ -249,7 +249,7 @@ describe('POST /events', () => {
     const response = await post(at.url, [event, buildWire()]);
     expect([response.status, response.headers.get('retry-after'), await response.json()]).toMatchObject([503, '1', { error: 'unavailable' }]);
     expect(at.kept).toEqual([]);
-    expect(at.refusals).toMatchObject([{ status: 503, error: 'unavailable', cause: expect.any(Error) }]);
+    expect(at.rejections).toMatchObject([{ status: 503, error: 'unavailable', cause: expect.any(Error) }]);
     state.failing = false;
     expect((await post(at.url, event.json)).status).toBe(202);
     expect(at.kept).toEqual([event.json]);
@@ -270,8 +270,8 @@ describe('POST /events', () => {
     await using at = await endpoint({ log: slow, hub: { maxUncommittedBytes: 1_000 } });
     const event = buildWire({ data: { text: 'x'.repeat(700) } });
     const both = [post(at.url, event.json), post(at.url, event.json)];
-    const refused = await Promise.race(both);
-    expect([refused.status, refused.headers.get('retry-after'), await refused.json()]).toMatchObject([503, '1', { error: 'overloaded' }]);
+    const rejected = await Promise.race(both);
+    expect([rejected.status, rejected.headers.get('retry-after'), await rejected.json()]).toMatchObject([503, '1', { error: 'overloaded' }]);
     release();
     expect((await Promise.all(both)).map(({ status }) => status).toSorted()).toEqual([202, 503]);
     expect(at.kept).toEqual([event.json]);
@@ -286,13 +286,13 @@ describe('POST /events', () => {
 
   it('POST /events answers 500 without details if the hub fails, and reports the cause to the app', async () => {
     const broken = new TypeError('secret detail');
-    const refusals: unknown[] = [];
+    const rejections: unknown[] = [];
     await using at = await endpoint();
     const app = httpBinding({
       hub: { ingest: () => Promise.reject(broken), info: () => at.hub.info() },
       access: { admit: () => ({ name: 'x', scopes: new Set(), authenticated: false }), checkOrigin: () => undefined, checkDiscovery: () => undefined, crossOrigin: () => undefined },
-      onRejection: (refusal) => {
-        refusals.push(refusal);
+      onRejection: (rejection) => {
+        rejections.push(rejection);
         throw new Error('counter');
       },
     });
@@ -302,7 +302,7 @@ describe('POST /events', () => {
       body: buildWire().json,
     });
     expect([response.status, await response.json()]).toEqual([500, { error: 'internal-error', detail: 'the request could not be handled' }]);
-    expect(refusals).toEqual([{ route: 'events', status: 500, error: 'internal-error', cause: broken }]);
+    expect(rejections).toEqual([{ route: 'events', status: 500, error: 'internal-error', cause: broken }]);
   });
 
   it('POST /events adds the line to every error of the hub', async () => {
@@ -343,7 +343,7 @@ describe('POST /events', () => {
     app.route('/', at.app);
     const init = { method: 'POST', headers: { 'content-type': 'application/json', 'aep-version': '0.1' }, body: buildWire().json };
     expect((await app.request('http://localhost/events', init)).status).toBe(500);
-    expect(at.refusals).toMatchObject([{ status: 500, cause: expect.any(TypeError) }]);
+    expect(at.rejections).toMatchObject([{ status: 500, cause: expect.any(TypeError) }]);
     expect(at.kept).toEqual([]);
   });
 
@@ -403,7 +403,7 @@ describe('GET /events and GET /.well-known/aep', () => {
     const ask = async (token?: string): Promise<number> =>
       (await fetch(`${gated.url}/.well-known/aep`, token === undefined ? {} : { headers: { authorization: `Bearer ${token}` } })).status;
     expect([await ask(), await ask('x'.repeat(32)), await ask(observer), await ask(TOKEN)]).toEqual([401, 401, 200, 200]);
-    expect(gated.refusals).toMatchObject([{ route: 'discovery', status: 401 }, { route: 'discovery', status: 401 }]);
+    expect(gated.rejections).toMatchObject([{ route: 'discovery', status: 401 }, { route: 'discovery', status: 401 }]);
   });
 
   it.each([
@@ -456,7 +456,7 @@ describe('other methods', () => {
       expect([method, response.status, response.headers.get('allow')]).toEqual([method, 405, allow]);
       expect(await response.json()).toMatchObject({ error: 'method-not-allowed' });
     }
-    expect(at.refusals).toHaveLength(methods.length);
+    expect(at.rejections).toHaveLength(methods.length);
   });
 
   it('a preflight is answered only for an allowed origin', async () => {
@@ -482,8 +482,8 @@ describe('other methods', () => {
   it('pages of an allowed origin can read errors and the discovery document', async () => {
     await using at = await endpoint({ access: { allowedOrigins: ['https://console.example'] } });
     const origin = 'https://console.example';
-    const refused = await post(at.url, '{}', { origin });
-    expect([refused.status, refused.headers.get('access-control-allow-origin'), refused.headers.get('vary')]).toEqual([400, origin, 'origin']);
+    const rejected = await post(at.url, '{}', { origin });
+    expect([rejected.status, rejected.headers.get('access-control-allow-origin'), rejected.headers.get('vary')]).toEqual([400, origin, 'origin']);
     const document = await fetch(`${at.url}/events`, { headers: { origin } });
     expect([document.status, document.headers.get('access-control-allow-origin')]).toEqual([200, origin]);
     expect((await fetch(`${at.url}/events`)).headers.has('access-control-allow-origin')).toBe(false);

@@ -21,7 +21,7 @@ export interface Endpoint extends AsyncDisposable {
   readonly hub: Hub;
   /** JSON text of each committed Event in order, including duplicates. */
   readonly kept: string[];
-  readonly refusals: HttpRejection[];
+  readonly rejections: HttpRejection[];
   readonly port: number;
   readonly url: string;
   readonly server: Server;
@@ -46,10 +46,10 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
     for (const event of events) kept.push(event.json);
   });
   const hub = new Hub({ id: 'test', log, ...options.hub });
-  const refusals: HttpRejection[] = [];
+  const rejections: HttpRejection[] = [];
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();
-  app.route(options.prefix ?? '/', httpBinding({ hub, access, onRejection: (refusal) => refusals.push(refusal), ...options.binding }));
+  app.route(options.prefix ?? '/', httpBinding({ hub, access, onRejection: (rejection) => rejections.push(rejection), ...options.binding }));
   const server = serve({
     fetch: app.fetch,
     port: 0,
@@ -62,7 +62,7 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
     app,
     hub,
     kept,
-    refusals,
+    rejections,
     port,
     server,
     url: `http://127.0.0.1:${String(port)}`,

@@ -1,6 +1,6 @@
 import { EnvelopeError, parseEvent, type Position } from '@aepkit/envelope';
 import { defined, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
-import { Reconnector, type Refused, type ResumeRequest, Subscription, type SubscriptionStats } from '@aepkit/resume';
+import { Reconnector, type Rejected, type ResumeRequest, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
 import { CLOSING_COMMENTS, parseExhausted } from './format.js';
 import { sseReader } from './sse-reader.js';
@@ -73,11 +73,11 @@ export class SseConsumer extends Subscription<ClosedReason> {
   }
 
   /** Tries the possible requests, best first, and reads the stream. If all fail, it returns the first rejection. */
-  async #attempt(): Promise<Refused | Ending> {
+  async #attempt(): Promise<Rejected | Ending> {
     this.#request = new AbortController();
     await this.#waitForReader();
     if (this.ended.aborted) return { type: 'closed', reason: 'ended' };
-    let rejection: Refused | undefined;
+    let rejection: Rejected | undefined;
     for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
       const answer = await openStream(this.#settings, streamUrl(this.#settings, this.filter, request), this.#request);
       if (answer.type === 'closed') return answer;
@@ -86,14 +86,14 @@ export class SseConsumer extends Subscription<ClosedReason> {
       // Another request can only help if this one was malformed or too long.
       if (![400, 413, 414, 431].includes(answer.status ?? 0)) break;
     }
-    return rejection ?? { type: 'refused', code: 'limit-exceeded', detail: 'no position fits into the URL. Raise maxUrlChars' };
+    return rejection ?? { type: 'rejected', code: 'limit-exceeded', detail: 'no position fits into the URL. Raise maxUrlChars' };
   }
 
   /** Reports the end of an attempt, and plans the next one. */
-  #finish(result: Refused | Ending): void {
+  #finish(result: Rejected | Ending): void {
     this.#request.abort();
     if (this.ended.aborted) return;
-    if (result.type === 'refused' || result.reason === 'complete' || result.reason === 'no-content') {
+    if (result.type === 'rejected' || result.reason === 'complete' || result.reason === 'no-content') {
       this.push(result);
       this.end();
       return;

@@ -1,6 +1,6 @@
 // Options of the SSE client, and the HTTP request that opens one stream.
 import { after, bearer, defined, endpointUrl, type FetchLike, isTemporaryStatus, parseRetryAfter, resolveLimits, responseObject, systemTimers } from '@aepkit/envelope/internal';
-import type { Closed, MemoryOptions, ReconnectOptions, Refused, ResumeItem, ResumeRequest, SubscribeOptions } from '@aepkit/resume';
+import type { Closed, MemoryOptions, ReconnectOptions, Rejected, ResumeItem, ResumeRequest, SubscribeOptions } from '@aepkit/resume';
 
 /**
  * Reason for the end of a stream.
@@ -73,7 +73,7 @@ export function streamUrl({ url, capture, live }: ConsumerSettings, filter: stri
 export type Ending = Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined };
 
 /** Result of one request. */
-type Answer = { readonly type: 'stream'; readonly body: ReadableStream<Uint8Array> } | Refused | Ending;
+type Answer = { readonly type: 'stream'; readonly body: ReadableStream<Uint8Array> } | Rejected | Ending;
 
 /** Sends one request. Never rejects. `abort` ends it, and the stream that it opened. */
 export async function openStream(settings: ConsumerSettings, url: string, abort: AbortController): Promise<Answer> {
@@ -98,10 +98,10 @@ async function readAnswer(response: Response): Promise<Answer> {
   }
   if (status !== 200) {
     const { error, detail } = await responseObject(response);
-    return { type: 'refused', status, code: shorten(error) ?? 'refused', detail: shorten(detail) ?? `the endpoint answered ${status}` };
+    return { type: 'rejected', status, code: shorten(error) ?? 'rejected', detail: shorten(detail) ?? `the endpoint answered ${status}` };
   }
   if (body !== null && /^text\/event-stream\s*(?:;|$)/i.test(headers.get('content-type') ?? '')) return { type: 'stream', body };
-  return { type: 'refused', status, code: 'not-an-event-stream', detail: 'the response is not a text/event-stream. Check the URL' };
+  return { type: 'rejected', status, code: 'not-an-event-stream', detail: 'the response is not a text/event-stream. Check the URL' };
 }
 
 /** Limits a string that the endpoint has chosen. Returns undefined for other values. */

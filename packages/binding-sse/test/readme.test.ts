@@ -32,7 +32,7 @@ describe('README', () => {
   });
 
   it('README explains every error code', () => {
-    const refusals: Record<SseRejectionError, true> = {
+    const rejections: Record<SseRejectionError, true> = {
       'invalid-filter': true,
       'limit-exceeded': true,
       unauthorized: true,
@@ -42,7 +42,7 @@ describe('README', () => {
       'internal-error': true,
     };
     const errors: Record<SubscriptionErrorCode, true> = { 'already-running': true, 'store-failed': true };
-    for (const code of Object.keys({ ...refusals, ...errors })) expect(readme).toContain(`\`${code}\``);
+    for (const code of Object.keys({ ...rejections, ...errors })) expect(readme).toContain(`\`${code}\``);
   });
 
   it('README has at most 8 KB', () => {

@@ -246,9 +246,9 @@ describe('error responses come before any byte of a stream', () => {
         headers: { Host: '127.0.0.1' },
       });
     expect((await ask(2)).status).toBe(200);
-    const refused = await ask(3);
-    expect(refused.status).toBe(400);
-    expect(await refused.json()).toEqual({ error: 'limit-exceeded', detail: expect.stringContaining('positions') });
+    const rejected = await ask(3);
+    expect(rejected.status).toBe(400);
+    expect(await rejected.json()).toEqual({ error: 'limit-exceeded', detail: expect.stringContaining('positions') });
   });
 
   it('GET /stream answers 503 if there are too many streams, and accepts one after another has ended', async () => {
@@ -288,11 +288,11 @@ describe('error responses come before any byte of a stream', () => {
   });
 
   it('GET /stream answers 500 without details, and reports the cause to onRejection', async () => {
-    const refusals: unknown[] = [];
+    const rejections: unknown[] = [];
     const cause = new Error('SECRET');
     const { app } = makeApp({
       sse: {
-        onRejection: (refusal) => refusals.push(refusal),
+        onRejection: (rejection) => rejections.push(rejection),
         hub: {
           connect: () => {
             throw cause;
@@ -303,7 +303,7 @@ describe('error responses come before any byte of a stream', () => {
     const response = await app.request('http://127.0.0.1/stream', { headers: { Host: '127.0.0.1' } });
     expect(response.status).toBe(500);
     expect(await response.text()).not.toContain('SECRET');
-    expect(refusals).toEqual([{ status: 500, error: 'internal-error', cause }]);
+    expect(rejections).toEqual([{ status: 500, error: 'internal-error', cause }]);
   });
 });
 
@@ -364,7 +364,7 @@ describe('who may read', () => {
 
   it('GET /stream never repeats the token in a response or a report [B-175]', async () => {
     const reports: unknown[] = [];
-    const { app } = makeApp({ access: { tokens }, sse: { onRejection: (refusal) => reports.push(refusal) } });
+    const { app } = makeApp({ access: { tokens }, sse: { onRejection: (rejection) => reports.push(rejection) } });
     const secret = 'reader-token-0123456789abcdef';
     const paths = ['', '&filter=nonsense', '&from=x', '&capture=x', `&access_token=${secret}`, '&filter=%FF', '&live=0'];
     for (const rest of paths) {

@@ -316,7 +316,7 @@ describe('SseConsumer', () => {
       second.send(at(8), at(9), at(1, { session: 's2' }), at(5, { session: 's2' }));
       await settle();
       const { source } = at(8).event;
-      expect(of('gap')).toEqual([{ type: 'gap', reason: 'not-held', source, session: 's1', after: { epoch: 0, seq: 3 }, earliest: { epoch: 0, seq: 8 } }]);
+      expect(of('gap')).toEqual([{ type: 'gap', reason: 'not-stored', source, session: 's1', after: { epoch: 0, seq: 3 }, earliest: { epoch: 0, seq: 8 } }]);
       consumer.close();
     });
 
@@ -327,9 +327,9 @@ describe('SseConsumer', () => {
       first.send(at(3));
       await settle();
       first.cut();
-      const refused = await again();
-      expect(from(refused.url)).toBe('all');
-      refused.answer(400, { body: '{"error":"invalid-filter","detail":"no"}' });
+      const rejected = await again();
+      expect(from(rejected.url)).toBe('all');
+      rejected.answer(400, { body: '{"error":"invalid-filter","detail":"no"}' });
       const second = await next();
       expect(from(second.url)).toEqual([{ session: 's1', epoch: 0, seq: 3 }]);
       second.open();
@@ -337,7 +337,7 @@ describe('SseConsumer', () => {
       expect(items.slice(-2)).toEqual([{ type: 'open', resume: 'positions' }, { type: 'gap', reason: 'not-listed' }]);
       second.cut();
       expect(from((await again()).url)).toEqual([{ session: 's1', epoch: 0, seq: 3 }]);
-      expect(of('refused')).toEqual([]);
+      expect(of('rejected')).toEqual([]);
       consumer.close();
     });
 
@@ -358,14 +358,14 @@ describe('SseConsumer', () => {
       [401, '{"error":"unauthorized","detail":"a bearer token is needed"}', 'unauthorized', 'a bearer token is needed'],
       [403, '{"error":"unauthorized"}', 'unauthorized', 'The endpoint answered 403.'],
       [400, '{"error":"invalid-filter","detail":"filter: no"}', 'invalid-filter', 'filter: no'],
-      [404, '<html>', 'refused', 'The endpoint answered 404.'],
-      [406, '{"error":7,"detail":null}', 'refused', 'The endpoint answered 406.'],
-      [301, '', 'refused', 'The endpoint answered 301.'],
+      [404, '<html>', 'rejected', 'The endpoint answered 404.'],
+      [406, '{"error":7,"detail":null}', 'rejected', 'The endpoint answered 406.'],
+      [301, '', 'rejected', 'The endpoint answered 301.'],
     ])('SseConsumer ends for %i', async (status, body, code, detail) => {
       const { next, items, run } = scripted();
       (await next()).answer(status, { body });
       await run;
-      expect(items).toEqual([{ type: 'refused', status, code, detail }]);
+      expect(items).toEqual([{ type: 'rejected', status, code, detail }]);
     });
 
     it('SseConsumer reports the first rejection if all requests are rejected', async () => {
@@ -379,14 +379,14 @@ describe('SseConsumer', () => {
       (await next()).answer(400, { body: '{"error":"invalid-filter","detail":"second"}' });
       (await next()).answer(400, { body: '{"error":"invalid-filter","detail":"third"}' });
       await run;
-      expect(of('refused')).toMatchObject([{ detail: 'first' }]);
+      expect(of('rejected')).toMatchObject([{ detail: 'first' }]);
     });
 
     it('SseConsumer ends if the response is not an event stream', async () => {
       const { next, items, run } = scripted();
       (await next()).answer(200, { headers: { 'Content-Type': 'text/html' }, body: '<html>' });
       await run;
-      expect(items).toMatchObject([{ type: 'refused', status: 200, code: 'not-an-event-stream' }]);
+      expect(items).toMatchObject([{ type: 'rejected', status: 200, code: 'not-an-event-stream' }]);
     });
 
     it('SseConsumer ends for 204', async () => {

@@ -10,18 +10,18 @@ const position = (session: string, seq = 1) => ({ session, epoch: 0, seq });
 interface PlanState {
   readonly resuming: boolean;
   readonly positions: readonly ReturnType<typeof position>[];
-  readonly allRefused: boolean;
+  readonly allRejected: boolean;
 }
 
 /** A consumer that never connects, and lists the requests that it would try after an earlier connection. */
 class Planner extends SseConsumer {
   protected override connect(): void {}
 
-  *requests(options: SseConsumerOptions, { resuming = false, positions = [], allRefused = false }: Partial<PlanState>) {
+  *requests(options: SseConsumerOptions, { resuming = false, positions = [], allRejected = false }: Partial<PlanState>) {
     this.start();
     if (resuming) this.accept(this.firstRequest()!);
     for (const each of positions.toReversed()) this.receive(buildWire({ id: each.session, ...each }));
-    if (allRefused && this.firstRequest()?.resume === 'all') this.accept(this.nextRequest()!);
+    if (allRejected && this.firstRequest()?.resume === 'all') this.accept(this.nextRequest()!);
     for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
       yield { ...request, url: streamUrl(resolveConsumerOptions(options), this.filter, request) };
     }
@@ -75,8 +75,8 @@ describe('SseConsumer', () => {
   });
 
   it('SseConsumer leaves out requests that the endpoint rejects [B-108]', () => {
-    expect(plan({}, { resuming: true, positions: [position('a')], allRefused: true })).toEqual(['positions(a:1) unlisted', 'live() unlisted']);
-    expect(plan({}, { resuming: true, allRefused: true })).toEqual(['live() unlisted']);
+    expect(plan({}, { resuming: true, positions: [position('a')], allRejected: true })).toEqual(['positions(a:1) unlisted', 'live() unlisted']);
+    expect(plan({}, { resuming: true, allRejected: true })).toEqual(['live() unlisted']);
   });
 
   it('SseConsumer has no live request if only the replay is wanted', () => {

@@ -1,6 +1,6 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { after, defined, ignoreErrors, isLargerThan, isTemporaryStatus, systemTimers } from '@aepkit/envelope/internal';
-import { type Closed, Reconnector, type Refused } from '@aepkit/resume';
+import { type Closed, Reconnector, type Rejected } from '@aepkit/resume';
 
 import type { ClosedReason, EndpointHello, SocketClientSettings } from './client-options.js';
 import { CLOSE_TIMEOUT_MS, closeSocket, onSocketEnd, type SocketEnd, type WebSocketLike } from './client-socket.js';
@@ -15,8 +15,8 @@ interface ConnectionEvents {
   /** A frame other than `closing`, `ping`, and the `pong` for an automatic ping. */
   frame(frame: Frame): void;
   invalid(code: string, detail: string): void;
-  /** The connection has ended or could not be opened. After `refused`, there is no further attempt. */
-  closed(end: Closed<ClosedReason> | Refused): void;
+  /** The connection has ended or could not be opened. After `rejected`, there is no further attempt. */
+  closed(end: Closed<ClosedReason> | Rejected): void;
 
   /** Returns whether no connection should be opened now. Then call `resume` later. */
   isBusy?(): boolean;
@@ -63,7 +63,7 @@ export class ClientConnection {
   }
 
   /** Opens the first connection. With `skipDelay`, it also reconnects now. Returns whether a connection is open or being opened. */
-  connect({ skipDelay = false } = {}): boolean {
+  connect({ skipDelay = false }: { readonly skipDelay?: boolean } = {}): boolean {
     if (this.#state === 'idle' || (skipDelay && this.#state === 'waiting')) this.#open();
     return this.#state === 'open' || this.#state === 'opening';
   }
@@ -160,7 +160,7 @@ export class ClientConnection {
     if (frame?.type === 'hello') {
       this.#handleHello(frame);
     } else if (frame?.type === 'error') {
-      const rejection = refusedItem(frame);
+      const rejection = rejectedItem(frame);
       if (PERMANENT_REJECTIONS.has(frame.code)) this.#handleRejection(rejection);
       else this.#fail({ reason: 'unavailable', detail: rejection.detail || rejection.code });
     } else if (message.type === 'invalid' && message.frame === 'hello') {
@@ -228,7 +228,7 @@ export class ClientConnection {
       if (code === CLOSE_CODES.overload) this.#fail({ reason: 'unavailable', code, detail });
       else this.#fail({ reason: isCut ? 'cut' : 'ended', code, detail });
     } else if (status !== undefined && status >= 400 && !isTemporaryStatus(status)) {
-      this.#handleRejection({ type: 'refused', code: status === 401 || status === 403 ? 'unauthorized' : 'refused', detail: `the endpoint answered ${status}`, status });
+      this.#handleRejection({ type: 'rejected', code: status === 401 || status === 403 ? 'unauthorized' : 'rejected', detail: `the endpoint answered ${status}`, status });
     } else if (code === CLOSE_CODES.overload || (status !== undefined && status >= 400)) {
       this.#fail({ reason: 'unavailable', status, code });
     } else {
@@ -236,13 +236,13 @@ export class ClientConnection {
     }
   }
 
-  #handleRejection(refused: Refused): void {
-    if (this.#settings.retryRefused === true) {
-      this.#fail({ reason: 'unavailable', detail: `${refused.code}: ${refused.detail}`, status: refused.status });
+  #handleRejection(rejected: Rejected): void {
+    if (this.#settings.retryRejected === true) {
+      this.#fail({ reason: 'unavailable', detail: `${rejected.code}: ${rejected.detail}`, status: rejected.status });
       return;
     }
-    void this.close('refused');
-    this.#events.closed(refused);
+    void this.close('rejected');
+    this.#events.closed(rejected);
   }
 
   /** Ends this attempt and schedules the next one. */
@@ -263,6 +263,6 @@ export class ClientConnection {
 }
 
 /** Returns the item for an `error` frame, with strings of limited length. */
-export function refusedItem({ code, detail = '' }: ErrorFrame): Refused {
-  return { type: 'refused', code: code.slice(0, 200), detail: detail.slice(0, MAX_DETAIL_LENGTH) };
+export function rejectedItem({ code, detail = '' }: ErrorFrame): Rejected {
+  return { type: 'rejected', code: code.slice(0, 200), detail: detail.slice(0, MAX_DETAIL_LENGTH) };
 }

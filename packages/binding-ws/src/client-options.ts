@@ -1,6 +1,6 @@
 import { type JsonObject, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
 import { bearer, endpointUrl, resolveLimits } from '@aepkit/envelope/internal';
-import type { Closed, MemoryOptions, ReconnectOptions, Refused, ResumeItem } from '@aepkit/resume';
+import type { Closed, MemoryOptions, ReconnectOptions, Rejected, ResumeItem } from '@aepkit/resume';
 
 import type { WebSocketConstructor } from './client-socket.js';
 import type { ErrorFrame, HelloFrame, Identity, Role } from './frame.js';
@@ -25,7 +25,7 @@ export type SocketItem = ResumeItem<ClosedReason>;
 export type EndpointHello = HelloFrame & { readonly version: string };
 
 /** State of the connection for sending and commands. */
-export type SocketStatus = { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Refused;
+export type SocketStatus = { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Rejected;
 
 /** Limits of a client, with defaults. */
 const LIMITS = {
@@ -79,12 +79,12 @@ export interface SocketClientOptions extends MemoryOptions, ReconnectOptions, Pa
   /** Called with the state of the connection for sending and commands. Exceptions are ignored. */
   readonly onStatus?: (status: SocketStatus) => void;
   /** Called if the endpoint rejects a command or an Event. Exceptions are ignored. */
-  readonly onRefused?: (frame: ErrorFrame & { readonly cause: string }) => void;
+  readonly onRejected?: (frame: ErrorFrame & { readonly cause: string }) => void;
   /**
    * Whether to reconnect after a permanent rejection, because someone may correct the configuration. The status is then
    * `closed` with the reason `unavailable`. Default: `false`.
    */
-  readonly retryRefused?: boolean;
+  readonly retryRejected?: boolean;
   /** Default: `ws` in Node, otherwise the global WebSocket. */
   readonly webSocket?: WebSocketConstructor;
 }

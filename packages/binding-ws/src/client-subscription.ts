@@ -1,8 +1,8 @@
 import type { Capture, Position } from '@aepkit/envelope';
 import { defined, ignoreErrors } from '@aepkit/envelope/internal';
-import { type Refused, type ResumeRequest, type SubscribeOptions, Subscription, type SubscriptionStats } from '@aepkit/resume';
+import { type Rejected, type ResumeRequest, type SubscribeOptions, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
-import { ClientConnection, refusedItem } from './client-connection.js';
+import { ClientConnection, rejectedItem } from './client-connection.js';
 import type { ClosedReason, SocketClientSettings } from './client-options.js';
 import { encodeFrame, type Frame } from './frame.js';
 
@@ -40,7 +40,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
   readonly #connection: ClientConnection;
   /** The request that waits for its answer, and the rejection of the first one. */
   #request: ResumeRequest | undefined;
-  #rejection: Refused | undefined;
+  #rejection: Rejected | undefined;
 
   constructor(options: SubscribeOptions, { settings, counts, subscriptions }: SubscriptionClient) {
     super({ ...settings, ...options }, counts);
@@ -108,7 +108,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
       this.#firstOpen.resolve(true);
     } else if (frame.type === 'error' && frame.id === SUBSCRIPTION_ID) {
       // Report the first rejection, because later requests are only alternatives.
-      this.#rejection ??= refusedItem(frame);
+      this.#rejection ??= rejectedItem(frame);
       if (!FALLBACK_CODES.has(frame.code) || !this.#sendRequest(this.nextRequest())) this.push(this.#rejection);
     }
   }

@@ -9,5 +9,5 @@ export type { SocketClientErrorCode, SocketClientErrorInfo } from './errors.js';
 export type { CommandReceipt, SocketClient, SocketClientStats } from './socket-client.js';
 export type { SendOptions } from './send-queue.js';
 export type { SocketSubscription } from './client-subscription.js';
-export type { Closed, GapReason, PositionStore, Refused, ResumeMode, SavedPosition, SubscribeOptions, SubscriptionErrorCode } from '@aepkit/resume';
+export type { Closed, GapReason, PositionStore, Rejected, ResumeMode, SavedPosition, SubscribeOptions, SubscriptionErrorCode } from '@aepkit/resume';
 export type { WebSocketConstructor, WebSocketLike, WebSocketSettings } from './client-socket.js';

@@ -4,14 +4,14 @@ import { CodedError } from '@aepkit/envelope/internal';
  * Why a call of the client failed. Problems with a subscription are items instead.
  *
  * - `closed`: the client was closed.
- * - `refused`: the endpoint has rejected the connection, an Event or the request. `reason` is its code.
+ * - `rejected`: the endpoint has rejected the connection, an Event or the request. `reason` is its code.
  * - `disconnected`: there is no connection, or it ended before the endpoint confirmed.
  * - `queue-full`: `maxQueuedBytes` would be exceeded. No Event of the call was accepted.
  * - `too-large`: an Event exceeds `maxEventBytes`, or the endpoint closed the connection because of its size.
  * - `not-offered`: the endpoint does not support the request (AEP-0003 §4.1).
  * - `timeout`: there was no answer in time.
  */
-export type SocketClientErrorCode = 'closed' | 'refused' | 'disconnected' | 'queue-full' | 'too-large' | 'not-offered' | 'timeout';
+export type SocketClientErrorCode = 'closed' | 'rejected' | 'disconnected' | 'queue-full' | 'too-large' | 'not-offered' | 'timeout';
 
 /** Optional properties of a {@link SocketClientError}. */
 export type SocketClientErrorInfo = Partial<Pick<SocketClientError, 'reason' | 'index' | 'cause'>>;

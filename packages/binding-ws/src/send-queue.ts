@@ -1,7 +1,7 @@
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { isWireEvent, utf8Length } from '@aepkit/envelope/internal';
 
-import { type ClientConnection, refusedItem } from './client-connection.js';
+import { type ClientConnection, rejectedItem } from './client-connection.js';
 import type { SocketClientSettings } from './client-options.js';
 import { SocketClientError } from './errors.js';
 import { CLOSE_CODES, type ErrorFrame } from './frame.js';
@@ -116,7 +116,7 @@ export class SendQueue {
   reject(frame: ErrorFrame): void {
     // Take the oldest Event with this id, because answers arrive in order.
     const index = this.#written.findIndex(({ id }) => id === frame.cause);
-    if (index >= 0) this.#settle(index, 1, refusedItem(frame));
+    if (index >= 0) this.#settle(index, 1, rejectedItem(frame));
   }
 
   #entry(event: WireEvent | AepEvent, index: number, call: Call): Entry {
@@ -152,7 +152,7 @@ export class SendQueue {
       this.#writtenBytes -= bytes;
       if (rejection !== undefined && index < (call.rejection?.index ?? Infinity)) {
         const { code, detail } = rejection;
-        call.rejection = new SocketClientError(code === 'too-large' ? code : 'refused', detail || 'the endpoint rejected an Event', { reason: code, index });
+        call.rejection = new SocketClientError(code === 'too-large' ? code : 'rejected', detail || 'the endpoint rejected an Event', { reason: code, index });
       }
       if (--call.left > 0) continue;
       if (call.rejection === undefined) call.settle.resolve(undefined);

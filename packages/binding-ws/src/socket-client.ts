@@ -1,9 +1,9 @@
 import { type AepEvent, createId, isCommand, type WireEvent } from '@aepkit/envelope';
 import { defined, ignoreErrors, isObject, systemTimers, within } from '@aepkit/envelope/internal';
 import type { RosterEntry } from '@aepkit/hub';
-import type { Refused, SubscribeOptions, SubscriptionStats } from '@aepkit/resume';
+import type { Rejected, SubscribeOptions, SubscriptionStats } from '@aepkit/resume';
 
-import { ClientConnection, refusedItem } from './client-connection.js';
+import { ClientConnection, rejectedItem } from './client-connection.js';
 import { type EndpointHello, resolveClientOptions, type SocketClientOptions, type SocketClientSettings, type SocketStatus } from './client-options.js';
 import { SocketSubscription } from './client-subscription.js';
 import { SocketClientError } from './errors.js';
@@ -14,13 +14,13 @@ import { type SendOptions, SendQueue } from './send-queue.js';
  * Result of sending a command. The answer of its target arrives as Events (AEP-0004 §3).
  *
  * - `sent`: the endpoint has accepted it.
- * - `refused`: the endpoint has rejected it, with any code.
+ * - `rejected`: the endpoint has rejected it, with any code.
  * - `unknown`: the connection ended before the confirmation, so the command may have arrived. You can safely send it again with the same id.
  * - `not-sent`: there was no connection.
  */
 export type CommandReceipt =
   | { readonly type: 'sent' }
-  | { readonly type: 'refused'; readonly code: string; readonly detail: string }
+  | { readonly type: 'rejected'; readonly code: string; readonly detail: string }
   | { readonly type: 'unknown'; readonly detail: string }
   | { readonly type: 'not-sent'; readonly detail: string };
 
@@ -81,7 +81,7 @@ export class SocketClient implements AsyncDisposable {
    * Sends Events in the order of the calls. Resolves when the endpoint has confirmed all of them. After a reconnect, unconfirmed Events are
    * sent again with the same text.
    *
-   * Rejects with {@link SocketClientError}: `refused` contains `index` and `reason` of the first rejected Event, and all others were
+   * Rejects with {@link SocketClientError}: `rejected` contains `index` and `reason` of the first rejected Event, and all others were
    * accepted. Rejects with `EnvelopeError` for an invalid Event.
    */
   async send(events: readonly (WireEvent | AepEvent)[], options: SendOptions = {}): Promise<void> {
@@ -103,12 +103,12 @@ export class SocketClient implements AsyncDisposable {
     } catch (error) {
       if (!(error instanceof SocketClientError)) throw error;
       const { code, reason = '', message: detail } = error;
-      if (code === 'refused') return { type: 'refused', code: reason, detail };
+      if (code === 'rejected') return { type: 'rejected', code: reason, detail };
       return { type: reason === 'written' ? 'unknown' : 'not-sent', detail };
     }
   }
 
-  /** Returns the claims of connected peers (AEP-0003 §4.1). Rejects with `not-offered`, `refused`, `timeout`, `disconnected` or `closed`. */
+  /** Returns the claims of connected peers (AEP-0003 §4.1). Rejects with `not-offered`, `rejected`, `timeout`, `disconnected` or `closed`. */
   async roster(): Promise<readonly RosterEntry[]> {
     if (!this.#connection.connect()) throw this.#failure ?? new SocketClientError('disconnected', 'there is no connection. Try again later');
     const id = `r-${++this.#lastRoster}`;
@@ -163,10 +163,10 @@ export class SocketClient implements AsyncDisposable {
     if (frame.type === 'roster' && frame.entries !== undefined) this.#rosters.get(frame.id)?.resolve(frame.entries);
     if (frame.type !== 'error') return;
     const { id = '', cause } = frame;
-    this.#rosters.get(id)?.reject(rejectionError(refusedItem(frame), 'request'));
+    this.#rosters.get(id)?.reject(rejectionError(rejectedItem(frame), 'request'));
     if (cause === undefined) return;
     this.#queue.reject(frame);
-    ignoreErrors(() => this.#settings.onRefused?.({ ...frame, cause }));
+    ignoreErrors(() => this.#settings.onRejected?.({ ...frame, cause }));
   }
 
   #fail(error: SocketClientError): void {
@@ -176,8 +176,8 @@ export class SocketClient implements AsyncDisposable {
   }
 }
 
-function rejectionError({ code, detail }: Refused, subject: string): SocketClientError {
-  return new SocketClientError('refused', detail || `the endpoint rejected the ${subject}`, { reason: code });
+function rejectionError({ code, detail }: Rejected, subject: string): SocketClientError {
+  return new SocketClientError('rejected', detail || `the endpoint rejected the ${subject}`, { reason: code });
 }
 
 /**

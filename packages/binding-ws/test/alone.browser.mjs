@@ -1,7 +1,7 @@
 // Runs in a browser page; see packaging/README.md.
 import { connectSocket } from '@aepkit/binding-ws/client';
 
-export const expected = { ids: ['é0', 'é1', 'é2'], sent: true, refused: 'no-route' };
+export const expected = { ids: ['é0', 'é1', 'é2'], sent: true, rejected: 'no-route' };
 
 export async function run({ url }) {
   const token = 'the-token-of-the-page-0123456789';
@@ -14,5 +14,5 @@ export async function run({ url }) {
   await client.send([{ aep: '0.1', id: 'p0', type: 'tool.requested', time: '2026-01-01T00:00:00Z', source: 'x:page', agent: 'page', session: 'p', seq: 0 }]);
   const receipt = await client.command({ aep: '0.1', id: 'c0', type: 'control.pause', time: '2026-01-01T00:00:00Z', source: 'x:page', agent: 'page', session: 'p' });
   await client.close();
-  return { ids, sent: true, refused: receipt.code };
+  return { ids, sent: true, rejected: receipt.code };
 }

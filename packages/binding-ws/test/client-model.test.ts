@@ -80,7 +80,7 @@ it('subscriptions receive each Event once and in order, whatever breaks', async 
       }
       for (const [index, { sessions = SESSIONS }] of kinds.entries()) {
         const ids = read[index]!.ids();
-        expect(read[index]!.items.filter(({ type }) => type === 'gap' || type === 'refused')).toEqual([]);
+        expect(read[index]!.items.filter(({ type }) => type === 'gap' || type === 'rejected')).toEqual([]);
         for (const session of SESSIONS) {
           const wanted = sessions.includes(session) ? Array.from({ length: next[session] }, (_, seq) => `${session}-${String(seq)}`) : [];
           expect(ids.filter((id) => id.startsWith(session))).toEqual(wanted);

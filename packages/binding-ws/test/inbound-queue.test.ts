@@ -16,14 +16,14 @@ type IngestFunction = (events: readonly WireEvent[], from: Ingress) => Promise<I
 
 /** A peer at a hub whose commits are controlled by the test. */
 async function slow({ wrap = (ingest) => ingest, ...options }: Parameters<typeof opened>[0] & { readonly wrap?: (ingest: IngestFunction) => IngestFunction } = {}): Promise<
-  Machine & { readonly batches: Batch[]; readonly state: { room: boolean; refusals: number; error?: HubError } }
+  Machine & { readonly batches: Batch[]; readonly state: { room: boolean; rejections: number; error?: HubError } }
 > {
   const hub = newHub();
   const batches: Batch[] = [];
-  const state: { room: boolean; refusals: number; error?: HubError } = { room: true, refusals: 0 };
+  const state: { room: boolean; rejections: number; error?: HubError } = { room: true, rejections: 0 };
   const ingest: IngestFunction = (events, from) => {
     if (state.error !== undefined) throw state.error;
-    if (!state.room || state.refusals-- > 0) throw new HubError('overloaded', 'no room');
+    if (!state.room || state.rejections-- > 0) throw new HubError('overloaded', 'no room');
     const receipt = new Promise<IngestReceipt>((resolve, reject) => {
       batches.push({ ids: events.map(({ event }) => event.id), from, kept: () => resolve({ admissions: [] }), failed: reject });
     });
@@ -126,7 +126,7 @@ describe('InboundQueue', () => {
     it('server keeps the order of batches, even after the hub was overloaded', async () => {
       const peer = await slow({ wrap });
       // The hub is ready again for the next call.
-      peer.state.refusals = 1;
+      peer.state.rejections = 1;
       await peer.say(event('1'), command('c'));
       await peer.say(event('2'), PING('a'));
       expect(peer.batches).toEqual([]);
@@ -161,7 +161,7 @@ describe('InboundQueue', () => {
     for (const together of [true, false]) {
       const peer = await slow();
       // The hub is ready again for the next call.
-      peer.state.refusals = 1;
+      peer.state.rejections = 1;
       await peer.say(event('1'), ...(together ? [command('c')] : []));
       if (!together) await peer.say(command('c'));
       expect(peer.batches).toEqual([]);

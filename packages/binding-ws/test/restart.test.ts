@@ -81,7 +81,7 @@ describe.each([
     await two.until(() => two.ids.length >= count);
     for (const session of sessions) expect(all.ids.filter((id) => id.startsWith(`${session}-`))).toEqual(expected(session, count));
     expect(two.ids).toEqual(expected('s2', count));
-    expect(all.others.filter(({ type }) => type === 'gap' || type === 'invalid' || type === 'refused')).toEqual([]);
+    expect(all.others.filter(({ type }) => type === 'gap' || type === 'invalid' || type === 'rejected')).toEqual([]);
     expect(all.others.filter(({ type }) => type === 'closed').length).toBeGreaterThanOrEqual(2);
     await Promise.all([emitter.close(), consumer.close()]);
     await server.stop('SIGKILL');
@@ -169,7 +169,7 @@ describe('connection that is cut repeatedly', () => {
     const client = node.connectSocket({ url: `ws://127.0.0.1:${String(port)}/socket`, token: wrong });
     const items: SocketItem[] = [];
     for await (const item of client.subscribe()) items.push(item);
-    expect(items).toMatchObject([{ type: 'refused', code: 'unauthorized', status: 401 }]);
+    expect(items).toMatchObject([{ type: 'rejected', code: 'unauthorized', status: 401 }]);
     expect(JSON.stringify(items)).not.toContain(wrong);
     await client.close();
   });

@@ -53,16 +53,16 @@ describe('send', () => {
   });
 
   it('send fails for the Event that the endpoint rejects, and sends the others', async () => {
-    const refusals: unknown[] = [];
-    const { client, socket } = scripted({ ...emitter, onRefused: (refusal) => void refusals.push(refusal) });
+    const rejections: unknown[] = [];
+    const { client, socket } = scripted({ ...emitter, onRejected: (rejection) => void rejections.push(rejection) });
     const sending = client.send([event(0), event(1), event(2)]);
     const next = client.send([event(3)]);
     socket().greet();
     socket().say({ type: 'error', cause: 'e1', code: 'invalid-event', detail: '$.x' }, { type: 'error', cause: 'e0', code: 'other' });
     socket().confirm();
-    await expect(sending).rejects.toMatchObject({ code: 'refused', reason: 'other', index: 0 });
+    await expect(sending).rejects.toMatchObject({ code: 'rejected', reason: 'other', index: 0 });
     await next;
-    expect(refusals).toEqual([
+    expect(rejections).toEqual([
       { type: 'error', cause: 'e1', code: 'invalid-event', detail: '$.x' },
       { type: 'error', cause: 'e0', code: 'other' },
     ]);
@@ -217,7 +217,7 @@ describe('a command', () => {
     const sending = client.command(command());
     socket().greet();
     socket().say({ type: 'error', cause: 'c1', code, detail: 'because' });
-    expect(await sending).toEqual({ type: 'refused', code, detail: 'because' });
+    expect(await sending).toEqual({ type: 'rejected', code, detail: 'because' });
     await client.close();
   });
 
@@ -299,9 +299,9 @@ describe('roster', () => {
   it('roster fails after a rejection, a timeout or a disconnect', async () => {
     const { client, socket, clock } = scripted(emitter);
     socket().greet();
-    const [refused, silent] = [client.roster(), client.roster()];
+    const [rejected, silent] = [client.roster(), client.roster()];
     socket().say({ type: 'error', id: 'r-1', code: 'unauthorized', detail: 'no' });
-    await expect(refused).rejects.toMatchObject({ code: 'refused', reason: 'unauthorized' });
+    await expect(rejected).rejects.toMatchObject({ code: 'rejected', reason: 'unauthorized' });
     void silent.catch(() => undefined);
     await clock.advance(10_000);
     await expect(silent).rejects.toMatchObject({ code: 'timeout' });

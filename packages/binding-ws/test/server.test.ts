@@ -44,8 +44,8 @@ describe('@aepkit/binding-ws/server', () => {
       'too-many-faults': true,
       unavailable: true,
     };
-    const refusals: Record<WsRejectionError, true> = { unauthorized: true, 'invalid-request': true, unavailable: true, 'internal-error': true };
-    for (const code of Object.keys({ ...errors, ...refusals })) expect(readme).toContain(`\`${code}\``);
+    const rejections: Record<WsRejectionError, true> = { unauthorized: true, 'invalid-request': true, unavailable: true, 'internal-error': true };
+    for (const code of Object.keys({ ...errors, ...rejections })) expect(readme).toContain(`\`${code}\``);
     const reasons: Record<EndReason, true> = {
       shutdown: true,
       'slow-consumer': true,

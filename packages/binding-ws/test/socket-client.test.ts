@@ -71,10 +71,10 @@ describe('opening of a connection', () => {
       socket.say({ type: 'error', code: 'version-unsupported', versions: ['2.0'], detail: 'only 2.0' });
     }
     await read.done;
-    expect(read.items).toEqual([{ type: 'refused', code: 'version-unsupported', detail: 'only 2.0' }]);
-    await expect(sending).rejects.toMatchObject({ name: 'SocketClientError', code: 'refused', reason: 'version-unsupported' });
-    await expect(client.send([s1(1)])).rejects.toMatchObject({ code: 'refused' });
-    await expect(client.roster()).rejects.toMatchObject({ code: 'refused' });
+    expect(read.items).toEqual([{ type: 'rejected', code: 'version-unsupported', detail: 'only 2.0' }]);
+    await expect(sending).rejects.toMatchObject({ name: 'SocketClientError', code: 'rejected', reason: 'version-unsupported' });
+    await expect(client.send([s1(1)])).rejects.toMatchObject({ code: 'rejected' });
+    await expect(client.roster()).rejects.toMatchObject({ code: 'rejected' });
     expect(await client.command(s1(2))).toEqual({ type: 'not-sent', detail: 'only 2.0' });
     await clock.advance(600_000);
     expect(sockets).toHaveLength(2);
@@ -106,12 +106,12 @@ describe('opening of a connection', () => {
     socket().error({ message: `Unexpected server response: ${String(status)}` });
     socket().end();
     await read.done;
-    expect(read.items).toMatchObject([{ type: 'refused', status }]);
+    expect(read.items).toMatchObject([{ type: 'rejected', status }]);
     await client.close();
   });
 
-  it('client with retryRefused reconnects after a rejection', async () => {
-    const { client, socket, sockets, clock } = scripted({ ...peer, retryRefused: true });
+  it('client with retryRejected reconnects after a rejection', async () => {
+    const { client, socket, sockets, clock } = scripted({ ...peer, retryRejected: true });
     socket().error({ message: 'Unexpected server response: 401' });
     socket().end();
     await clock.advance(250);
@@ -309,7 +309,7 @@ describe('a subscription', () => {
     sockets[0]!.say({ type: 'error', id: 'events', code: 'invalid-filter', detail: 'first' }, { type: 'error', id: 'events', code: 'limit-exceeded', detail: 'second' });
     sockets[1]!.say({ type: 'subscribed', id: 'events' }, s1(0));
     await bad.done;
-    expect(bad.items).toEqual([{ type: 'refused', code: 'invalid-filter', detail: 'first' }]);
+    expect(bad.items).toEqual([{ type: 'rejected', code: 'invalid-filter', detail: 'first' }]);
     expect(good.types()).toEqual(['open', 'event']);
     expect(sockets.map((socket) => socket.frames('subscribe').map(({ from }) => from))).toEqual([['all', undefined], [undefined]]);
     await client.close();
@@ -321,7 +321,7 @@ describe('a subscription', () => {
     socket().greet();
     socket().say({ type: 'error', id: 'events', code: 'unauthorized', detail: 'no' });
     await read.done;
-    expect(read.items).toEqual([{ type: 'refused', code: 'unauthorized', detail: 'no' }]);
+    expect(read.items).toEqual([{ type: 'rejected', code: 'unauthorized', detail: 'no' }]);
     expect(socket().frames('subscribe')).toHaveLength(1);
     await client.close();
   });

@@ -50,12 +50,12 @@ describe('the upgrade', () => {
   });
 
   it('upgrade needs a token in the header or URL, and is otherwise rejected with 401 [B-171]', async () => {
-    const refusals: WsRejection[] = [];
+    const rejections: WsRejection[] = [];
     const { url, client } = await endpoint({
       access: { tokens: TOKENS },
       ws: {
-        onRejection: (refusal) => {
-          refusals.push(refusal);
+        onRejection: (rejection) => {
+          rejections.push(rejection);
           throw new Error('a counter that fails');
         },
       },
@@ -73,13 +73,13 @@ describe('the upgrade', () => {
       expect(response.headers['www-authenticate']).toBe('Bearer');
       ws.terminate();
     }
-    expect(refusals.map(({ status, error, code }) => [status, error, code])).toEqual([
+    expect(rejections.map(({ status, error, code }) => [status, error, code])).toEqual([
       [401, 'unauthorized', 'missing-token'],
       [401, 'unauthorized', 'invalid-token'],
       [401, 'unauthorized', 'invalid-token'],
       [401, 'unauthorized', 'invalid-token'],
     ]);
-    expect(JSON.stringify(refusals)).not.toContain('wrong-token');
+    expect(JSON.stringify(rejections)).not.toContain('wrong-token');
     await client({ hello: BOTH, headers: { authorization: `Bearer ${TOKEN}` } });
     await client({ hello: BOTH, query: `?x=1&access_token=${encodeURIComponent(TOKEN)}` });
   });
@@ -183,14 +183,14 @@ describe('the upgrade', () => {
   });
 
   it('server answers 500 after an internal error, and informs the app', async () => {
-    const refusals: WsRejection[] = [];
-    const { port } = await endpoint({ ws: { access: { authenticate: () => { throw new Error('odd'); } }, onRejection: (refusal) => refusals.push(refusal) } });
+    const rejections: WsRejection[] = [];
+    const { port } = await endpoint({ ws: { access: { authenticate: () => { throw new Error('odd'); } }, onRejection: (rejection) => rejections.push(rejection) } });
     const client = await rawClient(port);
     client.write(upgradeRequest());
     const answer = await client.closed();
     expect(answer).toMatch(/^HTTP\/1\.1 500 /);
     expect(answer).not.toContain('odd');
-    expect(refusals).toMatchObject([{ status: 500, error: 'internal-error', cause: { message: 'odd' } }]);
+    expect(rejections).toMatchObject([{ status: 500, error: 'internal-error', cause: { message: 'odd' } }]);
   });
 });
 

@@ -9,7 +9,7 @@ export type HttpTransportOptions = Pick<HttpEmitterOptions, 'url' | 'token' | 'f
 /**
  * Creates a transport that sends Events by HTTP POST (AEP-0003 §3.2). If the endpoint rejects one Event, only that Event is lost. After other errors,
  * such as a wrong token or path, the Events wait, and the transport tries again. `issue` in the outcome of `flush` and `close` names the error
- * (`unauthorized`, `forbidden`, `refused`, `network`).
+ * (`unauthorized`, `forbidden`, `rejected`, `network`).
  *
  * Throws RangeError or TypeError for invalid options.
  *

@@ -8,11 +8,11 @@ const MAX_NAMED_LOSSES = 100;
  * Reasons why an Event was lost.
  *
  * - `queue-full`: the queue was full. AEP-0003 §8.4 says which Events are dropped first.
- * - `refused`: the endpoint rejects the Event for good.
+ * - `rejected`: the endpoint rejects the Event for good.
  * - `gave-up`: all `maxAttempts` have failed.
  * - `closed`: the emitter was closed before it could be delivered.
  */
-export type LossReason = 'queue-full' | 'refused' | 'gave-up' | 'closed';
+export type LossReason = 'queue-full' | 'rejected' | 'gave-up' | 'closed';
 
 /** A lost Event, without its payload. */
 export type LostEvent = Pick<AepEvent, 'id' | 'type' | 'session'> & { readonly severity: Severity };
@@ -23,7 +23,7 @@ export interface Loss {
   readonly count: number;
   /** The first 100 of them. Events of `notice` and above replace others. */
   readonly events: readonly LostEvent[];
-  /** With `refused` and `gave-up`: the last error of the transport. */
+  /** With `rejected` and `gave-up`: the last error of the transport. */
   readonly error?: unknown;
 }
 
@@ -32,7 +32,7 @@ const isMinor = ({ severity }: LostEvent): boolean => severity === 'debug' || se
 /** Counts losses. Reports them once per tick, so that many losses cause few calls. */
 export class Losses {
   total = 0;
-  readonly byReason: Record<LossReason, number> = { 'queue-full': 0, refused: 0, 'gave-up': 0, closed: 0 };
+  readonly byReason: Record<LossReason, number> = { 'queue-full': 0, rejected: 0, 'gave-up': 0, closed: 0 };
   readonly bySeverity = Object.fromEntries(SEVERITIES.map((severity) => [severity, 0])) as Record<Severity, number>;
   readonly #onLoss: ((loss: Loss) => void) | undefined;
   readonly #unreported = new Map<LossReason, Loss & { events: LostEvent[] }>();

@@ -24,7 +24,7 @@ export interface FlushOutcome {
   readonly leftBytes: number;
   /** Number of Events in a spool, including those of other programs. They are sent when the spool is opened again. */
   readonly spooled: number;
-  /** Number of Events lost since the emitter was created. A spool reports its own losses to `onDropped` and `onRefused`. */
+  /** Number of Events lost since the emitter was created. A spool reports its own losses to `onDropped` and `onRejected`. */
   readonly lost: number;
   /** Last error of the transport, if Events are undelivered or were lost because of it. */
   readonly issue?: TransportIssue;
@@ -224,7 +224,7 @@ export class Sender {
     if (willRetry) await delay(backgroundTimers, delayMs, this.#retryNow.signal);
     else if (retryable) this.#lose('gave-up', this.#queue.settle((at) => at < events), error);
     else if (index === undefined) this.#isOneByOne = true;
-    else this.#lose('refused', this.#queue.settle((at) => at === index - accepted), error);
+    else this.#lose('rejected', this.#queue.settle((at) => at === index - accepted), error);
   }
 
   #accept(count: number): void {
@@ -236,7 +236,7 @@ export class Sender {
   }
 
   #lose(reason: LossReason, entries: readonly { readonly wire: WireEvent }[], error?: unknown): void {
-    if (reason === 'gave-up' || reason === 'refused') this.#errors.loss = describeFailure(error);
+    if (reason === 'gave-up' || reason === 'rejected') this.#errors.loss = describeFailure(error);
     for (const { wire } of entries) {
       this.#losses.add(reason, wire.event, error);
       this.#onLost(wire.event);

@@ -37,7 +37,7 @@ export interface SpoolTransportOptions extends SpoolOptions, Partial<Readonly<ty
   /** Receives the number of Events that were dropped because the spool was full. All of them are `debug` or `info`. Its own errors are ignored. */
   readonly onDropped?: (events: number) => void;
   /** Receives the number of Events from the spool that the endpoint rejects for good, and of invalid lines. Its own errors are ignored. */
-  readonly onRefused?: (events: number, error: unknown) => void;
+  readonly onRejected?: (events: number, error: unknown) => void;
 }
 
 /**
@@ -213,7 +213,7 @@ class SpoolTransport implements Required<Transport> {
       try {
         batch.push(parseEvent(line, { maxBytes: Infinity }));
       } catch (error) {
-        ignoreErrors(() => this.#options.onRefused?.(1, error));
+        ignoreErrors(() => this.#options.onRejected?.(1, error));
       }
     }
     await this.#hanging;
@@ -235,7 +235,7 @@ class SpoolTransport implements Required<Transport> {
         return;
       }
       this.#rejection = error;
-      ignoreErrors(() => this.#options.onRefused?.(1, error));
+      ignoreErrors(() => this.#options.onRejected?.(1, error));
       await this.#sendSpooled(batch.toSpliced(index, 1).slice(accepted));
     }
   }

@@ -61,7 +61,7 @@ export interface TransportFailure {
 /** Reason why Events were not delivered. It is safe to print. */
 export interface TransportIssue {
   /**
-   * Code of the transport. For HTTP: `unauthorized`, `forbidden`, `refused` (a wrong path) or `network`. `timeout` if there was no answer in time.
+   * Code of the transport. For HTTP: `unauthorized`, `forbidden`, `rejected` (a wrong path) or `network`. `timeout` if there was no answer in time.
    * `failed` for other errors.
    */
   readonly code: string;

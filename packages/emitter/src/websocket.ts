@@ -7,10 +7,10 @@ import { resolveTimes } from './options.js';
 import type { Transport, TransportPeer } from './transport.js';
 
 /** If the endpoint rejects the connection, Events wait until the configuration is corrected. The emitter limits the queue. */
-const FIXED_OPTIONS = { role: 'emitter', retryRefused: true, maxQueuedBytes: Infinity } as const;
+const FIXED_OPTIONS = { role: 'emitter', retryRejected: true, maxQueuedBytes: Infinity } as const;
 
 /** Options of the client that the transport sets itself, or that are not about sending. */
-type ReservedOption = 'role' | 'retryRefused' | 'maxQueuedBytes' | 'identity' | 'capabilities' | 'onCommand' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
+type ReservedOption = 'role' | 'retryRejected' | 'maxQueuedBytes' | 'identity' | 'capabilities' | 'onCommand' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
 
 /** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
 export interface WebSocketTransportOptions extends Omit<SocketClientOptions, ReservedOption> {
@@ -104,6 +104,6 @@ function transportError(error: SocketClientError, lastStatus: SocketStatus | und
   if (code !== 'disconnected') return new TransportError(message, { retryable: true, code: reason === 'unauthorized' ? 'forbidden' : code, cause: error });
   // The error only says that the connection has ended. The reason is in the status. Use the same codes as over HTTP.
   const { detail = message, status = 0 } = lastStatus?.type === 'closed' ? lastStatus : {};
-  const httpCode = { 401: 'unauthorized', 403: 'forbidden' }[status] ?? (status >= 400 && status < 500 ? 'refused' : 'network');
+  const httpCode = { 401: 'unauthorized', 403: 'forbidden' }[status] ?? (status >= 400 && status < 500 ? 'rejected' : 'network');
   return new TransportError(detail, { retryable: true, code: httpCode, cause: error });
 }

@@ -8,7 +8,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { fileEpochs } from '../src/epoch-file.js';
 import type { CheckedAnswer, CommandHandler, EmitterErrorCode } from '../src/index.js';
 import { acks, target, type Target } from './command-target.js';
-import { faults, refusal } from './support.js';
+import { faults, thrownCode } from './support.js';
 
 const PERMISSION = {
   kind: 'permission',
@@ -196,7 +196,7 @@ describe('a valid answer', () => {
 
   it('other commands have no answer, and cannot settle a request', async () => {
     const codes: EmitterErrorCode[] = [];
-    const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted', execute: (session) => void codes.push(refusal(() => session.settle())) }));
+    const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted', execute: (session) => void codes.push(thrownCode(() => session.settle())) }));
     const fixture = await target(decide);
     await fixture.deliver(fixture.command());
     expect([decide.mock.calls[0]?.[2], codes]).toEqual([undefined, ['unknown-request']]);
@@ -315,7 +315,7 @@ describe('the memory of open requests', () => {
     const data = { ...PERMISSION, options: [{ id: 'a', label: 'x'.repeat(3_000_000) }] };
     const fixture = await target(settling(), { ceiling: 'full', maxEventBytes: Infinity });
     const first = fixture.session.emit('attention.requested', { data });
-    expect(refusal(() => fixture.session.emit('attention.requested', { data }))).toBe('too-many-requests');
+    expect(thrownCode(() => fixture.session.emit('attention.requested', { data }))).toBe('too-many-requests');
     fixture.session.emit('attention.requested', { data: { kind: 'input', prompt: 'p'.repeat(2_000_000) } });
     fixture.session.emit('attention.timeout', { subject: first });
     expect(fixture.session.openRequests).toHaveLength(1);

@@ -2,7 +2,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import { emitFromModel } from '../src/index.js';
-import { collect, refusal } from './support.js';
+import { collect, thrownCode } from './support.js';
 
 describe('an Event from a model', () => {
   it('an Event from a model is the same Event that the program would emit [E-108, E-109]', async () => {
@@ -30,7 +30,7 @@ describe('an Event from a model', () => {
   ])('a model cannot emit a type that the program reports itself: %s [E-110]', async (type) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
-    expect(refusal(() => emitFromModel(session, { type, run: 'r', subject: 's', data: { tool: { name: 'A' }, scope: 'run' } }))).toBe('not-for-models');
+    expect(thrownCode(() => emitFromModel(session, { type, run: 'r', subject: 's', data: { tool: { name: 'A' }, scope: 'run' } }))).toBe('not-for-models');
     expect(await events()).toEqual([]);
   });
 
@@ -53,7 +53,7 @@ describe('an Event from a model', () => {
   ] as const)('an Event from a model is rejected when it is %j', async (input, code) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
-    expect(refusal(() => emitFromModel(session, input))).toBe(code);
+    expect(thrownCode(() => emitFromModel(session, input))).toBe(code);
     expect(await events()).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@ import { tick } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { createEmitter, DROPS_ATTRIBUTE, type EmitterOptions, type Loss, memoryTransport } from '../src/index.js';
-import { collect, faults, refusal, rejection } from './support.js';
+import { collect, faults, thrownCode, rejection } from './support.js';
 
 const request = { kind: 'input', prompt: 'p' } as const;
 
@@ -30,7 +30,7 @@ describe('sessions', () => {
     expect(a).toBe(b);
     a.end();
     expect(await emitter.session('s')).toBe(a);
-    expect(refusal(() => a.end())).toBe('second-terminal');
+    expect(thrownCode(() => a.end())).toBe('second-terminal');
     expect(await events()).toHaveLength(1);
   });
 
@@ -47,7 +47,7 @@ describe('sessions', () => {
     const first = await emitter.session('s');
     first.emit('progress.status');
     first.release();
-    expect(refusal(() => first.emit('progress.status'))).toBe('closed');
+    expect(thrownCode(() => first.emit('progress.status'))).toBe('closed');
     const second = await emitter.session('s');
     second.emit('progress.status');
     first.release();
@@ -147,7 +147,7 @@ describe('a full queue', () => {
     transport.fail(true);
     const session = await emitter.session();
     session.emit('progress.status', { severity: 'notice' });
-    expect(refusal(() => session.emit('run.finished', { run: 'r', severity: 'notice' }))).toBe('queue-full');
+    expect(thrownCode(() => session.emit('run.finished', { run: 'r', severity: 'notice' }))).toBe('queue-full');
     // Events of debug and info are still dropped.
     session.emit('progress.status');
     transport.fail(undefined);
@@ -209,7 +209,7 @@ describe('options', () => {
   });
 
   it.each(['', '  ', 'a\nb', '\ud800', 'x'.repeat(513), 5, undefined])('createEmitter rejects %j as the name of an agent or host [E-020]', (agent) => {
-    expect(refusal(() => createEmitter({ ...base, agent } as unknown as EmitterOptions))).toBe('invalid-identifier');
-    if (agent !== undefined) expect(refusal(() => createEmitter({ ...base, host: agent } as unknown as EmitterOptions))).toBe('invalid-identifier');
+    expect(thrownCode(() => createEmitter({ ...base, agent } as unknown as EmitterOptions))).toBe('invalid-identifier');
+    if (agent !== undefined) expect(thrownCode(() => createEmitter({ ...base, host: agent } as unknown as EmitterOptions))).toBe('invalid-identifier');
   });
 });

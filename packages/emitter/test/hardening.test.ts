@@ -4,7 +4,7 @@ import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import { createEmitter, type EmitterOptions, memoryTransport } from '../src/index.js';
-import { collect, emitAny, redactorOf, refusal } from './support.js';
+import { collect, emitAny, redactorOf, thrownCode } from './support.js';
 
 const type = 'x.acme.session.thing';
 
@@ -15,10 +15,10 @@ async function emitted(data: unknown, options: Partial<EmitterOptions> = {}, of 
   return (await events())[0]!;
 }
 
-async function refused(data: unknown, options: Partial<EmitterOptions> = {}): Promise<unknown> {
+async function rejected(data: unknown, options: Partial<EmitterOptions> = {}): Promise<unknown> {
   const { emitter, events } = collect({ ceiling: 'full', ...options });
   const session = await emitter.session();
-  const code = refusal(() => emitAny(session, type, { data }));
+  const code = thrownCode(() => emitAny(session, type, { data }));
   session.emit('progress.status');
   // No position was used.
   expect((await events()).map(({ seq }) => seq)).toEqual([0]);
@@ -53,7 +53,7 @@ describe('a payload', () => {
     ['a proxy that throws', new Proxy({}, { ownKeys: () => { throw new Error('no'); } })],
     ['a proxy that is gone', revoked()],
   ])('emit rejects a payload with %s, and uses no position', async (_name, data) => {
-    expect(await refused(data)).toBe('invalid-payload');
+    expect(await rejected(data)).toBe('invalid-payload');
   });
 
   it('a payload keeps all JSON values, also at the maximum depth', async () => {
@@ -113,13 +113,13 @@ describe('a payload', () => {
   });
 
   it('emitter limits the size of the given payload and of the Event', async () => {
-    expect(await refused({ a: 'x'.repeat(2 ** 20) })).toBe('too-large');
-    expect(await refused({ a: 'x'.repeat(2 ** 24) }, { maxEventBytes: Infinity })).toBe('too-large');
-    expect(await refused({ text: 'x'.repeat(2 ** 24 - 10_000), a: Array<number>(1000).fill(1) }, { maxEventBytes: Infinity })).toBe('too-large');
+    expect(await rejected({ a: 'x'.repeat(2 ** 20) })).toBe('too-large');
+    expect(await rejected({ a: 'x'.repeat(2 ** 24) }, { maxEventBytes: Infinity })).toBe('too-large');
+    expect(await rejected({ text: 'x'.repeat(2 ** 24 - 10_000), a: Array<number>(1000).fill(1) }, { maxEventBytes: Infinity })).toBe('too-large');
     // One value reached on very many ways.
     let shared: JsonObject = { a: 'x'.repeat(1000) };
     for (let level = 0; level < 40; level += 1) shared = { a: shared, b: shared };
-    expect(await refused(shared)).toBe('too-large');
+    expect(await rejected(shared)).toBe('too-large');
     // Removed content does not count for the size of the Event.
     const event = await emitted({ tool: { name: 'A' }, result: 'x'.repeat(2 ** 21) }, { ceiling: 'metadata' }, 'tool.completed');
     expect(event.data).toMatchObject({ result_digest: expect.stringMatching(/^[0-9a-f]{32}$/) });
@@ -155,7 +155,7 @@ describe('an emission', () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     for (const of of ['progress.status', 'session.ended']) {
-      expect(['invalid-payload', 'invalid-identifier']).toContain(refusal(() => emitAny(session, of, emission)));
+      expect(['invalid-payload', 'invalid-identifier']).toContain(thrownCode(() => emitAny(session, of, emission)));
     }
     expect(await events()).toEqual([]);
   });

@@ -117,7 +117,7 @@ describe('an Event that does not come from a hook', () => {
   it('createEvent uses the next position and changes the session [T-118]', () => {
     const adapter = testAdapter({ ceiling: 'redacted' });
     hooksOf(adapter)('Tool', { tool: 'T', id: 'c' });
-    const [asked] = adapter.handle(call('Ask', { tool: 'T', id: 'c' }), { held: true, expiresAt: 0 });
+    const [asked] = adapter.handle(call('Ask', { tool: 'T', id: 'c' }), { isWaiting: true, expiresAt: 0 });
     expect(asked?.event.data).toMatchObject({ respond_via: ['control'], expires_at: '1970-01-01T00:00:00.000Z' });
     const request = asked?.event.id ?? '';
     expect(adapter.requests('s')).toMatchObject([{ id: request, kind: 'permission' }]);
@@ -210,6 +210,6 @@ it('an adapter answers the calls that ask something, if the decision fits', () =
   expect(definition.reply(form, { behavior: 'allow', values: { 1: 'a' } })).toBe('{"1":"a"}');
   for (const payload of [call('Done'), call('Form'), form]) expect(() => definition.reply(payload, { behavior: 'allow' })).toThrow(AdapterError);
   // The terminal shows this question at the same time, so it does not expire.
-  expect(testAdapter().handle(form, { held: true, expiresAt: 1 })[0]?.event.data).toMatchObject({ respond_via: ['control'] });
-  expect(testAdapter().handle(form, { held: true, expiresAt: 1 })[0]?.event.data).not.toHaveProperty('expires_at');
+  expect(testAdapter().handle(form, { isWaiting: true, expiresAt: 1 })[0]?.event.data).toMatchObject({ respond_via: ['control'] });
+  expect(testAdapter().handle(form, { isWaiting: true, expiresAt: 1 })[0]?.event.data).not.toHaveProperty('expires_at');
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 
 import { identifier, MAX_SUBJECT_LENGTH, MAX_SUBJECT_WORDS, subjectIdentifier } from '../src/check-input.js';
 import { MAX_IDENTIFIER_LENGTH } from '../src/members.js';
-import { collect, emitAny, refusal, rejection } from './support.js';
+import { collect, emitAny, thrownCode, rejection } from './support.js';
 
 describe('an identifier', () => {
   it.each(['a', 'a/b', '日本', 'a b', '👩‍👩‍👧', '..', 'x'.repeat(MAX_IDENTIFIER_LENGTH)])('an identifier may be %j', (value) => {
@@ -13,7 +13,7 @@ describe('an identifier', () => {
     '', ' ', '\t', 'a\nb', 'a\rb', 'a\u0000b', 'a\u001b[2J', 'a\u007f', 'a\u0085b', 'a\u2028b', 'a\u202eb', 'a\u2066b', '\ufeffa', '\ud83d', 'x'.repeat(MAX_IDENTIFIER_LENGTH + 1), 5, null, {}, ['a'],
     { toString: () => 'a' },
   ])('an identifier is not %j', (value) => {
-    expect(refusal(() => identifier('run', value))).toBe('invalid-identifier');
+    expect(thrownCode(() => identifier('run', value))).toBe('invalid-identifier');
   });
 
   it('emitter checks subject, run, step, cause and session as identifiers, and sends nothing invalid', async () => {
@@ -21,7 +21,7 @@ describe('an identifier', () => {
     const session = await emitter.session();
     for (const name of ['subject', 'run', 'step', 'cause']) {
       for (const value of ['', 'a\nb', '\ud83d', 'x'.repeat(5000), 7]) {
-        expect(refusal(() => emitAny(session, 'progress.status', { [name]: value })), name).toBe('invalid-identifier');
+        expect(thrownCode(() => emitAny(session, 'progress.status', { [name]: value })), name).toBe('invalid-identifier');
       }
     }
     for (const name of ['', 'a\nb', '\ud83d', 'x'.repeat(513)]) expect(await rejection(emitter.session(name))).toBe('invalid-identifier');
@@ -39,7 +39,7 @@ describe('a subject', () => {
       'x'.repeat(MAX_SUBJECT_LENGTH + 1),
       'first line\nsecond line',
     ];
-    for (const subject of texts) expect(refusal(() => session.emit('progress.status', { subject }))).toBe('invalid-identifier');
+    for (const subject of texts) expect(thrownCode(() => session.emit('progress.status', { subject }))).toBe('invalid-identifier');
     expect(await events()).toEqual([]);
   });
 

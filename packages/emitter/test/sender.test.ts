@@ -156,7 +156,7 @@ describe('a temporary failure', () => {
     await clock.advance(60_000);
     expect(transport.taken).toEqual(['c']);
     expect(losses).toMatchObject([{ reason: 'gave-up', count: 2, error: { message: 'down' } }]);
-    expect(emitter.stats().lost).toEqual({ 'queue-full': 0, refused: 0, 'gave-up': 2, closed: 0 });
+    expect(emitter.stats().lost).toEqual({ 'queue-full': 0, rejected: 0, 'gave-up': 2, closed: 0 });
   });
 
   it('a temporary failure is never thrown into the program', async () => {
@@ -184,7 +184,7 @@ describe('a rejection', () => {
     emit('a', 'b', 'c');
     await clock.advance(100);
     expect(transport.taken).toEqual(['a', 'c']);
-    expect(losses).toMatchObject([{ reason: 'refused', count: 1 }]);
+    expect(losses).toMatchObject([{ reason: 'rejected', count: 1 }]);
   });
 
   it('a rejection loses only the Event that it names', async () => {
@@ -196,7 +196,7 @@ describe('a rejection', () => {
     emit('a', 'bad', 'b', 'bad', 'c');
     await clock.advance(1000);
     expect(transport.taken).toEqual(['a', 'b', 'c']);
-    expect(losses.map(({ reason, count }) => [reason, count])).toEqual([['refused', 1], ['refused', 1]]);
+    expect(losses.map(({ reason, count }) => [reason, count])).toEqual([['rejected', 1], ['rejected', 1]]);
   });
 
   it('a rejection without an index makes the sender send the Events one by one', async () => {
@@ -208,7 +208,7 @@ describe('a rejection', () => {
     await clock.advance(1000);
     expect(transport.taken).toEqual(['a', 'b', 'c', 'd']);
     expect(transport.calls.at(-1)).toEqual(['c', 'd']);
-    expect(losses).toMatchObject([{ reason: 'refused', count: 1, events: [{ type: 'progress.status', severity: 'info' }] }]);
+    expect(losses).toMatchObject([{ reason: 'rejected', count: 1, events: [{ type: 'progress.status', severity: 'info' }] }]);
     expect(emitter.stats()).toMatchObject({ sent: 4, queued: 0 });
   });
 

@@ -3,7 +3,7 @@ import { checkEmission, type PayloadType, typeEntry, validatePayload } from '@ae
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { EpochStore, SessionNote } from '../src/index.js';
-import { collect, emitAny, faults, refusal } from './support.js';
+import { collect, emitAny, faults, thrownCode } from './support.js';
 
 const tool = { name: 'Bash', call_id: 'c1' };
 
@@ -61,9 +61,9 @@ describe('an Event of a session', () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('progress.status');
-    expect(refusal(() => emitAny(session, 'tool.exploded'))).toBe('unknown-type');
-    expect(refusal(() => emitAny(session, 'progress.status', { extensions: { 'Bad-Name': 1 } }))).toBe('invalid-extension');
-    expect(refusal(() => emitAny(session, 'progress.status', { data: { percent: 101 } }))).toBe('invalid-payload');
+    expect(thrownCode(() => emitAny(session, 'tool.exploded'))).toBe('unknown-type');
+    expect(thrownCode(() => emitAny(session, 'progress.status', { extensions: { 'Bad-Name': 1 } }))).toBe('invalid-extension');
+    expect(thrownCode(() => emitAny(session, 'progress.status', { data: { percent: 101 } }))).toBe('invalid-payload');
     session.emit('progress.status');
     expect((await events()).map(({ seq }) => seq)).toEqual([0, 1]);
   });
@@ -88,7 +88,7 @@ describe('an Event of a session', () => {
   ])('an Event of a session is rejected with a wrong %s [E-015, E-022, E-025, E-027, E-028]', async (name, emission) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
-    expect(refusal(() => emitAny(session, 'progress.status', emission))).toBe('invalid-attribute');
+    expect(thrownCode(() => emitAny(session, 'progress.status', emission))).toBe('invalid-attribute');
     expect(await events()).toEqual([]);
     expect(name).toBeDefined();
   });
@@ -98,7 +98,7 @@ describe('an Event of a session', () => {
     async (type) => {
       const { emitter, events } = collect();
       const session = await emitter.session();
-      expect(refusal(() => emitAny(session, type))).toBe('unknown-type');
+      expect(thrownCode(() => emitAny(session, type))).toBe('unknown-type');
       expect(await events()).toEqual([]);
     },
   );
@@ -108,7 +108,7 @@ describe('an Event of a session', () => {
     async (type) => {
       const { emitter } = collect();
       const session = await emitter.session();
-      expect(refusal(() => emitAny(session, type, { subject: 's', data: { answer: {}, scope: 'run' } }))).toBe('wrong-scope');
+      expect(thrownCode(() => emitAny(session, type, { subject: 's', data: { answer: {}, scope: 'run' } }))).toBe('wrong-scope');
     },
   );
 
@@ -120,7 +120,7 @@ describe('an Event of a session', () => {
     const [vendor, started] = await events();
     expect(vendor).toMatchObject({ type: 'x.my-vendor.tool.cache_hit', data: { hits: 3 } });
     expect(started!.data).toEqual({ client: { name: 'c' }, trigger: 'startup' });
-    expect(refusal(() => session.emit('progress.status', { data: { phase: 'a' }, members: { phase: 'b' } }))).toBe('invalid-payload');
+    expect(thrownCode(() => session.emit('progress.status', { data: { phase: 'a' }, members: { phase: 'b' } }))).toBe('invalid-payload');
   });
 
   it('an Event of a session has passed envelope, payload and emission checks, whatever the type [E-111, E-112]', async () => {
@@ -157,7 +157,7 @@ describe('an Event of a session', () => {
   ] as const)('emit rejects %s without the id of its run, request or call [E-022, T-007, T-023, T-171]', async (type, emission, code) => {
     const { emitter } = collect();
     const session = await emitter.session();
-    expect(refusal(() => emitAny(session, type, emission))).toBe(code);
+    expect(thrownCode(() => emitAny(session, type, emission))).toBe(code);
   });
 
   it.each([
@@ -181,7 +181,7 @@ describe('an Event of a session', () => {
   ] as const)('emit rejects an invalid payload: %s %j [E-029, T-039, T-040, T-047, T-049, T-056, T-078, T-080, T-237]', async (type, data) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
-    expect(refusal(() => emitAny(session, type, { run: 'r', data }))).toBe('invalid-payload');
+    expect(thrownCode(() => emitAny(session, type, { run: 'r', data }))).toBe('invalid-payload');
     expect(await events()).toEqual([]);
   });
 
@@ -205,19 +205,19 @@ describe('the ends of a session', () => {
     session.emit('run.started', { run: 'r' });
     session.emit('tool.requested', { run: 'r', data: { tool } });
     session.emit('tool.completed', { run: 'r', data: { tool } });
-    expect(refusal(() => session.emit('tool.failed', { data: { tool, error: {} } }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('tool.failed', { data: { tool, error: {} } }))).toBe('second-terminal');
     const request = session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
     session.emit('attention.timeout', { subject: request });
-    expect(refusal(() => session.emit('attention.resolved', { subject: request, data: { resolution: 'answered' } }))).toBe('second-terminal');
-    expect(refusal(() => session.emit('attention.answered', { subject: request, data: { answer: {} } }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('attention.resolved', { subject: request, data: { resolution: 'answered' } }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('attention.answered', { subject: request, data: { answer: {} } }))).toBe('second-terminal');
     session.emit('run.finished', { run: 'r' });
-    for (const type of ['run.finished', 'run.cancelled'] as const) expect(refusal(() => session.emit(type, { run: 'r' }))).toBe('second-terminal');
-    expect(refusal(() => session.emit('run.failed', { run: 'r', data: { reason: 'error' } }))).toBe('second-terminal');
+    for (const type of ['run.finished', 'run.cancelled'] as const) expect(thrownCode(() => session.emit(type, { run: 'r' }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('run.failed', { run: 'r', data: { reason: 'error' } }))).toBe('second-terminal');
     session.emit('control.accepted', { cause: 'command' });
-    expect(refusal(() => session.emit('control.rejected', { cause: 'command', data: { reason: 'busy' } }))).toBe('second-ack');
+    expect(thrownCode(() => session.emit('control.rejected', { cause: 'command', data: { reason: 'busy' } }))).toBe('second-ack');
     session.emit('session.ended');
-    expect(refusal(() => session.end())).toBe('second-terminal');
-    expect(refusal(() => session.emit('session.ended'))).toBe('second-terminal');
+    expect(thrownCode(() => session.end())).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('session.ended'))).toBe('second-terminal');
     expect(faults(await events())).toEqual([]);
   });
 
@@ -226,7 +226,7 @@ describe('the ends of a session', () => {
     const session = await emitter.session();
     const cause = session.emit('tool.requested', { data: { tool: { name: 'Bash' } } });
     session.emit('tool.completed', { cause, data: { tool: { name: 'Bash' } } });
-    expect(refusal(() => session.emit('tool.completed', { cause, data: { tool: { name: 'Bash' } } }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('tool.completed', { cause, data: { tool: { name: 'Bash' } } }))).toBe('second-terminal');
     session.emit('tool.completed', { data: { tool: { name: 'Bash' } } });
     session.emit('tool.completed', { data: { tool: { name: 'Bash' } } });
   });
@@ -271,8 +271,8 @@ describe('the ends of a session', () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
-    expect(refusal(() => emitAny(session, 'session.ended', { data: { reason: 'nonsense' } }))).toBe('invalid-payload');
-    expect(refusal(() => emitAny(session, 'session.ended', { time: 'now' }))).toBe('invalid-attribute');
+    expect(thrownCode(() => emitAny(session, 'session.ended', { data: { reason: 'nonsense' } }))).toBe('invalid-payload');
+    expect(thrownCode(() => emitAny(session, 'session.ended', { time: 'now' }))).toBe('invalid-attribute');
     expect(await events()).toHaveLength(1);
     expect(session.ended).toBe(false);
   });
@@ -283,7 +283,7 @@ describe('the ends of a session', () => {
     session.emit('tool.requested', { data: { tool } });
     session.end();
     expect(session.ended).toBe(true);
-    expect(refusal(() => session.emit('progress.status'))).toBe('session-ended');
+    expect(thrownCode(() => session.emit('progress.status'))).toBe('session-ended');
     session.emit('tool.completed', { late: true, data: { tool } });
     expect((await events()).map(({ seq, type }) => [seq, type])).toEqual([
       [0, 'tool.requested'],
@@ -297,7 +297,7 @@ describe('the ends of a session', () => {
     const { emitter } = collect();
     const session = await emitter.session();
     for (const type of ['attention.answered', 'attention.resolved', 'attention.timeout']) {
-      expect(refusal(() => emitAny(session, type, { subject: 'elsewhere', data: { answer: {}, resolution: 'auto' } }))).toBe('unknown-request');
+      expect(thrownCode(() => emitAny(session, type, { subject: 'elsewhere', data: { answer: {}, resolution: 'auto' } }))).toBe('unknown-request');
     }
   });
 
@@ -316,11 +316,11 @@ describe('the ends of a session', () => {
     const request = (): string => session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
     const first = request();
     for (let open = 1; open < 1_000; open += 1) request();
-    expect(refusal(request)).toBe('too-many-requests');
+    expect(thrownCode(request)).toBe('too-many-requests');
     session.emit('attention.timeout', { subject: first });
     request();
     for (const run of ['a', 'b', ...Array.from({ length: 9_999 }, (_, at) => `r${at}`)]) session.emit('run.finished', { run });
-    expect(refusal(() => session.emit('run.finished', { run: 'b' }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('run.finished', { run: 'b' }))).toBe('second-terminal');
     session.emit('run.finished', { run: 'a' });
   });
 });
@@ -333,14 +333,14 @@ describe('a change of state', () => {
     const { emitter, events } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const delta = (data: object): string => session.emit('state.delta', { data });
-    expect(refusal(() => delta({ delta: patch, key: 'k', rev: 4 }))).toBe('invalid-delta');
+    expect(thrownCode(() => delta({ delta: patch, key: 'k', rev: 4 }))).toBe('invalid-delta');
     session.emit('state.snapshot', { data: snapshot });
-    expect(refusal(() => delta({ delta: patch, rev: 4 }))).toBe('invalid-delta');
-    for (const rev of [2, 3]) expect(refusal(() => delta({ delta: patch, key: 'k', rev }))).toBe('invalid-delta');
+    expect(thrownCode(() => delta({ delta: patch, rev: 4 }))).toBe('invalid-delta');
+    for (const rev of [2, 3]) expect(thrownCode(() => delta({ delta: patch, key: 'k', rev }))).toBe('invalid-delta');
     delta({ delta: patch, key: 'k', rev: 4 });
-    expect(refusal(() => delta({ delta: patch, key: 'k', rev: 4 }))).toBe('invalid-delta');
+    expect(thrownCode(() => delta({ delta: patch, key: 'k', rev: 4 }))).toBe('invalid-delta');
     delta({ delta: patch, key: 'k' });
-    expect(refusal(() => delta({ delta: patch, key: 'k', rev: 4 }))).toBe('invalid-delta');
+    expect(thrownCode(() => delta({ delta: patch, key: 'k', rev: 4 }))).toBe('invalid-delta');
     // A snapshot begins anew.
     session.emit('state.snapshot', { data: { ...snapshot, rev: 0 } });
     delta({ delta: patch, key: 'k', rev: 1 });
@@ -360,7 +360,7 @@ describe('a change of state', () => {
     const { emitter } = collect();
     const session = await emitter.session();
     session.emit('state.snapshot', { data: snapshot });
-    expect(refusal(() => session.emit('state.delta', { data: { key: 'k', delta: [operation] } }))).toBe('invalid-delta');
+    expect(thrownCode(() => session.emit('state.delta', { data: { key: 'k', delta: [operation] } }))).toBe('invalid-delta');
     session.emit('state.delta', { data: { key: 'k', delta: [{ op: 'add', path: '', value: null }, { op: 'copy', path: '/a~1b', from: '/c~0d' }, { op: 'remove', path: '/a' }] } });
   });
 });
@@ -394,7 +394,7 @@ describe('a form', () => {
     const { emitter, events } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const subject = session.emit('attention.requested', { data: form });
-    expect(refusal(() => session.emit('attention.answered', { subject, data: { answer: { values } } }))).toBe('wrong-answer');
+    expect(thrownCode(() => session.emit('attention.answered', { subject, data: { answer: { values } } }))).toBe('wrong-answer');
     expect(await events()).toHaveLength(1);
   });
 
@@ -402,7 +402,7 @@ describe('a form', () => {
     const { emitter } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const subject = session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
-    expect(refusal(() => session.emit('attention.answered', { subject, data: { answer: { values: { a: 1 } } } }))).toBe('wrong-answer');
+    expect(thrownCode(() => session.emit('attention.answered', { subject, data: { answer: { values: { a: 1 } } } }))).toBe('wrong-answer');
   });
 });
 
@@ -416,7 +416,7 @@ describe('a session by name', () => {
   it('a session by name continues with the epoch, source, ends and requests of its store [E-074, E-132, T-012, T-234]', async () => {
     const { emitter, events } = collect({ epochs: store({ source: 'aep://old/agent/agent/session/s', closedRuns: ['r0'], requests: [{ id: 'q', kind: 'input' }] }) });
     const session = await emitter.session('s');
-    expect(refusal(() => session.emit('run.finished', { run: 'r0' }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('run.finished', { run: 'r0' }))).toBe('second-terminal');
     session.end();
     const all = await events();
     expect(all.map(({ type, subject, epoch, seq, source }) => [type, subject, epoch, seq, source])).toEqual([
@@ -424,7 +424,7 @@ describe('a session by name', () => {
       ['session.ended', undefined, 5, 1, 'aep://old/agent/agent/session/s'],
     ]);
     const over = await collect({ epochs: store({ ended: true }) }).emitter.session('s');
-    expect([over.ended, refusal(() => over.end()), refusal(() => over.emit('progress.status'))]).toEqual([true, 'second-terminal', 'session-ended']);
+    expect([over.ended, thrownCode(() => over.end()), thrownCode(() => over.emit('progress.status'))]).toEqual([true, 'second-terminal', 'session-ended']);
   });
 
   it('a session by name tells a store every end and request before the Event leaves, without content [T-234]', async () => {
@@ -452,7 +452,7 @@ describe('a session by name', () => {
     const history = await first.events();
     const { emitter, events } = collect({ epochs: 'clock', host: 'new' });
     const session = await emitter.session('s', { history });
-    expect(refusal(() => session.emit('run.failed', { run: 'r', data: { reason: 'error' } }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('run.failed', { run: 'r', data: { reason: 'error' } }))).toBe('second-terminal');
     session.end();
     const after = await events();
     expect(after.map(({ subject }) => subject)).toEqual([request, undefined]);
@@ -516,8 +516,8 @@ describe('an extension attribute', () => {
   it.each(bad)('emit rejects an extension attribute %s, and sends nothing [E-049, E-050, E-052, E-053, E-054, E-055, E-056]', async (_name, extensions) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
-    expect(refusal(() => emitAny(session, 'progress.status', { extensions }))).toBe('invalid-extension');
-    expect(refusal(() => emitter.emitAgent('agent.idle', { extensions: extensions as never }))).toBe('invalid-extension');
+    expect(thrownCode(() => emitAny(session, 'progress.status', { extensions }))).toBe('invalid-extension');
+    expect(thrownCode(() => emitter.emitAgent('agent.idle', { extensions: extensions as never }))).toBe('invalid-extension');
     await expect(emitter.session(undefined, { extensions: extensions as never })).rejects.toMatchObject({ code: 'invalid-extension' });
     expect(await events()).toEqual([]);
   });
@@ -559,8 +559,8 @@ describe('an agent', () => {
       ['agent.presence', 'aep://host/agent/agent', 'agent', undefined, undefined],
       ['agent.idle', 'aep://host/agent/agent', 'agent', undefined, undefined],
     ]);
-    expect(refusal(() => emitter.emitAgent('agent.idle', { run: 'r' } as object))).toBe('invalid-attribute');
-    expect(refusal(() => emitter.emitAgent('progress.status' as 'agent.idle'))).toBe('wrong-scope');
+    expect(thrownCode(() => emitter.emitAgent('agent.idle', { run: 'r' } as object))).toBe('invalid-attribute');
+    expect(thrownCode(() => emitter.emitAgent('progress.status' as 'agent.idle'))).toBe('wrong-scope');
   });
 });
 

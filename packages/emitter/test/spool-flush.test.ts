@@ -60,7 +60,7 @@ describe('a flush over a spool', () => {
   it('a flush over a spool ends with the first rejected connection, long before its deadline', async () => {
     await using dir = await tempDir();
     let calls = 0;
-    const inner: Transport = { send: () => { calls += 1; return Promise.reject(new Error('refused')); } };
+    const inner: Transport = { send: () => { calls += 1; return Promise.reject(new Error('rejected')); } };
     const { emitter, emit } = await program(dir.file('spool'), inner, { directTimeoutMs: 1_000_000 });
     emit();
     expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 1 });
@@ -111,7 +111,7 @@ describe('a flush over a spool', () => {
 
   it('a flush over a spool reports a wrong path or token, which no program would see otherwise', async () => {
     await using dir = await tempDir();
-    for (const [status, code] of [[404, 'refused'], [401, 'unauthorized'], [403, 'forbidden']] as const) {
+    for (const [status, code] of [[404, 'rejected'], [401, 'unauthorized'], [403, 'forbidden']] as const) {
       const inner = httpTransport({ url: 'http://127.0.0.1:1/wrong', fetch: () => Promise.resolve(new Response('', { status })) });
       const { emitter, emit } = await program(dir.file(`spool${String(status)}`), inner);
       emit();

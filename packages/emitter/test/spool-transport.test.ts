@@ -99,7 +99,7 @@ describe('spoolTransport', () => {
 
   it('an Event that the endpoint rejects is lost alone, also from the spool', async () => {
     await using dir = await tempDir();
-    const refused: unknown[] = [];
+    const rejected: unknown[] = [];
     const taken: (number | undefined)[] = [];
     let down = true;
     const inner: Transport = {
@@ -112,14 +112,14 @@ describe('spoolTransport', () => {
     };
     for (const count of [3, 4]) {
       down = true;
-      const { transport, send } = await spooled(dir.file(`spool${String(count)}`), { transport: inner, onRefused: (events) => refused.push(events) });
+      const { transport, send } = await spooled(dir.file(`spool${String(count)}`), { transport: inner, onRejected: (events) => rejected.push(events) });
       await send(...Array.from({ length: count }, (_, seq) => wire(seq)));
       down = false;
       expect(await drained(transport)).toBe(true);
       await expect(send(wire(1))).rejects.toMatchObject({ retryable: false });
       await transport.close();
     }
-    expect(refused).toEqual([1, 1]);
+    expect(rejected).toEqual([1, 1]);
     expect(taken).toEqual([0, 2, 0, 2, 3]);
   });
 
@@ -208,18 +208,18 @@ describe('spoolTransport', () => {
     const spool = await openSpool({ path: dir.file('spool') });
     await spool.append([{ text: 'nonsense' }, { text: wire(0).json }]);
     await spool.close();
-    const refused: unknown[] = [];
-    const { inner, transport } = await spooled(dir.file('spool'), { onRefused: (_events, error) => refused.push(error) });
+    const rejected: unknown[] = [];
+    const { inner, transport } = await spooled(dir.file('spool'), { onRejected: (_events, error) => rejected.push(error) });
     expect(await drained(transport)).toBe(true);
     expect(seqs(inner.events)).toEqual([0]);
-    expect(refused).toHaveLength(1);
+    expect(rejected).toHaveLength(1);
     await transport.close();
   });
 
   it('spool ignores errors of callbacks, and close ends a drain that fails', async () => {
     await using dir = await tempDir();
     const boom = (): never => { throw new Error('hook'); };
-    const { inner, transport, send } = await spooled(dir.file('spool'), { onError: boom, onDropped: boom, onRefused: boom });
+    const { inner, transport, send } = await spooled(dir.file('spool'), { onError: boom, onDropped: boom, onRejected: boom });
     inner.fail(true);
     await send(wire(0));
     await expect(transport.flush({ signal })).rejects.toThrow('told to fail');

@@ -26,15 +26,15 @@ export function emitAny(session: Session, type: unknown, emission?: unknown): st
   return session.emit(type as VendorType, emission as object);
 }
 
-/** The code a call is refused with. */
-export function refusal(call: () => unknown): EmitterErrorCode {
+/** The code a call is rejected with. */
+export function thrownCode(call: () => unknown): EmitterErrorCode {
   try {
     call();
   } catch (error) {
     if (error instanceof EmitterError) return error.code;
     throw error;
   }
-  return expect.unreachable('it was not refused');
+  return expect.unreachable('it was not rejected');
 }
 
 export async function rejection(promise: Promise<unknown>): Promise<unknown> {
@@ -43,7 +43,7 @@ export async function rejection(promise: Promise<unknown>): Promise<unknown> {
   } catch (error) {
     return (error as { code?: unknown }).code;
   }
-  return expect.unreachable('it was not refused');
+  return expect.unreachable('it was not rejected');
 }
 
 /** Returns the errors in a stream, without warnings. */

@@ -28,7 +28,7 @@ describe('the error of a flush', () => {
   it.each([
     [401, 'unauthorized'],
     [403, 'forbidden'],
-    [404, 'refused'],
+    [404, 'rejected'],
     [503, 'unavailable'],
   ])('the error of a flush names what is wrong with the address or the token: %d', async (status, code) => {
     let fine = false;

@@ -135,7 +135,7 @@ describe('webSocketTransport', () => {
     const session = await emitter.session();
     const [, bad] = ['a', 'x'.repeat(3_000), 'c'].map((phase) => session.emit('progress.status', { data: { phase } }));
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 1 });
-    expect(losses).toMatchObject([{ reason: 'refused', events: [{ id: bad }] }]);
+    expect(losses).toMatchObject([{ reason: 'rejected', events: [{ id: bad }] }]);
     const { events, until } = following(url);
     await until((all) => phases(all).includes('c'));
     expect(phases(events)).toEqual(['a', 'c']);
@@ -234,10 +234,10 @@ describe('commands over WebSocket', () => {
     const { client, until } = following(url);
     await until((all) => all.length === 1);
     const cancel = buildWire({ type: 'control.cancel', session: session.name, id: 'c9', seq: undefined, data: { scope: 'session' }, agent: 'human', source: 'x:human' });
-    expect(await client.command(cancel)).toMatchObject({ type: 'refused', code: 'unsupported' });
-    expect(await client.command(pause('nobody-has-it'))).toMatchObject({ type: 'refused', code: 'no-route' });
+    expect(await client.command(cancel)).toMatchObject({ type: 'rejected', code: 'unsupported' });
+    expect(await client.command(pause('nobody-has-it'))).toMatchObject({ type: 'rejected', code: 'no-route' });
     await emitter.close();
-    await expect.poll(async () => client.command(pause(session.name, 'c3'))).toMatchObject({ type: 'refused', code: 'no-route' });
+    await expect.poll(async () => client.command(pause(session.name, 'c3'))).toMatchObject({ type: 'rejected', code: 'no-route' });
   });
 
   it('commands reach their session after a restart of the endpoint, even without a new Event', async () => {

@@ -7,10 +7,10 @@ import type { ResumeMode } from './resume-plan.js';
  * Reason why Events may be missing.
  *
  * - `exhausted`: the endpoint reported that it no longer has the Events after `after`.
- * - `not-held`: a replay of everything contained neither the Event at `after` nor the next one.
+ * - `not-stored`: a replay of everything contained neither the Event at `after` nor the next one.
  * - `not-listed`: the request could not name every session, and the endpoint rejected `all`. Events of other sessions may be missing.
  */
-export type GapReason = 'exhausted' | 'not-held' | 'not-listed';
+export type GapReason = 'exhausted' | 'not-stored' | 'not-listed';
 
 /**
  * An Event. `replaces`: it was received before, with a lower `capture`. `redelivered`: it was received before, and was sent again. Only for
@@ -36,8 +36,8 @@ export interface GapItem extends Partial<Missing> {
 }
 
 /** The endpoint has rejected the client permanently. `code` and `detail` come from the endpoint, so do not trust them. */
-export interface Refused {
-  readonly type: 'refused';
+export interface Rejected {
+  readonly type: 'rejected';
   readonly code: string;
   readonly detail: string;
   /** HTTP status of the response, if there was one. */
@@ -59,7 +59,7 @@ export interface Closed<Reason extends string = string> {
 /** An item of a subscription. `Reason` lists why connections of the transport end. */
 export type ResumeItem<Reason extends string = string> =
   | Closed<Reason>
-  | Refused
+  | Rejected
   /** The endpoint accepted the request. `resume` shows how it asked for missed Events. */
   | { readonly type: 'open'; readonly resume: ResumeMode }
   | EventItem

@@ -186,7 +186,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
     this.counts[isNew ? 'events' : 'duplicates'] += 1;
     if (verdict === 'replaces') this.counts.replaced += 1;
     if (isNew) this.#memory.taken(event);
-    if (missing !== undefined) this.push({ type: 'gap', reason: 'not-held', ...missing });
+    if (missing !== undefined) this.push({ type: 'gap', reason: 'not-stored', ...missing });
     if (isNew || (verdict === 'redelivered' && this.#options.redeliveries === true)) this.push(eventItem(event, verdict));
     return isNew;
   }
@@ -196,14 +196,14 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
     for (const item of exhaustedItems(earliest, this.#requests[0]?.positions ?? [])) this.push(item);
   }
 
-  /** Queues an item. After `refused`, the subscription ends. */
+  /** Queues an item. After `rejected`, the subscription ends. */
   protected push(item: ResumeItem<Reason>): void {
     if (this.ended.aborted) return;
     if (item.type === 'invalid') this.counts.invalid += 1;
     this.#items.push(item);
     this.queuedBytes += sizeOf(item);
     this.#arrival.wake();
-    if (item.type === 'refused') this.end();
+    if (item.type === 'rejected') this.end();
     else this.onQueueChange?.();
   }
 

@@ -4,7 +4,7 @@ import { type AepEvent, canonicalJson, type Capture, type JsonValue, type WireEv
 export interface RecordedCall {
   readonly payload: Readonly<Record<string, unknown>>;
   /** Whether the user can answer it in aepkit. */
-  readonly held?: boolean;
+  readonly isWaiting?: boolean;
   /** End of the wait for that answer, in milliseconds since 1970. */
   readonly expiresAt?: number;
 }

@@ -80,7 +80,7 @@ async function* followCollector(endpoint: Endpoint, capture: Capture | undefined
     if (item.type === 'exhausted') say(`session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`);
     if (item.type === 'gap') say(`Events may be missing${item.session === undefined ? '' : ` in session ${item.session}`} (${item.reason})`);
     if (item.type === 'invalid') say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
-    if (item.type === 'refused') throw responseError(endpoint.url, item.status ?? 400, { error: item.code, detail: item.detail });
+    if (item.type === 'rejected') throw responseError(endpoint.url, item.status ?? 400, { error: item.code, detail: item.detail });
     if (item.type !== 'closed' || item.retryInMs === undefined) continue;
     if (item.detail === 'unavailable') await throwIfDamaged(endpoint);
     // With --no-follow, a reconnect would hide that Events are missing.

@@ -33,7 +33,7 @@ export type CreateCommand = (sender: Sender, window: { readonly ackWindowMs?: nu
 export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWindow, retries = 1 }: LinkOptions) {
   const sender = createSender({ source: SOURCE, agent: CONTROL_AGENT, createId: () => id ?? createId() });
   const opened = Promise.withResolvers<SocketStatus>();
-  const client = connectSocket({ ...routeOf(endpoint, 'socket'), role: 'consumer', onStatus: opened.resolve, onRefused: (frame) => void sender.refused(frame) });
+  const client = connectSocket({ ...routeOf(endpoint, 'socket'), role: 'consumer', onStatus: opened.resolve, onRejected: (frame) => void sender.refused(frame) });
   const subscription = client.subscribe({ filter });
 
   function observe(wire: WireEvent): void {
@@ -53,7 +53,7 @@ export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWin
     earlier.forEach(observe);
     for (let left = retries; ; left -= 1) {
       const receipt = await client.command(sent.wire);
-      if (receipt.type === 'refused') sender.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
+      if (receipt.type === 'rejected') sender.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
       const outcome = await sent.outcome;
       if (outcome.type !== 'timeout' || left <= 0) return { id: sent.id, outcome };
       sent = sender.retry(sent.id);
@@ -80,7 +80,7 @@ export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWin
 /** Throws CliError unless a WebSocket has opened. */
 export function checkOpen(endpoint: Endpoint, status: SocketStatus): void {
   if (status.type === 'closed') throw closedError(endpoint, status);
-  if (status.type === 'refused') throw rejectedError(endpoint, status);
+  if (status.type === 'rejected') throw rejectedError(endpoint, status);
 }
 
 function rejectedError({ url }: Endpoint, { code, detail }: { readonly code: string; readonly detail: string }): CliError {
@@ -97,7 +97,7 @@ async function windowOf(client: SocketClient, session: string): Promise<number |
 export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGenerator<WireEvent> {
   for await (const item of new SseConsumer({ ...routeOf(endpoint, 'stream'), filter: JSON.stringify(filter), from: 'all', live: false })) {
     if (item.type === 'event') yield item.event;
-    if (item.type === 'refused') throw rejectedError(endpoint, item);
+    if (item.type === 'rejected') throw rejectedError(endpoint, item);
     if (item.type === 'closed' && item.retryInMs !== undefined) throw closedError(endpoint, item);
   }
 }

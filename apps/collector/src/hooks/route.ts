@@ -56,7 +56,7 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
     const level = c.req.header('aep-capture');
     // An unknown level counts as `none`, so that a mistake never shows more.
     const ceiling = level === undefined || isCapture(level) ? level : 'none';
-    const options = { key: c.req.header(KEY_HEADER), ceiling, held: deadline !== undefined, expiresAt: deadline };
+    const options = { key: c.req.header(KEY_HEADER), ceiling, isWaiting: deadline !== undefined, expiresAt: deadline };
     const { record, transcript } = isLarge
       ? await largeCalls.read({ agent: adapter.agent, bytes, options, settings: settings.current() })
       : { record: adapter.read(payload, options), transcript: own(payload, 'transcript_path') };

@@ -3,7 +3,7 @@ import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
 import type { EndpointContext } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
-import { BoundedMap, defined } from '@aepkit/envelope/internal';
+import { BoundedMap, defined, isTemporaryStatus } from '@aepkit/envelope/internal';
 import type { PeerConnection } from '@aepkit/hub';
 
 import { isAnswerable } from '../hooks/approvals.js';
@@ -26,17 +26,21 @@ export class RemoteAnswers {
 
   constructor({ url, token }: UplinkSettings, endpoint: Pick<EndpointContext, 'id' | 'hub' | 'log'>) {
     this.#endpoint = endpoint;
+    let wasRejected = false;
     this.#socket = connectSocket({
       url: `${url}socket`,
       ...defined({ token }),
       role: 'emitter',
       identity: { agent: 'aepkit', instance: endpoint.id },
       capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
-      retryRefused: true,
+      retryRejected: true,
       onCommand: (command) => void this.#receive(command),
       onStatus: (status) => {
         if (status.type === 'open') this.#claim([...this.#open.values()]);
-        if (status.type === 'refused') endpoint.log.warn({ uplink: url }, 'the centre rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on');
+        // With `retryRejected`, a rejection is a closed connection with an HTTP status. It repeats with each attempt, so log only the first one.
+        const isRejected = status.type === 'closed' && status.status !== undefined && !isTemporaryStatus(status.status);
+        if (isRejected && !wasRejected) endpoint.log.warn({ uplink: url }, 'the centre rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on');
+        wasRejected = isRejected;
       },
     });
   }

@@ -132,7 +132,7 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       sessions.set(name, session);
     },
 
-    read(payload, { key, held = false, expiresAt, ceiling, time: given, events: reported } = {}) {
+    read(payload, { key, isWaiting = false, expiresAt, ceiling, time: given, events: reported } = {}) {
       if (key !== undefined && !isCallKey(key)) throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
       const call = hookCall(payload, spec);
       const { hook, session } = call;
@@ -140,7 +140,7 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       const mapped = reported ?? (Object.hasOwn(spec.hooks, hook) ? spec.hooks[hook]?.(call) : {});
       const ended = mapped !== undefined && 'endedCalls' in mapped ? mapped.endedCalls : undefined;
       const events = mapped === undefined || 'endedCalls' in mapped ? [] : [mapped].flat();
-      const terminal = held ? asking.question(payload) : undefined;
+      const terminal = isWaiting ? asking.question(payload) : undefined;
       // A question that the terminal shows as well does not expire.
       const expiry = terminal !== undefined && terminal !== 'meanwhile' && expiresAt !== undefined ? new Date(expiresAt).toISOString() : undefined;
       // `oob` is out of band: only the terminal of the agent can answer.

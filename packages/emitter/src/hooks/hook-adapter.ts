@@ -41,7 +41,7 @@ export interface ReadOptions {
   /** ULID of this call. Its Events have the same ids, however often they are made. */
   readonly key?: string | undefined;
   /** Whether the agent waits for an answer, so that its request can be answered through control (AEP-0008). */
-  readonly held?: boolean | undefined;
+  readonly isWaiting?: boolean | undefined;
   /** Until when it waits, in milliseconds since 1970. The request says so only if the terminal does not ask meanwhile. */
   readonly expiresAt?: number | undefined;
   /** Highest capture level of this call, if it is lower than that of the adapter. */

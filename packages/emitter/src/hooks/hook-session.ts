@@ -86,7 +86,7 @@ export class HookSession extends SessionState {
    *
    * With `preferUnasked`, a call without an open request comes first.
    */
-  findCall({ name, call, input }: NonNullable<RecordedEvent['tool']>, { preferUnasked = false } = {}): OpenCall | undefined {
+  findCall({ name, call, input }: NonNullable<RecordedEvent['tool']>, { preferUnasked = false }: { readonly preferUnasked?: boolean } = {}): OpenCall | undefined {
     const open = [...this.calls.values()];
     const named = call === undefined ? undefined : open.findLast(({ callId }) => callId === call);
     if (named !== undefined) return named;

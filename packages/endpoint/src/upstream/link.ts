@@ -126,7 +126,7 @@ export class Link {
       } else if (item.type === 'closed') {
         this.state = 'connecting';
         this.#log('warn', 'lost the connection to the upstream; trying again', { reason: [item.reason, item.detail].filter(Boolean).join(': ') });
-      } else if (item.type === 'refused') {
+      } else if (item.type === 'rejected') {
         throw unusable(`it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS));
       } else if (item.type === 'invalid' && this.#counts.invalid++ === 0) {
         this.#log('warn', 'the upstream sent something that is not an Event', { code: item.code });
