@@ -39,7 +39,7 @@ describe('README', () => {
     for (const name of ['fsync', 'onRotate', 'onError', 'isRotated', 'from', 'signal', 'watch']) expect(readme).toContain(`\`${name}\``);
     const codes = [...read('../src/errors.ts').matchAll(/'([a-z-]+)'/g)].map(([, code]) => code ?? '');
     for (const code of codes) if (code.includes('-') || code === 'io' || code === 'unwritable') expect(readme).toContain(`\`${code}\``);
-    const items = [...`${read('../src/jsonl-item.ts')}${read('../src/follow-options.ts')}`.matchAll(/type: '([a-z-]+)'/g)].map(([, type]) => type ?? '');
+    const items = [...`${read('../src/jsonl-reader.ts')}${read('../src/follow-options.ts')}`.matchAll(/(?<=readonly type: (?:'[a-z-]+' \| )*)'([a-z-]+)'/g)].map(([, type]) => type ?? '');
     expect(items).toHaveLength(12);
     for (const type of items) expect(readme).toContain(`\`${type}\``);
     expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8_192);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import * as client from '../src/client.js';
+import type * as client from '../src/client.js';
 
 describe('@aepkit/binding-sse', () => {
   it('binding-sse uses the items of resume', () => {

@@ -203,7 +203,7 @@ describe('SseConsumer', () => {
       for (let attempt = 0; attempt < 4; attempt += 1) (await again()).fail(new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED' } }));
       await settle();
       expect(of('closed')).toEqual([
-        { type: 'closed', reason: 'no-answer', detail: 'No answer in time.', retryInMs: 375 },
+        { type: 'closed', reason: 'no-answer', detail: 'no answer in time', retryInMs: 375 },
         ...[750, 1500, 3000, 6000].map((retryInMs) => ({ type: 'closed', reason: 'no-answer', detail: 'ECONNREFUSED', retryInMs })),
       ]);
       consumer.close();
@@ -356,11 +356,11 @@ describe('SseConsumer', () => {
   describe('ends', () => {
     it.each([
       [401, '{"error":"unauthorized","detail":"a bearer token is needed"}', 'unauthorized', 'a bearer token is needed'],
-      [403, '{"error":"unauthorized"}', 'unauthorized', 'The endpoint answered 403.'],
+      [403, '{"error":"unauthorized"}', 'unauthorized', 'the endpoint answered 403'],
       [400, '{"error":"invalid-filter","detail":"filter: no"}', 'invalid-filter', 'filter: no'],
-      [404, '<html>', 'rejected', 'The endpoint answered 404.'],
-      [406, '{"error":7,"detail":null}', 'rejected', 'The endpoint answered 406.'],
-      [301, '', 'rejected', 'The endpoint answered 301.'],
+      [404, '<html>', 'rejected', 'the endpoint answered 404'],
+      [406, '{"error":7,"detail":null}', 'rejected', 'the endpoint answered 406'],
+      [301, '', 'rejected', 'the endpoint answered 301'],
     ])('SseConsumer ends for %i', async (status, body, code, detail) => {
       const { next, items, run } = scripted();
       (await next()).answer(status, { body });

@@ -93,7 +93,7 @@ describe('sseReader', () => {
   });
 
   it('sseReader throws for a message with too many lines', () => {
-    const feed = sseReader(100, () => undefined);
+    const feed = sseReader(100, { onMessage: () => undefined, onDamage: () => undefined });
     expect(() => {
       for (let index = 0; index < 100; index += 1) feed(utf8.encode('data: 0123456789\n'));
     }).toThrow(RangeError);

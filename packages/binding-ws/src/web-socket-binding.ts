@@ -63,7 +63,7 @@ export class WebSocketBinding {
     socket.on('error', () => socket.destroy());
     try {
       if (this.#isClosed) throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
-      if (this.#opening >= maxOpening) throw new RouteError(503, 'unavailable', 'Too many connections are being opened.', RETRY_AFTER);
+      if (this.#opening >= maxOpening) throw new RouteError(503, 'unavailable', 'too many connections are being opened. Try again later', RETRY_AFTER);
       if (url.length > maxUrlChars) throw new RouteError(414, 'invalid-request', `The URL is longer than ${maxUrlChars} characters.`);
       const token = queryParameters(url, ['access_token'], 'invalid-request').get('access_token');
       const principal = access.authenticate(requestInfo(request, token), { queryToken: true });

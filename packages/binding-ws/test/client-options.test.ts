@@ -92,7 +92,7 @@ describe('a token', () => {
     const items: SocketItem[] = read.items;
     expect(items).toMatchObject([
       { type: 'closed', reason: 'no-answer', detail: 'ECONNREFUSED' },
-      { type: 'closed', reason: 'no-answer', detail: 'No connection.' },
+      { type: 'closed', reason: 'no-answer', detail: 'no connection' },
     ]);
     expect(JSON.stringify([told, items, open.stats(), open.endpoint])).not.toContain(TOKEN);
     await open.close();

@@ -45,7 +45,7 @@ describe('opening of a connection', () => {
     expect(socket().sent.at(-1)).toMatchObject({ type: 'error', code: 'hello-required' });
     expect(socket().closedWith).toBe(1002);
     await tick();
-    expect(read.items).toEqual([{ type: 'closed', reason: 'protocol', detail: 'The first message of the endpoint is not a hello.', retryInMs: 250 }]);
+    expect(read.items).toEqual([{ type: 'closed', reason: 'protocol', detail: 'the first message of the endpoint must be a hello', retryInMs: 250 }]);
     await clock.advance(250);
     expect(read.ids()).toEqual([]);
     await client.close();
@@ -94,7 +94,7 @@ describe('opening of a connection', () => {
     const { client, socket, sockets, clock } = scripted({ connectTimeoutMs: 1_000, onStatus: (status) => void statuses.push(status) });
     socket().accept();
     await clock.advance(1_000);
-    expect(statuses).toEqual([{ type: 'closed', reason: 'no-answer', detail: 'No hello in time.', retryInMs: 250 }]);
+    expect(statuses).toEqual([{ type: 'closed', reason: 'no-answer', detail: 'no hello in time', retryInMs: 250 }]);
     await clock.advance(250);
     expect(sockets).toHaveLength(2);
     await client.close();

@@ -36,7 +36,7 @@ describe('bounds', () => {
 describe('names that a peer chose', () => {
   it('Memory treats names such as __proto__ as ordinary names', () => {
     const memory = new Memory();
-    const positions = new ProcessedPositions({}, (message) => new Error(message));
+    const positions = new ProcessedPositions({});
     memory.connected('all', []);
     const events = names.map((name) => wire({ id: `id-${name}`, session: name, seq: 1 }));
     for (const event of events) {
