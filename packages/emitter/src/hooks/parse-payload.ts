@@ -42,12 +42,16 @@ function parse(text: string): unknown {
 function withoutCutMember(text: string): string {
   const closing: string[] = [];
   let end = 0;
-  // With its escapes blanked out, a string ends at the next quote.
-  for (const { 0: token, index } of text.replace(/\\[\\"]/g, '__').matchAll(/"[^"]*"?|[,{}[\]]/g)) {
-    if (token.startsWith('"')) continue;
-    if (token === '{' || token === '[') closing.push(token === '{' ? '}' : ']');
-    if (token === '}' || token === ']') closing.pop();
-    end = token === ',' ? index : index + 1;
+  let isInString = false;
+  for (let at = 0; at < text.length; at += 1) {
+    const character = text.charAt(at);
+    if (character === '"') isInString = !isInString;
+    // An escaped quote does not end a string.
+    if (isInString && character === '\\') at += 1;
+    if (isInString || !',{}[]'.includes(character)) continue;
+    if (character === '{' || character === '[') closing.push(character === '{' ? '}' : ']');
+    if (character === '}' || character === ']') closing.pop();
+    end = character === ',' ? at : at + 1;
   }
   return text.slice(0, end) + closing.reverse().join('');
 }
