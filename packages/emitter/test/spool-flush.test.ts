@@ -72,7 +72,7 @@ describe('a flush over a spool', () => {
     const inner: Transport = { send: (_batch, { signal }) => new Promise((_resolve, reject) => { signal.addEventListener('abort', () => { setTimeout(() => { reject(new Error('given up')); }, 50); }); }) };
     const { emitter, emit } = await program(dir.file('spool'), inner, { directTimeoutMs: 5 });
     emit();
-    expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 1, issue: { code: 'timeout', detail: 'the transport took too long' } });
+    expect(await emitter.close({ timeoutMs: 1_000_000 })).toMatchObject({ done: true, spooled: 1, issue: { code: 'timeout', detail: 'the transport took too long. Check the endpoint, or raise directTimeoutMs' } });
   });
 
   it('a flush over a spool stops waiting for a delivery that hangs, and its Events stay in the spool', async () => {
