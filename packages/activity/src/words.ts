@@ -22,6 +22,17 @@ export function formatDuration(ms: number): string {
   return days === 1 ? '1 day' : `${days} days`;
 }
 
+/** Returns the duration of a call, with tenths below ten seconds: `0.4 s`, `39 s`. */
+export function formatCallDuration(ms: number): string {
+  return ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
+}
+
+/** Returns US dollars: `$1.20`, `<$0.01`, or a dash if the price is not known. */
+export function formatCost(usd: number | null | undefined): string {
+  if (typeof usd !== 'number') return '–';
+  return usd > 0 && usd < 0.01 ? '<$0.01' : usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
+}
+
 /** Returns a count with its noun: `1 call`, `12 calls`. */
 export function formatCount(count: number, noun: string): string {
   // The first use of a locale takes 20 ms, which is a quarter of `aep status`.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatCount, formatDuration } from '../src/index.js';
+import { formatCallDuration, formatCost, formatCount, formatDuration } from '../src/index.js';
 
 it.each([
   [400, '0 s'],
@@ -16,4 +16,12 @@ it.each([
 
 it('formatCount uses the plural except for one', () => {
   expect([0, 1, 2].map((n) => formatCount(n, 'call'))).toEqual(['0 calls', '1 call', '2 calls']);
+});
+
+it('formatCallDuration shows tenths of a second below ten seconds', () => {
+  expect([400, 9_940, 9_990, 39_000].map(formatCallDuration)).toEqual(['0.4 s', '9.9 s', '10 s', '39 s']);
+});
+
+it('formatCost shows neither a tiny nor an unknown cost as zero', () => {
+  expect([1234.5, 0, 0.001, null].map(formatCost)).toEqual(['$1,234.50', '$0.00', '<$0.01', '–']);
 });

@@ -1,11 +1,10 @@
-import { type Call, formatCount, formatDuration, type Turn } from '@aepkit/activity';
+import { type Call, formatCallDuration, formatCost, formatCount, type Turn } from '@aepkit/activity';
 import type { Session, UsageReport } from '@aepkit/console/schemas';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import { HistoryClient, MAX_PAGE } from '../history.js';
 import { clip, column, formatTime, oneLine, paint, print } from '../terminal.js';
 import { sessionLines } from './sessions.js';
-import { formatCost } from './usage.js';
 
 /** `aep show`. */
 export const showCommand = clientCommand('show')
@@ -63,7 +62,7 @@ function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, sess
 }
 
 function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string {
-  const length = ms === null ? '' : ms < 10_000 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
+  const length = ms === null ? '' : formatCallDuration(ms);
   const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
   const line = `  ${new Date(startedAt).toLocaleTimeString('sv-SE')}  ${mark}  ${column(length, 10)}  ${oneLine(tool)}  ${clip(oneLine(text ?? ''), 80)}`.trimEnd();
   const reason = error ?? (exitCode === null ? null : `Exit code ${exitCode}`);

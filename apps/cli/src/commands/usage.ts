@@ -1,4 +1,4 @@
-import { formatCount } from '@aepkit/activity';
+import { formatCost, formatCount } from '@aepkit/activity';
 import type { UsageReport, UsageRow, UsageSums } from '@aepkit/console/schemas';
 import { Option } from '@commander-js/extra-typings';
 
@@ -87,12 +87,6 @@ function cellsOf({ inputTokens, outputTokens, cacheReadTokens, turns, calls, cos
 /** Returns a number of tokens with three digits: `5.71M`. */
 function formatTokens(count: number): string {
   return count.toLocaleString('en', { notation: 'compact', maximumSignificantDigits: 3 });
-}
-
-/** Returns an amount in US dollars for people. */
-export function formatCost(usd: number | null): string {
-  if (usd === null) return '–';
-  return usd > 0 && usd < 0.01 ? '<$0.01' : usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
 }
 
 function summary({ turnsWithoutTokens, cost }: UsageSums): string[] {
