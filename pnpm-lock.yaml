@@ -257,12 +257,18 @@ importers:
       '@aepkit/activity':
         specifier: workspace:*
         version: link:../../packages/activity
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../../packages/envelope
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../packages/testkit
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@11.3.0)
+      idb-keyval:
+        specifier: 6.3.0
+        version: 6.3.0
       preact:
         specifier: 11.3.0
         version: 11.3.0
@@ -2161,6 +2167,9 @@ packages:
     resolution: {integrity: sha512-KmXvQAXwcAHV+muzbIwoJ23niEB5nMoDVr9WcRkU8mvjUECm/1+7v4Jgp7P7a+H6MLFrh+vXrGonGrGS+RQfkA==}
     engines: {node: '>=16.9.0'}
 
+  idb-keyval@6.3.0:
+    resolution: {integrity: sha512-um+2dgAWmYsu615EXpWVwSmapJhON0G43t3Ka/EVaohzPQXSMqKEqeDK/oIW3Ow+BXaF2PvSc+oBTFp793A5Ow==}
+
   json-schema-traverse@1.0.0:
     resolution: {integrity: sha512-NM8/P9n3XjXhIZn1lLhkFaACTOURQXjWhV4BA/RnOv8xvgqtqpAX9IO4mRQxSx1Rlo4tqzeqb0sOlruaOy3dug==}
 
@@ -3315,6 +3324,8 @@ snapshots:
   get-east-asian-width@1.7.0: {}
 
   hono@4.13.19: {}
+
+  idb-keyval@6.3.0: {}
 
   json-schema-traverse@1.0.0: {}
 

@@ -59,7 +59,7 @@ const click = (role, name) => page.getByRole(role, { name }).first().click();
 
 try {
   await page.goto(await pageAddress(owner));
-  await take('setup', '.found', 'text=No earlier sessions');
+  await take('setup', '.agent', 'text=No earlier sessions');
   await send('POST', 'import/events', events);
   await send('PUT', 'seen', [{ at: Date.now() - 1_500_000 }]);
   await open('/find?text=migrate');
@@ -69,9 +69,9 @@ try {
   await click('link', /Add a reason/);
   await take('turn', 'a.row', '.overview svg', '.turns .push');
   await click('link', /migrate.*same as/);
-  await take('session', 'text=Rolled back', '.echo');
+  await take('session', 'text=Rolled back', '.repeats');
   await open('/trends');
-  await take('trends', '.fails .lines li', '.by td', '.by a', '.waits .cols');
+  await take('trends', '.fails .lines li', '.breakdown td', '.breakdown a', '.waits .cols');
   await click('button', '30 days');
   await click('button', 'Table');
   await take('table', 'text=in 30 days');
@@ -86,7 +86,7 @@ try {
   await take('now-without-text', 'text=Turn 5', '.since h1');
   await click('link', /Turn 5/);
   await click('link', /same as/);
-  await take('session-without-text', '.echo');
+  await take('session-without-text', '.repeats');
   await open('/');
   await click('button', 'Settings and keys');
   await click('button', 'Compact');

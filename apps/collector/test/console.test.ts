@@ -132,8 +132,17 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect([new Set(sizes).size, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([1, 1440]);
     await hostile.click();
     await page.getByRole('button', { name: 'Show all of it' }).click();
-    await expect.poll(() => page.evaluate(`document.querySelector('.talk').textContent.length`), { timeout: 20_000 }).toBeGreaterThan(1_000_000);
+    await expect.poll(() => page.evaluate(`document.querySelector('.message').textContent.length`), { timeout: 20_000 }).toBeGreaterThan(1_000_000);
     expect(problems).toEqual([]);
+  });
+
+  it('the page stays connected if a prompt has a Unicode line separator', async () => {
+    const { page } = await test.visit();
+    await page.getByText('Live', { exact: true }).waitFor();
+    // After a break, the page would get the prompt from this route.
+    await page.route('**/api/sessions?*', (route) => route.abort());
+    await test.tell('pasted', 'run.started', { prompt: 'Two\u2028lines' });
+    await page.getByText('Two\\u2028lines').waitFor();
   });
 
   it('the page shows a call whose payload has unexpected members, and an answer with the numbers of its list', async () => {
@@ -162,10 +171,10 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     /** Views with an element that is there when all is loaded. */
     const views = (): Readonly<Record<string, readonly [path: string, loaded: string]>> => ({
       now: ['/', '.strip .ribbon [data-tone][d^=M]'],
-      session: [`/s/${key}?turn=5&call=290`, '.details .echo'],
+      session: [`/s/${key}?turn=5&call=290`, '.details .repeats'],
       find: ['/find?text=migrate', '.facets button'],
       trends: ['/trends', '.fails .lines li'],
-      setup: ['/setup', '.found'],
+      setup: ['/setup', '.agent'],
     });
     const openView = async (name: string): Promise<OpenPage> => {
       const [path, loaded] = views()[name] ?? ['/', 'main'];
@@ -207,7 +216,7 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await press(page, 'j', '[data-row]');
       await press(page, 'ArrowDown', 'li:nth-child(2) > [data-row]');
       // All rows together are one stop.
-      await press(page, 'Tab', '.card .btn.main');
+      await press(page, 'Tab', '.card .btn.primary');
     });
 
     it('the page finds words, narrows by a click, and opens the session at the row', async () => {
@@ -218,6 +227,16 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect(new URL(page.url()).search).toBe('?text=migrate&place=command');
       await page.getByRole('link', { name: /npm run migrate/ }).first().press('Enter');
       await page.getByText('Same input, same error, 3 times').waitFor();
+    });
+
+    it('the page adds new hits to a search that a person follows', async () => {
+      const { page } = await test.visit('/find?text=walrus');
+      await page.getByRole('heading', { name: 'Nothing found' }).waitFor();
+      await page.getByRole('button', { name: 'Follow new ones' }).click();
+      for (const count of [1, 2]) {
+        await test.tell(`walrus-${count}`, 'run.started', { prompt: 'Feed the walrus' });
+        await page.getByRole('heading', { name: `in ${count} turn` }).waitFor();
+      }
     });
 
     it('the page of a session says what its agent cannot report, also on a phone', async () => {

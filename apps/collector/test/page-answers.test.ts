@@ -60,7 +60,7 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     expect(await first).toContain('allow');
     expect([sent.length, await button('Allow').boundingBox()]).toEqual([1, place]);
     await press(page, 'a', '.card:not(.settled)');
-    await press(page, 'Tab', '.btn.main');
+    await press(page, 'Tab', '.btn.primary');
     await button('Allow').click({ trial: true });
     await press(page, 'Enter', '.card.settled');
     expect(await second).toContain('allow');

@@ -162,7 +162,7 @@ interface Violation {
 }
 
 /** Finds text that leaves the window or is cut off. Text may end in an ellipsis, or scroll in a panel. */
-const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr, .sr *, svg *)')].filter((element) => {
+const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr-only, .sr-only *, svg *)')].filter((element) => {
   if (element.textContent === '' || !element.checkVisibility({ visibilityProperty: true })) return false;
   const { overflowX, textOverflow } = getComputedStyle(element);
   if (overflowX === 'hidden' && textOverflow !== 'ellipsis' && element.scrollWidth > element.clientWidth + 1) return true;

@@ -19,8 +19,8 @@ export default {
 function writeIcons() {
   const icon = readFileSync('src/public/assets/icon.svg', 'utf8');
   for (let count = 1; count <= 9; count += 1) {
-    const badge = `<circle cx="21" cy="21" r="11" fill="#f2a60d"/><text x="21" y="27" font-family="sans-serif" font-size="17" font-weight="700" text-anchor="middle" fill="#1e1400">${count}</text>`;
-    writeFileSync(`dist/page/assets/icon-${count}.svg`, icon.replace('</svg>', `${badge}</svg>`));
+    const digit = `<text x="21" y="27" font-family="sans-serif" font-size="17" font-weight="700" text-anchor="middle" fill="#1e1400">${count}</text>`;
+    writeFileSync(`dist/page/assets/icon-${count}.svg`, icon.replace('</svg>', `<circle cx="21" cy="21" r="11" fill="#f2a60d"/>${digit}</svg>`));
   }
 }
 

@@ -3,9 +3,8 @@ import type { Request } from '@aepkit/activity';
 
 import { accessToken, forgetToken } from './browser-key.js';
 import { sentence } from './format.js';
-import type { SessionList } from './schemas/index.js';
 
-export type { Session, SessionDetails } from './schemas/index.js';
+export type { Call, Session, SessionDetails, Turn } from './schemas/index.js';
 
 /** A question of an agent, with the session that asks. */
 export interface Question extends Request {
@@ -19,10 +18,9 @@ export interface Question extends Request {
 /** Payload of an Event, as far as the page reads it. Every member may be missing or of another form. */
 export type Payload = Readonly<Record<string, unknown>>;
 
-/** A list of sessions, or an update of it. */
-export interface Sessions extends SessionList {
-  /** Keys of sessions that were deleted, in an update. */
-  readonly deleted?: readonly number[];
+/** An Event, as far as the page reads it. */
+export interface StoredEvent {
+  readonly data?: Payload;
 }
 
 /** An error response of the collector. */
@@ -37,19 +35,20 @@ export class ApiError extends Error {
   }
 }
 
-/** Sends a request. Throws {@link ApiError}, or TypeError if the collector cannot be reached. */
-export async function request(path: string, init: RequestInit = {}, mayRetry = true): Promise<Response> {
+/** Sends a request to a route under `/api/`. Throws {@link ApiError}, or TypeError if the collector cannot be reached. */
+export async function request(path: string, init: RequestInit = {}, attempt = 1): Promise<Response> {
   const token = await accessToken();
-  const headers = { ...(token === undefined ? {} : { authorization: `Bearer ${token}` }), ...(init.headers as Record<string, string> | undefined) };
+  const headers = new Headers(init.headers);
+  if (token !== undefined) headers.set('authorization', `Bearer ${token}`);
   const response = await fetch(`/api/${path}`, { ...init, headers, credentials: 'omit' });
   if (response.ok) return response;
-  if (response.status === 401 && token !== undefined && mayRetry) {
+  if (response.status === 401 && token !== undefined && attempt === 1) {
     // The collector was started again, or this browser lost its key.
     forgetToken(token);
-    return request(path, init, false);
+    return request(path, init, attempt + 1);
   }
   const error = (await response.json().catch(() => ({}))) as { readonly error?: string; readonly detail?: string };
-  throw new ApiError(response.status, error.error ?? 'failed', error.detail ?? `the collector answered ${response.status}`);
+  throw new ApiError(response.status, error.error ?? 'failed', error.detail ?? `the collector answered ${response.status}. Check it with: aep doctor`);
 }
 
 /** Returns the answer of a route under `/api/`. Throws as {@link request} does. */

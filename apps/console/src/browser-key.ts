@@ -1,7 +1,8 @@
 // Signs this browser in. It trades the one-time code from `aep console` for a key pair, and proves with that key that it may have a token.
 import { signal } from '@preact/signals';
+import * as idb from 'idb-keyval';
 
-import { sentence } from './format.js';
+import { sentence, withQuery } from './format.js';
 
 /** Key of this browser. Scripts can use its private part, but not read it. */
 interface StoredKey {
@@ -11,15 +12,17 @@ interface StoredKey {
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 
+/** IndexedDB is the only storage that takes a key which scripts cannot read. */
+const keyStore = idb.createStore('aepkit', 'keys');
 const key = signal<StoredKey | undefined>(undefined);
 /** Why the code in the address gave this browser no key, as a sentence. */
 export const codeError = signal<string | undefined>(undefined);
 /** Access token. It is valid until the collector stops, so it is stored in memory only. */
 let token: string | undefined;
 let signingIn: Promise<string | undefined> | undefined;
-/** Nonce for the first sign-in. To save time, it is requested while the browser loads its key. */
+/** The random string that the first sign-in signs. To save time, it is requested while the browser loads its key. */
 let firstNonce: Promise<string> | undefined;
-/** Resolves when the browser has looked for its key. Requests wait for this, the frame of the page does not. It starts before the other modules run. */
+/** Resolves when the browser has looked for its key. Requests wait for this, but the first paint does not. */
 export const keyLoaded = loadKey();
 
 /** Returns whether this browser may read text and answer agents. */
@@ -36,22 +39,20 @@ async function loadKey(): Promise<void> {
   try {
     const code = new URLSearchParams(location.hash.slice(1)).get('code');
     if (code !== null) await tradeCode(code).catch((error: unknown) => (codeError.value = sentence((error as Error).message)));
-    key.value = (await inStore('readonly', (store) => store.get('key'))) as StoredKey | undefined;
+    key.value = await idb.get<StoredKey>('key', keyStore);
   } catch {
     // A browser that stores nothing has no key.
   }
 }
 
 async function tradeCode(code: string): Promise<void> {
-  const url = new URL(location.href);
-  url.searchParams.delete('new');
-  url.hash = '';
-  history.replaceState(null, '', url);
-  if (!isSecureContext) throw new Error('A browser can keep a key only for an address with https. Start aepkit with TLS.');
+  // The code must not stay in the history of the browser. `new` only made the browser load the page again.
+  history.replaceState(null, '', withQuery(location.pathname + location.search, { new: null }));
+  if (!isSecureContext) throw new Error('a browser can store a key only for an address with https. Start aepkit with TLS');
   const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
   const added = await post<{ id: string }>('keys', { code, publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)), name: browserName() });
-  if (added === undefined) throw new Error('This address was used before, or it has expired.');
-  await inStore('readwrite', (store) => store.put({ id: added.id, privateKey }, 'key'));
+  if (added === undefined) throw new Error('this address was used before, or it has expired. Get a new one with: npx --no aep console');
+  await idb.set('key', { id: added.id, privateKey }, keyStore);
 }
 
 /** Returns the token for requests. Undefined if this browser has no key. Rejects if the collector cannot be reached. */
@@ -74,12 +75,12 @@ async function signIn({ id, privateKey }: StoredKey): Promise<string | undefined
   const nonce = await requested;
   const text = new TextEncoder().encode([id, nonce, location.origin].join('\n'));
   const signature = base64(await crypto.subtle.sign({ name: ALGORITHM.name, hash: 'SHA-256' }, privateKey, text));
-  const given = await post<{ token: string }>(`keys/${id}/tokens`, { nonce, signature });
-  if (given === undefined) {
-    await inStore('readwrite', (store) => store.delete('key'));
+  const granted = await post<{ token: string }>(`keys/${id}/tokens`, { nonce, signature });
+  if (granted === undefined) {
+    await idb.del('key', keyStore);
     key.value = undefined;
   }
-  return given?.token;
+  return granted?.token;
 }
 
 async function createNonce(): Promise<string> {
@@ -93,25 +94,6 @@ async function post<T>(path: string, body: object): Promise<T | undefined> {
   if (response.ok) return answer;
   if (answer.error === 'unknown-key' || answer.error === 'invalid-code') return undefined;
   throw new Error(answer.detail ?? `the collector answered ${response.status}`);
-}
-
-/** Runs one request on the IndexedDB store that has the key. */
-function inStore<T>(mode: IDBTransactionMode, use: (store: IDBObjectStore) => IDBRequest<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const opening = indexedDB.open('aepkit', 1);
-    opening.onupgradeneeded = () => void opening.result.createObjectStore('keys');
-    opening.onerror = () => reject(opening.error ?? new Error('the browser stores nothing'));
-    opening.onsuccess = () => {
-      const database = opening.result;
-      const transaction = database.transaction('keys', mode);
-      const request = use(transaction.objectStore('keys'));
-      transaction.oncomplete = () => {
-        database.close();
-        resolve(request.result);
-      };
-      transaction.onabort = () => reject(transaction.error ?? new Error('the browser stores nothing'));
-    };
-  });
 }
 
 function base64(bytes: ArrayBuffer): string {

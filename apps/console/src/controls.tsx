@@ -1,4 +1,4 @@
-// Tabs, buttons and dialogs that all views share. `look` has CSS classes from styles/controls.css: `say` is a button without a frame.
+// Tabs, buttons and dialogs that all views share. `look` has CSS classes from styles/controls.css, for example `btn small`.
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
@@ -15,10 +15,12 @@ interface TabsProps<T> {
 }
 
 /** Buttons of which one is pressed. */
-export function Tabs<T>({ label, choices, value, onChoose, countOf }: TabsProps<T>): VNode {
+export function Tabs<T>({ label, choices, value, onChoose, countOf }: TabsProps<T>) {
   return (
     <div class="tabs" role="group" aria-label={label}>
-      {choices.map(([choice, name]) => <button key={name} class="chip" aria-pressed={choice === value} onClick={() => onChoose(choice)}>{name} {countOf?.(choice)}</button>)}
+      {choices.map(([choice, name]) => (
+        <button key={name} class="chip" aria-pressed={choice === value} onClick={() => onChoose(choice)}>{name} {countOf?.(choice)}</button>
+      ))}
     </div>
   );
 }
@@ -29,7 +31,7 @@ export async function copy(text: string): Promise<boolean> {
 }
 
 /** Copies a string. The button says so for two seconds. */
-export function CopyButton({ text, label = 'Copy', look = 'say' }: { readonly text: string; readonly label?: string; readonly look?: string }): VNode {
+export function CopyButton({ text, label = 'Copy', look = 'text-btn' }: { text: string; label?: string; look?: string }) {
   const [result, setResult] = useState<string>();
   const report = (isCopied: boolean): void => {
     setResult(isCopied ? 'Copied' : 'Not allowed');
@@ -50,17 +52,21 @@ interface DialogProps {
 }
 
 /** A button, and the dialog that it opens. Escape and a click beside the dialog close it, too. */
-export function Dialog({ label, look = 'say', title, confirm, children }: DialogProps): VNode {
+export function Dialog({ label, look = 'text-btn', title, confirm, children }: DialogProps) {
   const [isOpen, setOpen] = useState(false);
+  const closeOnBackdrop = ({ target }: Event): unknown => target instanceof HTMLDialogElement && target.close();
   return (
     <>
       <button class={look} aria-haspopup="dialog" onClick={() => setOpen(true)}>{label}</button>
       {isOpen && (
-        <dialog ref={showModal} class="overlay" aria-label={title} onClose={() => setOpen(false)} onClick={(event) => event.target === event.currentTarget && closeDialog(event)}>
+        <dialog ref={showModal} class="overlay" aria-label={title} onClose={() => setOpen(false)} onClick={closeOnBackdrop}>
           <div class="box stack">
             <h2>{title}</h2>
             {children}
-            <div class="wrap">{confirm}<button class="btn" autofocus={confirm !== undefined} onClick={closeDialog}>{confirm === undefined ? 'Close' : 'Cancel'}</button></div>
+            <div class="wrap">
+              {confirm}
+              <button class="btn" autofocus={confirm !== undefined} onClick={closeDialog}>{confirm ? 'Cancel' : 'Close'}</button>
+            </div>
           </div>
         </dialog>
       )}

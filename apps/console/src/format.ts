@@ -1,37 +1,34 @@
-// Formats times, numbers and addresses. Times are in milliseconds since 1970.
-import { formatCount, formatDuration, type Turn, visibleText as visible } from '@aepkit/activity';
+// All formatting of the page: times, numbers and addresses. Times are in milliseconds since 1970.
+import { formatCallDuration, formatCost, formatCount, formatDuration, STATE_NAMES, visibleText as visible } from '@aepkit/activity';
 
-// `visible` escapes characters that could hide a part of a string. Use it for all text of agents.
-export { visible };
-
-/** Returns the duration of a call: `0.4 s`, `39 s`. */
-export function callLength(ms: number): string {
-  return ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
-}
+// The page shares these with the `aep` command. `visible` escapes characters that could hide a part of a string: use it for all text of agents.
+export { formatCallDuration, formatCost, formatCount, formatDuration, STATE_NAMES, visible };
 
 /** One minute in milliseconds. */
 export const MINUTE_MS = 60_000;
+/** One hour in milliseconds. */
+export const HOUR_MS = 3_600_000;
 /** One day in milliseconds. */
 export const DAY_MS = 86_400_000;
 
 /** Returns a time: `13:02` today, `Wed 13:02` this week, `3 Nov` before. */
-export function time(at: number, now: number): string {
-  if (isSameDay(at, now)) return clock(at);
-  return now - at < 6 * DAY_MS ? `${weekday(at)} ${clock(at)}` : date(at);
+export function formatTime(at: number, now: number): string {
+  if (isSameDay(at, now)) return formatClock(at);
+  return now - at < 6 * DAY_MS ? `${formatWeekday(at)} ${formatClock(at)}` : formatDate(at);
 }
 
 /** Returns the time of day: `13:02`. */
-export function clock(at: number): string {
+export function formatClock(at: number): string {
   return timeWithSeconds(at).slice(0, 5);
 }
 
 /** Returns a day of the week: `Wed`. It is English, as the page is. The first use of `Intl` would delay the page by 30 ms. */
-export function weekday(at: number): string {
+export function formatWeekday(at: number): string {
   return new Date(at).toDateString().slice(0, 3);
 }
 
 /** Returns a day: `3 Nov`. */
-export function date(at: number): string {
+export function formatDate(at: number): string {
   return `${new Date(at).getDate()} ${new Date(at).toDateString().slice(4, 7)}`;
 }
 
@@ -51,14 +48,8 @@ export function sentence(text: string): string {
 }
 
 /** Returns how many questions wait: `2 ask you`. */
-export function asking(count: number): string {
+export function askCount(count: number): string {
   return count === 1 ? '1 asks you' : `${count} ask you`;
-}
-
-/** Returns US dollars: `$1.20`, `< $0.01`, or a dash if the price is not known. */
-export function money(usd: number | null | undefined): string {
-  if (typeof usd !== 'number') return '–';
-  return usd > 0 && usd < 0.01 ? '< $0.01' : `$${usd.toLocaleString('en', { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`;
 }
 
 /** Returns a part of a whole: `93 %`, `0.4 %`. */
@@ -68,16 +59,20 @@ export function percent(part: number, whole: number): string {
 }
 
 /** Returns the calls of a turn: `12 calls, 3 failed`. */
-export function callCount({ calls, failedCalls }: Turn): string {
+export function callCount({ calls, failedCalls }: { calls: number; failedCalls: number }): string {
   return `${formatCount(calls, 'call')}${failedCalls === 0 ? '' : `, ${failedCalls} failed`}`;
 }
 
-/** Returns a path with a changed query. Null, undefined and an empty string remove a parameter. */
-export function withQuery(path: string, changes: Readonly<Record<string, string | number | null | undefined>>): string {
+/** New values for parameters of an address. Null, undefined and an empty string remove a parameter. */
+export type QueryChanges = Readonly<Record<string, string | number | null | undefined>>;
+
+/** Returns a path with a changed query. */
+export function withQuery(path: string, changes: QueryChanges): string {
+  // `URL` needs an origin, but only its query is used.
   const url = new URL(path, 'http://page/');
   for (const [name, value] of Object.entries(changes)) {
     if ((value ?? '') === '') url.searchParams.delete(name);
     else url.searchParams.set(name, String(value));
   }
-  return `${path.split('?', 1).join('')}${url.search}`;
+  return path.replace(/\?.*/, '') + url.search;
 }

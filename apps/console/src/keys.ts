@@ -58,9 +58,10 @@ function rowsIn(parent: ParentNode | null): HTMLElement[] {
 /** Moves the focus by one row. If no row has it, the chosen row gets it, or the first one in sight. */
 function moveFocus(step: 1 | -1): void {
   const rows = rowsIn(document);
-  const at = rows.findIndex((row) => row === document.activeElement);
-  const start = (): HTMLElement | undefined => rows.find((row) => row.ariaCurrent === 'true') ?? rows.find((row) => row.getBoundingClientRect().bottom > COVERED_PX);
-  const next = at < 0 ? start() : rows[clamp(at + step, 0, rows.length - 1)];
+  const focused = rows.findIndex((row) => row === document.activeElement);
+  const chosen = rows.find((row) => row.ariaCurrent === 'true');
+  const isInSight = (row: Element): boolean => row.getBoundingClientRect().bottom > COVERED_PX;
+  const next = focused < 0 ? (chosen ?? rows.find(isInSight)) : rows[clamp(focused + step, 0, rows.length - 1)];
   next?.focus({ preventScroll: true });
   next?.scrollIntoView({ block: 'nearest' });
 }

@@ -1,23 +1,25 @@
-// Sessions and questions as signals that stay up to date. One tab reads the collector's stream of changes, and forwards it to the other tabs.
+// Sessions and questions as signals. stream.ts keeps them up to date.
 import { computed, signal } from '@preact/signals';
 
-import { ApiError, get, type Question, type Session, type Sessions } from './api.js';
-import { hasKey } from './browser-key.js';
-import { visible } from './format.js';
-import type { KnownAgent } from './schemas/index.js';
-import { settings } from './settings.js';
-import { changes } from './stream.js';
+import { ApiError, get, type Question, type Session } from './api.js';
+import { formatTime, HOUR_MS, MINUTE_MS, visible, withQuery } from './format.js';
+import type { KnownAgent, SessionList } from './schemas/index.js';
 
 /** Whether the page is up to date. */
 export interface Connection {
   readonly live: boolean;
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
-  /** When the page tries again, by the clock of this machine. */
+  /** When the page tries again, by the clock of {@link now}. */
   readonly retryAt?: number;
 }
 
-/** Sessions by key. */
+/** Sessions that have changed, and the keys of those that were deleted. */
+export interface Update extends SessionList {
+  readonly deleted: readonly number[];
+}
+
+/** Sessions by key. A session that changes becomes a new object. */
 export const sessions = signal<ReadonlyMap<number, Session>>(new Map());
 /** Questions that wait for an answer, oldest first. */
 export const questions = signal<readonly Question[]>([]);
@@ -28,13 +30,13 @@ export const connection = signal<Connection>({ live: false, since: Date.now() })
 /** Agents that aepkit knows, by their ids. */
 export const agents = signal<ReadonlyMap<string, KnownAgent>>(new Map());
 /** Whether the sessions were loaded once. */
-export const loaded = signal(false);
+export const hasLoaded = signal(false);
 /** Time of the collector, in milliseconds since 1970. */
 export const now = signal(Date.now());
 /** {@link now} in whole minutes. Parts that show no seconds read this, so that an idle page draws little. */
-export const minute = computed(() => now.value - (now.value % 60_000));
-/** Revision of the latest change of each session, by its key. A view reloads its session when this number changes. */
-export const changed = signal<ReadonlyMap<number, number>>(new Map());
+export const minute = computed(() => now.value - (now.value % MINUTE_MS));
+/** Number of sessions that were deleted while the page was open. */
+export const deletions = signal(0);
 /** The collector has sessions that are older than those in {@link sessions}. */
 export const hasOlder = signal(false);
 /** Error response to the last request for sessions, for example while the collector upgrades its history. */
@@ -45,176 +47,111 @@ export const needsKey = computed(() => listError.value?.status === 401);
 export const isOutdated = signal(false);
 
 /** Sessions, pinned ones first, then the one that began last: a change of state never moves them. */
-export const ordered = computed(() => [...sessions.value.values()].sort((a, b) => Number(b.pinned) - Number(a.pinned) || b.startedAt - a.startedAt || b.key - a.key));
+export const ordered = computed(() => {
+  return [...sessions.value.values()].sort((a, b) => Number(b.pinned) - Number(a.pinned) || b.startedAt - a.startedAt || b.key - a.key);
+});
+
+/** Returns whether a session is in the main list of Now. The others are under "Earlier". */
+export function isRecent({ state, lastAt, pinned }: Session): boolean {
+  return pinned || state === 'asks-you' || state === 'working' || (state !== 'ended' && now.value - lastAt < HOUR_MS);
+}
 
 /** Returns the name of an agent for people. */
 export function agentName(agent: string): string {
   return agents.value.get(agent)?.title ?? visible(agent);
 }
 
-const MIN_RETRY_MS = 500;
-const MAX_RETRY_MS = 10_000;
-/** A hidden page closes the stream after this time, unless notifications are on. */
-const HIDDEN_MS = 60_000;
+/** Returns where a session comes from: `Codex since 13:02, gpt-5, on main`. */
+export function describeSession({ agent, startedAt, model, branch }: Session): string {
+  const parts = [`${agentName(agent)} since ${formatTime(startedAt, minute.value)}`, model, branch && `on ${branch}`];
+  return visible(parts.filter(Boolean).join(', '));
+}
+
 /** Sessions also change without an Event: they become quiet. So the page loads them this often, and right after the machine slept. */
 const REFRESH_MS = 60_000;
 const PAGE_SESSIONS = 200;
 
-/** Sent by the tab that reads the stream to the others. Browsers allow six connections to one address, and each tab needs some. */
-type Message = { readonly update: Sessions } | { readonly connection: Connection } | { readonly reload: true };
-
+/** Number of the latest change that the page has applied. */
+export let appliedRevision = 0;
 /** Time of the collector minus the time of this machine. */
 let clockOffsetMs = 0;
-/** Number of the latest change that the page has applied. */
-let revision = 0;
 let loadedAt = 0;
-let pages = 1;
+let wantedPages = 1;
+/** The updates that arrived during each load in flight. They can be newer than its answer. */
+const updatesDuringLoads = new Set<Update[]>();
+/** ETag of the script that runs. */
+let version: string | null | undefined;
 
-function syncClock(time: number): void {
-  clockOffsetMs = time - Date.now();
-  now.value = time;
+/** Advances {@link now}, and loads everything again if that is due. Call it each second. */
+export function tick(): void {
+  if (document.hidden) return;
+  now.value = Date.now() + clockOffsetMs;
+  if (connection.value.live && Date.now() - loadedAt > REFRESH_MS) loadAll().catch(() => undefined);
 }
-
-/** Keeps the signals of this module up to date while the page is open. */
-export function follow(): void {
-  setInterval(() => {
-    if (document.hidden) return;
-    now.value = Date.now() + clockOffsetMs;
-    if (connection.value.live && Date.now() - loadedAt > REFRESH_MS) void load().catch(() => undefined);
-  }, 1000);
-  // Tabs with and without a key see different content.
-  const name = `aepkit ${hasKey() ? 'key' : 'open'}`;
-  const channel = new BroadcastChannel(name);
-  let awake: AbortController | undefined;
-  channel.onmessage = ({ data }: MessageEvent<Message>) => {
-    if (awake === undefined) return;
-    if ('update' in data) void applyUpdate(data.update);
-    else if ('connection' in data) connection.value = data.connection;
-    else void load().catch(() => undefined);
-  };
-  const wake = (): void => {
-    if (awake !== undefined) return;
-    const { signal: stop } = (awake = new AbortController());
-    const first = load();
-    first.then(() => (connection.value = { live: true, since: Date.now() }), () => undefined);
-    const run = (): Promise<void> => readStream(stop, first, (message) => channel.postMessage(message));
-    // Only pages that are local or encrypted have locks.
-    if ('locks' in navigator) navigator.locks.request(name, { signal: stop }, run).catch(() => undefined);
-    else void run();
-  };
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const onVisibilityChange = (): void => {
-    clearTimeout(timer);
-    if (!document.hidden) wake();
-    else if (!settings.value.notify) {
-      timer = setTimeout(() => {
-        awake?.abort();
-        awake = undefined;
-      }, HIDDEN_MS);
-    }
-  };
-  document.addEventListener('visibilitychange', onVisibilityChange);
-  wake();
-  onVisibilityChange();
-}
-
-/** Reads the stream and passes it on, until `stop`. After a break it loads everything again, so the page shows the latest state. */
-async function readStream(stop: AbortSignal, first: Promise<void>, send: (message: Message) => void): Promise<void> {
-  const setConnection = (state: Connection): void => {
-    connection.value = state;
-    send({ connection: state });
-  };
-  const isStopped = (): boolean => stop.aborted;
-  for (let failures = 0; !isStopped(); failures += 1) {
-    try {
-      await (failures === 0 ? first : load());
-      if (failures > 0) send({ reload: true });
-      for await (const update of changes(revision, stop)) {
-        if (!connection.value.live || failures > 0) setConnection({ live: true, since: Date.now() });
-        failures = 0;
-        if (update === undefined) continue;
-        send({ update });
-        await applyUpdate(update);
-      }
-    } catch {
-      // Whatever went wrong, the next attempt shows the latest state.
-    }
-    if (isStopped()) return;
-    const pause = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** failures);
-    setConnection({ live: false, since: connection.value.live ? Date.now() : connection.value.since, retryAt: Date.now() + pause });
-    await new Promise((resolve) => setTimeout(resolve, pause));
-  }
-}
-
-/** Updates that arrived while a list was loading. The list can be older. */
-const missed = new Set<Sessions[]>();
 
 /** Adds older sessions to {@link sessions}. */
 export function loadOlder(): void {
-  pages += 1;
-  load().catch(() => undefined);
+  wantedPages += 1;
+  loadAll().catch(() => undefined);
 }
 
-async function loadSessions(): Promise<Sessions> {
-  const path = `sessions?limit=${PAGE_SESSIONS}`;
-  const first = await get<Sessions>(path).catch((error: unknown) => {
+/** Loads agents, sessions and questions. Rejects as {@link get} does. */
+export async function loadAll(): Promise<void> {
+  loadedAt = Date.now();
+  const updates: Update[] = [];
+  updatesDuringLoads.add(updates);
+  const loading = Promise.all([get<{ agents: KnownAgent[] }>('agents'), fetchSessions(wantedPages), loadQuestions()]);
+  const [known, list] = await loading.finally(() => updatesDuringLoads.delete(updates));
+  agents.value = new Map(known.agents.map((each) => [each.agent, each]));
+  listError.value = undefined;
+  hasOlder.value = list.next !== undefined;
+  setSessions(list, []);
+  hasLoaded.value = true;
+  for (const update of updates) if (update.revision > list.revision) await applyUpdate(update);
+  checkVersion().catch(() => undefined);
+}
+
+/** Returns several pages of sessions as one list. */
+async function fetchSessions(pages: number, before?: string): Promise<SessionList> {
+  const page = await get<SessionList>(withQuery('sessions', { limit: PAGE_SESSIONS, before })).catch((error: unknown) => {
     listError.value = error instanceof ApiError ? error : undefined;
     throw error;
   });
-  const all = [...first.sessions];
-  let last = first;
-  for (let page = 1; page < pages && last.next !== undefined; page += 1) {
-    last = await get<Sessions>(`${path}&before=${encodeURIComponent(last.next)}`);
-    all.push(...last.sessions);
-  }
-  listError.value = undefined;
-  hasOlder.value = last.next !== undefined;
-  return { ...first, sessions: all };
+  if (pages === 1 || page.next === undefined) return page;
+  const older = await fetchSessions(pages - 1, page.next);
+  return { ...page, sessions: [...page.sessions, ...older.sessions], next: older.next };
 }
 
-async function load(): Promise<void> {
-  loadedAt = Date.now();
-  const updates: Sessions[] = [];
-  missed.add(updates);
-  const [known, page] = await Promise.all([get<{ agents: KnownAgent[] }>('agents'), loadSessions(), loadQuestions()]).finally(() => missed.delete(updates));
-  agents.value = new Map(known.agents.map((each) => [each.agent, each]));
-  syncClock(page.now);
-  sessions.value = new Map(page.sessions.map((session) => [session.key, session]));
-  revision = page.revision;
-  // Views that show one session load it again.
-  changed.value = new Map(page.sessions.map(({ key }) => [key, page.revision]));
-  loaded.value = true;
-  for (const update of updates) if (update.revision > page.revision) await applyUpdate(update);
-  void checkVersion().catch(() => undefined);
+/** Applies an update, and loads the questions if it can concern them. Never rejects. */
+export async function applyUpdate(update: Update): Promise<void> {
+  for (const updates of updatesDuringLoads) updates.push(update);
+  const concernsQuestions = update.sessions.some(({ key, openRequests }) => openRequests > 0 || sessions.value.get(key)?.openRequests);
+  setSessions(update, [...sessions.value.values()], new Set(update.deleted));
+  deletions.value += update.deleted.length;
+  // Nobody may miss a question. If they cannot be loaded, the next tick loads everything.
+  if (concernsQuestions || update.deleted.length > 0) await loadQuestions().catch(() => (loadedAt = 0));
 }
 
-async function applyUpdate(update: Sessions): Promise<void> {
-  for (const updates of missed) updates.push(update);
-  syncClock(update.now);
-  revision = update.revision;
-  const deleted = new Set(update.deleted);
-  const before = sessions.value;
-  const asked = ({ key, openRequests }: Session): boolean => openRequests > 0 || (before.get(key)?.openRequests ?? 0) > 0;
-  sessions.value = new Map([...sessions.value, ...update.sessions.map((session) => [session.key, session] as const)].filter(([key]) => !deleted.has(key)));
-  changed.value = new Map([...changed.value, ...[...update.sessions.map(({ key }) => key), ...deleted].map((key) => [key, update.revision] as const)]);
-  // Nobody may miss a question. If they cannot be loaded, the page loads everything within a second.
-  if (deleted.size > 0 || update.sessions.some(asked)) await loadQuestions().catch(() => (loadedAt = 0));
+function setSessions(list: SessionList, known: readonly Session[], deleted = new Set<number>()): void {
+  clockOffsetMs = list.now - Date.now();
+  now.value = list.now;
+  appliedRevision = list.revision;
+  const all = [...known, ...list.sessions].filter(({ key }) => !deleted.has(key));
+  sessions.value = new Map(all.map((session) => [session.key, session]));
 }
 
-let questionLoads = 0;
-let shownLoad = 0;
+/** Loads of questions are numbered, because an older answer can arrive after a newer one. */
+const questionLoads = { started: 0, shown: 0 };
 
 async function loadQuestions(): Promise<void> {
-  const load = ++questionLoads;
-  const [waiting, past] = await Promise.all([get<{ requests: Question[] }>('requests'), get<{ requests: Question[] }>('requests?state=settled&limit=20')]);
-  // An older answer can arrive after a newer one.
-  if (load < shownLoad) return;
-  shownLoad = load;
+  const number = ++questionLoads.started;
+  const getQuestions = get<{ requests: Question[] }>;
+  const [waiting, past] = await Promise.all([getQuestions('requests'), getQuestions('requests?state=settled&limit=20')]);
+  if (number < questionLoads.shown) return;
+  questionLoads.shown = number;
   settled.value = past.requests;
   questions.value = waiting.requests;
 }
-
-let version: string | null | undefined;
 
 async function checkVersion(): Promise<void> {
   const { headers } = await fetch('/assets/main.mjs', { method: 'HEAD', cache: 'no-store' });

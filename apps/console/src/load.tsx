@@ -1,6 +1,6 @@
 // Preact hooks that load data from the collector, and run the work that a click starts.
-import type { VNode } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { coalesced, delay, systemTimers } from '@aepkit/envelope/internal';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 
 import { ApiError, errorText, get } from './api.js';
 import { connection } from './live.js';
@@ -15,68 +15,51 @@ export interface Loaded<T> {
 }
 
 /**
- * Loads a route, and again when `revision` changes or the collector is back. All changes during a request cause one further request.
- * A hidden page loads nothing.
+ * Runs a task, and again when `revision` changes. All changes during a run cause one further run. A hidden page waits until it is shown.
+ * Returns `rerun`, and a signal that aborts when `key` changes or the component is removed.
  *
- * @param path undefined loads nothing
- * @param pauseMs time between an answer and the next request
+ * @param key the subject of the task. With a new key, a new task starts immediately
+ * @param pauseMs time between two runs
  */
+export function useTask(key: unknown, revision: unknown, pauseMs: number, task: () => Promise<void>) {
+  const stop = useMemo(() => new AbortController(), [key]);
+  const runOnce = async (): Promise<void> => {
+    while (document.hidden) await new Promise((resolve) => document.addEventListener('visibilitychange', resolve, { once: true }));
+    if (!stop.signal.aborted) await task();
+    await delay(systemTimers, pauseMs);
+  };
+  const rerun = useMemo(() => coalesced(runOnce), [key]);
+  useEffect(() => () => stop.abort(), [key]);
+  useEffect(() => void rerun(), [key, revision]);
+  return { rerun, stop: stop.signal };
+}
+
+/** Loads a route as a task of {@link useTask}. After an error, it tries again when the collector is back. Without a path, it loads nothing. */
 export function useLoad<T>(path: string | undefined, revision?: unknown, pauseMs = 0): Loaded<T> {
   const [state, setState] = useState<Omit<Loaded<T>, 'reload'>>({});
-  const reload = useRef<() => Promise<void>>(undefined);
-  const { live } = connection.value;
-  useEffect(() => {
+  const { rerun, stop } = useTask(path, revision, pauseMs, async (): Promise<void> => {
     if (path === undefined) return;
-    const load = { isCurrent: true, isRunning: false, isDue: false };
-    reload.current = async () => {
-      load.isDue = true;
-      if (load.isRunning) return;
-      load.isRunning = true;
-      while (load.isDue && load.isCurrent && !document.hidden) {
-        load.isDue = false;
-        const result = await get<T>(path).then((data) => ({ data }), (error: unknown) => ({ error }));
-        setState((known) => (load.isCurrent ? { data: known.data, ...result } : known));
-        // The collector has waited for seconds before this response, so the next request does not come too soon.
-        if ('error' in result && result.error instanceof ApiError && result.error.code === 'catching-up') load.isDue = true;
-        await new Promise((resolve) => setTimeout(resolve, pauseMs));
-      }
-      load.isRunning = false;
-    };
-    const resume = (): void => {
-      if (load.isDue) void reload.current?.();
-    };
-    document.addEventListener('visibilitychange', resume);
-    return () => {
-      load.isCurrent = false;
-      document.removeEventListener('visibilitychange', resume);
-    };
-  }, [path]);
-  useEffect(() => void reload.current?.(), [path, revision]);
+    const result: typeof state = await get<T>(path).then((data) => ({ data }), (error: unknown) => ({ error }));
+    if (!stop.aborted) setState(({ data }) => ({ data, ...result }));
+    // The collector has waited for seconds before this response, so the next request does not come too soon.
+    if (result.error instanceof ApiError && result.error.code === 'catching-up') void rerun();
+  });
   useEffect(() => {
-    if (live && state.error !== undefined) void reload.current?.();
-  }, [live]);
-  return { ...state, reload: async () => reload.current?.() };
+    if (connection.value.live && state.error !== undefined) void rerun();
+  }, [connection.value.live]);
+  return { ...state, reload: rerun };
 }
 
 /** Says why something could not be loaded, and offers to try again. */
-export function LoadError({ error, reload }: { readonly error?: unknown; readonly reload: () => unknown }): VNode | null {
+export function LoadError({ error, reload }: { error?: unknown; reload: () => unknown }) {
   if (error === undefined) return null;
-  return <p class="nothing" role="alert">{errorText(error)} <button class="say" onClick={() => void reload()}>Try again</button></p>;
+  return <p class="nothing" role="alert">{errorText(error)} <button class="text-btn" onClick={() => void reload()}>Try again</button></p>;
 }
 
-/** Work that a click starts. */
-export interface Action {
-  /** Starts the work, unless the last one still runs. */
-  readonly run: (work: () => Promise<unknown>) => void;
-  readonly isBusy: boolean;
-  /** Says why the last work failed. */
-  readonly alert: VNode | undefined;
-}
-
-/** Returns an {@link Action}. */
-export function useAction(): Action {
+/** For work that a click starts. `run` starts it, unless the last work still runs. `alert` is a paragraph that says why it failed. */
+export function useAction() {
   const [{ isBusy = false, error }, setState] = useState<{ readonly isBusy?: boolean; readonly error?: string }>({});
-  const run: Action['run'] = (work) => {
+  const run = (work: () => Promise<unknown>): void => {
     if (isBusy) return;
     setState({ isBusy: true });
     work().then(() => setState({}), (thrown: unknown) => setState({ error: errorText(thrown) }));
@@ -89,5 +72,6 @@ const COSTS_RELOAD_MS = 5000;
 /** Returns costs in US dollars, by the key of a session or the number of a turn. The collector estimates them at list prices. */
 export function useCosts(by: 'session' | 'turn', query: string | undefined, revision: unknown): ReadonlyMap<number | undefined, number> {
   const { data } = useLoad<UsageReport>(query && `usage?by=${by}&${query}&limit=1000`, revision, COSTS_RELOAD_MS);
-  return new Map(data?.rows.flatMap(({ key, turn, cost: { usd } }) => (usd === null ? [] : [[by === 'turn' ? turn : Number(key), usd] as const])));
+  const priced = data?.rows.filter(({ cost }) => cost.usd !== null);
+  return new Map(priced?.map(({ key, turn, cost }) => [by === 'turn' ? turn : Number(key), cost.usd ?? 0]));
 }

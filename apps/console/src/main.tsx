@@ -1,13 +1,13 @@
 // Starts the page, and chooses the view for its address.
 import { effect } from '@preact/signals';
-import { render, type VNode } from 'preact';
+import { render } from 'preact';
 
 import { keyLoaded } from './browser-key.js';
 import { copy } from './controls.js';
 import { Find } from './find/find.js';
-import { Header } from './header.js';
+import { Header, Notices } from './header.js';
 import { listenToKeys } from './keys.js';
-import { follow, loaded, needsKey, ordered } from './live.js';
+import { hasLoaded, needsKey, ordered } from './live.js';
 import { announceQuestions } from './notify.js';
 import { Now } from './now.js';
 import { Drawer, focusOldest, isDrawerOpen } from './requests.js';
@@ -15,14 +15,11 @@ import { address, followLinks, go, goBack } from './route.js';
 import { SessionPage } from './session/session.js';
 import { applySettings } from './settings.js';
 import { Setup } from './setup/setup.js';
+import { followChanges } from './stream.js';
 import { Trends } from './trends/trends.js';
 
-function App(): VNode {
-  const { pathname } = address.value;
-  return <><Header />{pathname !== '/' && <Drawer />}<View path={pathname} /></>;
-}
-
-function View({ path }: { readonly path: string }): VNode {
+function View() {
+  const path = address.value.pathname;
   if (needsKey.value) return <main><p>This browser needs a key. Open the address that <code>npx --no aep console</code> prints.</p></main>;
   const session = /^\/s\/(\d+)$/.exec(path)?.[1];
   if (session !== undefined) return <SessionPage key={session} id={Number(session)} />;
@@ -53,8 +50,8 @@ listenToKeys({
 announceQuestions();
 // Without any session, the page opens set-up. It stays open when the first session arrives.
 effect(() => {
-  if (loaded.value && ordered.value.length === 0 && address.peek().pathname === '/') go('/setup', { replace: true });
+  if (hasLoaded.value && ordered.value.length === 0 && address.peek().pathname === '/') go('/setup', { replace: true });
 });
-render(<App />, document.body);
+render(<><Header /><Notices /><Drawer /><View /></>, document.body);
 await keyLoaded;
-follow();
+followChanges();

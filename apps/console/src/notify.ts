@@ -1,8 +1,9 @@
+// Draws attention to questions: in the tab, to screen readers, and with notifications of the browser.
 import { effect, signal } from '@preact/signals';
 
 import type { Question } from './api.js';
-import { asking, visible } from './format.js';
-import { loaded, questions } from './live.js';
+import { askCount, visible } from './format.js';
+import { hasLoaded, questions } from './live.js';
 import { go } from './route.js';
 import { settings } from './settings.js';
 
@@ -21,17 +22,18 @@ export function announceQuestions(): void {
   effect(() => {
     const waiting = questions.value;
     const { length } = waiting;
-    document.title = length === 0 ? 'aepkit' : `${asking(length)} · aepkit`;
-    document.querySelector('link[rel=icon]')?.setAttribute('href', length === 0 ? '/assets/icon.svg' : `/assets/icon-${Math.min(MAX_ICON, length)}.svg`);
-    if (!loaded.value) return;
-    const before = known;
+    document.title = length === 0 ? 'aepkit' : `${askCount(length)} · aepkit`;
+    const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
+    document.querySelector('link[rel=icon]')?.setAttribute('href', `/assets/${icon}.svg`);
+    if (!hasLoaded.value) return;
+    // Questions that waited before the page was opened are not news.
+    const added = waiting.filter(({ event }) => known !== undefined && !known.has(event));
     known = new Set(waiting.map(({ event }) => event));
-    const added = before === undefined ? [] : waiting.filter(({ event }) => !before.has(event));
     const [first] = added;
     if (first === undefined) return;
     if (Date.now() - spokenAt >= MIN_SPEECH_MS) {
       spokenAt = Date.now();
-      spoken.value = added.length === 1 ? `${first.name} asks you` : asking(length);
+      spoken.value = added.length === 1 ? `${first.name} asks you` : askCount(length);
     }
     if (settings.peek().notify && !document.hasFocus()) for (const question of added) notify(question);
   });

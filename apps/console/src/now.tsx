@@ -1,41 +1,38 @@
-// The view "Now". Each session is a row (strip.tsx) with a chart of its last hour (ribbon.tsx).
-import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
-import { signal, useSignal } from '@preact/signals';
-import type { VNode } from 'preact';
-import { useEffect } from 'preact/hooks';
+// The view "Now". Each recent session has a row from strip.tsx.
+import { after, systemTimers } from '@aepkit/envelope/internal';
+import { signal } from '@preact/signals';
+import { useEffect, useState } from 'preact/hooks';
 
-import type { Session } from './api.js';
+import { send, type Session } from './api.js';
+import { hasKey } from './browser-key.js';
 import { Tabs } from './controls.js';
-import { clock, isSameDay, money, time, visible } from './format.js';
-import { agentName, hasOlder, loaded, loadOlder, now, ordered, settled } from './live.js';
-import { useCosts } from './load.js';
-import { AllRequests, answerWord } from './requests.js';
-import { useHour } from './ribbon.js';
-import { seen, SinceYouLooked } from './since.js';
-import { Strip } from './strip.js';
+import { formatClock, formatCost, formatCount, formatDuration, formatTime, HOUR_MS, isSameDay, STATE_NAMES, visible } from './format.js';
+import { agentName, hasLoaded, hasOlder, isRecent, loadOlder, now, ordered, sessions, settled } from './live.js';
+import { useAction, useCosts, useLoad } from './load.js';
+import { AllRequests, answerWord, questionKey } from './requests.js';
+import type { Seen } from './schemas/index.js';
+import { seen, Strip, useHour } from './strip.js';
 
-/** Sessions without an Event for this long are listed under "Earlier", unless they work, ask or are pinned. */
-const RECENT_MS = 3_600_000;
 const TAB_STATES = ['asks-you', 'working', 'your-turn', 'failed'] as const;
 const TABS = [[undefined, 'All'], ...TAB_STATES.map((state) => [state, STATE_NAMES[state]] as const)] as const;
 /** Number of sessions under "Earlier" until a person asks for more. */
 const FIRST_EARLIER = 8;
 /** Number of sessions in the first paint, enough to fill a tall window. The others follow immediately after it. */
 const FIRST_STRIPS = 24;
+const MAX_ANSWERED = 8;
+const NEWS_RELOAD_MS = 5000;
 
 const filter = signal<Session['state'] | undefined>(undefined);
 const hasPainted = signal(false);
 
 /** Who needs you, who works, and what is new. */
-export function Now(): VNode {
+export function Now() {
   const recent = ordered.value.filter(isRecent);
-  const earlier = ordered.value.filter((session) => !isRecent(session)).sort((a, b) => b.lastAt - a.lastAt);
   const inState = (wanted: Session['state'] | undefined): Session[] => recent.filter(({ state }) => wanted === undefined || state === wanted);
-  const shown = inState(filter.value);
+  const shown = inState(filter.value).slice(0, hasPainted.value ? Infinity : FIRST_STRIPS);
+  const emptyText = filter.value === undefined ? 'No agent was active in the last hour.' : `No session is "${STATE_NAMES[filter.value]}" now.`;
   useHour();
-  useEffect(() => {
-    if (loaded.value) hasPainted.value = true;
-  }, [loaded.value]);
+  useEffect(() => void (hasPainted.value = hasLoaded.value), [hasLoaded.value]);
   return (
     <main class="now stack">
       <aside class="asks" aria-label="Questions">
@@ -48,88 +45,108 @@ export function Now(): VNode {
           <Tabs label="Show" choices={TABS} value={filter.value} onChoose={(state) => (filter.value = state)} countOf={(state) => inState(state).length} />
           <Axis />
         </div>
-        {loaded.value ? <ol class="list">{(hasPainted.value ? shown : shown.slice(0, FIRST_STRIPS)).map((session) => <Strip key={session.key} session={session} />)}</ol> : <Loading />}
-        {shown.length === 0 && loaded.value && <p class="nothing">{filter.value === undefined ? 'No agent was active in the last hour.' : `No session is "${STATE_NAMES[filter.value]}" now.`}</p>}
-        {(earlier.length > 0 || hasOlder.value) && <Earlier sessions={earlier} />}
+        {hasLoaded.value ? <ol class="list">{shown.map((session) => <Strip key={session.key} session={session} />)}</ol> : <Loading />}
+        {shown.length === 0 && hasLoaded.value && <p class="nothing">{emptyText}</p>}
+        <Earlier />
       </section>
     </main>
+  );
+}
+
+/** News since you looked. The line is always there, so that nothing below it moves. */
+function SinceYouLooked() {
+  const { run, alert } = useAction();
+  const { data } = useLoad<Seen>('seen', sessions.value, NEWS_RELOAD_MS);
+  useEffect(() => void (seen.value = data ?? seen.value), [data]);
+  if (seen.value === undefined) return <div class="since" />;
+  const { seenAt, finished, failed, waitedMs } = seen.value;
+  const news = [];
+  if (finished > 0) news.push(`${formatCount(finished, 'turn')} finished${failed === 0 ? '' : `, ${failed} failed`}.`);
+  if (waitedMs >= 1000) news.push(`Agents waited ${formatDuration(waitedMs)} for you.`);
+  const markSeen = async (): Promise<void> => {
+    const marked = await send<Pick<Seen, 'seenAt'>>('PUT', 'seen', { at: now.value });
+    seen.value = { ...marked, finished: 0, failed: 0, waitedMs: 0 };
+  };
+  return (
+    <div class="since wrap apart">
+      <h1>Since you looked at {formatTime(seenAt, now.value)}</h1>
+      <p>{news.join(' ') || 'Nothing new.'}</p>
+      {news.length > 0 && hasKey() && <button class="text-btn" onClick={() => run(markSeen)}>Mark as seen</button>}
+      {alert}
+    </div>
   );
 }
 
 const LOADING_MS = 300;
 
 /** Placeholders for sessions. The word "Loading" appears only after a while. */
-function Loading(): VNode {
-  const isLong = useSignal(false);
-  useEffect(() => {
-    const timer = setTimeout(() => (isLong.value = true), LOADING_MS);
-    return () => clearTimeout(timer);
-  }, []);
-  return <div class="list" role="status">{[1, 2, 3, 4].map((strip) => <div key={strip} class="strip sheet cells">{strip === 1 && isLong.value && <span class="quiet">Loading</span>}</div>)}</div>;
+function Loading() {
+  const [text, setText] = useState('');
+  useEffect(() => after(systemTimers, LOADING_MS, () => setText('Loading')), []);
+  return <div class="list" role="status">{[text, '', '', ''].map((each) => <div class="strip sheet cells quiet">{each}</div>)}</div>;
 }
 
-/** Times of the ribbons below it. */
-function Axis(): VNode {
-  const looked = 1 - (now.value - (seen.value?.seenAt ?? 0)) / RECENT_MS;
+/** Times of the ribbons below it. The label "you looked" has room only in the middle. */
+function Axis() {
+  const looked = 1 - (now.value - (seen.value?.seenAt ?? 0)) / HOUR_MS;
   return (
-    <span class="axis line push wide" aria-hidden="true">
-      <span>{clock(now.value - RECENT_MS)}</span>
+    <span class="axis line push desktop" aria-hidden="true">
+      <span>{formatClock(now.value - HOUR_MS)}</span>
       {looked > 0.3 && looked < 0.7 && <span class="looked" style={{ left: `${looked * 100}%` }}>you looked</span>}
       <span class="push">now</span>
     </span>
   );
 }
 
-function isRecent({ state, lastAt, pinned }: Session): boolean {
-  return pinned || state === 'asks-you' || state === 'working' || (state !== 'ended' && now.value - lastAt < RECENT_MS);
-}
-
-function Earlier({ sessions }: { readonly sessions: readonly Session[] }): VNode {
-  const isOpen = useSignal(false);
-  const shown = isOpen.value ? sessions : sessions.slice(0, FIRST_EARLIER);
+function Earlier() {
+  const [isOpen, setOpen] = useState(false);
+  const earlier = ordered.value.filter((session) => !isRecent(session)).sort((a, b) => b.lastAt - a.lastAt);
+  const shown = isOpen ? earlier : earlier.slice(0, FIRST_EARLIER);
+  const showsAll = shown.length === earlier.length;
   const oldest = Math.min(...shown.map(({ startedAt }) => startedAt));
   const costs = useCosts('session', shown.length === 0 ? undefined : `since=${oldest}`, shown[0]?.lastAt);
   const showOlder = (): void => {
-    isOpen.value = true;
+    setOpen(true);
     loadOlder();
   };
+  if (earlier.length === 0 && !hasOlder.value) return null;
   return (
     <section class="log earlier" aria-labelledby="earlier">
       <header class="line">
         <h2 id="earlier">Earlier</h2>
-        {shown.length < sessions.length && <button class="say push" onClick={() => (isOpen.value = true)}>{hasOlder.value ? 'Show more' : `All ${sessions.length}`}</button>}
+        {!showsAll && <button class="text-btn push" onClick={() => setOpen(true)}>{hasOlder.value ? 'Show more' : `All ${earlier.length}`}</button>}
       </header>
       <ul>
         {shown.map(({ key, lastAt, name, turn, turns, calls, agent, startedAt }) => (
           <li key={key}>
             <a data-row class="cells" href={`/s/${key}`}>
-              <span class="quiet">{time(lastAt, now.value)}</span>
-              <span class="cut wide">{visible(name)}</span>
+              <span class="quiet">{formatTime(lastAt, now.value)}</span>
+              <span class="cut desktop">{visible(name)}</span>
               <h3 class="cut">{visible(turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`)}</h3>
-              <div class="line wide">
+              <div class="line desktop">
                 <span class="quiet cut">{agentName(agent)}</span>
                 <span class="num push">{formatDuration(lastAt - startedAt)}</span>
-                <span class="num price">{costs.has(key) && money(costs.get(key))}</span>
+                <span class="num price">{costs.has(key) && formatCost(costs.get(key))}</span>
               </div>
             </a>
           </li>
         ))}
       </ul>
-      {hasOlder.value && shown.length === sessions.length && <button class="more" onClick={showOlder}>Show older ones</button>}
+      {hasOlder.value && showsAll && <button class="more" onClick={showOlder}>Show older ones</button>}
     </section>
   );
 }
 
-function Answered(): VNode | null {
-  const today = settled.value.filter(({ askedAt, settledAt, outcome }) => outcome === 'answered' && isSameDay(settledAt ?? askedAt, now.value)).slice(0, 8);
+function Answered() {
+  const today = settled.value.filter(({ askedAt, settledAt, outcome }) => outcome === 'answered' && isSameDay(settledAt ?? askedAt, now.value));
   if (today.length === 0) return null;
   return (
-    <section class="log answered wide" aria-labelledby="answered">
+    <section class="log answered desktop" aria-labelledby="answered">
       <header class="line"><h2 id="answered">Answered today</h2></header>
       <ul>
-        {today.map((question) => (
-          <li key={`${question.session} ${question.event}`} class="cells">
-            <time>{clock(question.settledAt ?? question.askedAt)}</time>
+        {today.slice(0, MAX_ANSWERED).map((question) => (
+          <li key={questionKey(question)} class="cells">
+            <time>{formatClock(question.settledAt ?? question.askedAt)}</time>
             <span>{answerWord(question)}</span>
             <span class="cut">{visible(question.name)}</span>
             <span class="mono cut">{visible(question.text ?? question.tool ?? '')}</span>

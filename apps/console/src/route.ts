@@ -1,9 +1,19 @@
-import { signal } from '@preact/signals';
+// The address of the page. It says which view is shown, and what is chosen in it.
+import { computed, signal } from '@preact/signals';
 
-import { withQuery } from './format.js';
+import type { Call } from './api.js';
+import { type QueryChanges, withQuery } from './format.js';
 
 /** Address of the page: path and conditions. Links and the browser's buttons change it. */
 export const address = signal(new URL(location.href));
+
+/** Number of the call whose details are open. */
+export const chosenCall = computed(() => Number(address.value.searchParams.get('call')) || undefined);
+
+/** Returns the address of a call, in the view of its session. */
+export function callAddress({ session, turn, number }: Call): string {
+  return withQuery(`/s/${session}`, { turn, call: number });
+}
 
 /** Marks an entry in the history of the browser that follows another view of this page. */
 const HAS_BACK = 'has-back';
@@ -24,11 +34,11 @@ export function goBack(): void {
 }
 
 /** Changes parameters in the address of the view. Null removes one. */
-export function setQuery(changes: Parameters<typeof withQuery>[1], { replace = false } = {}): void {
+export function setQuery(changes: QueryChanges, { replace = false } = {}): void {
   go(withQuery(location.pathname + location.search, changes), { replace });
 }
 
-/** Lets links and the browser's buttons change {@link address}. */
+/** Lets links and the browser's buttons change {@link address}. A link with `data-replace` adds no step for the back button. */
 export function followLinks(): void {
   addEventListener('popstate', () => (address.value = new URL(location.href)));
   addEventListener('click', (event) => {

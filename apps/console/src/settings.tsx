@@ -1,5 +1,6 @@
+// Settings that this browser stores, and their dialog.
+import { ignoreErrors } from '@aepkit/envelope/internal';
 import { effect, signal } from '@preact/signals';
-import type { VNode } from 'preact';
 
 import { closeDialog, Dialog, Tabs } from './controls.js';
 
@@ -20,11 +21,8 @@ const DEFAULTS: Settings = { theme: 'system', density: 'comfortable', keys: true
 export const settings = signal<Settings>(readSettings());
 
 function readSettings(): Settings {
-  try {
-    return { ...DEFAULTS, ...(JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Settings>) };
-  } catch {
-    return DEFAULTS;
-  }
+  const stored = ignoreErrors(() => JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Settings>);
+  return { ...DEFAULTS, ...stored };
 }
 
 /** Applies settings now and when they change, also in another tab. */
@@ -61,21 +59,28 @@ const KEYS: readonly (readonly [keys: readonly string[], does: string])[] = [
 ];
 
 /** Settings of this browser, and all keys. */
-export function SettingsDialog(): VNode | null {
-  const { theme, density, keys, notify } = settings.value;
+export function SettingsDialog() {
+  const { keys, notify } = settings.value;
   const mayNotify = 'Notification' in globalThis && Notification.permission !== 'denied';
   const toggleNotify = async (): Promise<void> => change({ notify: !notify && (await Notification.requestPermission()) === 'granted' });
   return (
-    <Dialog label={<>?<span class="sr">Settings and keys</span></>} look="help square" title="Settings of this browser">
-      <div class="setting cells">Colours<Tabs label="Colours" choices={THEMES} value={theme} onChoose={(value) => change({ theme: value })} /></div>
-      <div class="setting cells">Rows<Tabs label="Rows" choices={DENSITIES} value={density} onChoose={(value) => change({ density: value })} /></div>
-      <label class="line"><input type="checkbox" checked={notify} disabled={!mayNotify} onChange={() => void toggleNotify()} />Notify me when an agent asks</label>
+    <Dialog label={<>?<span class="sr-only">Settings and keys</span></>} look="help square" title="Settings of this browser">
+      <Choice name="theme" label="Colours" choices={THEMES} />
+      <Choice name="density" label="Rows" choices={DENSITIES} />
+      <label class="line">
+        <input type="checkbox" checked={notify} disabled={!mayNotify} onChange={() => void toggleNotify()} />Notify me when an agent asks
+      </label>
       {!mayNotify && <p class="note">Your browser does not allow notifications of this page.</p>}
       <label class="line"><input type="checkbox" checked={keys} onChange={() => change({ keys: !keys })} />Single keys</label>
       <dl class="well list">
-        {KEYS.map(([names, does]) => <div key={does} class="setting cells"><dt class="line">{names.map((name) => <kbd key={name}>{name}</kbd>)}</dt><dd>{does}</dd></div>)}
+        {KEYS.map(([names, does]) => <div class="setting cells"><dt class="line">{names.map((name) => <kbd>{name}</kbd>)}</dt><dd>{does}</dd></div>)}
       </dl>
       <p><a href="/setup" onClick={closeDialog}>Connect agents, and choose what to keep</a></p>
     </Dialog>
   );
+}
+
+function Choice({ name, label, choices }: { name: keyof Settings; label: string; choices: typeof THEMES | typeof DENSITIES }) {
+  const tabs = <Tabs label={label} choices={choices} value={settings.value[name]} onChoose={(value) => change({ [name]: value })} />;
+  return <div class="setting cells">{label}{tabs}</div>;
 }

@@ -1,13 +1,88 @@
-import { request, type Sessions } from './api.js';
+// Reads the collector's stream of changes. Browsers allow six connections to one address, so one tab reads it and tells the other tabs.
+import { delay, systemTimers } from '@aepkit/envelope/internal';
 
-/** The collector sends a sign of life every 15 seconds. */
+import { request } from './api.js';
+import { hasKey } from './browser-key.js';
+import { appliedRevision, applyUpdate, connection, type Connection, loadAll, now, tick, type Update } from './live.js';
+import { settings } from './settings.js';
+
+const MIN_RETRY_MS = 500;
+const MAX_RETRY_MS = 10_000;
+/** A hidden page closes the stream after this time, unless notifications are on. */
+const HIDDEN_MS = 60_000;
+/** After this silence the stream counts as broken. The collector sends a sign of life every 15 seconds. */
 const SILENCE_MS = 40_000;
 
-/** Reads the stream of changes after a revision. Yields undefined when it opens, and for each sign of life. */
-export async function* changes(after: number, stop: AbortSignal): AsyncGenerator<Sessions | undefined, void> {
+/** Sent by the tab that reads the stream to the others. */
+type Message = { readonly update: Update } | { readonly connection: Connection } | { readonly reload: true };
+
+/** Keeps the signals of live.ts up to date while the page is open. */
+export function followChanges(): void {
+  setInterval(tick, 1000);
+  // Tabs with and without a key see different content.
+  const tabs = new BroadcastChannel(`aepkit ${hasKey() ? 'key' : 'open'}`);
+  let stream = connect(tabs);
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const onVisibilityChange = (): void => {
+    clearTimeout(timer);
+    if (!document.hidden && stream.signal.aborted) stream = connect(tabs);
+    if (document.hidden && !settings.value.notify) timer = setTimeout(() => stream.abort(), HIDDEN_MS);
+  };
+  document.addEventListener('visibilitychange', onVisibilityChange);
+  onVisibilityChange();
+}
+
+/** Listens to the tab that reads the stream, and takes over if there is none. Abort the result to disconnect. */
+function connect(tabs: BroadcastChannel): AbortController {
+  const stop = new AbortController();
+  tabs.addEventListener('message', ({ data }) => void receive(data as Message), { signal: stop.signal });
+  const firstLoad = loadAll();
+  firstLoad.then(() => (connection.value = { live: true, since: Date.now() }), () => undefined);
+  const read = (): Promise<void> => readForAllTabs(tabs, firstLoad, stop.signal);
+  // Only pages that are local or encrypted have locks.
+  if ('locks' in navigator) navigator.locks.request(tabs.name, { signal: stop.signal }, read).catch(() => undefined);
+  else void read();
+  return stop;
+}
+
+async function receive(message: Message): Promise<void> {
+  if ('reload' in message) await loadAll().catch(() => undefined);
+  else if ('update' in message) await applyUpdate(message.update);
+  else connection.value = message.connection;
+}
+
+/** Reads the stream until `stop`. After a break, all tabs load everything again. */
+async function readForAllTabs(tabs: BroadcastChannel, firstLoad: Promise<void>, stop: AbortSignal): Promise<void> {
+  const broadcast = (message: Message): Promise<void> => {
+    tabs.postMessage(message);
+    return receive(message);
+  };
+  for (let failures = 0; ; failures += 1) {
+    try {
+      await (failures === 0 ? firstLoad : loadAll());
+      if (failures > 0) tabs.postMessage({ reload: true });
+      for await (const block of streamBlocks(stop)) {
+        if (!connection.value.live || failures > 0) await broadcast({ connection: { live: true, since: Date.now() } });
+        failures = 0;
+        // A dot in the pattern would stop at U+2028, which JSON does not escape.
+        const data = /\ndata: ([^\n]*)/.exec(block)?.[1];
+        if (data !== undefined) await broadcast({ update: JSON.parse(data) as Update });
+      }
+    } catch {
+      // Whatever went wrong, the next attempt shows the latest state.
+    }
+    if (stop.aborted) return;
+    const pauseMs = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** failures);
+    const since = connection.value.live ? Date.now() : connection.value.since;
+    await broadcast({ connection: { live: false, since, retryAt: now.value + pauseMs } });
+    if (!(await delay(systemTimers, pauseMs, stop))) return;
+  }
+}
+
+/** Yields the blocks of the Server-Sent Events. A block is an update or a sign of life. The first sign comes immediately. */
+async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
   const silence = new AbortController();
-  const response = await request(`changes?after=${after}`, { signal: AbortSignal.any([stop, silence.signal]) });
-  yield undefined;
+  const response = await request(`changes?after=${appliedRevision}`, { signal: AbortSignal.any([stop, silence.signal]) });
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   try {
@@ -17,10 +92,7 @@ export async function* changes(after: number, stop: AbortSignal): AsyncGenerator
       if (done) return;
       const blocks = (rest + value).split('\n\n');
       rest = blocks.pop() ?? '';
-      for (const block of blocks) {
-        const data = /^data: (.*)$/m.exec(block)?.[1];
-        yield data === undefined ? undefined : (JSON.parse(data) as Sessions);
-      }
+      yield* blocks;
     }
   } finally {
     silence.abort();

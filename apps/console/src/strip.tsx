@@ -1,30 +1,41 @@
-// A strip is the row of one session in a list.
-import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
+// A strip is the row of one session in a list. It ends with a ribbon: a small chart of the last hour.
+import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
+import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
-import { callCount, MINUTE_MS, visible } from './format.js';
-import { Icon } from './icons.js';
-import { agentName, now } from './live.js';
-import { Ribbon } from './ribbon.js';
-import { seen } from './since.js';
+import { bars, block, clamp, crosses, Icon, STEP } from './drawing.js';
+import { callCount, formatCount, formatDuration, MINUTE_MS, STATE_NAMES, visible } from './format.js';
+import { agentName, now, sessions } from './live.js';
+import { useLoad } from './load.js';
+import type { Hour, Seen } from './schemas/index.js';
 
 /** After this time without an Event, a working session shows "no sign". It may still run one long call. */
 const SILENT_MS = 300_000;
 /** If the same call took at least this long before, the row says so. */
 const LONG_CALL_MS = 10_000;
+const RIBBON_RELOAD_MS = 15_000;
+const RIBBON_WIDTH = 60 * STEP;
+const BAR_HEIGHT = 18;
+/** A bar needs at least this many calls for the full height, so that a calm session looks calm. */
+const FULL_BAR_CALLS = 6;
+
+/** When a person last looked, and the news since. The collector stores the time, so it is the same in every browser. */
+export const seen = signal<Seen | undefined>(undefined);
+const hour = signal<Hour>({ from: Date.now(), minutes: {} });
 
 /** One session in the list: state, name, what it does, and the last hour. Each field always has the same place. */
-export function Strip({ session }: { readonly session: Session }): VNode {
+export function Strip({ session }: { session: Session }) {
   const { key, state, since, name, agent, turn, pinned, seenAt } = session;
-  const isSilent = state === 'working' && now.value - session.lastAt > SILENT_MS;
+  const silentMs = now.value - session.lastAt;
+  const isSilent = state === 'working' && silentMs > SILENT_MS;
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);
   return (
     <li>
       <a data-row class={`strip sheet cells is-${state}${isNew ? ' new' : ''}`} href={`/s/${key}`}>
         <div class="state">
           <p class="line"><Icon shape={state} /><span>{STATE_NAMES[state]}</span></p>
-          <small class="wide">{isSilent ? `no sign ${formatDuration(Math.floor((now.value - session.lastAt) / MINUTE_MS) * MINUTE_MS)}` : formatDuration(now.value - since)}</small>
+          <small class="desktop">{isSilent ? `no sign ${formatDuration(silentMs - (silentMs % MINUTE_MS))}` : formatDuration(now.value - since)}</small>
         </div>
         <div class="name">
           <h3 class="line">{pinned && <Icon shape="pin" label="Pinned" />}<span class="cut">{visible(name)}</span></h3>
@@ -49,13 +60,13 @@ function doingOf({ state, asks, doing, turn, lastAt, inferred }: Session): VNode
   if (state === 'asks-you' && asks !== null) return asks.tool === null ? visible(asks.text ?? '') : callOf(asks.tool, asks.text);
   if (state === 'working' && doing !== null) {
     const age = doing.text === null && `for ${formatDuration(now.value - doing.startedAt)}`;
-    const usualMs = doing.usualMs ?? 0;
-    return <>{callOf(doing.tool, doing.text)}<span class="note">{age}{usualMs >= LONG_CALL_MS && ` · last time ${formatDuration(usualMs)}`}</span></>;
+    const lastTime = doing.usualMs !== null && doing.usualMs >= LONG_CALL_MS && ` · last time ${formatDuration(doing.usualMs)}`;
+    return <>{callOf(doing.tool, doing.text)}<span class="note">{age}{lastTime}</span></>;
   }
   if (state === 'quiet' && inferred) return `No sign for ${formatDuration(now.value - lastAt)}. The end was not reported.`;
   if (turn === null) return '';
-  const last = state === 'failed' ? turn.error : turn.answer;
-  if (last !== null) return visible(last);
+  const result = state === 'failed' ? turn.error : turn.answer;
+  if (result !== null) return visible(result);
   if (turn.calls === 0) return 'No call yet';
   // Without a prompt, the first line has the number of calls.
   return turn.prompt === null && turn.failedCalls === 0 ? 'No call failed' : callCount(turn);
@@ -63,4 +74,36 @@ function doingOf({ state, asks, doing, turn, lastAt, inferred }: Session): VNode
 
 function callOf(tool: string, text: string | null): VNode {
   return <code><span class="quiet">{visible(tool)}</span> {visible(text ?? '')}</code>;
+}
+
+/** Loads the last hour for the ribbons of a view: after the sessions, and again while they change. */
+export function useHour(): void {
+  const { data } = useLoad<Hour>(sessions.value.size === 0 ? undefined : 'hour', sessions.value, RIBBON_RELOAD_MS);
+  useEffect(() => void (hour.value = data ?? hour.value), [data]);
+}
+
+/** The last hour of a session: calls as bars, failures as crosses below the line, waiting as a block. Bars that you have seen are grey. */
+function Ribbon({ session }: { session: Session }) {
+  const { from, minutes } = hour.value;
+  const buckets = minutes[session.key] ?? [];
+  const { state, since, lastAt, doing } = session;
+  const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...buckets.map(([, calls]) => calls));
+  const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
+  const untilNow = (time: number, height: number): string => block(minuteOf(time) * STEP, RIBBON_WIDTH - 1, height);
+  const seenMinute = minuteOf(seen.value?.seenAt ?? 0);
+  const failures = crosses(state === 'failed' ? [...buckets, [minuteOf(since), 0, 1]] : buckets);
+  const calls = buckets.reduce((total, [, each]) => total + each, 0);
+  const label = `Last hour: ${formatCount(calls, 'call')}${failures === '' ? '' : ', with failures'}${state === 'asks-you' ? ', waits for you' : ''}`;
+  return (
+    <svg class="ribbon desktop" viewBox={`0 -26 ${RIBBON_WIDTH} 36`} role="img" aria-label={label}>
+      <path class="base" d={`M0 .5h${RIBBON_WIDTH}`} />
+      {seenMinute > 0 && <path class="base" d={`M${seenMinute * STEP - 0.5} 0v-22`} />}
+      <path data-tone="grey" d={bars(buckets.filter(([step]) => step < seenMinute), scale)} />
+      <path data-tone="dark" d={bars(buckets.filter(([step]) => step >= seenMinute), scale)} />
+      {state === 'working' && now.value - lastAt < MINUTE_MS && <path data-tone="live" d={untilNow(now.value, 10)} />}
+      {state === 'working' && doing !== null && <path data-tone="live" d={untilNow(doing.startedAt, 5)} />}
+      {state === 'asks-you' && <path data-tone="asks" d={untilNow(since, 9)} />}
+      <path class="crosses" d={failures} />
+    </svg>
+  );
 }

@@ -9,9 +9,11 @@ export const CONDITIONS = ['time', 'since', 'until', 'session', 'agent', 'place'
 export type Condition = (typeof CONDITIONS)[number];
 
 /** Where words were found, in words for people. */
-export const PLACES: Readonly<Record<TextPlace, string>> = { prompt: 'Prompt', command: 'Command', path: 'File', output: 'Result', answer: 'Answer', error: 'Error', question: 'Question' };
+export const PLACES: Readonly<Record<TextPlace, string>> = {
+  prompt: 'Prompt', command: 'Command', path: 'File', output: 'Result', answer: 'Answer', error: 'Error', question: 'Question',
+};
 
-/** How calls and turns ended. The keys are values of `outcome`. */
+/** How calls and turns ended. The keys are values of `outcome`. Where calls and turns use different words, a key has both. */
 export const ENDS: Readonly<Record<string, string>> = {
   'completed,finished': 'well',
   failed: 'failed',

@@ -1,56 +1,70 @@
-import { formatCount } from '@aepkit/activity';
-import { useSignal } from '@preact/signals';
-import type { VNode } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+// The view "Find". It calls a hit a "place".
+import { after, systemTimers } from '@aepkit/envelope/internal';
+import { computed, type Signal, useSignal } from '@preact/signals';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { CopyButton } from '../controls.js';
-import { time, visible } from '../format.js';
-import { Icon } from '../icons.js';
+import { Icon } from '../drawing.js';
+import { formatCount, formatTime, visible } from '../format.js';
 import { useKeys, useListener } from '../keys.js';
 import { agents, now, sessions } from '../live.js';
 import { LoadError, useAction } from '../load.js';
 import { address, setQuery } from '../route.js';
 import { commandOf, type Condition, CONDITIONS, ENDS, PLACES, TIMES } from './conditions.js';
-import { Facets } from './facets.js';
-import { Histogram } from './histogram.js';
-import { byTurn, HitGroup, turnKey } from './hits.js';
+import { Facets, Histogram } from './counts.js';
+import { HitList } from './hits.js';
 import { type Counts, type Found, saveHits, useSearch } from './search.js';
 
 /** The search starts after this pause in typing. */
 const TYPING_MS = 250;
 
 /** Finds words and calls in all sessions. The address has all conditions, so it can be kept and shared. */
-export function Find(): VNode {
+export function Find() {
   const { search, searchParams } = address.value;
-  const follow = useSignal(false);
-  const { found, more, countMore, retry } = useSearch(search, follow.value);
+  const isFollowing = useSignal(false);
+  const { found, loadOlder, countOlder, retry } = useSearch(search, isFollowing.value && sessions.value);
   const hasMore = found?.next !== undefined;
   const counts = found?.counts?.hits === 0 ? undefined : found?.counts;
-  const saving = useAction();
   return (
     <main class="find stack">
       <Conditions named={counts?.sessions ?? {}} />
       <section class="hits stack" aria-label="Found" aria-busy={found?.search !== search}>
-        <div class="wrap apart">
-          <h1>{found === undefined ? 'Searching …' : headingOf(found)}</h1>
-          {found?.counts?.from !== undefined && <span class="quiet">since {time(found.counts.from, now.value)} <button class="say" onClick={countMore}>Count further back</button></span>}
-          <button class="say push" aria-pressed={follow.value} onClick={() => (follow.value = !follow.value)}>{follow.value ? 'Following new ones' : 'Follow new ones'}</button>
-          {searchParams.has('text') && <CopyButton text={commandOf(search, found?.sessions.get(Number(searchParams.get('session')))?.session)} label="Copy as command" />}
-          {counts !== undefined && <button class="say" onClick={() => saving.run(() => saveHits(search))}>{saving.isBusy ? 'Saving …' : 'Save'}</button>}
-        </div>
-        {saving.alert}
+        <Summary found={found} isFollowing={isFollowing} onCountOlder={countOlder} />
         <LoadError error={found?.error} reload={retry} />
-        {counts !== undefined && <Histogram counts={counts} />}
-        {found !== undefined && byTurn(found.hits).map(([key, hits]) => (
-          <HitGroup key={key} hits={hits} session={found.sessions.get(hits[0]?.session ?? -1)} count={found.counts?.by.turn[turnKey(hits[0]?.session, hits[0]?.turn?.number)]} />
-        ))}
-        {hasMore && <button class="btn" onClick={more}>Show older ones</button>}
+        {counts && <Histogram counts={counts} />}
+        {found && <HitList found={found} />}
+        {hasMore && <button class="btn" onClick={loadOlder}>Show older ones</button>}
         {found?.hits.length === 0 && !hasMore && found.error === undefined && (
-          <p class="quiet">Nothing fits. Words can be parts of others, and capitals do not matter. {searchParams.size > 1 && <a href="/find">Remove all conditions</a>}</p>
+          <p class="quiet">
+            Nothing fits. Words can be parts of others, and capitals do not matter. {searchParams.size > 1 && <a href="/find">Remove all conditions</a>}
+          </p>
         )}
       </section>
-      {counts !== undefined && <Facets counts={counts} />}
+      {counts && <Facets counts={counts} />}
     </main>
+  );
+}
+
+/** The number of hits, and the buttons that work on all of them. */
+function Summary({ found, isFollowing, onCountOlder }: { found: Found | undefined; isFollowing: Signal<boolean>; onCountOlder: () => void }) {
+  const { search, searchParams } = address.value;
+  const { run, isBusy, alert } = useAction();
+  const { hits = 0, from } = found?.counts ?? {};
+  const sessionId = found?.sessions.find(({ key }) => String(key) === searchParams.get('session'))?.session;
+  const countButton = <button class="text-btn" onClick={onCountOlder}>Count further back</button>;
+  return (
+    <>
+      <div class="wrap apart">
+        <h1>{found === undefined ? 'Searching …' : headingOf(found)}</h1>
+        {from !== undefined && <span class="quiet">since {formatTime(from, now.value)} {countButton}</span>}
+        <button class="text-btn push" aria-pressed={isFollowing.value} onClick={() => (isFollowing.value = !isFollowing.value)}>
+          {isFollowing.value ? 'Following new ones' : 'Follow new ones'}
+        </button>
+        {searchParams.has('text') && <CopyButton text={commandOf(search, sessionId)} label="Copy as command" />}
+        {hits > 0 && <button class="text-btn" onClick={() => run(() => saveHits(search))}>{isBusy ? 'Saving …' : 'Save'}</button>}
+      </div>
+      {alert}
+    </>
   );
 }
 
@@ -62,32 +76,21 @@ function headingOf({ counts, hits, error }: Found): string {
 }
 
 /** The search field and the chosen conditions. `named` has the names of the sessions that were found. */
-function Conditions({ named }: { readonly named: Counts['sessions'] }): VNode {
+function Conditions({ named }: { named: Counts['sessions'] }) {
   const { searchParams } = address.value;
-  const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
-  const input = useRef<HTMLInputElement>(null);
-  const text = searchParams.get('text') ?? '';
-  useEffect(() => {
-    // While you type, the address follows the input, not the other way round.
-    if (input.current !== null && document.activeElement !== input.current) input.current.value = text;
-  }, [text]);
-  useEffect(() => () => clearTimeout(timer.current), []);
-  const applySoon = (): void => {
-    clearTimeout(timer.current);
-    timer.current = setTimeout(() => setQuery({ text: input.current?.value.trim() }, { replace: true }), TYPING_MS);
-  };
   const labelOf = (name: Condition, value: string): string => {
     if (name === 'session') return sessions.value.get(Number(value))?.name ?? named[value]?.name ?? value;
-    if ((name === 'since' || name === 'until') && /^\d{1,14}$/.test(value)) return time(Number(value), now.value);
-    return new Map(menuConditions().find((group) => group.name === name)?.choices).get(value) ?? value;
+    if ((name === 'since' || name === 'until') && /^\d{1,14}$/.test(value)) return formatTime(Number(value), now.value);
+    return new Map(menu.value.find((group) => group.name === name)?.choices).get(value) ?? value;
   };
   return (
     <div class="query sheet wrap" role="search">
       <Icon shape="find" />
-      <input id="words" aria-label="Words" ref={input} defaultValue={text} autoComplete="off" spellcheck={false} placeholder="Prompt, command, file, error" onInput={applySoon} />
+      <WordsInput text={searchParams.get('text') ?? ''} />
       {CONDITIONS.filter((name) => searchParams.has(name)).map((name) => (
         <button key={name} class="condition chip" onClick={() => setQuery({ [name]: null })}>
-          <span class="sr">Remove</span> {name === 'outcome' ? 'ended' : name} <b class="cut">{visible(labelOf(name, searchParams.get(name) ?? ''))}</b><Icon shape="close" />
+          <span class="sr-only">Remove</span> {name === 'outcome' ? 'ended' : name}
+          <b class="cut">{visible(labelOf(name, searchParams.get(name) ?? ''))}</b><Icon shape="close" />
         </button>
       ))}
       <AddCondition />
@@ -95,17 +98,32 @@ function Conditions({ named }: { readonly named: Counts['sessions'] }): VNode {
   );
 }
 
-/** Returns the conditions that the menu offers. A choice is a value and its label. */
-function menuConditions(): readonly { readonly name: Condition; readonly title: string; readonly choices: readonly (readonly [string, string])[] }[] {
-  return [
-    { name: 'time', title: 'Time', choices: Object.entries(TIMES) },
-    { name: 'agent', title: 'Agent', choices: [...agents.value].map(([id, { title }]) => [id, title]) },
-    { name: 'place', title: 'Found in', choices: Object.entries(PLACES) },
-    { name: 'outcome', title: 'How it ended', choices: Object.entries(ENDS) },
-  ];
+/** The search field. While you type, the address follows the field. Otherwise the field follows the address. */
+function WordsInput({ text }: { text: string }) {
+  const [typed, setTyped] = useState(text);
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    if (document.activeElement !== input.current) setTyped(text);
+  }, [text]);
+  const apply = (): void => setQuery({ text: typed.trim() }, { replace: true });
+  useLayoutEffect(() => (typed === text ? undefined : after(systemTimers, TYPING_MS, apply)), [typed]);
+  return (
+    <input
+      id="words" aria-label="Words" placeholder="Prompt, command, file, error" autoComplete="off" spellcheck={false}
+      ref={input} value={typed} onInput={(event) => setTyped(event.currentTarget.value)}
+    />
+  );
 }
 
-function AddCondition(): VNode {
+/** The conditions that the menu offers. A choice is a value and its label. */
+const menu = computed((): { name: Condition; title: string; choices: [string, string][] }[] => [
+  { name: 'time', title: 'Time', choices: Object.entries(TIMES) },
+  { name: 'agent', title: 'Agent', choices: [...agents.value].map(([id, { title }]) => [id, title]) },
+  { name: 'place', title: 'Found in', choices: Object.entries(PLACES) },
+  { name: 'outcome', title: 'How it ended', choices: Object.entries(ENDS) },
+]);
+
+function AddCondition() {
   const [isOpen, setOpen] = useState(false);
   const opener = useRef<HTMLButtonElement>(null);
   const close = (): void => {
@@ -113,17 +131,17 @@ function AddCondition(): VNode {
     opener.current?.focus();
   };
   useKeys({ Escape: isOpen ? close : undefined });
-  useListener('pointerdown', ({ target }) => (target as Element).closest('.menu') ?? setOpen(false));
+  useListener('pointerdown', ({ target }) => (target as Element).closest('.menu') === null && setOpen(false));
   const add = (name: Condition, value: string): void => {
     setQuery(name === 'time' ? { time: value, since: null, until: null } : { [name]: value });
     close();
   };
   return (
     <div class="menu">
-      <button ref={opener} class="say" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>Add a condition</button>
+      <button ref={opener} class="text-btn" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>Add a condition</button>
       {isOpen && (
         <div class="overlay box wrap">
-          {menuConditions().map(({ name, title, choices }) => (
+          {menu.value.map(({ name, title, choices }) => (
             <section key={name} class="list">
               <h2 class="note">{title}</h2>
               {choices.map(([value, label]) => <button key={value} class="link" onClick={() => add(name, value)}>{label}</button>)}

@@ -1,97 +1,85 @@
 // The results of the view "Find". A hit is an Event that matches the search.
-import { formatCount } from '@aepkit/activity';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { Session } from '../api.js';
-import { callLength, time, timeWithSeconds, visible, withQuery } from '../format.js';
-import { Icon } from '../icons.js';
+import { Icon } from '../drawing.js';
+import { formatCallDuration, formatCount, formatTime, timeWithSeconds, visible, withQuery } from '../format.js';
 import { now, questions } from '../live.js';
 import type { Hit } from '../schemas/index.js';
 import { ENDS, PLACES } from './conditions.js';
+import type { Found } from './search.js';
 
 /** Rows of one turn that show before a click. */
 const FIRST_HITS = 4;
+const CODE_PLACES = new Set(['command', 'path', 'output', 'error']);
 
-interface GroupProps {
-  readonly hits: readonly Hit[];
-  readonly session: Session | undefined;
-  /** Number of hits in this turn, if it was counted. */
-  readonly count: number | undefined;
-}
-
-/** Returns hits by turn, the turn with the latest hit first. */
-export function byTurn(hits: readonly Hit[]): (readonly [key: string, hits: readonly Hit[]])[] {
+/** Hits by turn, the turn with the latest hit first. */
+export function HitList({ found }: { found: Found }) {
   // The search sorts by hour, and by arrival within it.
-  const latestFirst = [...hits].sort((a, b) => b.time - a.time);
-  return [...Map.groupBy(latestFirst, ({ session, turn }) => turnKey(session, turn?.number))];
+  const latestFirst = found.hits.toSorted((a, b) => b.time - a.time);
+  // The counts of the collector have the same keys.
+  const byTurn = Map.groupBy(latestFirst, ({ session, turn }) => `${session ?? ''} ${turn?.number ?? ''}`);
+  return [...byTurn].map(([key, hits]) => <HitGroup key={key} hits={hits} sessions={found.sessions} count={found.counts?.by.turn[key] ?? 0} />);
 }
 
-/** Returns the key of a turn in the counts. */
-export function turnKey(session: number | undefined, turn: number | undefined): string {
-  return `${session ?? ''} ${turn ?? ''}`;
-}
-
-/** Hits of one turn. */
-export function HitGroup({ hits, session, count }: GroupProps): VNode {
-  const [open, setOpen] = useState(false);
-  const [first] = hits;
-  const prompt = hits.find(({ place }) => place === 'prompt');
-  const shown = open ? hits : hits.slice(0, FIRST_HITS);
+/** Hits of one turn. `count` includes those that are not loaded. */
+function HitGroup({ hits, sessions, count }: { hits: readonly Hit[]; sessions: Found['sessions']; count: number }) {
+  const [isOpen, setOpen] = useState(false);
+  const [{ session, turn, time: latestAt }] = hits as [Hit];
+  const title = turn === undefined ? 'Outside of turns' : (turn.prompt ?? `Turn ${turn.number}`);
+  const hitInPrompt = hits.find(({ place }) => place === 'prompt');
+  const shown = isOpen ? hits : hits.slice(0, FIRST_HITS);
   return (
     <section class="hit-group sheet">
       <header class="line">
-        <h2 class="cut">{visible(session?.name ?? 'No session')}</h2>
-        <a class="link quiet cut" href={first === undefined ? '/find' : addressOf(first, false)}>{prompt === undefined ? visible(first?.turn?.prompt ?? turnName(first)) : <Marked hit={prompt} />}</a>
-        <small class="push wide">{formatCount(Math.max(count ?? 0, hits.length), 'place')}</small>
-        <time class="num wide">{time(first?.time ?? 0, now.value)}</time>
+        <h2 class="cut">{visible(sessions.find(({ key }) => key === session)?.name ?? 'No session')}</h2>
+        <a class="link quiet cut" href={addressOf({ session, turn })}>{hitInPrompt ? <Marked hit={hitInPrompt} /> : visible(title)}</a>
+        <small class="push desktop">{formatCount(Math.max(count, hits.length), 'place')}</small>
+        <time class="num desktop">{formatTime(latestAt, now.value)}</time>
       </header>
-      <ul>{shown.map((hit) => <li key={`${hit.event} ${hit.place ?? ''}`}><Row hit={hit} /></li>)}</ul>
+      <ul>{shown.map((hit) => <li key={`${hit.event} ${hit.place ?? ''}`}><HitRow hit={hit} /></li>)}</ul>
       {hits.length > shown.length && <button class="more" onClick={() => setOpen(true)}>{hits.length - shown.length} more here</button>}
     </section>
   );
 }
 
-function turnName(hit: Hit | undefined): string {
-  return hit?.turn === undefined ? 'Outside of turns' : `Turn ${hit.turn.number}`;
+function addressOf({ session, turn, call }: Partial<Hit>): string {
+  return session === undefined ? '/find' : withQuery(`/s/${session}`, { turn: turn?.number, call: call?.number });
 }
 
-function addressOf({ session, turn, call }: Hit, withCall = true): string {
-  return session === undefined ? '/find' : withQuery(`/s/${session}`, { turn: turn?.number, call: withCall ? call?.number : undefined });
-}
-
-function Row({ hit }: { readonly hit: Hit }): VNode {
-  const { time: at, place, call, turn } = hit;
-  const isQuestion = hit.type === 'attention.requested';
-  // A search without words has no text of its own.
-  const text = isQuestion ? 'The agent asked you' : call === undefined ? turn?.prompt : call.text;
-  const isCode = place === undefined ? call !== undefined : place === 'command' || place === 'path' || place === 'output' || place === 'error';
+function HitRow({ hit }: { hit: Hit }) {
+  const { label, text, isCode } = contentOf(hit);
   return (
     <a class="hit cells" data-row href={addressOf(hit)}>
-      <time class="wide">{timeWithSeconds(at)}</time>
-      <small class="cut">{place === undefined ? visible(call?.tool ?? (isQuestion ? PLACES.question : PLACES.prompt)) : PLACES[place]}</small>
-      <span class={`cut${isCode ? ' mono' : ''}`}>{hit.text === undefined ? visible(text ?? '') : <Marked hit={hit} />}</span>
-      <small class="wide">{endingOf(hit)}</small>
+      <time class="desktop">{timeWithSeconds(hit.time)}</time>
+      <small class="cut">{label}</small>
+      <span class={isCode ? 'cut mono' : 'cut'}>{text}</span>
+      <small class="desktop">{endingOf(hit)}</small>
     </a>
   );
+}
+
+/** Returns the words that were found. In a search without words, returns the question, the call or the prompt. */
+function contentOf(hit: Hit) {
+  if (hit.place !== undefined) return { label: PLACES[hit.place], text: <Marked hit={hit} />, isCode: CODE_PLACES.has(hit.place) };
+  if (hit.type === 'attention.requested') return { label: PLACES.question, text: 'The agent asked you' };
+  if (hit.call !== undefined) return { label: visible(hit.call.tool), text: visible(hit.call.text ?? ''), isCode: true };
+  return { label: PLACES.prompt, text: visible(hit.turn?.prompt ?? '') };
 }
 
 /** Returns how the call of a hit ended. Hits in its output or error leave that out, so that it appears once. */
 function endingOf({ place, event, call }: Hit): VNode | string {
   if (questions.value.some((question) => question.event === event)) return <span class="line ask"><Icon shape="asks-you" />waits</span>;
   if (call === undefined || place === 'output' || place === 'error') return '';
-  if (call.outcome === 'failed') return <span class="line fail"><Icon shape="failed" />{call.timesSeen > 1 ? `attempt ${call.timesSeen} failed` : 'failed'}</span>;
+  if (call.outcome === 'failed') return <span class="line fail"><Icon shape="failed" />{call.timesSeen > 1 && `attempt ${call.timesSeen} `}failed</span>;
   if (call.outcome === 'running') return <span class="line"><Icon shape="working" />runs</span>;
-  return ENDS[call.outcome] ?? (call.ms === null ? '' : callLength(call.ms));
+  return ENDS[call.outcome] ?? (call.ms === null ? '' : formatCallDuration(call.ms));
 }
 
 /** The text around the words that were found, with these marked. */
-function Marked({ hit: { text = '', matches = [] } }: { readonly hit: Hit }): VNode {
-  let end = 0;
-  const parts = matches.map(([start, next]) => {
-    const before = text.slice(end, start);
-    end = next;
-    return <>{visible(before)}<mark>{visible(text.slice(start, next))}</mark></>;
-  });
-  return <>{parts}{visible(text.slice(end))}</>;
+function Marked({ hit: { text = '', matches = [] } }: { hit: Hit }) {
+  // Between these cuts, every second part is a match.
+  const cuts = [0, ...matches.flat()];
+  const parts = cuts.map((start, index) => visible(text.slice(start, cuts[index + 1])));
+  return parts.map((part, index) => (index % 2 === 1 ? <mark>{part}</mark> : part));
 }

@@ -1,11 +1,11 @@
 // Loads, counts and saves the hits of a search.
-import { formatCount } from '@aepkit/activity';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 
-import { ApiError, get, type Session } from '../api.js';
-import { withQuery } from '../format.js';
-import { changed, now } from '../live.js';
-import type { Hit, HitCounts, Hits } from '../schemas/index.js';
+import { ApiError, get } from '../api.js';
+import { formatCount, type QueryChanges, withQuery } from '../format.js';
+import { now } from '../live.js';
+import { useTask } from '../load.js';
+import type { HitCounts, Hits } from '../schemas/index.js';
 import { apiQuery } from './conditions.js';
 
 /** Counts of hits by value. */
@@ -16,76 +16,46 @@ export interface Counts extends HitCounts {
   readonly by: Readonly<Record<'session' | 'agent' | 'tool' | 'outcome' | 'place' | 'turn' | 'time', Tally>>;
 }
 
-/** Results of a search, as far as they are loaded. */
-export interface Found {
+/** Results of a search, as far as they are loaded. `next` is the cursor for older hits. */
+export interface Found extends Pick<Hits, 'hits' | 'sessions' | 'next'> {
   /** Query that these results belong to. While a new search loads, it is still the previous one. */
   readonly search: string;
-  readonly hits: readonly Hit[];
-  readonly sessions: ReadonlyMap<number, Session>;
-  /** Cursor for the next page. Undefined after the last one. */
-  readonly next: number | undefined;
-  readonly counts: Counts | undefined;
-  readonly error: unknown;
+  readonly counts?: Counts;
+  readonly error?: unknown;
 }
 
 const PAGE_HITS = 100;
 const MAX_SAVED = 20_000;
 /** Answers of the collector that are added up before the page asks whether to continue. */
 const COUNT_ANSWERS = 10;
+/** Minimum time between two runs of the same search. */
 const FOLLOW_MS = 2000;
-const NOTHING: Found = { search: '', hits: [], sessions: new Map(), next: undefined, counts: undefined, error: undefined };
+const NOTHING: Found = { search: '', hits: [], sessions: [] };
 
-/** Finds what the address asks for. `more` loads the next page, `countMore` counts further back. */
-export function useSearch(search: string, follow: boolean): { readonly found: Found | undefined; readonly more: () => void; readonly countMore: () => void; readonly retry: () => void } {
+/** Runs the search for the query of an address, and again when `revision` changes. `found` is undefined until the first answer. */
+export function useSearch(search: string, revision: unknown) {
   const [found, setFound] = useState<Found>();
-  const [attempt, setAttempt] = useState(0);
-  const current = useRef('');
-
-  const load = async (before?: number): Promise<void> => {
-    const page = await fetchPage<Hits>('find', search, { limit: PAGE_HITS, before });
-    if (current.current !== search) return;
-    setFound((known = NOTHING) => {
-      const sessions = new Map([...known.sessions, ...page.sessions.map((session) => [session.key, session] as const)]);
-      // Following new ones, the numbers stay until they are counted again.
-      const counts = known.search === search ? known.counts : undefined;
-      return { search, counts, hits: before === undefined ? page.hits : [...known.hits, ...page.hits], sessions, next: page.next, error: undefined };
-    });
+  const { rerun, stop } = useTask(search, revision, FOLLOW_MS, (): Promise<void> => loadHits().then(() => count()).catch(showError));
+  const update = (changes: Partial<Found>): void => {
+    if (!stop.aborted) setFound((known) => ({ ...(known?.search === search ? known : NOTHING), search, ...changes }));
   };
-  const count = async (from?: Counts): Promise<void> => {
-    let counts = from;
-    for (let answers = 0; answers < COUNT_ANSWERS && (counts === undefined || counts.next !== undefined); answers += 1) {
-      const answer = await fetchPage<Counts>('find/counts', search, { before: counts?.next });
-      if (current.current !== search) return;
-      counts = counts === undefined ? answer : addCounts(counts, answer);
-      const sum = counts;
-      setFound((known = NOTHING) => ({ ...known, counts: sum }));
-    }
+  const showError = (error: unknown): void => update({ error });
+  const loadHits = async (known = NOTHING): Promise<void> => {
+    const page = await fetchPage<Hits>('find', search, { limit: PAGE_HITS, before: known.next });
+    update({ hits: [...known.hits, ...page.hits], sessions: [...page.sessions, ...known.sessions], next: page.next, error: undefined });
   };
-  const failed = (error: unknown): void => {
-    if (current.current === search) setFound((known) => ({ ...(known?.search === search ? known : NOTHING), search, error }));
+  const count = async (known?: Counts, answersLeft = COUNT_ANSWERS): Promise<void> => {
+    if (stop.aborted || answersLeft === 0) return;
+    const answer = await fetchPage<Counts>('find/counts', search, { before: known?.next });
+    const counts = known === undefined ? answer : addCounts(known, answer);
+    update({ counts });
+    if (counts.next !== undefined) await count(counts, answersLeft - 1);
   };
-
-  useEffect(() => {
-    current.current = search;
-    load().then(() => count()).catch(failed);
-    return () => (current.current = '');
-  }, [search, attempt]);
-  useEffect(() => {
-    if (!follow) return;
-    let seen = changed.peek();
-    const timer = setInterval(() => {
-      if (seen === changed.peek() || document.hidden) return;
-      seen = changed.peek();
-      load().then(() => count()).catch(failed);
-    }, FOLLOW_MS);
-    return () => clearInterval(timer);
-  }, [search, follow]);
-  return {
-    found,
-    more: () => void load(found?.next).catch(failed),
-    countMore: () => void count(found?.counts).catch(failed),
-    retry: () => setAttempt(attempt + 1),
-  };
+  // The results of the previous search are still shown while this one loads. They must not be continued.
+  const current = found?.search === search ? found : NOTHING;
+  const loadOlder = (): void => void loadHits(current).catch(showError);
+  const countOlder = (): void => void count(current.counts).catch(showError);
+  return { found, loadOlder, countOlder, retry: rerun };
 }
 
 function addCounts(sum: Counts, answer: Counts): Counts {
@@ -101,7 +71,7 @@ function addTallies(a: Tally, b: Tally): Tally {
   return Object.fromEntries(sum);
 }
 
-function fetchPage<T>(route: string, search: string, page: { readonly limit?: number; readonly before: number | undefined }): Promise<T> {
+function fetchPage<T>(route: string, search: string, page: QueryChanges): Promise<T> {
   return get<T>(withQuery(`${route}?${apiQuery(search, now.peek()).toString()}`, page));
 }
 
@@ -117,5 +87,6 @@ export async function saveHits(search: string): Promise<void> {
   const href = URL.createObjectURL(new Blob(lines, { type: 'application/x-ndjson' }));
   Object.assign(document.createElement('a'), { href, download: 'found.jsonl' }).click();
   URL.revokeObjectURL(href);
-  if (before !== undefined) throw new ApiError(413, 'too-many', `the file has only the latest ${formatCount(lines.length, 'place')}. Narrow the time to save older ones`);
+  if (before === undefined) return;
+  throw new ApiError(413, 'too-many', `the file has only the latest ${formatCount(lines.length, 'place')}. Narrow the time to save older ones`);
 }

@@ -6,6 +6,6 @@ export { AGENT_SETUP, BROWSERS, CHOSEN, IMPORT_PROGRESS, KNOWN_AGENT, SETUP, TRA
 export { HOUR, SEEN, TOOLS, USAGE_GROUPS, USAGE_REPORT, WAITS } from './trends.js';
 
 export type { ObjectOf, Optional, Schema, TypeOf } from './builders.js';
-export type { Hit, HitCounts, Hits, Session, SessionDetails, SessionList, Timeline, TurnRow, TurnRows } from './sessions.js';
+export type { Call, Hit, HitCounts, Hits, Session, SessionDetails, SessionList, Timeline, Turn, TurnRow, TurnRows } from './sessions.js';
 export type { AgentSetup, Browsers, Chosen, FoundTranscripts, ImportProgress, KnownAgent, SetupState, Transcripts, UplinkState } from './setup.js';
 export type { Hour, Seen, Tools, UsageReport, UsageRow, UsageSums, Waits } from './trends.js';

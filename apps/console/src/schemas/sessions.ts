@@ -11,6 +11,8 @@ const turn = {
 };
 /** One prompt, and all that the agent did until it stopped. */
 export const TURN = object({ ...turn, session: number });
+/** Value of {@link TURN}. */
+export type Turn = TypeOf<typeof TURN>;
 
 /** One use of a tool. */
 export const CALL = object({
@@ -19,6 +21,8 @@ export const CALL = object({
   exitCode: numberOrNull, linesAdded: numberOrNull, linesRemoved: numberOrNull,
   inputDigest: stringOrNull, resultDigest: stringOrNull, sameInputAs: numberOrNull, timesSeen: number, startEvent: stringOrNull, endEvent: stringOrNull,
 });
+/** Value of {@link CALL}. */
+export type Call = TypeOf<typeof CALL>;
 
 const request = {
   session: number, number, turn: numberOrNull, event: string, kind: string, tool: stringOrNull, text: stringOrNull, respondVia: oneOf('control', 'terminal'),
@@ -33,16 +37,18 @@ export const QUESTION = object({ ...request, agent: optional(string), name: opti
 
 /** Tokens that a turn used with one model. */
 export const USAGE = object({
-  ...TOKENS, session: number, number, turn: numberOrNull, run: stringOrNull, time: number, model: stringOrNull, requests: numberOrNull, cacheWrite1hTokens: number,
-  cost: numberOrNull, currency: stringOrNull,
+  ...TOKENS, session: number, number, turn: numberOrNull, run: stringOrNull, time: number, model: stringOrNull,
+  requests: numberOrNull, cacheWrite1hTokens: number, cost: numberOrNull, currency: stringOrNull,
 });
 
 /** A session. `key` is its number in this collector. Up to `seenAt`, a person has seen what it did. */
 export const SESSION = object({
-  ...TOKENS, key: number, source: string, session: string, agent: string, name: string, folder: stringOrNull, branch: stringOrNull, model: stringOrNull, pinned: boolean, seenAt: number,
+  ...TOKENS, key: number, source: string, session: string, agent: string, name: string,
+  folder: stringOrNull, branch: stringOrNull, model: stringOrNull, pinned: boolean, seenAt: number,
   state: oneOf('ended', 'asks-you', 'working', 'failed', 'quiet', 'your-turn'), since: number, inferred: boolean, startedAt: number, lastAt: number,
-  turn: orNull(object(turn)), doing: orNull(object({ tool: string, text: stringOrNull, startedAt: number, usualMs: numberOrNull })), asks: orNull(object({ tool: stringOrNull, text: stringOrNull })),
-  openRequests: number, turns: number, calls: number, failedCalls: number, toolMs: number, waitedMs: number,
+  turn: orNull(object(turn)), doing: orNull(object({ tool: string, text: stringOrNull, startedAt: number, usualMs: numberOrNull })),
+  asks: orNull(object({ tool: stringOrNull, text: stringOrNull })), openRequests: number,
+  turns: number, calls: number, failedCalls: number, toolMs: number, waitedMs: number,
 });
 /** Value of {@link SESSION}. */
 export type Session = TypeOf<typeof SESSION>;
@@ -63,7 +69,9 @@ export type SessionDetails = TypeOf<typeof SESSION_DETAILS>;
  * - `calls`: number of a bar, its calls and its failures.
  * - `waits`: start and end of each wait for a person. The end is null while the agent waits.
  */
-export const TIMELINE = object({ axis: list(tuple(number, number)), bars: number, calls: list(tuple(number, number, number)), waits: list(tuple(number, numberOrNull)) });
+export const TIMELINE = object({
+  axis: list(tuple(number, number)), bars: number, calls: list(tuple(number, number, number)), waits: list(tuple(number, numberOrNull)),
+});
 /** Value of {@link TIMELINE}. */
 export type Timeline = TypeOf<typeof TIMELINE>;
 
@@ -84,17 +92,20 @@ export type TurnRows = TypeOf<typeof TURN_ROWS>;
 
 const HIT = object({
   time: number, type: string, event: string, session: optional(number), turn: optional(TURN), call: optional(CALL),
-  place: optional(oneOf('prompt', 'command', 'path', 'output', 'answer', 'error', 'question')), text: optional(string), matches: optional(list(tuple(number, number))),
+  place: optional(oneOf('prompt', 'command', 'path', 'output', 'answer', 'error', 'question')),
+  text: optional(string), matches: optional(list(tuple(number, number))),
 });
 /** An Event that a search has found. `matches` has start and end of each word in `text`. */
 export type Hit = TypeOf<typeof HIT>;
 
-/** Answer of `GET /api/find`. */
+/** Answer of `GET /api/find`. `looked` is the number of Events that the search has checked. */
 export const HITS = object({ now: number, hits: list(HIT), looked: number, sessions: list(SESSION), next: optional(number) });
 /** Value of {@link HITS}. */
 export type Hits = TypeOf<typeof HITS>;
 
 /** Numbers of hits by what they have in common. If there is more to count, `from` is the earliest time that was counted. */
-export const HIT_COUNTS = object({ hits: number, from: optional(number), next: optional(number), sessions: map(object({ name: string, startedAt: number })), by: map(map(number)) });
+export const HIT_COUNTS = object({
+  hits: number, from: optional(number), next: optional(number), sessions: map(object({ name: string, startedAt: number })), by: map(map(number)),
+});
 /** Value of {@link HIT_COUNTS}. */
 export type HitCounts = TypeOf<typeof HIT_COUNTS>;

@@ -8,7 +8,9 @@ export const KNOWN_AGENT = object({ agent: string, title: string, limits: list(s
 export type KnownAgent = TypeOf<typeof KNOWN_AGENT>;
 
 /** An agent on this machine. It is `outdated` if connecting it again would change its hooks, for example after an upgrade. */
-export const AGENT_SETUP = object({ agent: string, title: string, file: string, found: boolean, connected: boolean, outdated: boolean, problems: list(string), notes: list(string) });
+export const AGENT_SETUP = object({
+  agent: string, title: string, file: string, found: boolean, connected: boolean, outdated: boolean, problems: list(string), notes: list(string),
+});
 /** Value of {@link AGENT_SETUP}. */
 export type AgentSetup = TypeOf<typeof AGENT_SETUP>;
 
@@ -43,8 +45,9 @@ export type Transcripts = TypeOf<typeof TRANSCRIPTS>;
  * - `unknownLines`: lines that aepkit does not understand. `unknownVersions` names the agents that wrote them.
  */
 export const IMPORT_PROGRESS = object({
-  state: oneOf('running', 'done', 'stopped', 'failed'), startedAt: number, endedAt: numberOrNull, files: number, filesDone: number, bytes: number, bytesDone: number,
-  unreadable: number, error: stringOrNull, sessions: number, turns: number, calls: number, answers: number, inputTokens: number, outputTokens: number, events: number,
+  state: oneOf('running', 'done', 'stopped', 'failed'), startedAt: number, endedAt: numberOrNull,
+  files: number, filesDone: number, bytes: number, bytesDone: number, unreadable: number, error: stringOrNull,
+  sessions: number, turns: number, calls: number, answers: number, inputTokens: number, outputTokens: number, events: number,
   unknownLines: number, unknownVersions: list(string),
 });
 /** Value of {@link IMPORT_PROGRESS}. */

@@ -10,7 +10,8 @@ const SUMS = { ...TOKENS, turns: number, turnsWithoutTokens: number, calls: numb
 const GROUP_KEY: Schema<string | number | null> = { json: { type: ['string', 'number', 'null'] } };
 const USAGE_ROW = object({
   ...SUMS, key: GROUP_KEY, models: list(object({ ...SUMS, key: stringOrNull })), since: optional(number), until: optional(number),
-  session: optional(string), name: optional(string), agent: optional(string), folder: optional(stringOrNull), turn: optional(number), startedAt: optional(number), prompt: optional(stringOrNull),
+  session: optional(string), name: optional(string), agent: optional(string), folder: optional(stringOrNull),
+  turn: optional(number), startedAt: optional(number), prompt: optional(stringOrNull),
 });
 /** Usage of one group. A day has `since` and `until`. The `key` of a session, and of its turns, is the key of the session. */
 export type UsageRow = TypeOf<typeof USAGE_ROW>;

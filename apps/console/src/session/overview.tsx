@@ -1,9 +1,10 @@
-import { formatDuration, type Turn } from '@aepkit/activity';
-import type { VNode } from 'preact';
+// The chart at the top of a session. Its axis shortens long pauses, so times are converted with `interpolate`.
+import type { Signal } from '@preact/signals';
+import type { TargetedPointerEvent } from 'preact';
 
-import type { Session } from '../api.js';
-import { bars, block, clamp, crosses, pointerFraction, STEP } from '../drawing.js';
-import { time } from '../format.js';
+import type { Session, Turn } from '../api.js';
+import { bars, block, clamp, crosses, type Span, STEP, trackPointer } from '../drawing.js';
+import { formatDuration, formatTime } from '../format.js';
 import { minute } from '../live.js';
 import { useLoad } from '../load.js';
 import type { Timeline } from '../schemas/index.js';
@@ -13,7 +14,7 @@ interface OverviewProps {
   readonly session: Session;
   readonly turns: readonly Turn[];
   /** Time of the rows in sight. */
-  readonly sight: readonly [from: number, to: number] | undefined;
+  readonly sight: Signal<Span | undefined>;
   readonly onSeek: (time: number) => void;
   readonly onStep: (turns: number) => void;
 }
@@ -22,49 +23,61 @@ const RELOAD_MS = 5000;
 const HEIGHT = 24;
 /** Width of the longest label of a turn, such as `Wed 13:02`, in pixels. */
 const LABEL_PX = 76;
+/** A bar needs at least this many calls for the full height. */
+const FULL_BAR_CALLS = 4;
+const TURNS_BY_KEY: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 };
 
-/** The whole session: calls as bars, failures below the line, waiting as blocks. The window shows which rows are in sight; drag it to move. */
-export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps): VNode {
+/** The whole session: calls as bars, failures below the line, waiting as blocks. The window shows which rows are in sight. Drag it. */
+export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps) {
   const { data } = useLoad<Timeline>(`sessions/${session.key}/overview`, `${session.lastAt} ${session.state}`, RELOAD_MS);
   if (data === undefined || data.axis.length < 2) return <div class="overview sheet" />;
   const { axis, calls, waits } = data;
   const width = data.bars * STEP;
-  const at = (moment: number): number => interpolate(axis, moment) * width;
-  const scale = HEIGHT / Math.max(4, ...calls.map(([, count]) => count));
-  const waitPath = ([from, until]: Timeline['waits'][number]): string => block(Math.min(at(from), width - 6), Math.max(at(from) + 6, at(until ?? Infinity)), 9);
-  const labels: { readonly x: number; readonly turn: Turn }[] = [];
-  for (const turn of [...turns].reverse()) {
-    const x = interpolate(axis, turn.startedAt);
-    if (Math.min(x - (labels.at(-1)?.x ?? -1), 1 - x) * windowSize.value.width >= LABEL_PX) labels.push({ x, turn });
-  }
-  const [from, to] = sight === undefined ? [0, 0] : [at(sight[0]), Math.max(at(sight[0]) + 8, at(sight[1]))];
-  const inSight = turnAt(turns, sight?.[0])?.number ?? 1;
-  const seek = (event: PointerEvent): void => onSeek(interpolate(axis.map(([moment, x]) => [x, moment]), pointerFraction(event)));
+  const xOf = (moment: number): number => interpolate(axis, moment) * width;
+  const scale = HEIGHT / Math.max(FULL_BAR_CALLS, ...calls.map(([, count]) => count));
+  // The shortest wait is 6 units wide, and the smallest window 8.
+  const waitPath = ([from, until]: Timeline['waits'][number]): string => {
+    return block(Math.min(xOf(from), width - 6), Math.max(xOf(from) + 6, xOf(until ?? Infinity)), 9);
+  };
+  const [left = 0, right = 0] = sight.value?.map(xOf) ?? [];
+  const inSight = turnAt(turns, sight.value?.[0])?.number ?? 1;
+  const totals = `${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`;
+  const seek = (event: TargetedPointerEvent<Element>): void => onSeek(interpolate(axis.map(([moment, x]) => [x, moment]), trackPointer(event)));
+  const step = (event: KeyboardEvent): void => {
+    const count = TURNS_BY_KEY[event.key];
+    if (count === undefined) return;
+    event.preventDefault();
+    onStep(count);
+  };
   return (
     <div
-      class="overview sheet" role="slider" tabIndex={0} aria-label="Turn in sight" aria-valuemin={1} aria-valuemax={session.turns} aria-valuenow={inSight}
-      aria-valuetext={`Turn ${inSight} of ${session.turns}, ${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`}
-      onPointerDown={(event) => { event.currentTarget.setPointerCapture(event.pointerId); seek(event); }}
-      onPointerMove={(event) => event.currentTarget.hasPointerCapture(event.pointerId) && seek(event)}
-      onKeyDown={(event) => {
-        const step = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 }[event.key];
-        if (step === undefined) return;
-        event.preventDefault();
-        onStep(step);
-      }}
+      class="overview sheet" role="slider" tabIndex={0} aria-label="Turn in sight"
+      aria-valuemin={1} aria-valuemax={session.turns} aria-valuenow={inSight} aria-valuetext={`Turn ${inSight} of ${session.turns}, ${totals}`}
+      onKeyDown={step} onPointerDown={seek} onPointerMove={(event) => event.currentTarget.hasPointerCapture(event.pointerId) && seek(event)}
     >
       <svg class="ribbon" height="68" viewBox={`0 -52 ${width} 68`} preserveAspectRatio="none" aria-hidden="true">
         <path class="base" d={`M0 .5h${width}`} />
-        <path data-tone="pale" d={turns.map(({ startedAt }) => `M${at(startedAt)} 0v-52`).join('')} />
-        {sight !== undefined && <rect class="window" x={Math.min(from, width - 8)} y="-54" width={to - from} height="72" />}
+        <path data-tone="pale" d={turns.map(({ startedAt }) => `M${xOf(startedAt)} 0v-52`).join('')} />
+        {sight.value && <rect class="window" x={Math.min(left, width - 8)} y="-54" width={Math.max(8, right - left)} height="72" />}
         <path data-tone="dark" d={bars(calls, scale)} />
         <path data-tone="waited" d={waits.filter(([, until]) => until !== null).map(waitPath).join('')} />
         <path data-tone="asks" d={waits.filter(([, until]) => until === null).map(waitPath).join('')} />
         <path class="crosses" d={crosses(calls)} />
       </svg>
-      {labels.map(({ x, turn }) => <time key={turn.number} class="axis" style={{ left: `${x * 100}%` }} aria-hidden="true">{time(turn.startedAt, minute.value)}</time>)}
+      <TurnTimes turns={turns} axis={axis} />
     </div>
   );
+}
+
+/** The start of each turn, if there is room between the label before it and the right edge. */
+function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['axis'] }) {
+  let lastX = -1;
+  return turns.toReversed().map(({ number, startedAt }) => {
+    const x = interpolate(axis, startedAt);
+    if (Math.min(x - lastX, 1 - x) * windowSize.value.width < LABEL_PX) return null;
+    lastX = x;
+    return <time key={number} class="axis" style={{ left: `${x * 100}%` }} aria-hidden="true">{formatTime(startedAt, minute.value)}</time>;
+  });
 }
 
 /** Returns the turn at a time. `turns` has the latest one first. */

@@ -1,53 +1,54 @@
-import { formatCount, formatDuration } from '@aepkit/activity';
-import type { VNode } from 'preact';
+// One row of a turn: a call, a fold, or a note. A fold stands for several quick calls of the same tool.
+import type { Request } from '@aepkit/activity';
+import type { Signal } from '@preact/signals';
 
-import { block, clamp } from '../drawing.js';
-import { callLength, timeWithSeconds, visible } from '../format.js';
-import { Icon } from '../icons.js';
+import { block, clamp, Icon, type Span, type Tone } from '../drawing.js';
+import { formatCallDuration, formatCount, formatDuration, timeWithSeconds, visible } from '../format.js';
 import { now } from '../live.js';
 import { answerWord } from '../requests.js';
-import type { HrefOf, Row } from './rows.js';
+import { callAddress, chosenCall } from '../route.js';
+import type { Row } from './rows.js';
 
 const BAR_WIDTH = 144;
-/** Number of inputs that a fold shows. A fold is one row for several calls of the same tool. */
+/** Number of inputs that a fold shows. */
 const FOLD_TEXTS = 3;
+/** The folders in front of a file name. */
+const FOLDERS = /^\S*[\\/](?=[^\\/\s]+$)/;
+const CALL_ICONS = { failed: 'failed', denied: 'failed', running: 'working', completed: undefined, unfinished: undefined } as const;
 
-interface RowProps {
-  readonly row: Row | undefined;
-  /** Time that the bars stand for. */
-  readonly span: readonly [from: number, to: number];
-  readonly picked: boolean;
-  readonly isOpen: boolean;
-  readonly hrefOf: HrefOf;
-  readonly onFold: (number: number) => void;
+interface RowProps<Kind = Row['kind']> {
+  readonly row: Row & { readonly kind: Kind };
+  /** Time of the whole turn. The bar of a row shows its part of it. */
+  readonly span: Span;
+  /** Numbers of the folds whose calls are shown. */
+  readonly openFolds: Signal<readonly number[]>;
 }
 
-/** A row of a turn. */
-export function TurnRow({ row, span, picked, isOpen, hrefOf, onFold }: RowProps): VNode {
-  if (row === undefined) return <div class="row" aria-busy="true" />;
-  if (row.kind === 'pause') return <div class="row cells"><time class="wide">{timeWithSeconds(row.at)}</time><i /><span class="note">{formatDuration(row.ms)} quiet</span></div>;
-  if (row.kind === 'gap') return <div class="row cells gap"><time class="wide">{timeWithSeconds(row.at)}</time><i /><span class="note">{formatCount(row.events, 'event')} missing until {timeWithSeconds(row.until)}</span></div>;
-  if (row.kind === 'request') return <Answered row={row} />;
-  if (row.kind === 'fold') {
-    return (
-      <button data-row class={`row cells${(row.calls[0]?.helper ?? null) === null ? '' : ' of-helper'}`} aria-expanded={isOpen} onClick={() => onFold(row.number)}>
-        <time class="wide">{timeWithSeconds(row.at)}</time>
-        <Icon shape={isOpen ? 'open' : 'fold'} />
-        <span class="mono quiet cut">{visible(row.calls[0]?.tool ?? '')}</span>
-        <span class="what line">{foldText(row)}</span>
-        <span class="num note">{callLength(row.ms)}</span>
-        <Bar from={row.at} to={row.until} span={span} />
-      </button>
-    );
-  }
-  const { call, sameAs } = row;
-  const { startedAt, endedAt, outcome, tool, text, helper, ms, linesAdded, linesRemoved } = call;
+/** A row of any kind. */
+export function RowView({ row, ...props }: RowProps) {
+  if (row.kind === 'call') return <CallRow row={row} {...props} />;
+  if (row.kind === 'fold') return <FoldRow row={row} {...props} />;
   return (
-    <a data-row data-replace class={`row cells${helper === null ? '' : ' of-helper'}`} aria-current={picked ? 'true' : undefined} href={hrefOf(call)}>
-      <time class="wide">{timeWithSeconds(startedAt)}</time>
-      {outcome === 'failed' || outcome === 'denied' ? <Icon shape="failed" label={outcome} /> : outcome === 'running' ? <Icon shape="working" label="running" /> : <i />}
+    <div class={`row cells ${row.kind}`}>
+      <time class="desktop">{timeWithSeconds(row.at)}</time>
+      {row.kind === 'request' ? <SettledQuestion request={row.request} /> : <i />}
+      {row.kind === 'pause' && <span class="note">{formatDuration(row.ms)} quiet</span>}
+      {row.kind === 'gap' && <span class="note">{formatCount(row.events, 'event')} missing until {timeWithSeconds(row.until)}</span>}
+    </div>
+  );
+}
+
+function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
+  const { number, startedAt, outcome, tool, text, helper, ms, linesAdded, linesRemoved } = call;
+  const isChosen = number === chosenCall.value;
+  const icon = CALL_ICONS[outcome];
+  const endedAt = outcome === 'running' ? now.value : (call.endedAt ?? startedAt);
+  return (
+    <a data-row data-replace class={helper ? 'row cells of-helper' : 'row cells'} aria-current={isChosen || undefined} href={callAddress(call)}>
+      <time class="desktop">{timeWithSeconds(startedAt)}</time>
+      {icon ? <Icon shape={icon} label={outcome} /> : <i />}
       <span class="mono quiet cut" title={visible(tool)}>{visible(tool)}</span>
-      <span class="what line">
+      <span class="summary line">
         {text !== null && <span class="mono cut">{visible(text)}</span>}
         {linesAdded !== null && <small>+{linesAdded} −{linesRemoved}</small>}
         {sameAs !== undefined && <small>same as {timeWithSeconds(sameAs)}</small>}
@@ -55,47 +56,52 @@ export function TurnRow({ row, span, picked, isOpen, hrefOf, onFold }: RowProps)
         {outcome === 'denied' && <small>denied</small>}
         {outcome === 'unfinished' && <small>no end reported</small>}
       </span>
-      <span class="num note">{ms === null ? (outcome === 'running' ? formatDuration(now.value - startedAt) : '') : callLength(ms)}</span>
-      <Bar from={startedAt} to={endedAt ?? (outcome === 'running' ? now.value : startedAt)} span={span} failed={outcome === 'failed'} />
+      <span class="num note">{outcome === 'running' ? formatDuration(endedAt - startedAt) : ms !== null && formatCallDuration(ms)}</span>
+      <Bar part={[startedAt, endedAt]} span={span} tone={outcome === 'failed' ? 'failed' : 'grey'} />
     </a>
   );
 }
 
-function foldText({ count, different, calls }: Row & { readonly kind: 'fold' }): VNode {
-  const texts = calls.slice(0, FOLD_TEXTS).flatMap(({ text }) => (text === null ? [] : [visible(text.replace(/^\S*[\\/](?=[^\\/\s]+$)/, ''))]));
+function FoldRow({ row: { at, until, number, count, different, calls, ms }, span, openFolds }: RowProps<'fold'>) {
+  const isOpen = openFolds.value.includes(number);
+  const toggle = (): unknown => (openFolds.value = isOpen ? openFolds.value.filter((each) => each !== number) : [...openFolds.value, number]);
+  const texts = calls.slice(0, FOLD_TEXTS).flatMap(({ text }) => text?.replace(FOLDERS, '') ?? []);
   const inputs = different === count ? 'all different' : `${different} different`;
-  if (texts.length === 0) return <small>×{count}, {inputs}</small>;
-  return <><span class="mono cut">{texts.join(', ')}</span><small title={`${count} calls, ${inputs}`}>{count > texts.length ? `${count - texts.length} more` : ''}</small></>;
-}
-
-function Answered({ row: { at, request } }: { readonly row: Row & { readonly kind: 'request' } }): VNode {
-  const said = request.outcome === 'answered' ? `You ${answerWord(request).toLowerCase()}` : request.outcome === 'expired' ? 'Nobody answered' : 'Asked you';
   return (
-    <div class="row cells">
-      <time class="wide">{timeWithSeconds(at)}</time>
-      <Icon shape="asks-you" />
-      <span class="note cut">{said} <span class="mono">{visible(request.text ?? request.tool ?? '')}</span></span>
-      <span class="num note">{request.settledAt === null ? '' : callLength(request.settledAt - request.askedAt)}</span>
-    </div>
+    <button data-row class={calls[0]?.helper ? 'row cells of-helper' : 'row cells'} aria-expanded={isOpen} onClick={toggle}>
+      <time class="desktop">{timeWithSeconds(at)}</time>
+      <Icon shape={isOpen ? 'open' : 'fold'} />
+      <span class="mono quiet cut">{visible(calls[0]?.tool ?? '')}</span>
+      <span class="summary line">
+        {texts.length === 0 ? <small>×{count}, {inputs}</small> : <span class="mono cut">{visible(texts.join(', '))}</span>}
+        {texts.length > 0 && <small title={`${count} calls, ${inputs}`}>{count > texts.length && `${count - texts.length} more`}</small>}
+      </span>
+      <span class="num note">{formatCallDuration(ms)}</span>
+      <Bar part={[at, until]} span={span} tone="grey" />
+    </button>
   );
 }
 
-interface BarProps {
-  readonly from: number;
-  readonly to: number;
-  readonly span: readonly [from: number, to: number];
-  readonly failed?: boolean;
+function SettledQuestion({ request }: { request: Request }) {
+  const results: Record<string, string> = { answered: `You ${answerWord(request).toLowerCase()}`, expired: 'Nobody answered' };
+  return (
+    <>
+      <Icon shape="asks-you" />
+      <span class="note cut">{results[request.outcome] ?? 'Asked you'} <span class="mono">{visible(request.text ?? request.tool ?? '')}</span></span>
+      <span class="num note">{request.settledAt !== null && formatCallDuration(request.settledAt - request.askedAt)}</span>
+    </>
+  );
 }
 
-/** Shows when a call ran within its turn. */
-function Bar({ from, to, span: [start, end], failed = false }: BarProps): VNode {
+/** Shows when a call ran within its turn, in front of a line for each quarter. */
+function Bar({ part: [from, to], span: [start, end], tone }: { part: Span; span: Span; tone: Tone }) {
   const whole = Math.max(1, end - start);
   const x = clamp(((from - start) / whole) * BAR_WIDTH, 0, BAR_WIDTH - 2);
   const width = clamp(((to - from) / whole) * BAR_WIDTH, 2, BAR_WIDTH - x);
   return (
-    <svg class="ribbon wide" viewBox={`0 -19 ${BAR_WIDTH} 30`} preserveAspectRatio="none" aria-hidden="true">
+    <svg class="ribbon desktop" viewBox={`0 -19 ${BAR_WIDTH} 30`} preserveAspectRatio="none" aria-hidden="true">
       <path class="base" d="M36 11v-30M72 11v-30M108 11v-30" />
-      <path data-tone={failed ? 'failed' : 'grey'} d={block(Math.round(x), Math.round(x + width), 8)} />
+      <path data-tone={tone} d={block(Math.round(x), Math.round(x + width), 8)} />
     </svg>
   );
 }

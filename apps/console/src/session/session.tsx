@@ -1,79 +1,72 @@
 // The view of one session, at `/s/{key}`.
-import type { Turn } from '@aepkit/activity';
-import type { VNode } from 'preact';
+import { useSignal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 
-import { ApiError, send, type SessionDetails } from '../api.js';
+import { ApiError, send, type SessionDetails, type Turn } from '../api.js';
 import { hasKey } from '../browser-key.js';
-import { callCount, money, time, visible, withQuery } from '../format.js';
+import type { Span } from '../drawing.js';
+import { callCount, formatCost, formatTime, visible } from '../format.js';
 import { useKeys } from '../keys.js';
-import { changed, minute, now } from '../live.js';
+import { deletions, minute, now, sessions } from '../live.js';
 import { LoadError, useCosts, useLoad } from '../load.js';
 import { isDrawerOpen } from '../requests.js';
-import { address, go } from '../route.js';
+import { address, chosenCall, setQuery } from '../route.js';
 import { CallDetails } from './call-details.js';
 import { Overview, turnAt } from './overview.js';
-import type { HrefOf } from './rows.js';
 import { Title } from './title.js';
 import { TurnFlow } from './turn-flow.js';
 
 /** A busy session changes four times a second. Its turns and rows are loaded less often. */
 const RELOAD_MS = 500;
 
-/** One session: all of it at a glance, its turns, the rows of one turn, and one call in full. The address says which turn and call. */
-export function SessionPage({ id }: { readonly id: number }): VNode {
-  const [sight, setSight] = useState<readonly [number, number]>();
-  const [seek, setSeek] = useState<number>();
-  // Rows and the chosen call are loaded again with each new answer.
-  const { data: details, error, reload } = useLoad<SessionDetails>(`sessions/${id}`, changed.value.get(id), RELOAD_MS);
-  const { searchParams } = address.value;
-  const mayMark = hasKey();
+/** Loads a session, and marks it as seen when you come and when you leave. */
+export function SessionPage({ id }: { id: number }) {
+  // An old session joins `sessions` when it changes. Until then, it can only be deleted.
+  const { data, error, reload } = useLoad<SessionDetails>(`sessions/${id}`, sessions.value.get(id) ?? deletions.value, RELOAD_MS);
   useEffect(() => {
-    if (!mayMark) return;
+    if (!hasKey()) return;
     const markSeen = (): void => void send('PUT', `sessions/${id}/marks`, { seenAt: now.peek() }).catch(() => undefined);
     markSeen();
     return markSeen;
-  }, [id, mayMark]);
-  const index = Math.max(0, details?.turns.findIndex(({ number }) => String(number) === searchParams.get('turn')) ?? 0);
-  const call = Number(searchParams.get('call') ?? 0) || undefined;
-  const hrefOf: HrefOf = (place) => withQuery(`/s/${id}`, { turn: place.turn, call: place.number });
-  const show = (turn: Turn | undefined): void => {
-    setSeek(undefined);
-    if (turn !== undefined) go(hrefOf({ turn: turn.number }), { replace: true });
-  };
-  const tokens = details === undefined ? 0 : details.session.inputTokens + details.session.outputTokens;
-  const costs = useCosts('turn', tokens === 0 ? undefined : `session=${id}`, tokens);
-  useKeys({
-    '[': () => show(details?.turns[index + 1]),
-    ']': () => show(details?.turns[index - 1]),
-    Escape: call === undefined || isDrawerOpen.value ? undefined : () => show(details?.turns[index]),
-  });
-  if (error instanceof ApiError && error.status === 404) return <main><p>This session does not exist, or it was deleted. <a href="/">See all sessions</a></p></main>;
-  if (details === undefined) return <main><LoadError error={error} reload={reload} /></main>;
-  const { session, turns } = details;
+  }, [hasKey()]);
+  const isGone = error instanceof ApiError && error.status === 404;
+  if (isGone) return <main><p>This session does not exist, or it was deleted. <a href="/">See all sessions</a></p></main>;
+  return data === undefined ? <main><LoadError error={error} reload={reload} /></main> : <SessionView {...data} reload={reload} />;
+}
+
+/** The session at a glance, its turns (the latest first), the rows of one turn, and one call in full. The address says which turn and call. */
+function SessionView({ session, turns, reload }: SessionDetails & { reload: () => Promise<void> }) {
+  const sight = useSignal<Span | undefined>(undefined);
+  const [seekTime, setSeekTime] = useState<number>();
+  const index = Math.max(0, turns.findIndex(({ number }) => String(number) === address.value.searchParams.get('turn')));
   const turn = turns[index];
-  const seekTo = (moment: number): void => {
-    const target = turnAt(turns, moment);
-    if (target !== turn && target !== undefined) go(hrefOf({ turn: target.number }), { replace: true });
-    setSeek(moment);
+  const call = chosenCall.value;
+  const tokens = session.inputTokens + session.outputTokens;
+  const costs = useCosts('turn', tokens === 0 ? undefined : `session=${session.key}`, tokens);
+  const totalCost = costs.size === 0 ? undefined : [...costs.values()].reduce((sum, cost) => sum + cost);
+  const show = (wanted: Turn | undefined): void => {
+    setSeekTime(undefined);
+    if (wanted !== undefined) setQuery({ turn: wanted.number, call: null }, { replace: true });
   };
+  const seek = (moment: number): void => {
+    if (turnAt(turns, moment) !== turn) show(turnAt(turns, moment));
+    setSeekTime(moment);
+  };
+  const stepBy = (count: number): void => show(turns[index - count]);
+  const closeCall = (): void => show(turn);
+  useKeys({ '[': () => stepBy(-1), ']': () => stepBy(1), Escape: call && !isDrawerOpen.value ? closeCall : undefined });
   return (
     <main class="session-view stack">
-      <Title session={session} cost={costs.size === 0 ? undefined : [...costs.values()].reduce((sum, cost) => sum + cost, 0)} onChange={reload} />
-      <Overview session={session} turns={turns} sight={sight} onSeek={seekTo} onStep={(step) => show(turns[index - step])} />
-      <div class={`session stack${call === undefined ? '' : ' has-call'}`}>
+      <Title session={session} cost={totalCost} onChange={reload} />
+      <Overview session={session} turns={turns} sight={sight} onSeek={seek} onStep={stepBy} />
+      <div class={call ? 'session stack has-call' : 'session stack'}>
         <Turns turns={turns} costs={costs} total={session.turns} chosen={turn} onChoose={show} />
         <section class="flow" aria-label="Calls">
-          {turn === undefined ? <p class="nothing">No prompt yet.</p> : (
-            <TurnFlow
-              key={turn.number} session={id} turn={turn} before={turns[index + 1]} revision={details} picked={call} seek={seek} hrefOf={hrefOf}
-              onSight={(from, to) => setSight((known) => (known?.[0] === from && known[1] === to ? known : [from, to]))}
-            />
-          )}
+          {turn && <TurnFlow key={turn.number} turn={turn} previous={turns[index + 1]} seekTime={seekTime} sight={sight} />}
+          {!turn && <p class="nothing">No prompt yet.</p>}
         </section>
-        {call === undefined ? <aside class="details box empty"><p class="quiet">Choose a call to see its input and output.</p></aside> : (
-          <CallDetails key={call} session={id} number={call} turn={turn} cost={costs.get(turn?.number ?? 0)} revision={details} hrefOf={hrefOf} onClose={() => show(turn)} />
-        )}
+        {call && <CallDetails key={call} session={session} number={call} turn={turn} cost={costs.get(turn?.number)} onClose={closeCall} />}
+        {!call && <aside class="details box empty quiet">Choose a call to see its input and output.</aside>}
       </div>
     </main>
   );
@@ -87,18 +80,18 @@ interface TurnsProps {
   readonly onChoose: (turn: Turn) => void;
 }
 
-function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps): VNode {
+function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps) {
   return (
     <nav class="turns" aria-label="Turns">
       <ol reversed>
         {turns.map((turn) => (
           <li key={turn.number}>
             <button class="choice" ref={turn === chosen ? bringIntoSight : null} aria-current={turn === chosen} onClick={() => onChoose(turn)}>
-              <span>{visible(turn.prompt ?? `Turn ${turn.number}`)}</span>
+              <span class={turn === chosen ? 'strong' : undefined}>{visible(turn.prompt ?? `Turn ${turn.number}`)}</span>
               <small class="line">
-                {time(turn.startedAt, minute.value)}
+                {formatTime(turn.startedAt, minute.value)}
                 <span class="cut">{callCount(turn)}</span>
-                {costs.has(turn.number) && <span class="num push">{money(costs.get(turn.number))}</span>}
+                {costs.has(turn.number) && <span class="num push">{formatCost(costs.get(turn.number))}</span>}
               </small>
             </button>
           </li>

@@ -1,63 +1,72 @@
-import { formatCount, formatDuration } from '@aepkit/activity';
-import type { VNode } from 'preact';
+// The first line in the view of a session.
 import { useState } from 'preact/hooks';
 
 import { send, type Session } from '../api.js';
 import { hasKey } from '../browser-key.js';
 import { Dialog, takeFocus, withValues } from '../controls.js';
-import { money, time, visible } from '../format.js';
-import { Icon } from '../icons.js';
-import { agentName, agents, minute, now } from '../live.js';
+import { Icon } from '../drawing.js';
+import { formatCost, formatCount, formatDuration, visible } from '../format.js';
+import { agentName, agents, describeSession, now } from '../live.js';
 import { useAction } from '../load.js';
 import { go } from '../route.js';
 
 /** Name of the session, which people can change, and its numbers. */
-export function Title({ session, cost, onChange }: { readonly session: Session; readonly cost: number | undefined; readonly onChange: () => Promise<void> }): VNode {
+export function Title({ session, cost, onChange }: { session: Session; cost: number | undefined; onChange: () => Promise<void> }) {
   const [isEditing, setEditing] = useState(false);
   const { run, alert } = useAction();
-  const { key, name, agent, startedAt, model, branch, turns, calls, failedCalls, inputTokens, outputTokens, pinned } = session;
-  const waitedMs = session.waitedMs + (session.state === 'asks-you' ? now.value - session.since : 0);
-  const limits = agents.value.get(agent)?.limits ?? [];
+  const { key, name, agent, pinned } = session;
+  const limits = agents.value.get(agent)?.limits.map((limit) => <p key={limit}>{limit}</p>) ?? [];
   const mark = (marks: { readonly name: string | null } | { readonly pinned: boolean }): void => {
     setEditing(false);
     run(() => send('PUT', `sessions/${key}/marks`, marks).then(() => void onChange()));
   };
+  // An empty name brings back the name of the folder.
+  const rename = (values: FormData): void => mark({ name: (values.get('name') as string).trim() || null });
   return (
     <div class="title wrap apart">
       <div class="line">
         <a class="square" href="/"><Icon shape="back" label="Back" /></a>
         {isEditing ? (
-          <form onSubmit={withValues((values) => mark({ name: (values.get('name') as string).trim() || null }))} onKeyDown={(event) => event.key === 'Escape' && setEditing(false)}>
+          <form onSubmit={withValues(rename)} onKeyDown={(event) => event.key === 'Escape' && setEditing(false)}>
             <input class="field" name="name" aria-label="Name of the session" defaultValue={name} maxLength={100} ref={takeFocus} />
           </form>
         ) : <h1 class="large cut">{visible(name)}</h1>}
-        <span class="about quiet cut">{agentName(agent)} since {time(startedAt, minute.value)}{model === null ? '' : `, ${visible(model)}`}{branch === null ? '' : `, on ${visible(branch)}`}</span>
+        <span class="grow quiet cut">{describeSession(session)}</span>
       </div>
       <div class="actions wrap apart">
-        {hasKey() && <button class="say" onClick={() => setEditing(!isEditing)}>{isEditing ? 'Cancel' : 'Rename'}</button>}
-        {hasKey() && <button class="say" onClick={() => mark({ pinned: !pinned })}>{pinned ? 'Unpin' : 'Pin'}</button>}
+        {hasKey() && <button class="text-btn" onClick={() => setEditing(!isEditing)}>{isEditing ? 'Cancel' : 'Rename'}</button>}
+        {hasKey() && <button class="text-btn" onClick={() => mark({ pinned: !pinned })}>{pinned ? 'Unpin' : 'Pin'}</button>}
         {hasKey() && <Delete session={session} />}
-        {limits.length > 0 && <Dialog label="What is missing?" title={`Limits with ${agentName(agent)}`}>{limits.map((limit) => <p key={limit}>{limit}</p>)}</Dialog>}
+        {limits.length > 0 && <Dialog label="What is missing?" title={`Limits with ${agentName(agent)}`}>{limits}</Dialog>}
         {alert}
       </div>
-      <div class="facts wrap apart num quiet">
-        <span><b>{turns}</b> {turns === 1 ? 'turn' : 'turns'}</span>
-        <span class="wide"><b>{calls.toLocaleString('en')}</b> {calls === 1 ? 'call' : 'calls'}</span>
-        <span><b>{failedCalls}</b> failed</span>
-        {waitedMs > 0 && <span><b>{formatDuration(waitedMs)}</b> waited<span class="wide"> for you</span></span>}
-        {inputTokens + outputTokens > 0 && <span class="wide"><b>{(inputTokens + outputTokens).toLocaleString('en')}</b> tokens</span>}
-        {cost !== undefined && <span><b>{money(cost)}</b> estimate</span>}
-      </div>
+      <Totals session={session} cost={cost} />
+    </div>
+  );
+}
+
+function Totals({ session, cost }: { session: Session; cost: number | undefined }) {
+  const { turns, calls, failedCalls, inputTokens, outputTokens } = session;
+  const waitedMs = session.waitedMs + (session.state === 'asks-you' ? now.value - session.since : 0);
+  return (
+    <div class="totals wrap apart num quiet">
+      <span><b>{turns}</b> {turns === 1 ? 'turn' : 'turns'}</span>
+      <span class="desktop"><b>{calls.toLocaleString('en')}</b> {calls === 1 ? 'call' : 'calls'}</span>
+      <span><b>{failedCalls}</b> failed</span>
+      {waitedMs > 0 && <span><b>{formatDuration(waitedMs)}</b> waited<span class="desktop"> for you</span></span>}
+      {inputTokens + outputTokens > 0 && <span class="desktop"><b>{(inputTokens + outputTokens).toLocaleString('en')}</b> tokens</span>}
+      {cost !== undefined && <span><b>{formatCost(cost)}</b> estimate</span>}
     </div>
   );
 }
 
 /** Says what is deleted, and deletes the session after a second click. */
-function Delete({ session: { key, name, agent, turns, calls, state } }: { readonly session: Session }): VNode {
+function Delete({ session: { key, name, agent, turns, calls, state } }: { session: Session }) {
   const { run, isBusy, alert } = useAction();
   const remove = (): void => run(() => send('POST', 'delete', { sessions: [key] }).then(() => go('/', { replace: true })));
+  const confirm = <button class="btn primary" onClick={remove}>{isBusy ? 'Deleting …' : 'Delete session'}</button>;
   return (
-    <Dialog label="Delete" title={`Delete ${visible(name)}?`} confirm={<button class="btn main" onClick={remove}>{isBusy ? 'Deleting …' : 'Delete session'}</button>}>
+    <Dialog label="Delete" title={`Delete ${visible(name)}?`} confirm={confirm}>
       <p>aepkit deletes {formatCount(turns, 'turn')} and {formatCount(calls, 'call')} for good, with their prompts, commands, answers and costs.</p>
       <p class="quiet">Your files stay, and so does the transcript that {agentName(agent)} keeps.</p>
       {(state === 'working' || state === 'asks-you') && <p class="quiet">The agent continues, and aepkit stores its new work.</p>}

@@ -1,20 +1,21 @@
-import { formatCount, formatDuration, type Turn } from '@aepkit/activity';
-import type { VNode } from 'preact';
+// The middle column in the view of a session: one turn from its prompt to its answer.
+import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { eventPath, get, type Payload, stringAt } from '../api.js';
+import { type Call, eventPath, get, type StoredEvent, stringAt, type Turn } from '../api.js';
 import { Tabs } from '../controls.js';
-import { timeWithSeconds, visible, withQuery } from '../format.js';
-import { Icon } from '../icons.js';
+import { Icon, type Span } from '../drawing.js';
+import { formatCount, formatDuration, timeWithSeconds, visible, withQuery } from '../format.js';
 import { useKeys, useListener } from '../keys.js';
 import { now, questions } from '../live.js';
 import { LoadError, useLoad } from '../load.js';
 import { Requests } from '../requests.js';
-import { go } from '../route.js';
+import { callAddress, chosenCall, go } from '../route.js';
+import type { TurnRows } from '../schemas/index.js';
 import { Prose } from '../text.js';
-import { TurnRow } from './row.js';
-import { type Filter, type HrefOf, type Row, useRows } from './rows.js';
-import { scroller, VirtualList, WIDE } from './virtual-list.js';
+import { RowView } from './row.js';
+import { type Filter, useRows } from './rows.js';
+import { LARGE_WINDOW, scroller, VirtualList } from './virtual-list.js';
 
 const FILTERS = [[undefined, 'Everything'], ['failed', 'Failed'], ['repeated', 'Repeated'], ['slow', 'Slow']] as const;
 /** A turn has this many characters of its prompt and answer. The rest is in their Events. */
@@ -25,106 +26,103 @@ const SHORT_CHARS = 160;
 const END_PX = 8;
 /** After this time without a call, the page suggests checking the hooks. */
 const NO_CALLS_MS = 180_000;
+const CHECK_HOOKS = <>If the agent works, its calls do not arrive: <code>npx --no aep hooks status</code> says why.</>;
 
 interface TurnFlowProps {
-  readonly session: number;
+  /** A new object loads the rows again. */
   readonly turn: Turn;
-  /** The previous turn. */
-  readonly before: Turn | undefined;
-  /** Changes when the session does. */
-  readonly revision: unknown;
-  /** Number of the chosen call. */
-  readonly picked: number | undefined;
+  readonly previous: Turn | undefined;
   /** Scrolls to the rows of this time when it changes. */
-  readonly seek: number | undefined;
-  readonly hrefOf: HrefOf;
-  readonly onSight: (from: number, to: number) => void;
+  readonly seekTime: number | undefined;
+  /** Gets the time of the rows in sight. */
+  readonly sight: Signal<Span | undefined>;
 }
 
 /** One turn: its prompt, its calls, its answer, and what it asks. */
-export function TurnFlow({ session, turn, before, revision, picked, seek, hrefOf, onSight }: TurnFlowProps): VNode {
-  const [only, setOnly] = useState<Filter>();
-  const [open, setOpen] = useState<ReadonlySet<number>>(new Set());
-  const [target, setTarget] = useState<number>();
-  const route = `sessions/${session}/turns/${turn.number}/rows`;
-  const path = withQuery(route, { only });
-  const folds = [...open].join(',');
-  const rows = useRows(path, folds, revision);
+export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
+  const [filter, setFilter] = useState<Filter>();
+  const [targetRow, setTargetRow] = useState<number>();
+  const openFolds = useSignal<readonly number[]>([]);
+  const path = withQuery(`sessions/${turn.session}/turns/${turn.number}/rows`, { only: filter });
+  const rows = useRows(path, openFolds.value.join(), turn);
   const isLoaded = rows.total !== undefined;
-  const asks = questions.value.filter((question) => question.session === session);
   const isWorking = turn.endedAt === null;
-  const { following, news, toEnd } = useFollow(isWorking && picked === undefined && seek === undefined && WIDE.matches, turn.calls);
-  const end = turn.endedAt ?? (asks.length > 0 ? Math.max(turn.startedAt + 1, ...asks.map(({ askedAt }) => askedAt)) : now.value);
+  const hasTarget = (seekTime ?? chosenCall.value) !== undefined;
+  const { isFollowing, newCalls, toEnd } = useFollow(turn.calls, { startsAtEnd: isWorking && !hasTarget && LARGE_WINDOW.matches });
+  // While the agent waits for an answer, the bars stand still.
+  const askedAt = questions.value.findLast(({ session }) => session === turn.session)?.askedAt;
+  const end = turn.endedAt ?? Math.max(turn.startedAt, askedAt ?? now.value);
+  const mayMissCalls = isWorking && turn.calls === 0 && askedAt === undefined && end - turn.startedAt > NO_CALLS_MS;
   useEffect(() => {
-    if (!isLoaded || (seek ?? picked) === undefined) return;
-    const place = seek === undefined ? { call: picked } : { time: Math.round(seek) };
-    get<{ from: number }>(withQuery(path, { ...place, open: folds, count: 1 })).then(({ from }) => setTarget(from), () => undefined);
-  }, [picked, seek, isLoaded]);
-  const toFailure = async (step: 1 | -1): Promise<void> => {
-    // The answer begins with the last failure that is not after `call`.
-    const call = step === 1 ? picked : (picked ?? Number.MAX_SAFE_INTEGER) - 1;
-    const failed = await get<{ rows: Row[] }>(withQuery(route, { only: 'failed', call, count: 2 }));
-    const numbers = failed.rows.flatMap((row) => (row.kind === 'call' ? row.call.number : []));
-    const number = step === 1 ? numbers.find((each) => each > (picked ?? 0)) : numbers.findLast((each) => each < (picked ?? Infinity));
-    if (number !== undefined) go(hrefOf({ turn: turn.number, number }), { replace: true });
+    if (!isLoaded || !hasTarget) return;
+    const target = seekTime === undefined ? { call: chosenCall.value } : { time: Math.round(seekTime) };
+    get<TurnRows>(withQuery(path, { ...target, open: openFolds.value.join(), count: 1 })).then(({ from }) => setTargetRow(from), () => undefined);
+  }, [chosenCall.value, seekTime, isLoaded]);
+  useKeys({ e: () => void goToFailure(path, 'next'), E: () => void goToFailure(path, 'previous'), f: toEnd });
+  const onSight = (first: number, last: number): void => {
+    rows.setInSight(first, last);
+    sight.value = [rows.at(first)?.at ?? turn.startedAt, rows.at(last)?.at ?? end];
   };
-  useKeys({ e: () => void toFailure(1).catch(() => undefined), E: () => void toFailure(-1).catch(() => undefined), f: toEnd });
-  const fold = (number: number): void => setOpen((known) => (known.has(number) ? new Set([...known].filter((each) => each !== number)) : new Set([...known, number])));
+  const rowAt = (index: number) => {
+    const row = rows.at(index);
+    return row ? <RowView row={row} span={[turn.startedAt, end]} openFolds={openFolds} /> : <div class="row" aria-busy="true" />;
+  };
   return (
     <>
       <div class="flow-head line">
-        <Tabs label="Show" choices={FILTERS} value={only} onChoose={setOnly} countOf={(filter) => filter && rows.counts?.[filter]} />
-        {isWorking && <button class="say push wide" aria-pressed={following} onClick={toEnd}>{following ? 'Following' : 'Follow'}</button>}
+        <Tabs label="Show" choices={FILTERS} value={filter} onChoose={setFilter} countOf={(each) => each && rows.counts?.[each]} />
+        {isWorking && <button class="text-btn push desktop" aria-pressed={isFollowing} onClick={toEnd}>{isFollowing ? 'Following' : 'Follow'}</button>}
       </div>
-      {only === undefined && before !== undefined && <Message session={session} turn={before} part="answer" title={before.prompt ?? `Turn ${before.number}`} />}
-      <Message session={session} turn={turn} part="prompt" />
+      {filter === undefined && previous && <Message turn={previous} part="answer" title={previous.prompt ?? `Turn ${previous.number}`} />}
+      <Message turn={turn} part="prompt" />
       <LoadError error={rows.error} reload={rows.reload} />
-      {turn.calls === 0 && isWorking && asks.length === 0 && now.value - turn.startedAt > NO_CALLS_MS && <p class="nothing">No call for {formatDuration(now.value - turn.startedAt)}. If the agent works, its calls do not arrive: <code>npx --no aep hooks status</code> says why.</p>}
-      {rows.total === 0 && only !== undefined && <p class="nothing">No call of this turn is {only}.</p>}
-      <VirtualList
-        total={rows.total ?? 0} target={target}
-        onSight={(first, last) => {
-          rows.show(first, last);
-          onSight(rows.at(first)?.at ?? turn.startedAt, rows.at(last)?.at ?? end);
-        }}
-        row={(index) => {
-          const row = rows.at(index);
-          return <TurnRow row={row} span={[turn.startedAt, end]} picked={row?.kind === 'call' && row.call.number === picked} isOpen={row?.kind === 'fold' && open.has(row.number)} hrefOf={hrefOf} onFold={fold} />;
-        }}
-      />
-      {!isWorking && isLoaded && <Message session={session} turn={turn} part="answer" />}
-      <Requests session={session} rowsAbove={rows.total} />
-      {news > 0 && isWorking && <button class="btn small news" onClick={toEnd}>↓ {formatCount(news, 'new call')}</button>}
+      {mayMissCalls && <p class="nothing">No call for {formatDuration(end - turn.startedAt)}. {CHECK_HOOKS}</p>}
+      {rows.total === 0 && filter !== undefined && <p class="nothing">No call of this turn is {filter}.</p>}
+      <VirtualList total={rows.total ?? 0} target={targetRow} onSight={onSight} row={rowAt} />
+      {!isWorking && isLoaded && <Message turn={turn} part="answer" />}
+      <Requests session={turn.session} rowsAbove={rows.total} />
+      {newCalls > 0 && isWorking && <button class="btn small news" onClick={toEnd}>↓ {formatCount(newCalls, 'new call')}</button>}
     </>
   );
 }
 
-/** Scrolls with new rows while the list is at its end, unless text is selected. Otherwise it counts the new calls in `news`. */
-function useFollow(atStart: boolean, calls: number): { readonly following: boolean; readonly news: number; readonly toEnd: () => void } {
-  const [following, setFollowing] = useState(atStart);
-  const seen = useRef(calls);
+/** Opens the failed call after or before the chosen one. `path` is the route of the rows. */
+async function goToFailure(path: string, direction: 'next' | 'previous'): Promise<void> {
+  const isNext = direction === 'next';
+  const chosen = chosenCall.value ?? (isNext ? 0 : Number.MAX_SAFE_INTEGER);
+  // The answer begins with the last failure that is not after `call`.
+  const query = { only: 'failed', call: isNext ? chosen : chosen - 1, count: 2 };
+  const answer = await get<{ rows: { call: Call }[] }>(withQuery(path, query)).catch(() => undefined);
+  const failure = answer?.rows.find(({ call }) => (isNext ? call.number > chosen : call.number < chosen));
+  if (failure !== undefined) go(callAddress(failure.call), { replace: true });
+}
+
+/** Scrolls with new rows while the list is at its end, unless text is selected. Otherwise it counts the new calls. */
+function useFollow(calls: number, { startsAtEnd }: { startsAtEnd: boolean }) {
+  const [isFollowing, setFollowing] = useState(startsAtEnd);
+  const seenCalls = useRef(calls);
   const isAtEnd = (): boolean => {
     const { scrollTop, clientHeight, scrollHeight } = scroller();
     return scrollTop + clientHeight >= scrollHeight - END_PX;
   };
   const scrollToEnd = (): void => scroller().scrollTo(0, scroller().scrollHeight);
   useListener('scroll', ({ target }) => (target === document || target === scroller()) && setFollowing(isAtEnd()));
+  useListener('resize', () => isFollowing && scrollToEnd());
   // A fold that opens must stay in its place.
   useListener('click', ({ target }) => (target as Element).closest('button.row') && setFollowing(false));
   useLayoutEffect(() => {
-    if (following) {
-      seen.current = calls;
-      if (getSelection()?.isCollapsed !== false && !isAtEnd()) scrollToEnd();
-    }
+    if (!isFollowing) return;
+    seenCalls.current = calls;
+    if (getSelection()?.type !== 'Range' && !isAtEnd()) scrollToEnd();
   });
   const toEnd = (): void => {
     scrollToEnd();
     setFollowing(true);
   };
-  return { following, news: following ? 0 : calls - seen.current, toEnd };
+  return { isFollowing, newCalls: isFollowing ? 0 : calls - seenCalls.current, toEnd };
 }
 
-const ENDS: Readonly<Record<Turn['outcome'], string>> = {
+const WITHOUT_ANSWER: Readonly<Record<Turn['outcome'], string>> = {
   working: '',
   finished: 'Finished. The answer was not stored.',
   failed: 'Failed. The reason was not stored.',
@@ -132,31 +130,23 @@ const ENDS: Readonly<Record<Turn['outcome'], string>> = {
   unfinished: 'The end was not reported.',
 };
 
-interface MessageProps {
-  readonly session: number;
-  readonly turn: Turn;
-  readonly part: 'prompt' | 'answer';
-  /** Prompt that this answers, if it is not in sight. */
-  readonly title?: string;
-}
-
-/** The prompt of a turn, or its answer or error. */
-function Message({ session, turn, part, title }: MessageProps): VNode | null {
+/** The prompt of a turn, or its answer or error. An answer whose prompt is not in sight has that prompt as its `title`. */
+function Message({ turn, part, title }: { turn: Turn; part: 'prompt' | 'answer'; title?: string }) {
   const [wantsAll, setWantsAll] = useState(false);
   const isPrompt = part === 'prompt';
-  const event = useLoad<{ data?: Payload }>(wantsAll ? eventPath(session, isPrompt ? turn.startEvent : turn.endEvent) : undefined);
+  const event = useLoad<StoredEvent>(wantsAll ? eventPath(turn.session, isPrompt ? turn.startEvent : turn.endEvent) : undefined);
   const payload = event.data?.data;
   const whole = stringAt(payload, isPrompt ? 'prompt' : 'summary') ?? stringAt(payload?.error, 'message');
   const text = whole ?? (isPrompt ? turn.prompt : (turn.error ?? turn.answer));
   if (title !== undefined && text === null) return null;
   return (
-    <div class={`talk cells${title === undefined ? '' : ' wide'}`}>
-      <time class="wide">{timeWithSeconds(isPrompt ? turn.startedAt : (turn.endedAt ?? turn.startedAt))}</time>
+    <div class={`message cells${title === undefined ? '' : ' desktop'}`}>
+      <time class="desktop">{timeWithSeconds(isPrompt ? turn.startedAt : (turn.endedAt ?? turn.startedAt))}</time>
       <Icon shape={!isPrompt && turn.outcome === 'failed' ? 'failed' : part} label={isPrompt ? 'You' : 'Answer'} />
-      <div class={`prose${isPrompt && text !== null && text.length <= SHORT_CHARS ? ' short' : ''}`}>
+      <div class={`prose${isPrompt && text !== null && text.length <= SHORT_CHARS ? ' strong' : ''}`}>
         {title !== undefined && <p class="note cut">{visible(title)}</p>}
-        {text === null ? <p class="quiet">{isPrompt ? 'The prompt was not stored.' : ENDS[turn.outcome]}</p> : <Prose text={text} />}
-        {!wantsAll && (text?.length ?? 0) >= STORED_CHARS && <button class="say" onClick={() => setWantsAll(true)}>Show all of it</button>}
+        {text === null ? <p class="quiet">{isPrompt ? 'The prompt was not stored.' : WITHOUT_ANSWER[turn.outcome]}</p> : <Prose text={text} />}
+        {!wantsAll && (text?.length ?? 0) >= STORED_CHARS && <button class="text-btn" onClick={() => setWantsAll(true)}>Show all of it</button>}
         <LoadError {...event} />
       </div>
     </div>

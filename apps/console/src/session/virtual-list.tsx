@@ -1,8 +1,9 @@
+// A list that can have millions of rows, because it renders only those in sight.
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { clamp } from '../drawing.js';
+import { clamp, type Span } from '../drawing.js';
 import { useListener } from '../keys.js';
 
 /** Number of rows that are rendered above and below the visible ones, so that a short scroll needs no new rows. */
@@ -25,9 +26,9 @@ interface VirtualListProps {
 }
 
 /** A list in the page of which only rows in sight exist. All rows have the height `--row`. */
-export function VirtualList({ total, row, onSight, target }: VirtualListProps): VNode {
+export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
   const list = useRef<HTMLOListElement>(null);
-  const [[first, last], setRange] = useState<readonly [number, number]>([0, 2 * OVERSCAN]);
+  const [[first, last], setRange] = useState<Span>([0, 2 * OVERSCAN]);
   const [focused, setFocused] = useState<number>();
   const [skippedPx, setSkippedPx] = useState(0);
   const height = rowHeight();
@@ -45,6 +46,7 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
     const from = clamp(Math.floor((sight.top - top) / height), 0, total - 1);
     const to = clamp(Math.floor((sight.bottom - top) / height), from, total - 1);
     onSight(from, to);
+    // The rendered range stays as long as it has neither too few nor too many rows around those in sight.
     const isGoodMargin = (rows: number): boolean => rows >= OVERSCAN / 2 && rows <= 2 * OVERSCAN;
     setRange((range) => (isGoodMargin(from - range[0]) && isGoodMargin(range[1] - to) ? range : [from - OVERSCAN, to + OVERSCAN]));
   };
@@ -61,21 +63,24 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps): 
   for (let index = Math.max(0, first); index <= Math.min(total - 1, last); index += 1) shown.add(index);
   // The keyboard must not lose its place when the page scrolls.
   if (focused !== undefined && focused < total) shown.add(focused);
+  const style = { height: `${total * height - excessPx}px`, overflowY: excessPx > 0 ? 'clip' : '' };
   return (
-    <ol class="rows" ref={list} style={{ height: `${total * height - excessPx}px`, overflowY: excessPx > 0 ? 'clip' : '' }} onFocusOut={() => setFocused(undefined)}>
+    <ol class="rows" ref={list} style={style} onFocusOut={() => setFocused(undefined)}>
       {[...shown].sort((a, b) => a - b).map((index) => (
-        <li key={index} aria-setsize={total} aria-posinset={index + 1} style={{ top: `${index * height - skippedPx}px` }} onFocusIn={() => setFocused(index)}>{row(index)}</li>
+        <li key={index} aria-setsize={total} aria-posinset={index + 1} style={{ top: `${index * height - skippedPx}px` }} onFocusIn={() => setFocused(index)}>
+          {row(index)}
+        </li>
       ))}
     </ol>
   );
 }
 
 /** Matches a window that is large enough for the rows to scroll in their own panel. */
-export const WIDE = matchMedia('(width >= 900px) and (height >= 560px)');
+export const LARGE_WINDOW = matchMedia('(width >= 900px) and (height >= 560px)');
 
 /** Returns the element that scrolls the rows: their panel, or the page if the window is small. */
 export function scroller(): Element {
-  return (WIDE.matches ? document.querySelector('.flow') : null) ?? document.documentElement;
+  return (LARGE_WINDOW.matches ? document.querySelector('.flow') : null) ?? document.documentElement;
 }
 
 /** Returns the part of the window in which rows show. The head of the panel and questions cover some of it. */

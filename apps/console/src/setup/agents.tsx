@@ -1,23 +1,22 @@
-import { formatCount } from '@aepkit/activity';
-import type { VNode } from 'preact';
+// The first step of set-up: connects and disconnects agents.
 import { useState } from 'preact/hooks';
 
 import { get, send } from '../api.js';
-import { sentence, visible } from '../format.js';
-import { Icon } from '../icons.js';
+import { Icon } from '../drawing.js';
+import { formatCount, sentence, visible } from '../format.js';
 import { agents } from '../live.js';
 import { useAction, useLoad } from '../load.js';
 import type { AgentSetup, KnownAgent } from '../schemas/index.js';
-import { Step } from './parts.js';
+import { Step } from './steps.js';
 
 /** Connects agents. The change to their settings is shown first. */
-export function Agents({ all, onChange }: { readonly all: readonly AgentSetup[]; readonly onChange: () => Promise<void> }): VNode {
+export function Agents({ all, onChange }: { all: readonly AgentSetup[]; onChange: () => Promise<void> }) {
   const found = all.filter((agent) => agent.found || agent.connected);
   const { data } = useLoad<{ agents: KnownAgent[] }>('agents', all);
   const others = all.filter((agent) => !found.includes(agent));
   return (
     <Step title="Connect your agents" text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back.">
-      <ul class="list">{(found.length === 0 ? all : found).map((agent) => <AgentRow key={agent.agent} agent={agent} onChange={onChange} />)}</ul>
+      <ul class="list">{(found.length === 0 ? all : found).map((agent) => <AgentRow key={agent.agent} setup={agent} onChange={onChange} />)}</ul>
       {data?.agents.map(({ agent, title, hooks: { waiting = 0 } = {} }) => waiting > 0 && (
         <p key={agent} class="note">{title} has {formatCount(waiting, 'hook call')} waiting on disk. If that stays so, run <code>aep doctor</code>.</p>
       ))}
@@ -26,46 +25,46 @@ export function Agents({ all, onChange }: { readonly all: readonly AgentSetup[];
   );
 }
 
-interface Preview {
-  readonly change: 'connect' | 'disconnect';
-  readonly diff: string;
-}
+/** Changes to the settings of an agent, with their route and their words. */
+const CHANGES = {
+  connect: { route: 'connect', intro: 'These lines are added to', button: 'Add them' },
+  renew: { route: 'connect', intro: 'These lines change in', button: 'Change them' },
+  disconnect: { route: 'disconnect', intro: 'These lines are removed from', button: 'Remove them' },
+};
+type Change = typeof CHANGES.connect;
 
-const WORDS = {
-  connect: { lines: 'These lines are added to', button: 'Add them' },
-  renew: { lines: 'These lines change in', button: 'Change them' },
-  disconnect: { lines: 'These lines are removed from', button: 'Remove them' },
-} as const;
-
-function AgentRow({ agent: { agent, title, file, connected, outdated, problems, notes }, onChange }: { readonly agent: AgentSetup; readonly onChange: () => Promise<void> }): VNode {
-  const [preview, setPreview] = useState<Preview>();
+function AgentRow({ setup, onChange }: { setup: AgentSetup; onChange: () => Promise<void> }) {
+  const { agent, title, file, connected, outdated, problems, notes } = setup;
+  const [preview, setPreview] = useState<Change & { diff: string }>();
   const { run, isBusy, alert } = useAction();
-  const words = WORDS[connected && preview?.change === 'connect' ? 'renew' : (preview?.change ?? 'connect')];
-  const showPreview = (change: Preview['change']): void => run(async () => setPreview({ change, diff: (await get<{ diff: string }>(`setup/agents/${agent}/${change}`)).diff }));
-  const confirm = ({ change }: Preview): void => run(() => send('POST', `setup/agents/${agent}/${change}`).then(onChange).then(() => setPreview(undefined)));
+  const pathOf = ({ route }: Change): string => `setup/agents/${agent}/${route}`;
+  const show = (change: Change): void => run(() => get<{ diff: string }>(pathOf(change)).then(({ diff }) => setPreview({ ...change, diff })));
+  const close = (): void => setPreview(undefined);
+  const confirm = (change: Change): void => run(() => send('POST', pathOf(change)).then(onChange).then(close));
+  const offer = connected ? 'disconnect' : 'connect';
   return (
-    <li class="found box stack" aria-busy={isBusy}>
+    <li class="agent box stack" aria-busy={isBusy}>
       <div class="line apart">
-        <p class="words wrap apart">
+        <p class="grow wrap apart">
           <b>{title}</b>
           <code class="quiet cut">{withTilde(file)}</code>
           {connected && <span class="line"><Icon shape="your-turn" />Connected</span>}
         </p>
-        <button class={connected ? 'say' : 'btn small'} aria-expanded={preview !== undefined} onClick={() => (preview === undefined ? showPreview(connected ? 'disconnect' : 'connect') : setPreview(undefined))}>
-          {preview !== undefined ? 'Cancel' : connected ? 'Disconnect' : 'Connect'}<span class="sr"> {title}</span>
+        <button class={connected ? 'text-btn' : 'btn small'} aria-expanded={preview !== undefined} onClick={preview ? close : () => show(CHANGES[offer])}>
+          {preview ? 'Cancel' : sentence(offer)}<span class="sr-only"> {title}</span>
         </button>
       </div>
       {preview !== undefined && (
         <>
-          <p>{words.lines} <code>{withTilde(file)}</code>. All others stay.</p>
+          <p>{preview.intro} <code>{withTilde(file)}</code>. All others stay.</p>
           <pre class="well scroll" tabIndex={0}>{changedLines(preview.diff)}</pre>
           {!connected && <p class="note">{agents.value.get(agent)?.limits.join(' ')}</p>}
-          <button class="btn main" onClick={() => confirm(preview)}>{words.button}</button>
+          <button class="btn primary" onClick={() => confirm(preview)}>{preview.button}</button>
         </>
       )}
       {alert}
       {problems.map((text) => <p key={text} class="note fail" role="alert">{sentence(text)}</p>)}
-      {outdated && preview === undefined && <button class="btn small" onClick={() => showPreview('connect')}>Renew its hooks<span class="sr"> in {title}</span></button>}
+      {outdated && !preview && <button class="btn small" onClick={() => show(CHANGES.renew)}>Renew its hooks<span class="sr-only"> in {title}</span></button>}
       {notes.map((text) => <p key={text} class="note">{sentence(text)}</p>)}
     </li>
   );

@@ -1,21 +1,18 @@
-import type { VNode } from 'preact';
-
+// The view for set-up.
 import { ApiError, errorText, send } from '../api.js';
-import { time } from '../format.js';
-import { Icon } from '../icons.js';
+import { CopyButton } from '../controls.js';
+import { Icon } from '../drawing.js';
+import { formatTime } from '../format.js';
 import { useListener } from '../keys.js';
 import { agentName, now, ordered } from '../live.js';
 import { useLoad } from '../load.js';
-import { useHour } from '../ribbon.js';
 import type { SetupState } from '../schemas/index.js';
-import { Strip } from '../strip.js';
+import { Strip, useHour } from '../strip.js';
 import { Agents } from './agents.js';
-import { Command, Step } from './parts.js';
-import { Past } from './past.js';
-import { Keep, Running } from './settings.js';
+import { Autostart, CaptureLevel, ImportPast, Step } from './steps.js';
 
 /** Connects agents, and asks what to keep. The page opens here until the first session is there. */
-export function Setup(): VNode {
+export function Setup() {
   const { data: state, error, reload } = useLoad<SetupState>('setup');
   // People change things in a terminal meanwhile.
   useListener('focus', ({ target }) => target === window && void reload());
@@ -27,9 +24,9 @@ export function Setup(): VNode {
       {state !== undefined && (
         <>
           <Agents all={state.agents} onChange={reload} />
-          <Keep choice={state.settings.capture} save={save} />
-          <Past mayStart={state.settings.capture.origin !== 'default'} />
-          <Running choice={state.settings.autostart} save={save} />
+          <CaptureLevel choice={state.settings.capture} save={save} />
+          <ImportPast mayStart={state.settings.capture.origin !== 'default'} />
+          <Autostart choice={state.settings.autostart} save={save} />
         </>
       )}
       <FirstSession />
@@ -38,7 +35,7 @@ export function Setup(): VNode {
 }
 
 /** Shown to a browser without a key, and to a phone. */
-function NotAllowed({ error }: { readonly error: unknown }): VNode {
+function NotAllowed({ error }: { error: unknown }) {
   const isKeyMissing = error instanceof ApiError && (error.status === 401 || error.status === 403);
   return (
     <Step title="Connect your agents" text={isKeyMissing ? 'This needs a browser with a key, on the machine where aepkit runs.' : errorText(error)}>
@@ -49,14 +46,17 @@ function NotAllowed({ error }: { readonly error: unknown }): VNode {
 }
 
 /** Waits for the first session, and shows it. */
-function FirstSession(): VNode {
+function FirstSession() {
   useHour();
   const latest = ordered.value[0];
   if (latest === undefined) {
     return (
       <section class="stack" aria-live="polite">
-        <div class="wrap apart"><p class="line"><i class="dot" data-tone="live" /><b>Waiting for the first call …</b></p><p class="quiet">Use an agent as always, for example <code>claude</code> in a terminal.</p></div>
-        <div class="slot nothing">Your first session appears here.</div>
+        <div class="wrap apart">
+          <p class="line"><i class="dot" data-tone="live" /><b>Waiting for the first call …</b></p>
+          <p class="quiet">Use an agent as always, for example <code>claude</code> in a terminal.</p>
+        </div>
+        <div class="placeholder nothing">Your first session appears here.</div>
         <Command text="npx --no aep demo">No agent at hand? This plays a recorded session:</Command>
       </section>
     );
@@ -65,10 +65,15 @@ function FirstSession(): VNode {
     <section class="stack" aria-live="polite">
       <div class="wrap apart">
         <p class="line"><Icon shape="your-turn" /><b>{ordered.value.length === 1 ? 'The first call is here' : 'Your latest session'}</b></p>
-        <p class="quiet">{agentName(latest.agent)}, {time(latest.startedAt, now.value)}</p>
-        <a class="btn main push" href="/">See all sessions</a>
+        <p class="quiet">{agentName(latest.agent)}, {formatTime(latest.startedAt, now.value)}</p>
+        <a class="btn primary push" href="/">See all sessions</a>
       </div>
       <ul><Strip session={latest} /></ul>
     </section>
   );
+}
+
+/** A command to copy. */
+function Command({ text, children }: { text: string; children: string }) {
+  return <p class="wrap"><span class="quiet">{children}</span><code>{text}</code><CopyButton text={text} look="btn small" /></p>;
 }
