@@ -104,6 +104,21 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     await page.getByText('Answered in the terminal').waitFor();
   });
 
+  it('questions from the same folder show the same prompt and number as their session in the list', async () => {
+    const prompts = { left: 'Fix the cart', right: 'Update the prices' };
+    for (const [id, prompt] of Object.entries(prompts)) {
+      await test.tell(id, 'session.started', { cwd: '/code/store' });
+      await test.tell(id, 'run.started', { prompt }, 1);
+      await test.tell(id, 'attention.requested', { kind: 'permission', prompt: 'npm test' }, 2, { id });
+    }
+    for (const [id, prompt] of Object.entries(prompts)) {
+      const name = `store #${await test.keyOf(id)}`;
+      for (const place of ['.card', '.strip']) await page.locator(place, { hasText: prompt }).getByRole('heading', { name, exact: true }).waitFor();
+      await test.tell(id, 'attention.answered', { answer: {}, via: 'oob' }, 3, { subject: id });
+    }
+    await page.getByRole('heading', { name: 'first', exact: true }).waitFor();
+  });
+
   it('a question without options or fields takes free text', async () => {
     await test.tell('free', 'attention.requested', { kind: 'input', prompt: 'Which name?', respond_via: ['control'] }, 0, { id: 'which' });
     await page.getByRole('textbox', { name: 'Your answer' }).fill('Otter');

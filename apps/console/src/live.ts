@@ -56,6 +56,13 @@ export function isRecent({ state, lastAt, pinned }: Session): boolean {
   return pinned || state === 'asks-you' || state === 'working' || (state !== 'ended' && now.value - lastAt < HOUR_MS);
 }
 
+const recentByName = computed(() => Map.groupBy(ordered.value.filter(isRecent), ({ name }) => name));
+
+/** Returns whether several recent sessions have this name. That is usual for sessions in the same folder. */
+export function isNameShared(name: string): boolean {
+  return (recentByName.value.get(name)?.length ?? 0) > 1;
+}
+
 /** Returns the name of an agent for people. */
 export function agentName(agent: string): string {
   return agents.value.get(agent)?.title ?? visible(agent);

@@ -2,12 +2,13 @@
 import { readPermission } from '@aepkit/activity';
 import { useState } from 'preact/hooks';
 
-import { type Payload, type Question, stringAt } from './api.js';
+import { type Payload, type Question, type Session, stringAt } from './api.js';
 import { hasKey } from './browser-key.js';
 import { CopyButton, takeFocus, withValues } from './controls.js';
 import { formatCount, formatDuration, visible } from './format.js';
-import { agents, connection, now, sessions, settled } from './live.js';
+import { agents, connection, describeSession, isNameShared, now, sessions, settled } from './live.js';
 import { useAction } from './load.js';
+import { SessionName } from './strip.js';
 import { beginning, More, Text } from './text.js';
 
 /** A card shows this much of a command, until a person asks for the rest. */
@@ -41,15 +42,19 @@ export function RequestCard({ question, onAnswer }: RequestCardProps) {
   const shown = isOpen ? what : beginning(what, FIRST_LINES, FIRST_CHARS);
   const rest = what.slice(shown.length);
   const formHasQuestion = mayAnswer && what === fields[0]?.label;
-  const failedCalls = sessions.value.get(question.session)?.turn?.failedCalls ?? 0;
+  const session = sessions.value.get(question.session);
+  // The number of a session needs room, and the tool must stay in sight.
+  const verb = isNameShared(question.name) ? 'wants' : 'wants to use';
+  const failedCalls = session?.turn?.failedCalls ?? 0;
   const sendAnswer = (answer: Payload): void => run(() => onAnswer(answer));
   return (
     <article class={`card box wrap${isOpen ? ' whole' : ''}`} tabIndex={-1} aria-busy={isBusy}>
       <header class="line">
-        <h3 class="cut"><a class="link" href={`/s/${question.session}`} tabIndex={-1}>{visible(question.name)}</a></h3>
-        <span class="quiet cut">{isPermission ? `wants to use ${visible(question.tool ?? 'a tool')}` : 'asks'}</span>
+        <h3><a class="link line" href={`/s/${question.session}`} tabIndex={-1}><SessionName name={question.name} id={question.session} /></a></h3>
+        <span class="quiet cut">{isPermission ? `${verb} ${visible(question.tool ?? 'a tool')}` : 'asks'}</span>
         <b class="ask num push">{formatDuration(now.value - question.askedAt)}</b>
       </header>
+      {session && isNameShared(session.name) && <WhichSession session={session} />}
       {!formHasQuestion && <p class={isPermission && isReadable ? 'well mono' : undefined}><Text text={shown} /></p>}
       <More rest={rest} onClick={() => setOpen(true)} />
       {why !== null && <p><Text text={why.length > MAX_REASON_CHARS ? `${why.slice(0, MAX_REASON_CHARS)} …` : why} /></p>}
@@ -64,6 +69,16 @@ export function RequestCard({ question, onAnswer }: RequestCardProps) {
       {alert}
       <p class="note"><HowToAnswer question={question} isReadable={isReadable} /></p>
     </article>
+  );
+}
+
+/** Says which session asks, where the name is not enough: what it works on, its agent and its start. */
+function WhichSession({ session }: { session: Session }) {
+  return (
+    <div class="context">
+      {session.turn?.prompt && <p class="cut"><span class="quiet">Prompt:</span> {visible(session.turn.prompt)}</p>}
+      <p class="note cut">{describeSession(session)}</p>
+    </div>
   );
 }
 

@@ -5,11 +5,12 @@ import type { TargetedEvent, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { type Payload, type Question, send } from './api.js';
-import { formatTime, visible } from './format.js';
+import { formatTime } from './format.js';
 import { useListener } from './keys.js';
 import { hasLoaded, now, questions, settled } from './live.js';
 import { RequestCard } from './request-card.js';
 import { address } from './route.js';
+import { SessionName } from './strip.js';
 
 /** After cards moved, clicks on them do nothing for this long: they may have been meant for another card. */
 const SETTLE_MS = 500;
@@ -124,7 +125,7 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
     <div ref={slot} style={{ minHeight: `${height.current}px` }}>
       <article class="card box settled" tabIndex={-1}>
         <header class="line">
-          <h3 class="cut">{visible(question.name)}</h3>
+          <h3 class="line"><SessionName name={question.name} id={question.session} /></h3>
           <span class="quiet">{resultOf(ended, isFromHere ? 'here' : 'elsewhere')} {formatTime(ended?.settledAt ?? now.value, now.value)}</span>
         </header>
       </article>

@@ -3,7 +3,7 @@ import { delay, systemTimers } from '@aepkit/envelope/internal';
 
 import { request } from './api.js';
 import { hasKey } from './browser-key.js';
-import { appliedRevision, applyUpdate, connection, type Connection, loadAll, now, tick, type Update } from './live.js';
+import { appliedRevision, applyUpdate, type Connection, connection, loadAll, now, tick, type Update } from './live.js';
 import { settings } from './settings.js';
 
 const MIN_RETRY_MS = 500;

@@ -5,8 +5,8 @@ import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
 import { bars, block, clamp, crosses, Icon, STEP } from './drawing.js';
-import { callCount, formatCount, formatDuration, MINUTE_MS, STATE_NAMES, visible } from './format.js';
-import { agentName, now, sessions } from './live.js';
+import { callCount, formatCount, formatDuration, formatTime, MINUTE_MS, STATE_NAMES, visible } from './format.js';
+import { agentName, isNameShared, now, sessions } from './live.js';
 import { useLoad } from './load.js';
 import type { Hour, Seen } from './schemas/index.js';
 
@@ -38,8 +38,8 @@ export function Strip({ session }: { session: Session }) {
           <small class="desktop">{isSilent ? `no sign ${formatDuration(silentMs - (silentMs % MINUTE_MS))}` : formatDuration(now.value - since)}</small>
         </div>
         <div class="name">
-          <h3 class="line">{pinned && <Icon shape="pin" label="Pinned" />}<span class="cut">{visible(name)}</span></h3>
-          <small class="cut">{agentName(agent)}</small>
+          <h3 class="line">{pinned && <Icon shape="pin" label="Pinned" />}<SessionName name={name} id={key} /></h3>
+          <small class="cut">{agentName(agent)}{isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}</small>
         </div>
         <div class="work">
           <p class="prompt cut">{visible(turn?.prompt ?? titleWithoutPrompt(session))}</p>
@@ -49,6 +49,11 @@ export function Strip({ session }: { session: Session }) {
       </a>
     </li>
   );
+}
+
+/** The name of a session, for a parent with the class `line`. If others share the name, its `id` follows: that never changes, and is never cut off. */
+export function SessionName({ name, id }: { name: string; id: number }) {
+  return <><span class="cut">{visible(name)}</span>{isNameShared(name) && <span class="num quiet">#{id}</span>}</>;
 }
 
 function titleWithoutPrompt({ turns, turn }: Session): string {

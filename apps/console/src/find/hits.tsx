@@ -9,7 +9,7 @@ import type { Hit } from '../schemas/index.js';
 import { ENDS, PLACES } from './conditions.js';
 import type { Found } from './search.js';
 
-/** Rows of one turn that show before a click. */
+/** Rows of a turn that show before a click. */
 const FIRST_HITS = 4;
 const CODE_PLACES = new Set(['command', 'path', 'output', 'error']);
 
@@ -22,7 +22,7 @@ export function HitList({ found }: { found: Found }) {
   return [...byTurn].map(([key, hits]) => <HitGroup key={key} hits={hits} sessions={found.sessions} count={found.counts?.by.turn[key] ?? 0} />);
 }
 
-/** Hits of one turn. `count` includes those that are not loaded. */
+/** Hits of a turn. `count` includes those that are not loaded. */
 function HitGroup({ hits, sessions, count }: { hits: readonly Hit[]; sessions: Found['sessions']; count: number }) {
   const [isOpen, setOpen] = useState(false);
   const [{ session, turn, time: latestAt }] = hits as [Hit];

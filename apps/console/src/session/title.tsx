@@ -9,6 +9,7 @@ import { formatCost, formatCount, formatDuration, visible } from '../format.js';
 import { agentName, agents, describeSession, now } from '../live.js';
 import { useAction } from '../load.js';
 import { go } from '../route.js';
+import { SessionName } from '../strip.js';
 
 /** Name of the session, which people can change, and its numbers. */
 export function Title({ session, cost, onChange }: { session: Session; cost: number | undefined; onChange: () => Promise<void> }) {
@@ -30,7 +31,7 @@ export function Title({ session, cost, onChange }: { session: Session; cost: num
           <form onSubmit={withValues(rename)} onKeyDown={(event) => event.key === 'Escape' && setEditing(false)}>
             <input class="field" name="name" aria-label="Name of the session" defaultValue={name} maxLength={100} ref={takeFocus} />
           </form>
-        ) : <h1 class="large cut">{visible(name)}</h1>}
+        ) : <h1 class="large line"><SessionName name={name} id={key} /></h1>}
         <span class="grow quiet cut">{describeSession(session)}</span>
       </div>
       <div class="actions wrap apart">

@@ -61,7 +61,8 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
   useKeys({ e: () => void goToFailure(path, 'next'), E: () => void goToFailure(path, 'previous'), f: toEnd });
   const onSight = (first: number, last: number): void => {
     rows.setInSight(first, last);
-    sight.value = [rows.at(first)?.at ?? turn.startedAt, rows.at(last)?.at ?? end];
+    const span: Span = [rows.at(first)?.at ?? turn.startedAt, rows.at(last)?.at ?? end];
+    if (span.join() !== sight.peek()?.join()) sight.value = span;
   };
   const rowAt = (index: number) => {
     const row = rows.at(index);
@@ -107,7 +108,6 @@ function useFollow(calls: number, { startsAtEnd }: { startsAtEnd: boolean }) {
   };
   const scrollToEnd = (): void => scroller().scrollTo(0, scroller().scrollHeight);
   useListener('scroll', ({ target }) => (target === document || target === scroller()) && setFollowing(isAtEnd()));
-  useListener('resize', () => isFollowing && scrollToEnd());
   // A fold that opens must stay in its place.
   useListener('click', ({ target }) => (target as Element).closest('button.row') && setFollowing(false));
   useLayoutEffect(() => {

@@ -86,7 +86,7 @@ export function Columns<Day extends { since: number }>({ days, partsOf, format }
   );
 }
 
-/** A bar for each of the first tools. `size` decides its length, `value` and `note` stand beside it. */
+/** A bar for each of the first tools. `size` decides its length, `value` and `note` are beside it. */
 export function ToolBars({ tools, tone }: { tools: { key: string; size: number; value: string; note: string }[]; tone: Tone }) {
   const lines = tools.slice(0, MAX_TOOLS);
   const most = Math.max(...lines.map(({ size }) => size));
