@@ -1,4 +1,4 @@
-import { isStatusError, RouteError } from '@aepkit/envelope/internal';
+import { CodedError, isStatusError, RouteError } from '@aepkit/envelope/internal';
 
 /**
  * Reasons to reject a request. A new code is a breaking change.
@@ -30,18 +30,15 @@ const STATUS = {
  * Thrown when a request is rejected (AEP-0003 §3.2, §8.1). It contains no token and no header value, so you can log it and send it to the client.
  * `instanceof` also recognises errors of another copy of this package.
  */
-export class AccessError extends Error {
+export class AccessError extends CodedError<AccessErrorCode> {
   override readonly name: string = 'AccessError';
-  /** See {@link AccessErrorCode}. */
-  readonly code: AccessErrorCode;
   /** HTTP status to answer with. */
   readonly status: AccessStatus;
   /** Value of the `WWW-Authenticate` response header. Set if {@link AccessError.status} is 401. */
   readonly wwwAuthenticate?: string;
 
   constructor(code: AccessErrorCode, message: string) {
-    super(message);
-    this.code = code;
+    super(code, message);
     this.status = STATUS[code];
     if (this.status === 401) this.wwwAuthenticate = 'Bearer';
   }
@@ -95,16 +92,13 @@ export type AccessConfigErrorCode =
   | 'invalid-line';
 
 /** Thrown for an invalid configuration. The message never contains a value that could be a token. */
-export class AccessConfigError extends Error {
+export class AccessConfigError extends CodedError<AccessConfigErrorCode> {
   override readonly name: string = 'AccessConfigError';
-  /** See {@link AccessConfigErrorCode}. */
-  readonly code: AccessConfigErrorCode;
   /** Line of the error in a token file, from 1. */
   readonly line?: number;
 
   constructor(code: AccessConfigErrorCode, message: string, line?: number) {
-    super(message);
-    this.code = code;
+    super(code, message);
     if (line !== undefined) this.line = line;
   }
 }

@@ -1,3 +1,5 @@
+import { CodedError } from '@aepkit/envelope/internal';
+
 /**
  * Code of a {@link ControlError}.
  *
@@ -11,15 +13,13 @@
 export type ControlErrorCode = 'not-a-command' | 'invalid-command' | 'content-above-capture' | 'unknown-command' | 'too-many-commands' | 'closed';
 
 /** Thrown for wrong use of this package. Rejected commands are outcomes, not errors. */
-export class ControlError extends Error {
+export class ControlError extends CodedError<ControlErrorCode> {
   override readonly name = 'ControlError';
-  readonly code: ControlErrorCode;
   /** Explanation for people. Names the member, and contains no content of Events. */
   readonly detail: string;
 
   constructor(code: ControlErrorCode, detail: string, options?: ErrorOptions) {
-    super(`${code}: ${detail}`, options);
-    this.code = code;
+    super(code, `${code}: ${detail}`, options);
     this.detail = detail;
   }
 }

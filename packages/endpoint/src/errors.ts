@@ -1,3 +1,5 @@
+import { CodedError } from '@aepkit/envelope/internal';
+
 /**
  * Why an endpoint did not start.
  *
@@ -21,14 +23,8 @@ export type EndpointErrorCode =
   | 'upstream-unusable';
 
 /** An endpoint could not start. The message says what helps. */
-export class EndpointError extends Error {
+export class EndpointError extends CodedError<EndpointErrorCode> {
   override readonly name = 'EndpointError';
-  readonly code: EndpointErrorCode;
-
-  constructor(code: EndpointErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 /**

@@ -1,3 +1,5 @@
+import { CodedError } from '@aepkit/envelope/internal';
+
 /**
  * Why a {@link HistoryError} was thrown. The README explains each code.
  *
@@ -14,14 +16,8 @@ export type HistoryErrorCode =
   | 'closed';
 
 /** An error of this package. Programs match `code`; `message` tells people which file it is and what helps. */
-export class HistoryError extends Error {
+export class HistoryError extends CodedError<HistoryErrorCode> {
   override readonly name: string = 'HistoryError';
-  readonly code: HistoryErrorCode;
-
-  constructor(code: HistoryErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 /** Problems that SQLite reports, each with its remedy. Compare them with the result of {@link problemOf}. */

@@ -1,4 +1,4 @@
-import { isStatusError } from '@aepkit/envelope/internal';
+import { CodedError, isStatusError } from '@aepkit/envelope/internal';
 
 import type { Refused } from './contracts.js';
 
@@ -36,9 +36,8 @@ export interface HubErrorContext {
 }
 
 /** Thrown when the hub rejects something. `instanceof` also recognises errors of another copy of this package. */
-export class HubError extends Error {
+export class HubError extends CodedError<HubErrorCode> {
   override readonly name = 'HubError';
-  readonly code: HubErrorCode;
   /** HTTP status to answer with. After a 503 the client may try again. */
   readonly status: 400 | 403 | 503;
   /** Explanation for people. Names the member or the limit, and contains no content of Events. */
@@ -49,8 +48,7 @@ export class HubError extends Error {
   readonly refusal: Refused | undefined;
 
   constructor(code: HubErrorCode, detail: string, context: HubErrorContext = {}) {
-    super(`${code}: ${detail}`, context.cause === undefined ? undefined : { cause: context.cause });
-    this.code = code;
+    super(code, `${code}: ${detail}`, context);
     this.status = STATUS[code];
     this.detail = detail;
     this.index = context.index;

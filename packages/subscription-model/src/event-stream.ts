@@ -85,13 +85,13 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
   const maxEvents = checkLimit('maxEvents', options.maxEvents ?? 10_000, 0);
   const maxBytes = checkLimit('maxBytes', options.maxBytes ?? 67_108_864, 0);
   const listeners = new Set<(entries: readonly StreamEntry[]) => void>();
-  /** Entries by the cursor before them, without gaps up to `newest`. */
+  /** Entries by their order, without gaps up to `newest`. */
   const stored = new BoundedMap<StreamEntry>(maxEvents, { maxSize: maxBytes });
   let newest = 0;
 
   const positionAt = (order: number): StreamPosition => ({ order, cursor: `${id}:${order}` });
-  const entryAfter = (order: number): StreamEntry => {
-    const entry = stored.get(positionAt(order).cursor);
+  const entryAt = (order: number): StreamEntry => {
+    const entry = stored.get(String(order));
     if (entry === undefined) throw new StreamError('evicted', 'the stream has dropped the next event');
     return entry;
   };
@@ -99,7 +99,7 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
     const upTo = positionAt(newest);
     const next = (): StreamEntry[] | undefined => {
       const length = Math.min(upTo.order - order, CHUNK_EVENTS);
-      return length > 0 ? Array.from({ length }, () => entryAfter(order++)) : undefined;
+      return length > 0 ? Array.from({ length }, () => entryAt(++order)) : undefined;
     };
     return { upTo, next, close: () => undefined };
   };
@@ -111,8 +111,9 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
       return () => void listeners.delete(listener);
     },
     open(cursor) {
-      const isKnown = stored.has(cursor) || cursor === positionAt(newest).cursor;
-      return isKnown ? read({ cursor, order: Number(cursor.slice(id.length + 1)) }) : undefined;
+      const order = Number(cursor.slice(id.length + 1));
+      const isStored = order === newest || (Number.isInteger(order) && stored.has(String(order + 1)));
+      return isStored && cursor === positionAt(order).cursor ? read(positionAt(order)) : undefined;
     },
     read,
     append(message, text) {
@@ -122,7 +123,7 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
       const size = text === undefined ? JSON.stringify(message).length : 2 * text.length;
       const entry: StreamEntry = { ...position, sequence: newest, message, bytes: size, stored: true, ...(text === undefined ? {} : { text: () => text }) };
       // If the event is too large to store, drop all older ones too. A replay of them would have a gap.
-      if (!stored.set(positionAt(newest - 1).cursor, entry, size + ENTRY_BYTES)) stored.clear();
+      if (!stored.set(String(newest), entry, size + ENTRY_BYTES)) stored.clear();
       for (const listener of [...listeners]) listener([entry]);
       return position;
     },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { memoryStream, StreamError, type EventStream } from '../src/index.js';
-import { errorOf, events, modes, part, rig } from './support.js';
+import { type EventStream, memoryStream, StreamError } from '../src/index.js';
+import { errorOf, events, message, modes, part, rig } from './support.js';
 
 describe('from_cursor', () => {
   it('producer replays events after the cursor, followed by live events [S-081, S-089, S-095, S-097]', () => {
@@ -323,4 +323,10 @@ it.each([
   publish('old');
   one.open().subscribe({ types: '*', delivery_mode: 'replayable', ...options });
   expect(events(one.all)).toEqual(expected);
+});
+
+it('memoryStream rejects all cursors before an event that was too large to store', () => {
+  const stream = memoryStream({ maxBytes: 2_000 });
+  const positions = [stream.head(), stream.append(message()), stream.append(message({ payload: 'x'.repeat(2_000) }))];
+  expect(positions.map(({ cursor }) => stream.open(cursor) !== undefined)).toEqual([false, false, true]);
 });

@@ -1,3 +1,4 @@
+import { CodedError } from '@aepkit/envelope/internal';
 import { APPLICATION_CODE, ERROR_CODE, type Uint, WeidaDecodeError, WeidaEncodeError } from '@aepkit/weida-codec';
 
 /** Why an operation failed. The README explains each code. The first eleven are codes of the protocol (weida §6.3, §7). */
@@ -26,17 +27,15 @@ const MESSAGES = {
 };
 
 /** The error of this package. A handler can throw `new WeidaError('rejected', reason)` to reject a request. */
-export class WeidaError extends Error {
+export class WeidaError extends CodedError<WeidaErrorCode> {
   override readonly name = 'WeidaError';
-  readonly code: WeidaErrorCode;
   /** The number that the other side sent for this error, if it sent one. */
   readonly wireCode: Uint | undefined;
   /** True if the message was sent but no complete answer came. The server may have processed it, so a retry can repeat its effect. */
   readonly indeterminate: boolean;
 
   constructor(code: WeidaErrorCode, message?: string, options: { cause?: unknown; wireCode?: Uint | undefined; indeterminate?: boolean } = {}) {
-    super(message ?? MESSAGES[code], options);
-    this.code = code;
+    super(code, message ?? MESSAGES[code], options);
     this.wireCode = options.wireCode;
     this.indeterminate = options.indeterminate ?? false;
   }
