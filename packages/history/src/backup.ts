@@ -43,6 +43,7 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
 
 /**
  * Puts a backup in the place of a history, which must not be in use. Returns where the replaced history is now, or undefined if there was none.
+ * A deletion removes that file, as it removes {@link Rescued.damaged}.
  *
  * Throws HistoryError: `locked`, and as {@link openHistory} if the backup cannot be used. The history is unchanged then.
  */
@@ -91,7 +92,7 @@ export interface Rescued {
   /** Events that could not be read. */
   readonly lost: number;
   /**
-   * The damaged file. Delete it when you no longer need it. {@link History.delete} removes it too. So does the next start, if a deletion was
+   * The damaged file. To keep it, move it to another folder. {@link History.delete} removes it. So does the next start, if a deletion was
    * interrupted.
    */
   readonly damaged: string | undefined;
@@ -99,7 +100,12 @@ export interface Rescued {
 
 const STEP_ROWS = 1000;
 /** Other places that know an offset of the log. No new Event may get an old offset, or a reader would skip it. */
-const LAST_OFFSETS = ['SELECT max(last_offset) FROM damaged.sessions', 'SELECT max(lastOffset, activities) FROM damaged.state'];
+const LAST_OFFSETS = [
+  'SELECT max(last_offset) FROM damaged.sessions',
+  'SELECT max(last_offset) FROM damaged.deleted',
+  'SELECT max(lastOffset, activities) FROM damaged.state',
+  "SELECT max(value) FROM main.notes WHERE name GLOB 'sent to *'",
+];
 
 /**
  * Saves what is readable of a damaged history, and continues with that. The history must not be in use. Search and activities are built again when
@@ -127,13 +133,13 @@ function copyReadable(db: Database, path: string): { readonly events: number; re
   const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
   // If the end of a table is damaged, `+` makes SQLite read an index instead.
   const lastKey = (table: string): number => ask(`SELECT max(rowid) FROM damaged.${table}`) || ask(`SELECT max(+rowid) FROM damaged.${table}`);
+  tryCopy(db, 'INSERT OR REPLACE INTO main.notes SELECT * FROM damaged.notes');
   const last = Math.max(lastKey('events'), ...LAST_OFFSETS.map(ask));
   copyRows(db, 'events', last, 'offset, source, id, session, kind, late, epoch, seq, type, time, json');
   for (const table of ['sources', 'sessions', 'deleted']) copyRows(db, table, lastKey(table));
   const events = ask('SELECT count(*) FROM events');
   if (events === 0) throw new HistoryError('corrupt', `${path}: nothing can be read. Restore a backup, or try ".recover" in the SQLite shell`);
   const lost = Math.max(0, last - events - ask('SELECT deletedEvents FROM damaged.state'));
-  tryCopy(db, 'INSERT OR REPLACE INTO main.notes SELECT * FROM damaged.notes');
   tryCopy(db, 'UPDATE main.state SET revision = old.revision + 1, erase = old.erase FROM damaged.state AS old');
   // Without these notes, senders start again and bring the lost Events back.
   if (lost > 0) db.exec("DELETE FROM main.notes WHERE name GLOB 'received from *'");

@@ -84,7 +84,8 @@ export interface History extends EventLog, HistoryReader {
   mark(session: number, marks: Partial<SessionMarks>): Promise<void>;
   /**
    * Stores a whole number beside the Events, such as the offset that a reader has reached. Backups have it as well. If a note says that Events
-   * have arrived, begin its name with `received from `. A rescue that loses Events removes such notes.
+   * have arrived, begin its name with `received from `. A rescue that loses Events removes such notes. If a note is the offset up to
+   * which you have sent Events, begin its name with `sent to `. After a rescue, new Events get higher offsets.
    */
   setNote(name: string, value: number): Promise<void>;
   /** Returns the size of the history. Rejects with HistoryError `corrupt` once the file is known to be damaged. */

@@ -107,14 +107,37 @@ it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'notes'])('a rescu
   expect(await history.note('received from laptop')).toBe(lost > 0 ? undefined : 7);
 });
 
-it('a deletion that was interrupted before a rescue still removes its text from the file', async () => {
+it('after a rescue, a new Event comes after the offset that was sent, even if only the note knows that offset', async () => {
+  await using store = await testStore();
+  await store.history.append([prompt(0, 'old')]);
+  await store.history.setNote('sent to team', 5);
+  await store.history.setNote('received from laptop', 900);
+  await store.history.close();
+  expect(rescueHistory(store.path)).toMatchObject({ events: 1, lost: 4 });
+  const history = await store.reopen();
+  await history.append([prompt(0, 'new')]);
+  expect(await query(history, { after: 5 })).toMatchObject([{ offset: 6, event: { session: 'new' } }]);
+});
+
+it('a rescue does not reuse the offsets of deleted Events if the state is damaged', async () => {
+  await using store = await testStore();
+  await store.history.append([prompt(0, 'kept'), prompt(0, 'deleted')]);
+  await store.history.delete([2]);
+  await store.history.close();
+  damageEnd(store.path, 'state');
+  rescueHistory(store.path);
+  expect((await store.reopen()).offset()).toBe(2);
+});
+
+it('a deletion that was interrupted before a rescue still removes its text, and the damaged file', async () => {
   await using store = await testStore();
   await store.history.append([prompt(0, 'a-secret'), prompt(0, 'other')]);
   await store.history.close();
   withDatabase(store.path, (db) => startDeletion(db, [1], 'request'));
-  rescueHistory(store.path);
+  const { damaged } = rescueHistory(store.path);
   // It waits for the deletion that continues at the start.
   await (await store.reopen()).prune({});
   await store.history.close();
   expect(readFileSync(store.path).includes('a-secret')).toBe(false);
+  expect(existsSync(damaged!)).toBe(false);
 });

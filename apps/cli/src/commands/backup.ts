@@ -10,6 +10,13 @@ const dataCommand = (name: string) => new Command(name).option(...DATA_FLAG).opt
 /** The history is slow to load, and `aep --help` does not need it. */
 const loadHistory = () => import('@aepkit/collector/stored-events');
 
+/** A deletion removes the old file, which contains the deleted text too. A backup or a damaged history can have an unfinished deletion. */
+function reportOldFile(kind: 'replaced' | 'damaged', path: string): void {
+  say(`The ${kind} history is in ${path}.`);
+  say('To keep it, move it to another folder now, with its -wal file if it has one.');
+  say('Deleting a session removes it. So does the next start of the collector, if a deletion was unfinished.');
+}
+
 /** `aep backup`. */
 export const backupCommand = dataCommand('backup')
   .description('Copy the history to a file. The collector can run meanwhile.')
@@ -29,7 +36,7 @@ export const restoreCommand = dataCommand('restore')
     const replaced = (await loadHistory()).restoreData(data, file);
     if (json === true) await print(JSON.stringify({ file, replaced: replaced ?? null }));
     say(`Restored the history from ${file}.`);
-    if (replaced !== undefined) say(`The replaced history is in ${replaced}. Delete it when you no longer need it.`);
+    if (replaced !== undefined) reportOldFile('replaced', replaced);
   });
 
 /** `aep rescue`. */
@@ -38,8 +45,9 @@ export const rescueCommand = dataCommand('rescue')
   .action(async ({ data = ownData(), json }) => {
     const { events, lost, damaged } = (await loadHistory()).rescueData(data);
     if (json === true) await print(JSON.stringify({ events, lost, damaged: damaged ?? null }));
-    say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost. You can start the collector again.`);
-    if (damaged !== undefined) say(`The damaged history is in ${damaged}. Delete it when you no longer need it.`);
+    say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost.`);
+    if (damaged !== undefined) reportOldFile('damaged', damaged);
+    say('When you are ready, start the collector again.');
   });
 
 /** With a database, the data folder has an old history at most. */

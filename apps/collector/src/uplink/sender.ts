@@ -45,6 +45,7 @@ export async function sentOffset(history: Pick<History, 'note'>, { url }: Uplink
   return (await history.note(noteOf(url))) ?? 0;
 }
 
+/** `rescueHistory` knows these notes by their first words. */
 function noteOf(url: string): string {
   return `sent to ${url}`;
 }
