@@ -205,7 +205,7 @@ export class Router implements Commands {
   #findTarget(command: WireEvent, from: PeerConnection): Peer | Refused {
     const { type, session } = command.event;
     if (!from.principal.authenticated || !from.principal.scopes.has('control')) {
-      return rejection('unauthorized', 'commands need authentication and the scope control');
+      return rejection('unauthorized', 'commands need authentication and the scope control. Use a token that has it');
     }
     const isAddressed = session !== undefined && Object.hasOwn(command.event, 'session');
     if (!isCommand(type) || !isAddressed || Object.hasOwn(command.event, 'seq')) return rejection('no-route', 'the Event is not a command for a session');
@@ -213,7 +213,7 @@ export class Router implements Commands {
     const owners = live === undefined ? this.#handedTo(handedKey(command.event)) : [...live];
     if (!this.#isAllowed(command, from, session, owners)) return rejection('unauthorized', 'the policy of this endpoint does not allow it');
     const [target] = owners;
-    if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) return rejection('unauthorized', 'the token is restricted to other agents or sessions');
+    if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) return rejection('unauthorized', 'the token is restricted to other agents or sessions. Use another token');
     if (target === undefined) return rejection('no-route', 'no connected emitter owns the session');
     if (owners.length > 1) {
       this.#probe(owners);

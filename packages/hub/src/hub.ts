@@ -66,9 +66,9 @@ export class Hub {
    * @throws HubError `limit-exceeded`, `closing`.
    */
   connect(options: ConnectOptions): Connection {
-    if (this.#state.closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down');
+    if (this.#state.closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down. Try again later');
     if (this.#connections.size >= this.#state.options.maxConnections) {
-      throw new HubError('limit-exceeded', `more than ${String(this.#state.options.maxConnections)} connections`);
+      throw new HubError('limit-exceeded', `more than ${String(this.#state.options.maxConnections)} connections. Close one, or try again later`);
     }
     const id = options.peer?.id ?? `c${String(++this.#lastConnectionNumber)}`;
     if (this.#connections.has(id)) throw new TypeError(`peer.id: ${id} is in use. Give each connection its own id`);
@@ -128,21 +128,21 @@ export class Hub {
   /** Returns the size of the batch, or throws if it has to be rejected. Changes nothing. */
   #checkBatch(events: readonly WireEvent[], { principal, via }: Ingress, peer: PeerConnection | undefined): number {
     const { options, counters, closing } = this.#state;
-    if (closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down');
+    if (closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down. Try again later');
     let bytes = 0;
     for (const [index, wire] of events.entries()) {
       if (!isWire(wire)) throw new HubError('invalid-event', 'the batch contains something that is not an Event. Pass results of parseEvent', { index });
       if (isCommand(wire.event.type) && via !== 'link') {
         // Commands need an authenticated duplex connection (AEP-0004 §4.1). Those from an upstream are only stored.
         if (peer === undefined) throw new HubError('command-refused', 'commands need a duplex connection. Use the WebSocket', { index });
-        if (options.commands === undefined) throw rejectedCommand('no-route', 'this endpoint routes no commands', index);
+        if (options.commands === undefined) throw rejectedCommand('no-route', 'this endpoint routes no commands. Send them to one that does', index);
         const mayControl = principal.authenticated && principal.scopes.has('control');
-        if (!mayControl) throw rejectedCommand('unauthorized', 'commands need authentication and the scope control', index);
+        if (!mayControl) throw rejectedCommand('unauthorized', 'commands need authentication and the scope control. Use a token that has it', index);
         // A command must be rejected before anything is passed on, and a batch is accepted whole or not at all.
         if (events.length > 1) throw new HubError('command-refused', 'a batch must not contain a command. Send the command alone', { index });
       } else {
         if (!principal.scopes.has('emit')) throw new HubError('unauthorized', 'the scope emit is needed. Use a token that has it', { index });
-        if (!mayAccess(principal, wire.event)) throw new HubError('unauthorized', 'the token is restricted to other agents or sessions', { index });
+        if (!mayAccess(principal, wire.event)) throw new HubError('unauthorized', 'the token is restricted to other agents or sessions. Use another token', { index });
       }
       bytes += wire.json.length;
     }

@@ -29,13 +29,15 @@ export function checkRequest(request: SubscribeRequest, options: ResolvedOptions
   const id = checkId(request.id);
   const filter = restrict(request.filter === undefined ? MATCH_ALL : checkFilter(request.filter), principal.only);
   const rank = Math.min(CEILINGS.indexOf(checkCapture(request.capture)), CEILINGS.indexOf(principal.ceiling));
+  // With an unknown ceiling, the consumer would get the Events as they are stored.
+  if (rank < 0) throw new HubError('unauthorized', `principal.ceiling is unknown. Set it to one of ${CAPTURES.join(', ')}`);
   const from = withinFilter(checkFrom(request.from, options), filter);
   return { id, filter, rank, from, live: request.live !== false };
 }
 
 function checkId(id: unknown): string {
   if (typeof id !== 'string' || id === '') throw new HubError('invalid-filter', 'id: expected a string that is not empty');
-  if (id.length > MAX_ID_LENGTH) throw new HubError('limit-exceeded', `id: longer than ${String(MAX_ID_LENGTH)}`);
+  if (id.length > MAX_ID_LENGTH) throw new HubError('limit-exceeded', `id: longer than ${String(MAX_ID_LENGTH)} characters. Choose a shorter one`);
   return id;
 }
 
@@ -54,7 +56,7 @@ function restrict(filter: Filter, only: Restriction | undefined): Filter {
   const value: Record<string, unknown> = { ...filter.source };
   for (const key of ['agent', 'session'] as const) {
     const allowed = only[key]?.filter((each) => value[key] === undefined || [value[key]].flat().includes(each));
-    if (allowed?.length === 0) throw new HubError('unauthorized', `the token is restricted to other ${key}s`);
+    if (allowed?.length === 0) throw new HubError('unauthorized', `the token is restricted to other ${key}s. Change the filter, or use another token`);
     if (allowed !== undefined) value[key] = allowed;
   }
   return checkFilter({ value });
@@ -77,7 +79,7 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
   }
   if (!Array.isArray(value)) throw new HubError('invalid-filter', 'from: expected "all" or an array of positions');
   if (value.length > options.maxPositions) {
-    throw new HubError('limit-exceeded', `from: ${String(value.length)} positions, at most ${String(options.maxPositions)}`);
+    throw new HubError('limit-exceeded', `from: ${String(value.length)} positions, at most ${String(options.maxPositions)}. Split them over several subscriptions`);
   }
   return { type: 'positions', positions: [...lowestPositions(value.map(checkPosition)).values()] };
 }
@@ -88,7 +90,7 @@ function parsePositions(text: string): unknown {
     const value = parseJson(text, { maxDepth: FROM_DEPTH });
     return value === 'all' ? undefined : value;
   } catch (error) {
-    throw new HubError('invalid-filter', `from: ${error instanceof Error ? error.message : 'not JSON'}`, { cause: error });
+    throw new HubError('invalid-filter', `from: ${error instanceof Error ? error.message : 'not JSON'}. Send all, or a JSON array of positions`, { cause: error });
   }
 }
 

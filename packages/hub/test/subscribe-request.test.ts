@@ -174,3 +174,22 @@ describe('a subscription request', () => {
     expect(log.replays.map(({ from }) => from)).toEqual([{ type: 'positions', positions: [{ session: 'mine', epoch: 0, seq: 5 }] }]);
   });
 });
+
+it.each(['Metadata', '', null])('hub rejects the subscription of a principal with the unknown ceiling %j', (ceiling) => {
+  const connection = testEndpoint().hub.connect({ sink: new TestSink(), principal: { ...EVERYTHING, ceiling: ceiling as never } });
+  expect(() => connection.subscribe({ id: 's' })).toThrow(/^unauthorized: principal\.ceiling/);
+  expect(() => connection.subscribe({ id: 's', capture: 'none' })).toThrow(/^unauthorized: principal\.ceiling/);
+});
+
+it('hub says what to do when it rejects a subscription', () => {
+  const { hub } = testEndpoint({ maxPositions: 1 });
+  const connection = hub.connect({ sink: new TestSink(), principal: { ...EVERYTHING, only: { agent: ['mine'] } } });
+  connection.subscribe({ id: 'used' });
+  expect(() => connection.subscribe({ id: 'used' })).toThrow('Choose another id');
+  expect(() => connection.subscribe({ id: 'x'.repeat(257) })).toThrow('Choose a shorter one');
+  expect(() => connection.subscribe({ id: 's', filter: { value: { agent: 'other' } } })).toThrow('Change the filter');
+  expect(() => connection.subscribe({ id: 's', from: [position, position] })).toThrow('Split them');
+  expect(() => connection.subscribe({ id: 's', from: { text: '[' } })).toThrow('a JSON array of positions');
+  connection.close();
+  expect(() => connection.subscribe({ id: 's' })).toThrow('Connect again');
+});
