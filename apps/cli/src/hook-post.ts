@@ -16,7 +16,7 @@ const MAX_HEAD_BYTES = 65_536;
 /** Bytes that are read of an error. */
 const MAX_ERROR_BYTES = 500;
 /** Maximum size of the answer to a permission prompt in bytes. */
-const MAX_HELD_ANSWER_BYTES = 262_144;
+const MAX_DECISION_BYTES = 262_144;
 /** How much longer than the hold its answer may take to arrive, in milliseconds. */
 export const HOLD_SLACK_MS = 3000;
 const PARENT = process.ppid;
@@ -73,12 +73,12 @@ export async function postHook(target: HookTarget, request: HookRequest, timeout
     if (url.protocol === 'http:') await provesItself(target, socket, answers);
     socket.write(head, 'latin1');
     socket.write(request.body);
-    let held = false;
+    let isPending = false;
     let answer = await answers.head();
     for (; answer.status < 200; answer = await answers.head()) {
       // RFC 9110 §15.2 and the registry of status codes: the request is taken, the answer comes later.
-      if (answer.status !== 102 || holdMs === 0 || held) continue;
-      held = true;
+      if (answer.status !== 102 || holdMs === 0 || isPending) continue;
+      isPending = true;
       clearTimeout(timer);
       timer = stopAfter(holdMs + HOLD_SLACK_MS);
       // When the user has answered in the terminal, the agent may end only the shell around this process. The collector has the call.
@@ -86,7 +86,7 @@ export async function postHook(target: HookTarget, request: HookRequest, timeout
       else request.onPending();
     }
     const { status } = answer;
-    if (status < 300) return await answers.body(held ? MAX_HELD_ANSWER_BYTES : 0);
+    if (status < 300) return await answers.body(isPending ? MAX_DECISION_BYTES : 0);
     throw Object.assign(new Error(`${url.host} answered ${status}: ${await answers.body(MAX_ERROR_BYTES)}`), { status });
   } finally {
     clearTimeout(timer);

@@ -18,11 +18,9 @@ const LEAST_MS = 20;
 
 /**
  * Reduces a call to its capture level and sends the record. If that fails, or other calls wait, it puts the record into the spool. Rejects if the
- * call is lost.
- *
- * @param reachable whether the collector may be there
+ * call is lost. `maySend` is false if the collector is not there, or has already failed to take this call.
  */
-export async function passRecord(call: HookCall, reachable: boolean): Promise<void> {
+export async function passRecord(call: HookCall, { maySend }: { readonly maySend: boolean }): Promise<void> {
   const { agent, target, key } = call;
   const adapter = (await loadAgent(agent)).adapter.create({ host: 'localhost', ...optionsOf(target) });
   const deadline = Date.now() + target.timeoutMs;
@@ -35,13 +33,13 @@ export async function passRecord(call: HookCall, reachable: boolean): Promise<vo
     throw error;
   }
   // The user's own collector takes the calls that wait before it takes this one. Others get them from here.
-  const others = !target.own && target.spool !== undefined && hasLines(target.spool);
-  if (reachable && !others && (await sendRecord(call, record, adapter))) return;
+  const hasBacklog = !target.own && target.spool !== undefined && hasLines(target.spool);
+  if (maySend && !hasBacklog && (await sendRecord(call, record, adapter))) return;
   const spool = await keep(call, { text: JSON.stringify(record), expendable: isExpendable(record) });
-  if (reachable && others) await deliverSpool(spool, target, deadline);
+  if (maySend && hasBacklog) await deliverSpool(spool, target, deadline);
   else report(`the call waits in ${String(target.spool)}. To see all that wait, run: aep spool`);
   // Last, so that the collector finds this call.
-  if (!reachable && (await startCollector(target, process.env))) report(`started the collector. Its log is ${collectorLog()}`);
+  if (!maySend && (await startCollector(target, process.env))) report(`started the collector. Its log is ${collectorLog()}`);
 }
 
 async function keep({ agent, target }: HookCall, line: SpoolLine): Promise<Spool> {
@@ -69,12 +67,12 @@ async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapt
 
 /** Prints the answer to the question of the agent, if the response of the collector has one. */
 export async function printReply({ agent, payload }: HookCall, response: string): Promise<void> {
-  const { held, decision } = JSON.parse(response) as { readonly held?: string; readonly decision?: Decision };
+  const { held: outcome, decision } = JSON.parse(response) as { readonly held?: string; readonly decision?: Decision };
   // Anything else must not count as an answer.
-  if (held === 'answered' && decision !== undefined && ['allow', 'deny'].includes(decision.behavior)) {
+  if (outcome === 'answered' && decision !== undefined && ['allow', 'deny'].includes(decision.behavior)) {
     const text = (await loadAgent(agent)).adapter.reply(await payload(), decision);
     await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
-  } else report(`no answer: ${held}`);
+  } else report(`no answer: ${outcome}`);
 }
 
 function recordsOf(lines: readonly string[]): HookRequest {

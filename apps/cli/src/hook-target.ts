@@ -40,10 +40,10 @@ export interface HookTarget {
   /** Folder of the spool. Undefined if it is turned off. */
   readonly spool: string | undefined;
   readonly spoolBytes: number;
-  /** Capture levels and redaction of calls that are read here: those for another machine, and those that wait. */
+  /** Capture levels and redaction of calls that the hook command reduces: those for another machine, and those that wait. */
   readonly capture: CaptureSettings;
-  /** Whether all calls are read here. The capture settings in the agent's environment apply, whatever the collector would store. */
-  readonly readHere: boolean;
+  /** Whether the hook command reduces every call. The capture settings in the agent's environment apply, whatever the collector would store. */
+  readonly mustReduce: boolean;
 }
 
 /** One hook call and its destination. */
@@ -73,7 +73,8 @@ export async function hookTarget(agent: string, variables: Environment): Promise
   if (!base.pathname.endsWith('/')) base.pathname += '/';
   const local = isLoopback(base.hostname);
   const here = { platform: process.platform, home: homedir(), env };
-  const root = spoolFolder(here);
+  const spoolRoot = spoolFolder(here);
+  const defaultSpool = folder !== undefined && env.AEP_SPOOL === undefined ? join(folder, 'spool') : undefined;
   const socket = folder !== undefined && existsSync(join(folder, 'socket')) ? { socket: join(folder, 'socket') } : undefined;
   // Calls that wait have the same content as others. Another machine gets what the environment allows.
   const chosen: CommandSettings = local ? readCommandSettings(hookFolder(env.AEP_DATA)) : { env: {} };
@@ -81,20 +82,20 @@ export async function hookTarget(agent: string, variables: Environment): Promise
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
-    timeoutMs: within(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? (local ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS),
+    timeoutMs: integerInRange(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? (local ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS),
     own: own !== undefined,
     collector: own ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
     start: chosen.start,
-    spool: root === undefined ? undefined : folder !== undefined && env.AEP_SPOOL === undefined ? join(folder, 'spool') : join(root, 'hooks', targetName(base)),
-    spoolBytes: within(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
+    spool: spoolRoot === undefined ? undefined : (defaultSpool ?? join(spoolRoot, 'hooks', targetName(base))),
+    spoolBytes: integerInRange(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
     capture: captureOf({ ...withoutEmpty(chosen.env), ...env }),
-    readHere: READ_HERE.some((name) => name in env) || !['', 'default', 'redacted', 'full'].includes(env.AEP_CAPTURE ?? ''),
+    mustReduce: HOOK_ONLY_SETTINGS.some((name) => name in env) || !['', 'default', 'redacted', 'full'].includes(env.AEP_CAPTURE ?? ''),
   };
 }
 
 /** Capture settings that the collector cannot apply for the hook command. */
-const READ_HERE = ['AEP_CAPTURE_CATEGORY', 'AEP_REDACT_ENV', 'AEP_REDACT_FILE', 'AEP_REDACT_PREFIX', 'AEP_REDACT_HOME'];
+const HOOK_ONLY_SETTINGS = ['AEP_CAPTURE_CATEGORY', 'AEP_REDACT_ENV', 'AEP_REDACT_FILE', 'AEP_REDACT_PREFIX', 'AEP_REDACT_HOME'];
 
 function withoutEmpty(env: Environment): Environment {
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== ''));
@@ -117,7 +118,7 @@ function list(text = ''): string[] {
   return text.split(',').map((item) => item.trim()).filter((item) => item !== '');
 }
 
-function within(text: string | undefined, min: number, max: number): number | undefined {
+function integerInRange(text: string | undefined, min: number, max: number): number | undefined {
   const value = text === undefined || !/^\d{1,16}$/.test(text) ? NaN : Number(text);
   return value >= min && value <= max ? value : undefined;
 }
@@ -125,8 +126,8 @@ function within(text: string | undefined, min: number, max: number): number | un
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 
 /** Returns a ULID that names a hook call. Loading the package that makes the others takes longer than the rest of the hook command. */
-export function createCallKey(now: number = Date.now(), random: () => number = Math.random): string {
+export function createCallKey(): string {
   let time = '';
-  for (let left = now, at = 0; at < 10; at += 1, left = Math.floor(left / 32)) time = (DIGITS[left % 32] ?? '0') + time;
-  return time + Array.from({ length: 16 }, () => DIGITS[Math.floor(random() * 32)]).join('');
+  for (let left = Date.now(), at = 0; at < 10; at += 1, left = Math.floor(left / 32)) time = (DIGITS[left % 32] ?? '0') + time;
+  return time + Array.from({ length: 16 }, () => DIGITS[Math.floor(Math.random() * 32)]).join('');
 }

@@ -48,7 +48,7 @@ async function takeCall(agent: string, options: readonly string[], line?: Buffer
     const sentKey = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
     const onAnswer = async (answer: string): Promise<void> => (await slowPart()).printReply(call, answer);
     const call: HookCall = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending, onAnswer };
-    await pass(call, body, sentKey !== undefined).finally(() => clearTimeout(giveUp));
+    await pass(call, body, { wasSent: sentKey !== undefined }).finally(() => clearTimeout(giveUp));
   } catch (error) {
     report(error);
   }
@@ -70,19 +70,19 @@ async function holdTimeMs(agent: string, payload: HookCall['payload'], options: 
   }
 }
 
-async function pass(call: HookCall, body: Buffer, wasSent: boolean): Promise<void> {
+async function pass(call: HookCall, body: Buffer, { wasSent }: { readonly wasSent: boolean }): Promise<void> {
   const { target } = call;
-  let reachable = !wasSent && (target.collector !== undefined || target.url.protocol === 'https:');
-  if (!reachable && !wasSent) report(notRunning(target.url));
+  let maySend = !wasSent && (target.collector !== undefined || target.url.protocol === 'https:');
+  if (!maySend && !wasSent) report(notRunning(target.url));
   // Only the user's own collector gets a payload as it came. It reduces the payload to its capture level.
-  if (reachable && target.own && !target.readHere) {
+  if (maySend && target.own && !target.mustReduce) {
     const sent = await sendCall(call, { type: 'application/json', body });
     if (sent === 'taken' || sent === 'rejected') return;
     // The record of a payload that is too large is small.
-    reachable = sent === 'too-large';
+    maySend = sent === 'too-large';
   }
   const { passRecord } = await slowPart();
-  await passRecord(call, reachable);
+  await passRecord(call, { maySend });
 }
 
 /** Reads standard input to the end. An agent may report a broken pipe as a broken hook. */

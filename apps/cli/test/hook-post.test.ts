@@ -1,5 +1,6 @@
 import { createIdFactory } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
+import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { readAnswers } from '../src/hook-post.js';
@@ -26,23 +27,26 @@ describe('an answer', () => {
 });
 
 it('createCallKey returns a ULID', () => {
-  const now = Date.UTC(2026, 0, 1);
-  expect(createCallKey(now, () => 0)).toBe(createIdFactory()(now).slice(0, 10) + '0'.repeat(16));
-  expect(createCallKey(0, () => 0.999999)).toBe('0000000000ZZZZZZZZZZZZZZZZ');
   expect(createCallKey()).toMatch(/^[0-7][0-9A-HJKMNP-TV-Z]{25}$/);
+  fakeClock();
+  const time = createIdFactory()(Date.now()).slice(0, 10);
+  fakeRandom(0);
+  expect(createCallKey()).toBe(time + '0'.repeat(16));
+  fakeRandom(0.999999);
+  expect(createCallKey()).toBe(time + 'Z'.repeat(16));
 });
 
 describe('the target', () => {
   it.each([
-    [{}, { url: 'http://127.0.0.1:8787/hooks/claude-code', timeoutMs: 250, own: false, collector: undefined, capture: { capture: 'default', 'capture-category': [], 'redact-env': [], 'redact-file': undefined, 'redact-prefix': [], 'redact-pii': true }, readHere: false, spoolBytes: 268_435_456 }],
+    [{}, { url: 'http://127.0.0.1:8787/hooks/claude-code', timeoutMs: 250, own: false, collector: undefined, capture: { capture: 'default', 'capture-category': [], 'redact-env': [], 'redact-file': undefined, 'redact-prefix': [], 'redact-pii': true }, mustReduce: false, spoolBytes: 268_435_456 }],
     [{ AEP_URL: 'https://events.example/aep', AEP_TOKEN: 't' }, { url: 'https://events.example/aep/hooks/claude-code', timeoutMs: 2000, own: false, token: 't' }],
     [{ AEP_URL: 'http://[::1]:1/', AEP_HOOK_TIMEOUT_MS: '7', AEP_SPOOL_BYTES: '8192' }, { timeoutMs: 7, spoolBytes: 8192 }],
-    [{ AEP_HOOK_TIMEOUT_MS: '99999999', AEP_SPOOL_BYTES: '1', AEP_CAPTURE: 'full' }, { timeoutMs: 250, spoolBytes: 268_435_456, capture: { capture: 'full' }, readHere: false }],
-    [{ AEP_CAPTURE: 'redacted', AEP_REDACT_PII: 'off' }, { capture: { capture: 'redacted', 'redact-pii': false }, readHere: false }],
-    [{ AEP_CAPTURE: 'everything' }, { capture: { capture: 'everything' }, readHere: true }],
-    [{ AEP_CAPTURE_CATEGORY: 'tool=none, run=full' }, { capture: { capture: 'default', 'capture-category': ['tool=none', 'run=full'] }, readHere: true }],
-    [{ AEP_REDACT_ENV: 'DB_PASSWORD,' }, { capture: { 'redact-env': ['DB_PASSWORD'] }, readHere: true }],
-    [{ AEP_REDACT_FILE: '/s', AEP_REDACT_PREFIX: 'acme_', AEP_REDACT_HOME: '/srv/me' }, { capture: { 'redact-file': '/s', 'redact-prefix': ['acme_'] }, readHere: true }],
+    [{ AEP_HOOK_TIMEOUT_MS: '99999999', AEP_SPOOL_BYTES: '1', AEP_CAPTURE: 'full' }, { timeoutMs: 250, spoolBytes: 268_435_456, capture: { capture: 'full' }, mustReduce: false }],
+    [{ AEP_CAPTURE: 'redacted', AEP_REDACT_PII: 'off' }, { capture: { capture: 'redacted', 'redact-pii': false }, mustReduce: false }],
+    [{ AEP_CAPTURE: 'everything' }, { capture: { capture: 'everything' }, mustReduce: true }],
+    [{ AEP_CAPTURE_CATEGORY: 'tool=none, run=full' }, { capture: { capture: 'default', 'capture-category': ['tool=none', 'run=full'] }, mustReduce: true }],
+    [{ AEP_REDACT_ENV: 'DB_PASSWORD,' }, { capture: { 'redact-env': ['DB_PASSWORD'] }, mustReduce: true }],
+    [{ AEP_REDACT_FILE: '/s', AEP_REDACT_PREFIX: 'acme_', AEP_REDACT_HOME: '/srv/me' }, { capture: { 'redact-file': '/s', 'redact-prefix': ['acme_'] }, mustReduce: true }],
     [{ AEP_SPOOL: '/s' }, { spool: '/s/hooks/local-8787' }],
     [{ AEP_SPOOL: 'off' }, { spool: undefined }],
     [{ AEP_URL: 'http://127.0.0.1.example' }, { timeoutMs: 2000 }],
