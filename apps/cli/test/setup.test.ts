@@ -1,9 +1,12 @@
+import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { aepIn, freePort } from './support.js';
+import { aepIn, freePort, startCollector } from './support.js';
 
 it.runIf(process.platform === 'linux')('aep setup connects agents, saves the answers, and starts the collector in the background', { timeout: 60_000 }, async () => {
   await using home = await tempDir();
@@ -40,4 +43,20 @@ it.runIf(process.platform === 'linux')('aep setup connects agents, saves the ans
 it('aep setup says what is in force if the input ends early', async () => {
   await using home = await tempDir();
   expect(await aepIn(home.path).run(['setup'], { input: '' })).toMatchObject({ code: 1, stderr: expect.stringContaining('before the last question') as string });
+});
+
+it('after a stopped import, aep setup ends with 0, and aep import with 130', { timeout: 60_000 }, async () => {
+  await using home = await tempDir();
+  const aep = aepIn(home.path);
+  const collector = await startCollector(aep);
+  // A real import could end before Ctrl-C arrives. This server answers as the collector does after it.
+  const stopped = { state: 'stopped', sessions: 0, turns: 0, calls: 0, unknownLines: 0, events: 0 };
+  const answer = { agents: [{ agent: 'codex', files: 1, newFiles: 1, since: null }], import: stopped };
+  await using server = createServer((_, response) => response.setHeader('content-type', 'application/json').end(JSON.stringify(answer)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const env = { AEP_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, PATH: '' };
+  const stdout = expect.stringMatching(/Stopped before the end.*\naepkit runs/) as string;
+  expect(await aep.run(['setup'], { input: '\n'.repeat(10), env })).toMatchObject({ code: 0, stdout });
+  expect(await aep.run(['import', '--from', 'all'], { env })).toMatchObject({ code: 130 });
+  await collector.process.stop();
 });

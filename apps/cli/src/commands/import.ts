@@ -44,7 +44,10 @@ const FROM_OWN_FOLDERS = 'aepkit reads past sessions in the folder of their agen
 async function importEvents(paths: readonly string[], flags: ImportFlags): Promise<void> {
   const { from } = flags;
   if (from !== undefined && paths.length > 0) throw new CliError(`--from does not take a path. ${FROM_OWN_FOLDERS} Run: aep import --from ${from}`, EXIT.usage);
-  if (from !== undefined) return importPast(flags);
+  if (from !== undefined) {
+    if ((await importPast(flags)) === 'stopped') process.exitCode = EXIT.interrupted;
+    return;
+  }
   if (paths.length === 0) throw new CliError('name an agent with --from, or files to import', EXIT.usage);
   if ((flags.dryRun ?? flags.since ?? flags.project) !== undefined) throw new CliError('--dry-run, --since and --project need --from. To check a log, run: aep validate', EXIT.usage);
   if (paths.filter((path) => path === '-').length > 1) throw new CliError('use - only once: it is standard input', EXIT.usage);
@@ -152,8 +155,8 @@ const STORED = {
   full: 'prompts, commands and output as they are, with secrets',
 } as const;
 
-/** Imports the past sessions of agents from the files in which they keep them. */
-export async function importPast({ url, since, dryRun, json, ...flags }: Partial<ImportFlags>): Promise<void> {
+/** Imports the past sessions of agents from the files in which they keep them. Returns `stopped` after Ctrl-C. */
+export async function importPast({ url, since, dryRun, json, ...flags }: Partial<ImportFlags>): Promise<'done' | 'stopped'> {
   const endpoint = await findEndpoint({ url });
   const from = flags.from === 'all' ? undefined : flags.from;
   const project = flags.project === undefined ? undefined : resolve(flags.project);
@@ -161,7 +164,7 @@ export async function importPast({ url, since, dryRun, json, ...flags }: Partial
   if (!Array.isArray(found.agents)) throw new CliError(`${endpoint.url} is not a collector. Check --url`);
   if (dryRun === true && json === true) await print(JSON.stringify(found));
   else foundLines(found).forEach(say);
-  if (dryRun === true) return;
+  if (dryRun === true) return 'done';
 
   const signal = interruptSignal();
   const ask = async (method: string, body?: object) => (await fetchJson<{ import: ImportProgress }>(endpoint, 'api/import', { method, json: body })).import;
@@ -174,7 +177,7 @@ export async function importPast({ url, since, dryRun, json, ...flags }: Partial
   showProgress('');
   await print(json === true ? JSON.stringify(progress) : resultLines(progress));
   if (progress.state === 'failed') throw new CliError(`the import failed: ${progress.error ?? 'unknown error'}. To continue, run the command again`);
-  if (progress.state === 'stopped') process.exitCode = EXIT.interrupted;
+  return progress.state;
 }
 
 function foundLines({ agents, capture }: Transcripts): string[] {
