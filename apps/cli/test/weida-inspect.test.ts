@@ -15,13 +15,13 @@ async function inspect(args: readonly string[], input = ''): Promise<{ code: num
 describe('aep weida inspect', () => {
   it('aep weida inspect prints frame and payload of hex digits, with their offsets', async () => {
     const { code, out, stderr } = await inspect(['57 01 08 a2 00 62 2f 74 01 18 64 68 69']);
-    expect([code, out, stderr]).toEqual([0, ['       0  DATA, header of 8 octets at 3: {"endpoint":"/t","contentLen":100}', '      11  payload: 2 octets'], '1 frame, 13 octets\n']);
+    expect([code, out, stderr]).toEqual([0, ['       0  DATA, header of 8 bytes at 3: {"endpoint":"/t","contentLen":100}', '      11  payload: 2 bytes'], '1 frame, 13 bytes\n']);
   });
 
   it('aep weida inspect prints offset, rule and consequence of an error', async () => {
     const { code, out } = await inspect(['57030aa200622f740163612a62']);
-    expect([code, out]).toEqual([1, ['      11  error: filter-wildcard: * must be a whole segment [W-275], costs the connection']]);
-    expect((await inspect(['5701'])).out).toEqual(['       2  error: truncated-preamble: the stream ends inside its preamble [OPEN-14], costs the connection']);
+    expect([code, out]).toEqual([1, ['      11  error: filter-wildcard: * must be a whole segment [W-275]. A receiver closes the connection']]);
+    expect((await inspect(['5701'])).out).toEqual(['       2  error: truncated-preamble: the stream ends inside its preamble [OPEN-14]. A receiver closes the connection']);
     expect((await inspect(['570203a10005', '--stream', 'uni'])).out[0]).toContain('frame-not-allowed');
     expect((await inspect(['570105a100622f74', '--max-header-bytes', '4'])).out[0]).toContain('header-too-long');
   });
@@ -30,7 +30,7 @@ describe('aep weida inspect', () => {
     await using folder = await tempDir();
     const file = join(folder.path, 'stream.bin');
     await writeFile(file, Buffer.from('570603a1000102404003800f4240', 'hex'));
-    const records = ['       0  CURSOR, header of 3 octets at 3: {"reportId":1}', '       6  record: level 2, offset 64', '       9  record: level 3, offset 1000000'];
+    const records = ['       0  CURSOR, header of 3 bytes at 3: {"reportId":1}', '       6  record: level 2, offset 64', '       9  record: level 3, offset 1000000'];
     expect((await inspect([file])).out).toEqual(records);
     expect((await inspect(['-'], '570603a10001 024040\n03800f4240\n')).out).toEqual(records);
     await writeFile(file, '5706 03a1 0001 0240 4003 800f 4240\n');
@@ -43,7 +43,7 @@ describe('aep weida inspect', () => {
     expect(code).toBe(0);
     expect(out.map((line) => line.slice(0, 18))).toEqual(['       0  HELLO, h', '      19  SUBSCRIB', '      30  ERROR, h', '      36  ignored:']);
     const wrong = await inspect([`${hello}570308a200632f6d640105`]);
-    expect([wrong.code, wrong.out[1]]).toEqual([1, '      29  error: wrong-type: the value must be a text string [W-125], costs the connection']);
+    expect([wrong.code, wrong.out[1]]).toEqual([1, '      29  error: wrong-type: the value must be a text string [W-125]. A receiver closes the connection']);
   });
 
   it('aep weida inspect prints everything before an error', async () => {
@@ -51,11 +51,11 @@ describe('aep weida inspect', () => {
     expect([code, out, stderr]).toEqual([
       1,
       [
-        '       0  CURSOR, header of 3 octets at 3: {"reportId":1}',
+        '       0  CURSOR, header of 3 bytes at 3: {"reportId":1}',
         '       6  record: level 2, offset 64',
-        '       9  error: undefined-value: undefined record level 7 [W-343], costs the connection',
+        '       9  error: undefined-value: undefined record level 7 [W-343]. A receiver closes the connection',
       ],
-      '1 frame, 11 octets, then an error\n',
+      '1 frame, 11 bytes, then an error\n',
     ]);
   });
 

@@ -17,7 +17,7 @@ export const inspectCommand = new Command('inspect')
   .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74');
 inspectCommand.action(inspect);
 
-/** One line of output with `--json`. `at` is an offset in the input, in bytes. The specification of weida calls bytes octets. */
+/** One line of output with `--json`. `at` is an offset in the input, in bytes. */
 type Finding = { readonly type: string; readonly at: number } & Record<string, unknown>;
 
 /** First byte of every stream. */
@@ -29,8 +29,8 @@ const MAGIC = 0x57;
  */
 async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<typeof inspectCommand>): Promise<void> {
   const show = (finding: Finding, text: string) => print(json === true ? JSON.stringify(finding, wireValue) : escapeText(`${String(finding.at).padStart(8)}  ${text}`));
-  const counts = { frames: 0, octets: 0 };
-  const summary = (): string => `${formatCount(counts.frames, 'frame')}, ${formatCount(counts.octets, 'octet')}`;
+  const counts = { frames: 0, bytes: 0 };
+  const summary = (): string => `${formatCount(counts.frames, 'frame')}, ${formatCount(counts.bytes, 'byte')}`;
   let reader = new FrameReader({ stream, maxHeaderBytes });
   /** Offset of the current stream in the input. */
   let base = 0;
@@ -52,7 +52,7 @@ async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<
       if (event.type === 'frame') {
         counts.frames += 1;
         const { kind, ...fields } = event.frame;
-        const text = `${kind}, header of ${event.length} octets at ${at}: ${JSON.stringify(fields, wireValue)}`;
+        const text = `${kind}, header of ${formatCount(event.length, 'byte')} at ${at}: ${JSON.stringify(fields, wireValue)}`;
         await show({ type: 'frame', at: base, headerAt: at, headerLength: event.length, frame: event.frame }, text);
       } else if (event.type === 'record') await show({ type: 'record', at, ...event.record }, `record: level ${event.record.level}, offset ${event.record.offset}`);
       else rest = { type: 'payload', at };
@@ -61,22 +61,22 @@ async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<
 
   try {
     for await (const chunk of readInput(input)) {
-      const start = counts.octets;
-      counts.octets += chunk.length;
+      const start = counts.bytes;
+      counts.bytes += chunk.length;
       let index = 0;
       for (; index < chunk.length && rest === undefined; index += 1) await readByte(chunk.readUInt8(index), start + index);
       if (rest?.type === 'payload') reader.push(chunk.subarray(index));
     }
     if (rest !== undefined) {
-      const length = counts.octets - rest.at;
-      await show({ ...rest, length }, `${rest.type}: ${length} octets${rest.type === 'ignored' ? ' after a frame that ends with its header' : ''}`);
+      const length = counts.bytes - rest.at;
+      await show({ ...rest, length }, `${rest.type}: ${formatCount(length, 'byte')}${rest.type === 'ignored' ? ' after a frame that ends with its header' : ''}`);
     }
     reader.end();
     say(summary());
   } catch (error) {
     if (!(error instanceof WeidaDecodeError)) throw error;
     const { offset, code, clause, scope, detail: message } = error;
-    await show({ type: 'error', at: base + offset, code, clause, scope, message }, `error: ${code}: ${message} [${clause}], costs the ${scope}`);
+    await show({ type: 'error', at: base + offset, code, clause, scope, message }, `error: ${code}: ${message} [${clause}]. A receiver closes the ${scope}`);
     say(`${summary()}, then an error`);
     process.exitCode = EXIT.failure;
   }
