@@ -1,9 +1,9 @@
 // The HTTP client of `aep hook`. Other commands use `request.ts`.
 import { connect, isIP, type Socket } from 'node:net';
 
-import { hookProof, isSameProof, PROOF_HEADER } from '@aepkit/collector/hook-proof';
+import { createProofNonce, hookProof, isSameProof, PROOF_HEADER } from '@aepkit/collector/hook-proof';
 
-import { createCallKey, type HookCall, type HookTarget } from './hook-target.js';
+import type { HookCall, HookTarget } from './hook-target.js';
 
 /** A request to the route for hooks. A new call also has its key, and may wait for an answer. */
 export interface HookRequest extends Partial<Pick<HookCall, 'key' | 'holdMs' | 'onPending'>> {
@@ -124,7 +124,7 @@ function addressOf({ hostname, port }: URL, defaultPort: number): { readonly hos
 async function provesItself({ url, collector }: HookTarget, socket: Socket, answers: Answers): Promise<void> {
   if (collector === undefined || 'socket' in collector) return;
   const { host, pathname } = url;
-  const { ask, answer } = hookProof({ secret: collector.token, host, nonce: createCallKey() });
+  const { ask, answer } = hookProof({ secret: collector.token, host, nonce: createProofNonce() });
   socket.write(`GET ${pathname} HTTP/1.1\r\nhost: ${host}\r\n${PROOF_HEADER}: ${ask}\r\n\r\n`, 'latin1');
   const { status, fields } = await answers.head();
   if (status !== 204 || !isSameProof(fields.get(PROOF_HEADER) ?? '', answer)) throw new Error(`${host} does not prove that it is your collector`);

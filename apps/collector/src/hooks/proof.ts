@@ -1,4 +1,4 @@
-import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { join } from 'node:path';
 
 import { dataFolder, type UserEnvironment } from '@aepkit/config/folders';
@@ -21,8 +21,13 @@ export interface HookProofOptions {
   readonly secret: string;
   /** `Host` of the request. A listener on another port could otherwise pass the proof on to the collector. */
   readonly host: string;
-  /** ULID, a new one for each proof: an earlier answer proves nothing. */
+  /** From {@link createProofNonce}, a new one for each proof: an earlier answer proves nothing. */
   readonly nonce: string;
+}
+
+/** Returns 26 digits and capital letters that nobody can predict. Collectors accept only this form. */
+export function createProofNonce(): string {
+  return randomBytes(13).toString('hex').toUpperCase();
 }
 
 /**
