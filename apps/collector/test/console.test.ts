@@ -287,6 +287,15 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect([await place(), await page.evaluate('shift')]).toEqual([before, 0]);
     });
 
+    it('the page stops following a working turn when a person jumps to its start', async () => {
+      const { page } = await test.open(`/s/${await test.keyOf('b2')}`);
+      await page.locator('.row', { hasText: 'verify-signatures.md' }).waitFor();
+      await page.locator('.overview .window').waitFor();
+      // A render in the same frame can undo one jump, so the test may jump again.
+      const jump = `document.querySelector('.flow').scrollTop = 0; document.querySelector('.flow-head > button').textContent`;
+      await expect.poll(() => page.evaluate(jump), { timeout: 20_000, interval: 250 }).toBe('Follow');
+    });
+
     it('the page opens a fold in its place, and leaves the focus on it', async () => {
       const { page } = await test.visit(`/s/${key}?turn=3`);
       const fold = page.locator('li[aria-posinset="21"] > button');

@@ -34,7 +34,7 @@ interface TurnFlowProps {
   readonly previous: Turn | undefined;
   /** Scrolls to the rows of this time when it changes. */
   readonly seekTime: number | undefined;
-  /** Gets the time of the rows in sight. */
+  /** Gets the time of the rows in sight. It is a signal, because rendering the turn during a scroll would move it back to its end. */
   readonly sight: Signal<Span | undefined>;
 }
 
