@@ -1,6 +1,6 @@
 // Checks and copies the values that a program passes to the emitter.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { formatPath, ignoreErrors, isObject, isPlain } from '@aepkit/envelope/internal';
+import { formatPath, ignoreErrors, isJsonContainer, isObject } from '@aepkit/envelope/internal';
 
 import { EmitterError, type EmitterErrorCode } from './errors.js';
 import { MAX_IDENTIFIER_LENGTH } from './members.js';
@@ -67,7 +67,7 @@ export function snapshot(root: unknown, name: string, maxDepth: number, maxLengt
     if (typeof value === 'boolean' || value === null) return value;
     // Adding 0 turns -0 into 0.
     if (typeof value === 'number' && Number.isFinite(value)) return value + 0;
-    if (typeof value !== 'object' || !isPlain(value)) throw invalid('must be a JSON value');
+    if (typeof value !== 'object' || !isJsonContainer(value)) throw invalid('must be a JSON value');
     if (path.length > maxDepth) throw invalid(`must have at most ${maxDepth} levels, and must not contain itself`);
     if (Array.isArray(value)) return Array.from(value, (item, index) => copyMember(index, item));
     const result: Record<string, JsonValue> = {};

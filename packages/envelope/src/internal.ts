@@ -7,7 +7,7 @@ export { JsonEditor } from './internal/json-editor.js';
 export { LineBuffer } from './internal/line-buffer.js';
 export { checkDuration, checkInteger, checkLimit, resolveLimits } from './internal/options.js';
 export { deepFreeze, defined, ignoreErrors, utf8Length } from './internal/values.js';
-export { isPlain } from './json-issue.js';
+export { isJsonContainer } from './json-issue.js';
 export { elementsOf, formatPath, isCount, isObject, isPlainObject, memberPath, own, ownString } from './json.js';
 export { isCapture, isSeverity } from './levels.js';
 export { parseStored } from './parse-event.js';

@@ -16,7 +16,7 @@ export function jsonIssue(value: unknown, maxDepth: number, origin: 'parsed' | '
 function isValidJson(value: unknown, levelsLeft: number, isBuilt: boolean): boolean {
   if (typeof value === 'string') return value.isWellFormed();
   if (typeof value !== 'object' || value === null) return !isBuilt || isJsonScalar(value);
-  if (levelsLeft <= 0 || (isBuilt && !isPlain(value))) return false;
+  if (levelsLeft <= 0 || (isBuilt && !isJsonContainer(value))) return false;
   if (Array.isArray(value)) {
     for (const item of value as readonly unknown[]) {
       if (!isValidJson(item, levelsLeft - 1, isBuilt)) return false;
@@ -44,7 +44,7 @@ function findIssue(root: unknown, maxDepth: number, isBuilt: boolean, at: readon
     if (typeof value !== 'object' || value === null) {
       return isBuilt && !isJsonScalar(value) ? issueHere('not-json', 'the value has no JSON form') : undefined;
     }
-    if (isBuilt && !isPlain(value)) return issueHere('not-json', 'the value is not plain data');
+    if (isBuilt && !isJsonContainer(value)) return issueHere('not-json', 'the value is not plain data');
     if (ancestors.has(value)) return issueHere('not-json', 'the value contains itself');
     if (levels.length >= maxDepth) return issueHere('too-deep', 'too many levels of arrays and objects');
     ancestors.add(value);
@@ -76,7 +76,7 @@ function isJsonScalar(value: unknown): boolean {
 }
 
 /** Whether JSON.stringify writes an object with exactly its own members or items. */
-export function isPlain(value: object): boolean {
+export function isJsonContainer(value: object): boolean {
   return !('toJSON' in value) && (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]');
 }
 

@@ -27,7 +27,7 @@ export function sessionView(events: Iterable<AepEvent>): AepEvent[] {
 
 /** Inserts the Events without a position between the numbered ones. Gap `n` is the place before `numbered[n]`. */
 function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent[]): AepEvent[] {
-  /** By the id of an Event: the first gap in which its effects may be. */
+  /** By the id of a numbered Event: the first gap in which its effects may be. */
   const gapAfter = new Map<string | undefined, number>();
   /** By the id of an Event: the gap before its first numbered effect. */
   const gapBeforeEffects = new Map<string | undefined, number>();
@@ -37,12 +37,14 @@ function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent
   }
   const times = numbered.map(({ time }) => timeMs(time));
   const gaps: AepEvent[][] = Array.from({ length: numbered.length + 1 }, () => []);
+  /** The same for the other Events. `cause` names no source, so if two sources share an id, the Event placed last counts. */
+  const gapOfUnnumbered = new Map<string | undefined, number>();
   for (const event of inCausalOrder(unnumbered)) {
     const lastGap = gapBeforeEffects.get(event.id) ?? numbered.length;
     const time = timeMs(event.time);
-    let gap = gapAfter.get(event.cause) ?? 0;
+    let gap = gapAfter.get(event.cause) ?? gapOfUnnumbered.get(event.cause) ?? 0;
     while (gap < lastGap && (times[gap] ?? Infinity) <= time) gap += 1;
-    if (!gapAfter.has(event.id)) gapAfter.set(event.id, gap);
+    gapOfUnnumbered.set(event.id, gap);
     gaps[gap]?.push(event);
   }
   return gaps.flatMap((gap, index) => gap.concat(numbered[index] ?? []));
@@ -50,10 +52,10 @@ function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent
 
 /** Sorts Events by time, then by arrival, but each one after its cause. */
 function inCausalOrder(events: readonly AepEvent[]): AepEvent[] {
-  const byTime = events.toSorted((a, b) => timeMs(a.time) - timeMs(b.time));
-  const byId = new Map<string | undefined, AepEvent>(byTime.map((event) => [event.id, event]));
+  const byTime = events.map((event) => ({ event, time: timeMs(event.time) })).sort((a, b) => a.time - b.time);
+  const byId = new Map<string | undefined, AepEvent>(byTime.map(({ event }) => [event.id, event]));
   const ordered = new Set<AepEvent>();
-  for (const event of byTime) {
+  for (const { event } of byTime) {
     // The loop also visits the causes that it adds. Causes that form a circle end it, because the set has each one once.
     const chain = new Set([event]);
     for (const link of chain) {

@@ -59,3 +59,8 @@ describe('sessionView', () => {
     expect(sessionView([command('x', 1, { cause: 'y' }), command('y', 2, { cause: 'x' }), command('z', 3, { cause: 'z' })])).toHaveLength(3);
   });
 });
+
+it('sessionView places an effect after the later of two commands that share the id of its cause', () => {
+  const commands = [command('x', 0), command('x', 4, { source: 'aep://h/agent/other' }), command('y', 2, { cause: 'x' })];
+  expect(ids([own('a', 1), own('b', 3), ...commands])).toBe('x a b x y');
+});

@@ -95,7 +95,7 @@ export interface RetryPolicy {
 
 /** Adds defaults. Throws RangeError. */
 function resolveRetry(policy: RetryPolicy = {}): Required<RetryPolicy> {
-  const { backoffMultiplier = 2 } = policy;
+  const backoffMultiplier = policy.backoffMultiplier ?? 2;
   if (!Number.isFinite(backoffMultiplier) || backoffMultiplier < 1) throw new RangeError('retry.backoffMultiplier must be a number, 1 or more');
   return {
     maxAttempts: checkLimit('retry.maxAttempts', policy.maxAttempts ?? 3),

@@ -44,7 +44,7 @@ export function compilePattern(text: string, options: PatternOptions = {}): Type
   const open = segments.at(-1) === WILDCARD;
   if (open) segments.pop();
   Object.freeze(segments);
-  return Object.freeze({ text, segments, open, matches: createMatcher({ segments, open }) });
+  return Object.freeze({ text, segments, open, matches: createMatcher({ text, segments, open }) });
 }
 
 /** Returns whether a pattern matches a type. An invalid pattern matches nothing (S-O3). */
@@ -59,7 +59,14 @@ export function patternIssue(text: string): string | undefined {
   return /[^.]\*|\*[^.]/.test(text) ? 'a * in a type pattern must be a whole segment' : undefined;
 }
 
-function createMatcher({ segments, open }: Pick<TypePattern, 'segments' | 'open'>): TypePattern['matches'] {
+function createMatcher({ text, segments, open }: Omit<TypePattern, 'matches'>): TypePattern['matches'] {
+  // The usual patterns, `*`, `tool.call` and `tool.*`, are faster without the loop.
+  if (text === WILDCARD) return () => true;
+  if (!segments.includes(WILDCARD)) {
+    if (!open) return (type) => type === text;
+    const prefix = text.slice(0, -WILDCARD.length);
+    return (type) => type.length > prefix.length && type.startsWith(prefix);
+  }
   // Splitting the type would take several times as long.
   return (type) => {
     let start = 0;

@@ -264,3 +264,7 @@ describe('options', () => {
     expect(clock.pending()).toBe(0);
   });
 });
+
+it('producer accepts null for the backoff multiplier, as for the other retry options', () => {
+  expect(() => rig({ retry: { backoffMultiplier: null as never } })).not.toThrow();
+});

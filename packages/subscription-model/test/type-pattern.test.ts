@@ -145,3 +145,7 @@ describe('a type pattern', () => {
     );
   });
 });
+
+it('a prefix pattern does not match its prefix alone', () => {
+  expect(matchesType('tool.*', 'tool.')).toBe(false);
+});
