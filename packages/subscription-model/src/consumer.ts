@@ -291,7 +291,7 @@ export class SubscriptionConsumer {
     for (const subscription of this.#subscriptions) {
       subscription.id = subscription.requestId = undefined;
       if (subscription.isFinal) this.#subscriptions.delete(subscription);
-      else subscription.state = 'ended';
+      else if (subscription.state !== 'waiting') subscription.state = 'ended';
     }
     this.#sessionEnd.wake();
     this.#settings.onItem({ type: 'session-ended', state, reason, error });

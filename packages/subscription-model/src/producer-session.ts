@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonObject } from '@aepkit/envelope';
-import { defined, ignoreErrors, own, ownString } from '@aepkit/envelope/internal';
+import { defined, own, ownString } from '@aepkit/envelope/internal';
 
 import { compileFilter } from './compile-filter.js';
 import { FilterError, readWireError, wireError, type WireError } from './errors.js';
@@ -171,7 +171,7 @@ export class ProducerSession implements Session {
 
   /** Opens a cursor, synchronously if the stream can. Meanwhile the request counts against the limits. */
   #openCursor({ id, source, correlation_id, payload }: Message, filter: Filter, cursor: string): void {
-    const { stream } = this.core.settings;
+    const { stream, onIncident } = this.core.settings;
     // Do not keep the whole message, because its other fields are not limited.
     const request = defined({ id, source, payload, correlation_id });
     const count = (change: 1 | -1): void => {
@@ -188,9 +188,18 @@ export class ProducerSession implements Session {
       // Also read events that arrived in the meantime, because live delivery only starts with the subscription.
       else this.#create(request, filter, stream.head().order > reader.upTo.order ? [reader, stream.read(reader.upTo)] : [reader]);
     };
+    const reportFailure = (error: unknown): 'failed' => {
+      onIncident({ type: 'stream-failed', sessionId: this.id, error });
+      return 'failed';
+    };
     count(1);
-    const { reader } = ignoreErrors(() => ({ reader: stream.open(cursor) })) ?? { reader: 'failed' as const };
-    if (reader instanceof Promise) reader.then(opened, () => opened('failed'));
+    let reader;
+    try {
+      reader = stream.open(cursor);
+    } catch (error) {
+      reader = reportFailure(error);
+    }
+    if (reader instanceof Promise) reader.then(opened, (error: unknown) => opened(reportFailure(error)));
     else opened(reader);
   }
 

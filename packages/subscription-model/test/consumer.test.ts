@@ -436,3 +436,14 @@ describe('a consumer', () => {
     for (const options of [{ source: '' }, { heartbeatIntervalMs: -1 }, { maxPending: 0 }, { maxRemembered: 1.5 }, { maxMessageBytes: -1 }]) expect(() => bench(options)).toThrow();
   });
 });
+
+it('consumer does not call a subscription resumed if no earlier session requested it', () => {
+  const { consumer, ready, created, items } = bench();
+  consumer.subscribe({ types: 'memory.*' });
+  consumer.open();
+  consumer.disconnected();
+  consumer.open();
+  ready();
+  created('sub_0001');
+  expect(items.at(-1)).toMatchObject({ type: 'created', resumed: false });
+});

@@ -268,3 +268,17 @@ describe('options', () => {
 it('producer accepts null for the backoff multiplier, as for the other retry options', () => {
   expect(() => rig({ retry: { backoffMultiplier: null as never } })).not.toThrow();
 });
+
+it.each(['throws', 'rejects'])('producer reports the error of a stream that %s when it opens a cursor', async (how) => {
+  const error = new Error('disk');
+  const open = (): Promise<never> => {
+    if (how === 'throws') throw error;
+    return Promise.reject(error);
+  };
+  const { peer, incidents } = rig({ stream: { ...memoryStream(), open } });
+  const one = peer().open();
+  one.say('subscription.requested', { types: '*', from_cursor: 's:0' });
+  await Promise.resolve();
+  expect(errorOf(one.take()[0]).code).toBe('internal_error');
+  expect(incidents).toEqual([{ type: 'stream-failed', sessionId: 'sess_1', error }]);
+});

@@ -258,7 +258,7 @@ describe('a stream that takes its time', () => {
     await go();
     await go(new Error('disk'));
     expect(one.take()).toMatchObject([{ type: 'subscription.created' }, { type: 'subscription.expired', payload: { reason: 'stream_failed' } }]);
-    expect(incidents).toMatchObject([{ type: 'stream-failed', sessionId: 'sess_1' }]);
+    expect(incidents).toMatchObject([{ type: 'stream-failed', sessionId: 'sess_1' }, { type: 'stream-failed', sessionId: 'sess_1' }]);
     one.say('subscription.requested', { types: '*', from_cursor: 'stream_01:0' });
     await go();
     await go(new StreamError('evicted', 'gone'));
