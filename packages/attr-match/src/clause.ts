@@ -64,7 +64,7 @@ export interface Clause {
 /** Returns whether an Event matches. */
 export type EventTest = (event: AepEvent) => boolean;
 
-/** Returns the test of a single clause. */
+/** Returns the test of a single clause. A single string, the usual case, gets a faster test with the same result. */
 export function clauseTest(key: string, values: ReadonlySet<FilterScalar>, prefixes: readonly string[]): EventTest {
   if (prefixes.length > 0) return typeTest(values, prefixes);
   const [only] = values;

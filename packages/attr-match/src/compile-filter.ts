@@ -75,7 +75,7 @@ function readScalar(key: string, value: unknown, path: string, budget: Budget): 
   if (scalar === undefined) reject('invalid-predicate', path, 'must be a string, an integer or a boolean');
   if (typeof value === 'number' && !Number.isSafeInteger(value)) {
     // This number may have been rounded. Two different integers must not match because of that (AEP-0003 §6.2.2).
-    reject('inexact-integer', path, 'pass an integer beyond ±(2^53−1) as text or as a bigint');
+    reject('inexact-integer', path, 'pass an integer beyond ±(2^53−1) as a bigint, or use parseFilter');
   }
   if (typeof scalar === 'bigint') countBytes(budget, scalar.toString(), path);
   if (typeof scalar === 'string') {
@@ -112,7 +112,9 @@ function rangeClause(range: Record<string, unknown>, path: string): Clause {
   }
   if (operators.length === 0) reject('invalid-comparison', path, 'a comparison needs gte, lte or both');
   const { gte, lte } = bounds;
+  // Copy the bounds in a fixed order, so that the text of the filter does not depend on how it was written.
   const normal: SeverityRange = Object.assign(Object.create(null) as SeverityRange, defined({ gte, lte }));
+  // If `gte` is above `lte`, the set is empty. Such a filter is valid and matches nothing (AEP-0003 §6).
   const values = new Set(SEVERITIES.slice(severityRank(gte ?? 'debug'), severityRank(lte ?? 'critical') + 1));
   return { key: 'severity', predicate: Object.freeze(normal), values, prefixes: [], test: clauseTest('severity', values, []) };
 }

@@ -12,9 +12,9 @@ export interface Filter {
   readonly sessions: ReadonlySet<string> | undefined;
   /** The normal form: sorted keys, sorted values without duplicates, a single value without an array. Frozen. */
   readonly source: FilterSource;
-  /** The normal form as JSON text, with exact integers. Equivalent filters have the same text. */
+  /** The normal form as JSON text, with exact integers. Filters that differ only in order or duplicates have the same text. */
   readonly text: string;
-  /** Returns the normal form for `JSON.stringify`. Integers are exact if the runtime has `JSON.rawJSON`. */
+  /** Returns the normal form for `JSON.stringify`. That throws for a bigint if the runtime lacks `JSON.rawJSON`. Use `text` then. */
   toJSON(): unknown;
 }
 

@@ -26,6 +26,8 @@ const REQUIRED = BIT.aep | BIT.id | BIT.type | BIT.time | BIT.source | BIT.agent
  *
  * Returns the first issue. For a valid Event it returns the length of its shortest JSON text, like `compactLength` in proof.ts.
  * One pass does both, because every endpoint calls this for every Event.
+ *
+ * `maxDepth` only limits the measuring: a deeper Event has the length NaN, and is not an issue here.
  */
 export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue | number {
   if (!isObject(event)) return issueAt('not-an-object', '$', 'AEP-0001 §5', 'an Event is a JSON object');
@@ -149,18 +151,19 @@ function isNonEmptyString(value: unknown): boolean {
   return typeof value === 'string' && value !== '';
 }
 
+/** Returns why `isCount` rejected a value. For a positive integer, the reason can only be its size: parsing creates no small bigints. */
 function countIssue(name: string, attribute: unknown): EnvelopeIssue {
   const isTooLarge = typeof attribute === 'bigint' ? attribute > 0n : Number.isInteger(attribute) && (attribute as number) > 0;
   if (!isTooLarge) return invalid(name, 'must be an integer of at least 0');
   return issueAt('unsafe-integer', memberPath(name), 'AEP-0001 §7.1', 'must be at most 2^53-1');
 }
 
-/** The last valid source. Consecutive Events often have the same source, and this is the longest string to check. */
-let lastSource = '';
+/** The last valid source, at first any valid one. Consecutive Events often have the same source, and this is the longest string to check. */
+let lastSource = 'aep:';
 const MAX_CACHED_SOURCE_LENGTH = 512;
 
 function isSource(source: string): boolean {
-  if (source === lastSource) return source !== '';
+  if (source === lastSource) return true;
   if (!ASCII_SOURCE.test(source) && !SOURCE.test(source)) return false;
   if (source.length <= MAX_CACHED_SOURCE_LENGTH) lastSource = source;
   return true;

@@ -27,6 +27,7 @@ export const eventSchema: JsonObject = deepFreeze({
     type: { type: 'string', pattern: `${CORE_TYPE.source}|${VENDOR_TYPE.source}`, description: 'Core or vendor type, registered or not.' },
     subject: nonEmptyString('Identifier of the thing that the Event is about.'),
     time: { type: 'string', format: 'date-time', pattern: DATE_TIME.source, description: 'RFC 3339 with a zone.' },
+    // The ranges in the pattern are the control characters and the white space of Unicode.
     source: {
       type: 'string',
       pattern:
@@ -52,6 +53,7 @@ export const eventSchema: JsonObject = deepFreeze({
   if: typeMatches('^agent\\.'),
   then: { properties: absent('session', 'run', 'step', 'seq') },
   else: {
+    // Commands and `attention.routed` do not come from the owner of the session, who alone numbers its Events.
     if: typeMatches('^(control\\.(attention\\.respond|cancel|pause|resume)|x\\.[a-z0-9_-]+\\.control\\..+|attention\\.routed)$'),
     then: { required: ['session'], properties: absent('seq') },
     else: { required: ['session', 'seq'] },

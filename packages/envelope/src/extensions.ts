@@ -53,7 +53,7 @@ export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined 
   return undefined;
 }
 
-/** Returns the issue of an attribute that is not a core attribute, if there is one. */
+/** Returns the issue of an attribute that is not a core attribute, if there is one. Callers check for lone surrogates. */
 export function extensionIssue(name: string, value: unknown): EnvelopeIssue | undefined {
   if (!NAME.test(name)) return issueAt('invalid-name', memberPath(name), 'AEP-0001 §5.4', 'names of extension attributes have 1 to 20 characters of a-z and 0-9');
   if (typeof value === 'string' || typeof value === 'boolean' || typeof value === 'bigint' || Number.isInteger(value)) return undefined;

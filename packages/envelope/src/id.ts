@@ -28,5 +28,6 @@ function secureRandom(): number {
   if (nextByte === 0) crypto.getRandomValues(randomBytes);
   const byte = randomBytes[nextByte] ?? 0;
   nextByte = (nextByte + 1) % randomBytes.length;
+  // 256 different values are enough, because the library picks one of 32 characters with each.
   return byte / 256;
 }

@@ -11,7 +11,7 @@ const NUMBER_TOKEN = /[-+.\deE]+/y;
 
 /**
  * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a duplicate member, too many levels, or half of a
- * surrogate pair. Calls `onNumber` with each number as written and its path. The path changes after the call.
+ * surrogate pair. Calls `onNumber` with each number as written and its path. Copy the path to keep it, because the array is reused.
  *
  * `JSON.parse` must accept the text. Takes linear time and needs no recursion. Used only if the fast checks in `proof.ts` do not decide.
  */
@@ -37,6 +37,7 @@ export function inspectText(text: string, maxDepth: number, onNumber?: (path: re
       if (open.length >= maxDepth) return { code: 'too-deep', path };
       names = char === '{' ? new Set() : undefined;
       open.push(names);
+      // The first index of an array. In an object, the first name replaces it.
       path.push(0);
     } else if (char === '}' || char === ']') {
       open.pop();

@@ -75,12 +75,12 @@ function isJsonScalar(value: unknown): boolean {
   return value === null || typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value));
 }
 
-/** Whether JSON.stringify writes an object with exactly its own members or items. */
+/** Whether JSON.stringify writes an object with exactly its own members or items. False for a Date or a Map, true for an ordinary class instance. */
 export function isJsonContainer(value: object): boolean {
   return !('toJSON' in value) && (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]');
 }
 
-/** Maximum depth of a recursive walk. Deeper values are checked without recursion. */
+/** Maximum depth of a recursive walk, far below the limit of the call stack. Deeper values are checked without recursion. */
 const WALK_DEPTH = 256;
 
 /** Returns the maximum depth of a recursive walk under a limit. */

@@ -1,4 +1,5 @@
 // The two ordered scales of an Event: its capture level and its severity.
+// Attributes are read as own properties, so that a polluted Object.prototype cannot change a default.
 
 /** How much content an Event contains, from `none` to `full` (AEP-0001 §8.2). */
 export type Capture = 'none' | 'metadata' | 'redacted' | 'full';

@@ -32,9 +32,10 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   rejectHiddenProblems(text, value, limits.maxDepth);
   if (typeof lengthOrIssue !== 'number') throw new EnvelopeError(lengthOrIssue);
   const event = value as unknown as AepEvent;
-  // If a number was rounded, the length is NaN.
+  // A rounded integer always makes the length NaN, so most Events skip the search for one.
   if (Number.isNaN(lengthOrIssue) && hasRoundedInteger(event)) restoreIntegers(event, text);
   const json = oneLine(text);
+  // A command must reach its target exactly as it was sent (AEP-0004 §4.4).
   if (json !== text && isCommand(event.type)) return { event, json, received: text };
   return { event, json };
 }
@@ -111,6 +112,7 @@ export function isEvent(value: unknown): value is AepEvent {
 
 /** Checks the envelope rules alone, without reading `data`. */
 function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
+  // The length is not needed. Depth 0 skips measuring `data`.
   const lengthOrIssue = checkEnvelope(value, 0);
   return typeof lengthOrIssue === 'number' ? undefined : lengthOrIssue;
 }

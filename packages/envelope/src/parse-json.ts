@@ -64,6 +64,7 @@ function withExactIntegers(value: JsonValue, text: string): ExactJsonValue {
   // The value itself may be such an integer, so it needs a container too.
   const root = { value };
   for (const { path, integer } of unsafeIntegers(text)) {
+    // A fraction has no bigint, so it stays rounded.
     if (integer === undefined) continue;
     const steps = ['value', ...path];
     const name = steps.pop() ?? 'value';
@@ -125,6 +126,7 @@ let decoder: { decode(bytes: Uint8Array): string } | undefined;
  * Throws {@link EnvelopeError} `invalid-utf8`.
  */
 export function decodeUtf8(bytes: Uint8Array): string {
+  // Despite its name, `ignoreBOM` keeps the mark, so that parsing can reject it.
   decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
     return decoder.decode(bytes);

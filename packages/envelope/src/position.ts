@@ -34,7 +34,7 @@ export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   return 0;
 }
 
-/** Whether a position directly follows another one, so that no Event can be between them. */
+/** Whether a position directly follows another one, so that no Event can be between them. Never true across epochs, because the last `seq` of an epoch is unknown. */
 export function isNextPosition(position: SeqPosition, previous: SeqPosition): boolean {
   return position.epoch === previous.epoch && position.seq === previous.seq + 1;
 }

@@ -47,6 +47,7 @@ function isSurrogateEscape(text: string, at: number): boolean {
 export function isProvenByCount(text: string, value: JsonValue, maxDepth: number): boolean {
   const members = countMembers(value, walkDepth(maxDepth));
   if (countNameEnds(text) !== members || !text.isWellFormed()) return false;
+  // The text is well-formed, so only an escape can still hide a lone surrogate.
   return !text.includes('\\') || !SURROGATE_ESCAPE.test(text) || jsonIssue(value, maxDepth, 'parsed') === undefined;
 }
 
@@ -69,6 +70,7 @@ function countNameEnds(text: string): number {
 export function compactLength(value: unknown, levelsLeft: number): number {
   if (typeof value === 'string') return value.length + 2;
   if (typeof value === 'number') return numberLength(value);
+  // `null` is as long as `true`.
   if (typeof value === 'boolean' || value === null) return value === false ? 'false'.length : 'true'.length;
   if (typeof value !== 'object' || levelsLeft <= 0) return Number.NaN;
   return Array.isArray(value) ? arrayLength(value, levelsLeft - 1) : objectLength(value, levelsLeft - 1);

@@ -25,7 +25,7 @@ function twoDigits(time: string, at: number): number {
   return (time.charCodeAt(at) - DIGIT_ZERO) * 10 + time.charCodeAt(at + 1) - DIGIT_ZERO;
 }
 
-/** Returns an RFC 3339 date-time in milliseconds since 1970. A leap second counts as the second before it, so that it never sorts after what follows. */
+/** Returns an RFC 3339 date-time in milliseconds since 1970. `Date.parse` rejects a leap second, so it counts as the second before it. */
 export function timeMs(time: string): number {
   // The seconds start at index 17, after YYYY-MM-DDTHH:MM:. An invalid time gives 0.
   return Date.parse(time.startsWith('60', 17) ? `${time.slice(0, 17)}59${time.slice(19)}` : time) || 0;

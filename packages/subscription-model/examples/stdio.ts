@@ -16,6 +16,7 @@ export function stdioDuplex(input: Readable, output: Writable): TextDuplex {
   input.on('error', close);
 
   return {
+    // A closed pipe drops the text. It must not count as full, because it will never drain.
     send: (text) => closed || output.write(`${text}\n`),
     drained: () =>
       new Promise((resolve) => {

@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
 import { deepFreeze, ignoreErrors, isObject, isPlainObject, own, resolveLimits } from '@aepkit/envelope/internal';
 
@@ -42,6 +42,7 @@ export function compileFilter(value: unknown, options: CompileOptions = {}): Fil
   if (!isPlainObject(value)) throw new FilterError('not-an-object', '$', 'a filter must be an object');
   // The text is a copy, so later changes by the caller have no effect.
   const text = ignoreErrors(() => JSON.stringify(value));
+  // A cycle or a bigint also makes JSON.stringify fail, and gets the same code.
   if (text === undefined) throw new FilterError('too-deep', '$', `a filter must be JSON with at most ${MAX_DEPTH} levels`);
   return parseFilter(text, options);
 }
@@ -62,7 +63,7 @@ export function parseFilter(text: string | Uint8Array, options: CompileOptions =
   if (!budget.lenient && !clauses.some(({ field }) => CRITERIA.includes(field))) {
     throw new FilterError('no-criterion', '$', 'subscription must include at least one filter criterion');
   }
-  // Check types last, because patterns cost more than equality.
+  // `types` is the first field. Check it last, because patterns cost more than equality.
   const cheapestFirst = clauses.toReversed();
   return Object.freeze({
     matches: (event: Routable) => cheapestFirst.length > 0 && cheapestFirst.every((clause) => clauseMatches(clause, event)),

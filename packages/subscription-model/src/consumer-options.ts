@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { JsonValue } from '@aepkit/envelope';
 import { resolveLimits } from '@aepkit/envelope/internal';
 
@@ -7,7 +7,7 @@ import type { MessageError, WireError } from './errors.js';
 import type { DeliveryMode, Message } from './message.js';
 import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
-/** Additional size of a delivered event compared with the published one. */
+/** Added to the default of `maxMessageBytes`: a producer adds `delivery` to an event that may already have the maximum size. */
 const ADDED_BYTES = 65_536;
 
 /** Options of a {@link SubscriptionConsumer}. Limits are positive integers or `Infinity`. */
@@ -20,7 +20,7 @@ export interface ConsumerOptions extends PeerOptions {
   readonly onItem: (item: ConsumerItem) => void;
   /** Maximum number of event ids that are remembered to detect duplicates. Default: 10,000. */
   readonly maxRemembered?: number;
-  /** Maximum number of events that are not processed yet. Default: 1,024. */
+  /** Maximum number of events that are not processed yet. Further ones are reported as `postponed`. Default: 1,024. */
   readonly maxPending?: number;
 }
 

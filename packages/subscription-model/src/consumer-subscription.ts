@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { Filter } from './filter.js';
 import type { DeliveryMode, Message } from './message.js';
 
@@ -56,13 +56,13 @@ export class TrackedSubscription implements ConsumerSubscription {
     return this.state === 'rejected' || this.state === 'cancelled' || this.state === 'expired';
   }
 
-  /** Sets the cursor at which live delivery starts. */
+  /** Call this when the producer confirms the subscription. Its cursor counts only if we have none, because ours may be before unprocessed events. */
   startAt(cursor: string | undefined): void {
     this.#hasOverflowed = false;
     this.cursor ??= cursor;
   }
 
-  /** Records a delivered event. Events older than the newest one belong to the replay of another subscription. */
+  /** Records a delivered event. Skips events older than the newest one, because they belong to the replay of another subscription. */
   track({ id, delivery }: Message): void {
     if (this.#tracked.has(id)) return;
     const { sequence, cursor } = delivery ?? {};

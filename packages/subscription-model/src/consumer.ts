@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/envelope/internal';
 
@@ -99,6 +99,7 @@ export class SubscriptionConsumer {
   processed({ message, mode }: EventItem): void {
     if (mode === 'best_effort') return;
     this.#pending.delete(message.id);
+    // Remember the id again, because newer ones may have evicted it during processing.
     this.#seen.set(message.id, true);
     for (const subscription of this.#subscriptions) subscription.settle(message.id);
     this.#acknowledge(message);
@@ -111,6 +112,7 @@ export class SubscriptionConsumer {
   reject({ message, mode }: EventItem, error: WireError): void {
     if (mode === 'best_effort') return;
     this.#pending.delete(message.id);
+    // The redelivery must not count as a duplicate.
     this.#seen.delete(message.id);
     this.#send(rejectionMessage(message.id, error));
   }
@@ -163,6 +165,7 @@ export class SubscriptionConsumer {
     const isDuplicate = this.#seen.has(message.id);
     const isPending = this.#pending.has(message.id);
     const subscriptions = [...this.#subscriptions].filter(({ state, filter }) => state === 'active' && filter.matches(message));
+    // A `best_effort` event is settled on arrival. Any other is settled once it was processed.
     const isSettled = isDuplicate ? !isPending : !needsAck;
     // A duplicate may be new for one of these subscriptions, so its cursor must move past it too.
     for (const subscription of subscriptions) {

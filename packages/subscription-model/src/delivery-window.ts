@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { wireError, type WireError } from './errors.js';
 import type { StreamEntry } from './event-stream.js';
 import { type DeliveryMode, strongestMode } from './message.js';
@@ -99,6 +99,7 @@ export class DeliveryWindow {
     const { retry } = this.#session.core.settings;
     this.#overdue.delete(pending);
     pending.cancelTimer?.();
+    // The draft has no error code for a missing acknowledgement (C3).
     pending.cancelTimer =
       pending.attempts < retry.maxAttempts
         ? schedule(waitMs + retryDelayMs(retry, pending.attempts), () => this.#redeliver(pending))
@@ -114,6 +115,7 @@ export class DeliveryWindow {
     // Start the timer first: a transport in the same process can answer before `send` returns.
     pending.attempts += 1;
     this.#retryAfter(pending, session.core.settings.retry.ackTimeoutMs);
+    // `attempt` counts redeliveries from 1, while `attempts` includes the first delivery.
     session.send({ type: 'event.redelivered', payload: { original_event_id: pending.entry.message.id, attempt: pending.attempts - 1 } });
     session.sendEvent(pending.entry, pending.mode);
   }
@@ -143,7 +145,7 @@ export class DeliveryWindow {
     this.#overdue.delete(pending);
   }
 
-  /** Removes the settled events before the oldest waiting one, and moves the cursors past them. */
+  /** Removes the settled events before the oldest waiting one, and moves the cursors of the subscriptions that acknowledged them. */
   #removeSettled(): void {
     for (const [id, pending] of this.#entries) {
       if (pending.state === 'waiting') return;

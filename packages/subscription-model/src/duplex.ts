@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { SubscriptionConsumer } from './consumer.js';
 import type { Incoming } from './peer.js';
 import type { ConnectOptions } from './producer-connection.js';
@@ -73,6 +73,7 @@ export async function runConsumer(consumer: SubscriptionConsumer, duplex: TextDu
   let hasEnded = false;
   const read = async (): Promise<void> => {
     for await (const input of duplex.incoming) {
+      // This loop can outlive the function. It must not pass old messages to the next session.
       if (hasEnded) return;
       consumer.receive(input);
     }

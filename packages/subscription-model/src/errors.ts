@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { JsonObject } from '@aepkit/envelope';
 import { CodedError, defined, isObject } from '@aepkit/envelope/internal';
 
@@ -157,8 +157,8 @@ export function wireError(code: WireErrorCode, message: string, details?: JsonOb
 }
 
 /**
- * Reads the error of a peer (C3). Unknown codes and invalid errors become `protocol_error`. `retryable` is the value of the peer, if there
- * is one.
+ * Reads the error of a peer (C3). Unknown codes and invalid errors become `protocol_error`. `retryable` is the value of the peer if the code
+ * is known and the peer has sent a boolean.
  */
 export function readWireError(value: unknown): WireError {
   if (!isObject(value)) return wireError('protocol_error', 'no error object');

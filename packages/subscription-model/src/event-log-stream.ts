@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { WireEvent } from '@aepkit/envelope';
 import { isObject } from '@aepkit/envelope/internal';
 
@@ -43,7 +43,7 @@ export interface EventLogStreamOptions {
   readonly toMessage?: (event: WireEvent['event']) => Message | undefined;
 }
 
-/** Maximum number of remembered commit offsets. More of them make cursors survive longer. */
+/** Maximum number of remembered commit offsets. A replayed cursor starts from the nearest one before it, and expires when the log drops the next Event. */
 const MAX_OFFSETS = 1_024;
 
 /** A position in the log: a number of admitted Events after an offset. */
@@ -116,6 +116,7 @@ class LogStream implements EventStream {
   }
 
   read({ cursor, order }: StreamPosition): StreamReader {
+    // Only cursors of this stream get here, so parsing succeeds. `open` checks those of consumers.
     const chunks = this.#readEntries(parseCursor(cursor, this.#options.id) ?? { offset: this.#offset, count: 0 }, order, this.#offset);
     return { upTo: this.head(), next: async () => (await chunks.next()).value, close: () => void chunks.return(undefined).catch(() => undefined) };
   }
@@ -166,7 +167,7 @@ class LogStream implements EventStream {
     // Offsets need not grow by one per Event. The sequence stops at the next offset, so that it never decreases.
     const entry = { order, cursor: `${id}:${offset}+${count}`, message, sequence: Math.min(offset + count, nextOffset), bytes: json.length, stored: true };
     if (event.data === undefined || message.payload !== event.data) return entry;
-    // The payload is the original text of `data`.
+    // Use the original text of `data`, so that numbers above 2^53 stay exact.
     return { ...entry, text: () => withMember(JSON.stringify({ ...message, payload: null }), 'payload', memberText(json, 'data') ?? 'null') };
   }
 }

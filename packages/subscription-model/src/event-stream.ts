@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { createId } from '@aepkit/envelope';
 import { BoundedMap, checkLimit } from '@aepkit/envelope/internal';
 
@@ -63,7 +63,7 @@ const ENTRY_BYTES = 256;
 
 /** Options of {@link memoryStream}. */
 export interface MemoryStreamOptions {
-  /** Name of the stream in cursors. Default: a new name for each process. Do not reuse a name, because old cursors would then match other events. */
+  /** Name of the stream in cursors. Default: a new unique name. Do not reuse a name, because old cursors would then match other events. */
   readonly id?: string;
   /** Maximum number of stored events. Default: 10,000. */
   readonly maxEvents?: number;
@@ -113,6 +113,7 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
     open(cursor) {
       const order = Number(cursor.slice(id.length + 1));
       const isStored = order === newest || (Number.isInteger(order) && stored.has(String(order + 1)));
+      // Writing the cursor again rejects the id of another stream, and other forms of the number.
       return isStored && cursor === positionAt(order).cursor ? read(positionAt(order)) : undefined;
     },
     read,

@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { JsonValue } from '@aepkit/envelope';
 
 import type { DeliveryMode, Routable } from './message.js';
@@ -12,7 +12,7 @@ export type FilterField = (typeof FIELDS)[number];
 /** All filter fields, in the order of §2. */
 export const FILTER_FIELDS: readonly FilterField[] = Object.freeze(FIELDS);
 
-/** A request needs at least one of these fields (§2.2). */
+/** A request needs at least one of these fields. The draft does not accept a session, conversation or task id alone (§2.2). */
 export const CRITERIA: readonly FilterField[] = Object.freeze(['types', 'source', 'target', 'topic'] as const);
 
 /** A filter as written: the payload of `subscription.requested` (§2, §3.1). */

@@ -1,5 +1,5 @@
 // Edits messages as JSON text, because parsing and writing them again would round numbers above 2^53.
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { JsonEditor } from '@aepkit/envelope/internal';
 
 import type { StreamEntry } from './event-stream.js';
@@ -14,6 +14,7 @@ export class DeliveryEncoder {
   encode(entry: StreamEntry, mode: DeliveryMode, cursor: string | undefined): string {
     if (this.#entry !== entry) this.#texts.clear();
     this.#entry = entry;
+    // An entry has only one cursor, so the key needs only its presence.
     const key = cursor === undefined ? `${mode} without cursor` : mode;
     const cached = this.#texts.get(key);
     if (cached !== undefined) return cached;

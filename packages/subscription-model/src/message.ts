@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { type AepEvent, dedupeKey, EnvelopeError, isRfc3339, type JsonObject, type JsonValue, parseJson } from '@aepkit/envelope';
 import { checkLimit, defined, isObject, own, ownString } from '@aepkit/envelope/internal';
 
@@ -143,6 +143,7 @@ export function checkMessage(value: unknown): Message {
 
 const isString = (value: unknown): value is string => typeof value === 'string';
 const isExpiry = (value: unknown): boolean => value === null || (isString(value) && isRfc3339(value));
+// Unlike `isCount` of envelope, this accepts integers above 2^53.
 const isCount = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
 /** Returns the parts of a message that an answer needs. The message may be invalid. */

@@ -1,5 +1,5 @@
 // Shared parts of producers and consumers: options, states of a session, the envelope of their messages, and heartbeats.
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { createId, type JsonValue } from '@aepkit/envelope';
 import { after, backgroundTimers, checkInteger, checkLimit, defined, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
 
@@ -12,7 +12,7 @@ export interface PeerOptions {
   readonly source: string;
   /** Time between heartbeats in milliseconds. They are only sent if the other side wants them too. Default: 0, which turns them off. */
   readonly heartbeatIntervalMs?: number;
-  /** Maximum size of a message in bytes. Default: 1 MiB. A consumer accepts 64 KiB more, for fields that a producer adds. */
+  /** Maximum size of a message in bytes. Default: 1 MiB. The default of a consumer is 64 KiB more, for fields that a producer adds. */
   readonly maxMessageBytes?: number;
 }
 
@@ -53,7 +53,7 @@ export function createMessage({ source }: PeerOptions, outgoing: Outgoing): Pick
   return { aep_version: MESSAGE_VERSION, id: createMessageId(), source, created_at: new Date().toISOString(), ...outgoing };
 }
 
-/** Returns an `event.rejected` (C4), without id if that could not be read. */
+/** Returns an `event.rejected` (C4), without id if that could not be read. The draft calls the id `acknowledged_event_id` here too. */
 export function rejectionMessage(id: string | undefined, error: WireError): Outgoing {
   return { type: 'event.rejected', payload: defined({ acknowledged_event_id: id, error: { ...error } }), causation_id: id };
 }

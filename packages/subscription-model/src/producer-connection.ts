@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { decodeUtf8 } from '@aepkit/envelope';
 import { ignoreErrors, ownString } from '@aepkit/envelope/internal';
 
@@ -17,7 +17,7 @@ export interface ConnectOptions<I = unknown> {
   readonly close?: () => void;
   /** Name of the transport in the capabilities. */
   readonly transport: string;
-  /** Whether the transport supports cursors, and so replay (C6). Default: true, but false for `stdio`. */
+  /** Whether the transport supports cursors, and so replay (C6). Default: true, but false for `stdio`, where the draft has no cursors. */
   readonly replay?: boolean;
   /** Identity of the consumer, for callbacks. */
   readonly identity?: I;
@@ -43,7 +43,7 @@ export interface ProducerConnection {
 export class ConnectionCore implements ProducerConnection, Link {
   readonly options: ConnectOptions;
   readonly replay: boolean;
-  /** Its sessions, including ended ones. */
+  /** Its sessions. Ended ones stay, so that their ids cannot be used again. */
   readonly sessions: Map<string, ProducerSession> = new Map<string, ProducerSession>();
   closed = false;
   filterBytes = 0;
@@ -118,7 +118,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   reject({ id, type, session_id, correlation_id }: MessageParts, error: WireError): void {
-    // Rejecting a rejection would never end.
+    // Do not answer errors and acknowledgements. Two peers could reject each other's rejections forever.
     if (type === 'session.error' || type?.startsWith('event.') === true) this.#core.counts.ignored += 1;
     else this.send({ ...rejectionMessage(id, error), session_id, correlation_id });
   }
@@ -134,6 +134,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   #dispatch(message: Message, input: string | Uint8Array): WireError | undefined {
     const id = message.session_id ?? (message.type.startsWith('session.') ? ownString(message.payload, 'session_id') : undefined);
     const session = id === undefined ? undefined : this.sessions.get(id);
+    // An event may come without a session. A control message needs one.
     const isControl = isControlType(message.type);
     if (session === undefined && (isControl || id !== undefined)) return wireError('session_error', 'no such session');
     if (session?.ended === true) return wireError('session_error', 'the session has ended');
@@ -147,7 +148,7 @@ export class ConnectionCore implements ProducerConnection, Link {
     const id = ownString(message.payload, 'session_id') ?? '';
     const version = ownString(message.payload, 'version');
     const { maxIdLength, maxSessions } = this.#core.settings;
-    if (id === '' || version === undefined || (message.session_id ?? id) !== id) return wireError('invalid_envelope', 'session.opened must have session_id and version');
+    if (id === '' || version === undefined || (message.session_id ?? id) !== id) return wireError('invalid_envelope', 'the payload must have version and the session_id of the message');
     if (version !== MESSAGE_VERSION) return wireError('unsupported_version', `version must be ${MESSAGE_VERSION}`, { supported: [MESSAGE_VERSION] });
     // Both are stored for as long as the connection exists.
     if (id.length > maxIdLength) return wireError('session_error', 'the session id is too long');

@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { checkLimit, resolveLimits } from '@aepkit/envelope/internal';
 
 import { type FilterLimits, resolveFilterLimits } from './compile-filter.js';
@@ -70,6 +70,7 @@ export function resolveProducerOptions(options: ProducerOptions): ProducerSettin
     ...resolveLimits(options, DEFAULT_LIMITS),
     modes,
     stream: options.stream ?? memoryStream(),
+    // Not in `DEFAULT_LIMITS`, whose durations end at the 24.8 days of one timer.
     lifetimeMs: checkLimit('lifetimeMs', options.lifetimeMs ?? Infinity),
     retry: resolveRetry(options.retry),
     authorize: options.authorize ?? (() => true),
@@ -108,7 +109,7 @@ function resolveRetry(policy: RetryPolicy = {}): Required<RetryPolicy> {
 
 /** Returns the delay between the acknowledgement timeout and delivery `attempt + 1`, in milliseconds (C5). */
 export function retryDelayMs(policy: Required<RetryPolicy>, attempt: number): number {
-  // 0 times Infinity is NaN.
+  // After many attempts the power is Infinity, and 0 times Infinity is NaN.
   if (policy.backoffMs === 0) return 0;
   return Math.min(policy.backoffMs * policy.backoffMultiplier ** (attempt - 1), policy.maxBackoffMs);
 }
@@ -130,7 +131,7 @@ export type ProducerIncident =
   | { readonly type: 'events-lost'; readonly sessionId: string; readonly subscriptionId: string }
   /** A peer did not read the answers to its requests. Its connection was closed. */
   | { readonly type: 'overloaded' }
-  /** `send` or `visible` threw an error for a connection. It was closed. */
+  /** `send` threw an error, or `visible` did for a live event. The connection was closed. */
   | { readonly type: 'connection-failed'; readonly error: unknown }
-  /** Reading the stream failed. */
+  /** Opening or reading the stream failed, or `visible` threw an error for an event that was read from it. */
   | { readonly type: 'stream-failed'; readonly sessionId: string; readonly error: unknown };

@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { JsonObject } from '@aepkit/envelope';
 import { defined, own, ownString } from '@aepkit/envelope/internal';
 
@@ -63,6 +63,7 @@ export class ProducerSession implements Session {
     try {
       this.#expireDue();
       const live = subscriptions.filter(({ id }) => this.subscriptions.has(id));
+      // Check `ended` last, because the `visible` callback may end the session.
       if (live.length > 0 && this.isVisible(entry.message) && !this.ended) this.delivery.offer(entry, before, live);
     } catch (error) {
       // The other connections still get the event.
@@ -93,6 +94,7 @@ export class ProducerSession implements Session {
       else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
       else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
     } else if (type === 'session.ready') {
+      // The session is ready already. If the consumer sends this too, we check it, but use none of its capabilities.
       const isValid = ownString(payload, 'session_id') === this.id && typeof own(payload, 'capabilities') === 'object';
       if (!isValid) this.link.reject(message, wireError('invalid_envelope', 'session.ready must have session_id and capabilities'));
     } else if (type === 'capabilities.requested') {
@@ -162,7 +164,7 @@ export class ProducerSession implements Session {
       this.subscriptions.size + this.#opening >= settings.maxSubscriptionsPerSession ||
       index.size + opening >= settings.maxSubscriptions ||
       this.link.filterBytes + filter.bytes > settings.maxFilterBytesPerConnection;
-    if (isFull) return wireError('subscription_rejected', 'too many subscriptions', { reason: 'limit' });
+    if (isFull) return wireError('subscription_rejected', 'too many subscriptions, or their filters are too large together', { reason: 'limit' });
     const allowed = settings.authorize(filter, { identity: this.link.options.identity, sessionId: this.id });
     if (allowed !== true) return wireError('unauthorized', allowed === false ? 'you are not allowed to use this filter' : allowed);
     if (filter.fromCursor === undefined || this.link.replay) return undefined;
@@ -259,7 +261,7 @@ export class ProducerSession implements Session {
     this.send({ type: 'subscription.expired', payload: defined({ subscription_id: subscription.id, reason }) });
   }
 
-  /** Timers can be late, but an expired subscription must not receive another event (S-O24). The oldest one expires first. */
+  /** Timers can be late, but an expired subscription must not receive another event (S-O24). All have the same lifetime, so the oldest expires first. */
   #expireDue(): void {
     for (const subscription of this.subscriptions.values()) {
       if (subscription.expiresAt === Infinity || subscription.expiresAt > Date.now()) return;

@@ -1,5 +1,5 @@
 // A producer has connections, a connection has sessions, and a session has subscriptions. Each sees its owner through a type of this file.
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { MessageParts, WireError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import type { Filter } from './filter.js';
@@ -14,7 +14,7 @@ export interface ProducerCore {
   readonly settings: ProducerSettings;
   readonly index: SubscriptionIndex<ActiveSubscription>;
   readonly encoder: DeliveryEncoder;
-  /** Number of requests whose cursors are being opened. */
+  /** Number of requests that wait for the stream to open their cursors. They already count against `maxSubscriptions`. */
   opening: number;
   readonly counts: { dropped: number; deadLettered: number; ignored: number };
 }
@@ -30,6 +30,7 @@ export interface Link {
   filterBytes: number;
   /** Sends a message of the producer. Unlike events, it is never delayed. */
   send(outgoing: Outgoing): void;
+  /** Sends an encoded message, even if the transport is full. Check `canSend` before an event. */
   sendText(text: string): void;
   /** Answers a message with `event.rejected` (C3). */
   reject(message: MessageParts, error: WireError): void;
@@ -46,6 +47,7 @@ export interface Session {
   readonly subscriptions: ReadonlyMap<string, ActiveSubscription>;
   /** Handles a new event that matches these subscriptions. `before` is the position before it. */
   offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void;
+  /** Returns the decision of the `visible` option for this consumer. */
   isVisible(message: Message): boolean;
   send(outgoing: Outgoing): void;
   sendEvent(entry: StreamEntry, mode: DeliveryMode): void;

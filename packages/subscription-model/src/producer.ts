@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import { DeliveryEncoder, onOneLine } from './message-text.js';
@@ -34,7 +34,7 @@ export interface ProducerStats {
  *
  * @example
  * const producer = new SubscriptionProducer({ source: 'memory:main' });
- * const connection = producer.connect({ transport: 'websocket', send: (text) => socket.send(text) });
+ * const connection = producer.connect({ transport: 'websocket', send });   // send returns false if the socket is full
  * socket.on('message', (text) => connection.receive(text));
  * producer.publish({ type: 'memory.fact.added', payload: { fact: 'x' } });
  */
@@ -42,6 +42,7 @@ export class SubscriptionProducer<I = unknown> {
   readonly #core: ProducerCore;
   readonly #connections = new Set<ConnectionCore>();
   readonly #unlisten: () => void;
+  /** Events that `#arrive` is passing to the sessions. Empty between its calls. */
   readonly #arriving: StreamEntry[] = [];
   /** Position after the last event that was offered to the sessions. */
   #position: StreamPosition;

@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { DeliveryWindow } from './delivery-window.js';
 import { isEvicted } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
@@ -9,6 +9,7 @@ import type { ActiveSubscription, Session } from './producer-state.js';
 interface Backlog {
   /** The subscription whose replay this is. Missing for events that the session could not take when they were new. */
   readonly replayOf?: ActiveSubscription;
+  /** A replay has a second reader for the events that arrived while its cursor was being opened. */
   readonly readers: StreamReader[];
   /** Events that were read, but not delivered yet. In reverse order, so that `pop` returns the next one. */
   rest: StreamEntry[];
@@ -26,7 +27,7 @@ export class SessionDelivery {
   readonly #session: Session;
   /** The delivered events that need an acknowledgement. */
   readonly window: DeliveryWindow;
-  /** The first one is being read. */
+  /** In the order in which they were added. The first one is being read. */
   readonly #backlogs = new Set<Backlog>();
   /** Position after which events must still be read. `undefined` if the session is up to date. */
   #catchUpFrom: StreamPosition | undefined;
@@ -47,6 +48,7 @@ export class SessionDelivery {
       else this.#drop(entry);
       return;
     }
+    // A read from the stream has already passed this event.
     if (entry.order <= this.#handledUpTo) return;
     if (this.#isUpToDate() && this.#hasRoom()) {
       this.#handledUpTo = entry.order;
@@ -69,6 +71,7 @@ export class SessionDelivery {
   /** Releases the readers and timers of a subscription that has ended. */
   remove(subscription: ActiveSubscription): void {
     this.window.remove(subscription);
+    // Only lossless subscriptions read from the stream. Without one, no backlog is needed.
     const wasLast = this.#lossless().length === 0;
     if (wasLast) this.#catchUpFrom = undefined;
     for (const backlog of this.#backlogs) if (wasLast || backlog.replayOf === subscription) this.#discard(backlog);

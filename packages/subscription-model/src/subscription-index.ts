@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { clauseMatches, fieldOf, type Filter, type FilterClause, type FilterField } from './filter.js';
 import type { Routable } from './message.js';
 
@@ -10,7 +10,7 @@ export interface IndexEntry<T> {
 
 /**
  * Estimates how many events share a value of a field. An entry is stored under the field with the lowest estimate times number of entries,
- * so that many subscriptions to one session are spread over other fields.
+ * so that many subscriptions to one session are spread over other fields. The numbers are rough weights, and affect only speed.
  */
 const FREQUENCY: Readonly<Record<FilterField, number>> = {
   task_id: 4,
@@ -144,6 +144,7 @@ function visitPatterns<T>(root: Node<T>, type: string, visit: (node: Node<T> | u
       from += segment.length + 1;
       // A final `.*` needs at least one more segment, which is this one (S-O1).
       visit(node.children.get(REST));
+      // If the segment itself is `*`, the next line follows that child already.
       if (segment !== '*' && node.children.has('*')) waiting.push({ node: node.children.get('*'), from });
       node = node.children.get(segment);
     }

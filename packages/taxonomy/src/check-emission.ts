@@ -44,6 +44,7 @@ export function checkEmission(event: AepEvent, options?: IssueOptions): readonly
 function reportAbove(list: IssueList, tree: GateTree, data: JsonValue, rank: number, path: string): void {
   for (const [name, node] of tree) {
     const value = own(data, name);
+    // A string node marks a prompt, a label or answers. These members may exist at every level that has `data`.
     if (value === undefined || typeof node === 'string') continue;
     const at = memberPath(name, path);
     if (typeof node === 'number') {
@@ -72,7 +73,7 @@ const PAYLOAD_RULES = /* @__PURE__ */ new Map([
   ['assessment.guardrail.recorded', [checkGuardrail]],
 ]);
 
-/** Members of a form field that only one type of field may have. */
+/** Members of a form field, each with the only type of field that may have it. */
 const FIELD_MEMBERS = { min: 'number', max: 'number', other: 'select' };
 
 function checkTool(list: IssueList, data: JsonObject): void {
@@ -130,6 +131,7 @@ function checkAnswer(list: IssueList, data: JsonObject): void {
   const values = own(own(data, 'answer'), 'values');
   if (!isObject(values)) return;
   for (const [id, value] of Object.entries(values)) {
+    // `null` is reported too, because it is not an answer either.
     const isNested = [value].flat().some((element) => typeof element === 'object');
     if (isNested) report(list, 'nested-answer', memberPath(id, '$.data.answer.values'), 'must be a string, a number, a boolean or a list of ids');
   }

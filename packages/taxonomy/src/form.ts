@@ -50,7 +50,7 @@ export function isChoice(field: FormField, value: JsonValue): boolean {
   return typeof value === 'string' && field.choices.has(value);
 }
 
-/** Whether a value contains no free text, if the form is unknown. */
+/** Whether a value cannot be free text, whatever its field. The specification calls such values structural. */
 export function isStructural(value: JsonValue): boolean {
   return typeof value === 'number' || typeof value === 'boolean';
 }

@@ -24,7 +24,7 @@ export interface GateContext {
 /**
  * Lowers a payload to a level, before it becomes part of an Event (AEP-0002 §5.1, AEP-0003 §9). Removes members above the level at any depth. At
  * `metadata`, prompts and labels are replaced by text made from structure. Members that the schema does not list stay, and so does everything in
- * a vendor type. To lower an existing Event, use {@link gate}.
+ * a vendor type: the emitter has to know their level. To lower an existing Event, use {@link gate}.
  *
  * It does not redact. For `redacted`, the payload has to be redacted before (AEP-0003 §9.4).
  *

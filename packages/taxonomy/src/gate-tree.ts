@@ -28,7 +28,7 @@ export type GateNode = GateRank | Degraded | { readonly members: GateTree } | { 
 /** Members of an object that have a rule. All others are at `metadata` (AEP-0002 §5.1.4). */
 export type GateTree = readonly (readonly [name: string, node: GateNode])[];
 
-/** Returns the rule for a member. Its name may come from the sender. */
+/** Returns the rule for a member. A tree is a list, so a name from the sender such as `constructor` finds nothing inherited. */
 export function nodeOf(tree: GateTree, name: string): GateNode | undefined {
   for (const entry of tree) if (entry[0] === name) return entry[1];
   return undefined;

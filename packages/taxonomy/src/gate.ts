@@ -12,7 +12,7 @@ import { gates } from './generated/gates.js';
  *   ceiling, that member is removed anyway.
  * - From an Event above the ceiling, members above it are removed at any depth, and `capture` is changed. Below `redacted`, prompts and labels are
  *   replaced: prompts by `{agent} requests {kind}: {subject}`, labels by the id next to them. Answers keep only numbers and booleans. Types
- *   without a schema, such as vendor types, lose their `data`.
+ *   without a schema, such as vendor types, or whose schema lists no members, lose their `data`.
  * - `full` becomes `metadata` if the ceiling is `redacted`, because removing members does not redact text.
  *
  * Everything else keeps its text exactly: large numbers, escapes and the order of members. Lowering twice gives the same result as lowering once.
@@ -28,6 +28,7 @@ export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
   if (limit === FULL) return wire;
   const { event } = wire;
   const tree = gates.get(event.type);
+  // We cannot redact here, so an Event is only ever lowered to `metadata` or `none`.
   if (levelRank(captureOf(event)) > limit) return limit === NONE ? lower(wire, undefined, NONE, 'none') : lower(wire, tree, METADATA, 'metadata');
   // The Event claims an allowed level, but its payload may contain more than that.
   if (event.data === undefined) return wire;
@@ -41,6 +42,7 @@ function hasAbove(tree: GateTree, data: JsonValue, rank: number): boolean {
 }
 
 function isAbove(node: GateNode, value: JsonValue | undefined, rank: number): boolean {
+  // A string node marks a prompt, a label or answers. Their text does not show its level, so we trust `capture`.
   if (value === undefined || typeof node === 'string') return false;
   if (typeof node === 'number') return node > rank;
   return 'members' in node ? hasAbove(node.members, value, rank) : elementsOf(value).some((element) => hasAbove(node.elements, element, rank));

@@ -69,6 +69,7 @@ function withDerived(type: string, data: JsonObject, { agent, subject, prompt }:
   const { [name]: content = null, ...others } = data;
   const derived = { ...others, [digestName]: digest(content) };
   // `args` must be an object, and `result` an object or a string (AEP-0002 §8). Agents may send other types.
+  // Of `null` and of such `args`, only the digest stays. `withValidResult` converts any other result later.
   return content === null || (name === 'args' && !isObject(content)) ? derived : { ...derived, [name]: content };
 }
 

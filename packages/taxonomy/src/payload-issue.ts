@@ -21,13 +21,14 @@ import { checkLimit } from '@aepkit/envelope/internal';
  * - `misplaced-member`: a member is not allowed here. A warning if it only has no effect.
  * - `missing-fields`: a form has no fields.
  * - `duplicate-id` (warning): a list contains the same id twice.
- * - `nested-answer`: an answer to a form is an object or a nested list.
+ * - `nested-answer`: an answer to a form is `null`, an object or a nested list.
  * - `invalid-currency`: the currency is not three capital letters.
+ * - `missing-member` (warning): a category of a guardrail has no name.
  * - `missing-source` (warning): a citation has no source.
  * - `several-offsets`: a citation has more than one kind of offset.
  * - `empty-token` (warning): a name is the empty string.
  *
- * From both: `more`: there are more issues than `maxIssues`.
+ * From both: `more`: there are more issues than `maxIssues`. It is always an error, because the omitted issues may be errors.
  */
 export type PayloadIssueCode =
   | 'missing-member'

@@ -48,7 +48,7 @@ function runPipeline(value: JsonValue, name: string | undefined, redactor: Redac
   return isObject(wrapped) && Object.keys(wrapped).length === 1 ? Object.values(wrapped)[0] : undefined;
 }
 
-/** Maximum depth of content. An Event may have 64 levels. */
+/** Maximum depth of content. An Event may have 64 levels, which leaves 8 for the envelope and the payload around the content. */
 const MAX_DEPTH = 56;
 /** Lengths that strings may keep, in UTF-16 units, tried one after the other. */
 const LENGTHS = [Infinity, 65_536, 16_384, 4096, 1024, 256];
@@ -66,12 +66,14 @@ export function fitContent(content: JsonObject, atMetadata: JsonObject, redactor
     const cut = mapContent(content, atMetadata, cutAll) as JsonObject;
     if (utf8Length(JSON.stringify(cut)) > maxBytes) continue;
     if (redactor === undefined) return cut;
+    // `cut` only showed that this length can fit. Redact the original instead, because the cut may have split a secret.
     const cutWithMargin = (text: string): string => {
       if (text.length <= length + SAFETY_MARGIN) return text;
       const redacted = redactor.text(cutString(text, length + SAFETY_MARGIN, ''));
       return cutString(redacted, Math.max(0, redacted.length - SAFETY_MARGIN));
     };
     const redacted = mapContent(content, atMetadata, (value, name) => cutAll(redactMember(mapStrings(value, cutWithMargin), name, redactor))) as JsonObject;
+    // Measure again, because a replacement can be longer than its secret.
     if (utf8Length(JSON.stringify(redacted)) <= maxBytes) return redacted;
   }
   return undefined;

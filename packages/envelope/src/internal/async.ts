@@ -67,7 +67,7 @@ export function coalesced<T>(task: () => Promise<T>, inOrder: ReturnType<typeof 
   return () => (next ??= inOrder(start));
 }
 
-/** Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal aborts. */
+/** Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal aborts. That cancels nothing. */
 export function within<T>(timers: Timers, ms: number, promise: Promise<T>, signal?: AbortSignal): Promise<T | undefined> {
   return withDeadline(timers, ms, signal, (deadline) => new Promise((resolve, reject) => {
     if (deadline.aborted) resolve(undefined);
@@ -76,7 +76,7 @@ export function within<T>(timers: Timers, ms: number, promise: Promise<T>, signa
   }));
 }
 
-/** Runs a task with a signal that aborts after `ms` milliseconds, or with the signal of the caller. */
+/** Runs a task with a signal that aborts after `ms` milliseconds, or when the caller's signal aborts. The task itself must stop then. */
 export async function withDeadline<T>(timers: Timers, ms: number, signal: AbortSignal | undefined, task: (deadline: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const abort = (): void => controller.abort();

@@ -60,12 +60,13 @@ export class BoundedMap<V> {
 
   /** Returns a value and makes its entry the newest. */
   touch(key: string): V | undefined {
+    // Reading the same key again needs no lookup.
     const entry = this.#newest?.key === key ? this.#newest : this.#entries.get(key);
     if (entry !== undefined) this.#makeNewest(entry);
     return entry?.value;
   }
 
-  /** Stores a value as the newest. Returns false, and changes nothing, if there is no room for a new key. A known key always has room. */
+  /** Stores a value as the newest. Returns false if evicting cannot make room for a new key. A known key is always stored, even above `maxSize`. */
   set(key: string, value: V, size = 0): boolean {
     const known = this.#entries.get(key);
     if (known !== undefined) {

@@ -61,7 +61,7 @@ export async function responseObject(response: Response): Promise<Readonly<Recor
  * @param failures failures in a row before this one, from 0
  */
 export function backoffMs(failures: number, { minMs, maxMs }: { readonly minMs: number; readonly maxMs: number }): number {
-  // Limit the exponent, so that the power stays finite.
+  // Limit the exponent, because a `minMs` of 0 times Infinity would be NaN. 2^52 ms is above any useful `maxMs`.
   const span = Math.min(maxMs, minMs * 2 ** Math.min(failures, 52));
   return Math.round((span / 2) * (1 + Math.random()));
 }

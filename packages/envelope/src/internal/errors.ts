@@ -25,7 +25,7 @@ export interface RejectedRequest<Code extends string = string> {
   readonly status: number;
   /** The `error` member of the response. */
   readonly error: Code;
-  /** A more exact code, if there is one. */
+  /** The `code` member of the response, if it has one. It is more exact than `error`. */
   readonly code?: string;
   /** The thrown error, if the status is 500 or higher. For the log of the app. */
   readonly cause?: unknown;

@@ -9,7 +9,7 @@ const SCALAR = /[-+.\w]+/y;
 /**
  * Removes and replaces values in a JSON text. Every other character stays as it is: large numbers, escapes, order and blanks.
  *
- * Reads the text once, from its start, in linear time. Throws SyntaxError if it meets something that is not JSON.
+ * Reads the text once, from its start, in linear time. Pass valid JSON: it throws SyntaxError for a broken structure, but does not check values.
  */
 export class JsonEditor {
   readonly #text: string;
@@ -118,6 +118,7 @@ export class JsonEditor {
       const char = text[at];
       if (char === '"') at = endOfString(text, at);
       else if (char === '{' || char === '[') depth += 1;
+      // Not an object or array, so `SCALAR` reads it below.
       else if (depth === 0) break;
       else if (char === '}' || char === ']') depth -= 1;
       if (depth === 0) return (this.#at = at + 1);

@@ -28,7 +28,7 @@ export class LineBuffer {
     this.#bytes.set(part.subarray(0, this.#bytes.length - start), start);
   }
 
-  /** Returns the line that ends with these bytes, and empties the buffer. */
+  /** Returns the line that ends with these bytes, and empties the buffer. A line from a single chunk is not copied, so read it before the chunk is reused. */
   finish(last: Uint8Array): BufferedLine {
     if (this.size === 0) return { bytes: last, size: last.length };
     this.append(last);

@@ -6,7 +6,7 @@ export function checkLimit(name: string, value: number, least = 1): number {
   throw new RangeError(`${name} must be a whole number of at least ${String(least)}, or Infinity`);
 }
 
-/** Returns a number that cannot be turned off. Throws RangeError unless it is a whole number in the range. */
+/** Returns the value. Throws RangeError unless it is a whole number in the range. Unlike `checkLimit`, it rejects `Infinity`. */
 export function checkInteger(name: string, value: number, least = 0, most: number = Number.MAX_SAFE_INTEGER): number {
   if (Number.isSafeInteger(value) && value >= least && value <= most) return value;
   throw new RangeError(`${name} must be a whole number from ${String(least)} to ${String(most)}`);

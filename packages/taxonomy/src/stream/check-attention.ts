@@ -33,6 +33,7 @@ export function checkAttention(check: Check): void {
     request.terminal = { type: event.type, at: position };
     session.open?.delete(request);
   } else {
+    // The diagram in AEP-0002 §7 leads from timeout to resolved, although its rules forbid that. So this order is only a warning.
     const severity = request.terminal.type === 'attention.timeout' && event.type === 'attention.resolved' ? 'warning' : 'error';
     report('second-attention-terminal', `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`, '$.type', severity);
   }
@@ -46,6 +47,7 @@ function recordRequest(check: Check): void {
   for (const field of form?.values() ?? []) size += 1 + field.choices.size;
   const request = requestOf(check, event.id, size);
   request.raised = position;
+  // Without a `kind`, we cannot tell that it is not a form. `validatePayload` reports the missing member.
   request.isOtherKind = (ownString(event.data, 'kind') ?? 'form') !== 'form';
   request.form = form;
   if (request.terminal === undefined) (session.open ??= new Set()).add(request);
@@ -57,7 +59,7 @@ function requestOf({ state, session }: Check, id: string, size?: number): Reques
   const known = state.requests.touch(key);
   if (known !== undefined && size === undefined) return known;
   const request = known ?? { id: shortened(id), sessionKey: session.key };
-  // A form that is larger than the limit is checked until the next request.
+  // Cap the size, or the map would reject a form above the limit. The next request evicts such a form.
   state.requests.set(key, request, Math.min(size ?? 1, state.options.maxRequests));
   return request;
 }

@@ -123,7 +123,7 @@ const MAX_QUOTED_CHARS = 64;
 const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(CORE_ATTRIBUTES.filter((name) => name !== 'capture' && name !== 'data'));
 
 /**
- * Returns one key for several strings. Different strings always have different keys. Long keys are hashed, so that a limit on entries also
+ * Returns one key for several strings. The lengths keep the parts apart. Long keys are hashed, so that a limit on entries also
  * limits memory.
  */
 export function keyOf(...parts: readonly string[]): string {

@@ -58,7 +58,7 @@ export class StreamValidator {
     return issues;
   }
 
-  /** Ends the stream and returns the remaining issues. */
+  /** Returns the issues that only the end of the stream shows. Resets nothing, so use a new validator for the next stream. */
   end(): readonly StreamIssue[] {
     const state = this.#state;
     const issues = state.options.order === 'arrival' ? [...openRequests(state)] : [];

@@ -32,6 +32,7 @@ export interface PayloadSchema {
 }
 
 // Building blocks of the payload table. Every member states its capture level, as AEP-0002 §5.1 requires. `note` becomes its description.
+// Numbers, booleans and fixed strings contain no free text, so they are at `metadata`.
 
 type Members = Readonly<Record<string, PayloadSchema>>;
 

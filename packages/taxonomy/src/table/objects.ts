@@ -1,6 +1,7 @@
 import { count, degraded, flag, integer, list, named, noted, number, object, oneOf, open, type PayloadSchema, text, token, verbatim } from './nodes.js';
 
 // Payload objects that several types use (AEP-0002 §5.2). The generated types and checks share them by title.
+// Read `named(title, required, members)`. nodes.ts explains the other building blocks and their capture levels.
 
 /** A tool, and one call of it. */
 export const toolRef: PayloadSchema = named('ToolRef', ['name'], { name: token('Name of the tool.'), call_id: token('Pairs the Events of one call.') });
