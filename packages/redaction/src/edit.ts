@@ -12,7 +12,7 @@ export interface Edit extends Span {
   readonly text: string;
 }
 
-/** Sorts edits and unites those that overlap. Edits that touch are united if they have the same text. */
+/** Sorts edits and unites those that overlap. Edits that touch are united if they have the same text. The text of the first one stays. */
 export function uniteEdits(edits: readonly Edit[]): Edit[] {
   const united: Edit[] = [];
   for (const edit of edits.toSorted((a, b) => a.start - b.start || b.end - a.end)) {
@@ -39,7 +39,7 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
 /** A string without one level of escapes. */
 interface Decoded {
   readonly text: string;
-  /** A quotation mark as the original writes it. */
+  /** A quotation mark as the original writes it, such as `&quot;`. A replacement with quotes needs the same form. */
   readonly quote: string;
   /** Returns the same place in the original. */
   original(span: Span): Span;
@@ -47,11 +47,11 @@ interface Decoded {
 
 /** Escapes in JSON strings. */
 const JSON_STRING = /\\u([0-9a-fA-F]{4})|\\(["\\/bfnrt])/g;
-/** Escapes of strings, addresses and HTML, colours, invisible characters, and marks and numbers in front of lines. */
+/** Escapes of strings, addresses and HTML, colours, invisible characters, and the marks and line numbers of diffs and listings. */
 const ANY = /\\u([0-9a-fA-F]{4})|\\(["'`\\/nrt])|%([2-7][0-9a-fA-F])|&(quot|amp|lt|gt|#34|#39);|\u001b\[[\d;]{0,16}[mK]|[\u200b-\u200d\u2060\ufeff]|(?<=\n|^)(?:[+>] ?|[ \t]{0,8}\d{1,6}(?:→|\t))/g;
 const CHARACTERS: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', quot: '"', amp: '&', lt: '<', gt: '>', '#34': '"', '#39': "'" };
 
-/** Decodes the source of a JSON string, or any string. Returns undefined if it contains no escapes. */
+/** Removes one level of escapes, which could hide a secret from the rules. Returns undefined if the string has none. */
 export function decode(text: string, kind: 'json' | 'any'): Decoded | undefined {
   /** For each escape: where it ends in the result and in the original, and its decoded length. That is 0 for a colour. */
   const escapes: { readonly end: number; readonly original: number; readonly length: number }[] = [];
@@ -61,6 +61,7 @@ export function decode(text: string, kind: 'json' | 'any'): Decoded | undefined 
   for (const match of text.matchAll(kind === 'json' ? JSON_STRING : ANY)) {
     const [all, unicode, escaped, percent, entity] = match;
     const code = unicode ?? percent;
+    // Colours, invisible characters and line marks match no group, so they become the empty string.
     const character = code === undefined ? (CHARACTERS[escaped ?? entity ?? ''] ?? escaped ?? '') : String.fromCharCode(parseInt(code, 16));
     if (character === '"') quote = all;
     result += text.slice(at, match.index) + character;

@@ -1,8 +1,8 @@
-import { applyEdits, decode, type Edit, uniteEdits } from './edit.js';
-import { JsonReader } from './json-reader.js';
+import { applyEdits, decode, type Edit, SECRET, uniteEdits } from './edit.js';
+import { JsonReader, MAX_DEPTH } from './json-reader.js';
 import { matchAt, type Rule, type Span, writtenValue } from './rule.js';
 
-/** Rules with the same replacement, grouped by their `needs`. */
+/** Rules with the same replacement, grouped by their `needs`: a pattern without which none of the group can match. */
 export interface Step {
   readonly replacement: string;
   readonly groups: ReadonlyMap<RegExp | undefined, readonly Rule[]>;
@@ -17,7 +17,7 @@ export interface Pipeline {
 
 const JSON_START = /[{[]/g;
 const PLACEHOLDER = /\[REDACTED:(?:secret|pii)\]/g;
-/** These characters mask JSON and redacted places while the rules read the text around them. */
+/** These characters mask JSON and redacted places while the rules read the text around them. A mask keeps the length, and so all offsets. */
 const JSON_MASK = '\uE000';
 const REDACTED_MASK = '\uE001';
 const UNMASKED = /[^\uE000\uE001\s]/;
@@ -29,15 +29,22 @@ const CONTEXT_CHARS = 400;
 /** How often a string is decoded, such as a command in a script in a JSON string that was cut. */
 const MAX_LEVEL = 3;
 
-/** Finds secrets, home folders and personal data (AEP-0003 §9.4). The edits keep valid JSON in the string valid. */
-export function findEdits(text: string, pipeline: Pipeline, level = 0): Edit[] {
+/**
+ * Finds secrets, home folders and personal data (AEP-0003 §9.4). The edits keep valid JSON in the string valid.
+ *
+ * @param level how often the string was decoded already
+ * @param depth number of JSON objects and lists around the string
+ */
+export function findEdits(text: string, pipeline: Pipeline, level = 0, depth = 0): Edit[] {
   if (pipeline.harmless.test(text)) return [];
-  const reader = new JsonReader(text, (part) => findEdits(part, pipeline, level));
+  // JSON in a string in JSON can repeat until the stack overflows. We do not read that deep, so the whole string counts as a secret.
+  if (depth > MAX_DEPTH) return [{ start: 0, end: text.length, text: SECRET }];
+  const reader = new JsonReader(text, (part, partDepth) => findEdits(part, pipeline, level, depth + partDepth));
   let masked = maskJson(text, reader);
   const edits = [...reader.edits];
   if (!UNMASKED.test(masked)) return edits;
   const decoded = level < MAX_LEVEL ? decode(masked, 'any') : undefined;
-  if (decoded !== undefined) for (const edit of findEdits(decoded.text, pipeline, level + 1)) edits.push({ ...decoded.original(edit), text: edit.text.replaceAll('"', decoded.quote) });
+  if (decoded !== undefined) for (const edit of findEdits(decoded.text, pipeline, level + 1, depth)) edits.push({ ...decoded.original(edit), text: edit.text.replaceAll('"', decoded.quote) });
   for (const { replacement, groups } of pipeline.steps) {
     const found: Edit[] = [];
     for (const [needs, rules] of groups) {
@@ -45,8 +52,9 @@ export function findEdits(text: string, pipeline: Pipeline, level = 0): Edit[] {
       if (starts.length === 0) continue;
       for (const rule of rules) for (const { start, end } of findSecrets(rule, masked, starts)) found.push({ start, end, text: replacement });
     }
-    edits.push(...found);
-    // The next step reads the text as a second redaction would.
+    // Not `push(...found)`: a long list of arguments overflows the stack.
+    for (const edit of found) edits.push(edit);
+    // Later steps must not see the replaced text. Otherwise, `pw@db.example.com` in an address would also count as an e-mail address.
     masked = applyEdits(masked, uniteEdits(found).map(({ start, end }) => ({ start, end, text: REDACTED_MASK.repeat(end - start) })));
   }
   return edits;
@@ -103,7 +111,7 @@ function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[
       const { start, end } = span;
       const value = text.slice(start, end);
       const context = { match: match[0], before: text.slice(Math.max(0, index - CONTEXT_CHARS), index), after: text.slice(end, end + CONTEXT_CHARS) };
-      // A value with a placeholder inside was rejected before, or it would be gone.
+      // Redacting twice must change nothing. If a value contains a placeholder, `accepts` has rejected it in the first run, so do not ask again.
       const isSecret = start < end && text[start] !== REDACTED_MASK && (rule.accepts === undefined || (!value.includes(REDACTED_MASK) && rule.accepts(value, context)));
       if (isSecret) found.push(span);
       if (isSecret || end - start > MAX_REREAD_CHARS) pattern.lastIndex = Math.max(pattern.lastIndex, end);

@@ -18,6 +18,7 @@ const PAIR_VALUE = /^(?:value|val|content|default|secretValue|SecretString)$/i;
 /** Private members of a JSON Web Key (RFC 7518 §6). */
 const WEB_KEY = /^(?:[dpqk]|d[pq]|qi|oth)$/;
 
+/** Whether a name always means a credential, such as `password` but not `key`. */
 const isClearName = (name: string): boolean => ['all', 'strings'].includes(credentialName(name) ?? '');
 
 /** Returns the members of an object that are secret because of their own name or of other members. */
@@ -48,18 +49,19 @@ function secretItems(items: readonly JsonPart[]): readonly JsonPart[] {
 
 const SPACE = /[ \t\r\n]*/y;
 const OTHER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y;
-const MAX_DEPTH = 500;
+/** Maximum nesting of objects and lists, because reading is recursive. */
+export const MAX_DEPTH = 500;
 
-/** Finds secrets in JSON. Its edits leave valid JSON, and numbers keep their digits. */
+/** Finds secrets in JSON. Its edits leave valid JSON. `JSON.parse` would lose the offsets, and the digits of large numbers. */
 export class JsonReader {
   /** The end of the value, or the place of the first error in the JSON. */
   at = 0;
   readonly edits: Edit[] = [];
   readonly #text: string;
-  readonly #findEdits: (text: string) => readonly Edit[];
+  readonly #findEdits: (text: string, depth: number) => readonly Edit[];
 
-  /** `findEdits` finds secrets in one string. */
-  constructor(text: string, findEdits: (text: string) => readonly Edit[]) {
+  /** `findEdits` finds secrets in one string, which is inside `depth` objects and lists. */
+  constructor(text: string, findEdits: (text: string, depth: number) => readonly Edit[]) {
     this.#text = text;
     this.#findEdits = findEdits;
   }
@@ -80,7 +82,7 @@ export class JsonReader {
       const kind = this.#parts(first === '{' ? '}' : ']', depth + 1);
       return kind === undefined ? undefined : { kind, name, text: '', start, end: this.at };
     }
-    const text = first === '"' ? this.#string() : this.#other();
+    const text = first === '"' ? this.#string(depth) : this.#other();
     return text === undefined ? undefined : { kind: first === '"' ? 'string' : 'other', name, text, start, end: this.at };
   }
 
@@ -93,7 +95,7 @@ export class JsonReader {
     for (let more = this.#text[this.at] !== close; more; ) {
       let name: string | undefined = '';
       if (close === '}') {
-        name = this.#text[this.at] === '"' ? this.#string(names) : undefined;
+        name = this.#text[this.at] === '"' ? this.#string(depth, names) : undefined;
         this.#skip(0);
         if (name === undefined || this.#text[this.at] !== ':') return undefined;
         this.#skip(1);
@@ -109,7 +111,7 @@ export class JsonReader {
     for (const part of close === '}' ? secretMembers(parts) : secretItems(parts)) this.#hide(part);
     if (close === '}') return 'object';
     if (!parts.every(({ kind }) => kind === 'string')) return 'list';
-    if (parts.some(({ text }) => text.startsWith('-'))) this.#command(parts);
+    if (parts.some(({ text }) => text.startsWith('-'))) this.#command(parts, depth);
     return 'strings';
   }
 
@@ -118,17 +120,18 @@ export class JsonReader {
   }
 
   /** Reads a list such as `["mysql", "-psecret"]` as the command line that it stands for. */
-  #command(items: readonly JsonPart[]): void {
+  #command(items: readonly JsonPart[], depth: number): void {
     const from = items[0]?.start ?? 0;
     // The program may be named before the list: `{ "command": "mysql", "args": [`.
     const words = this.#text.slice(Math.max(0, from - 64), from).replace(/[^\w-]+/g, ' ');
-    const edits = uniteEdits(this.#findEdits(words + this.#text.slice(from, items.at(-1)?.end)));
+    const edits = uniteEdits(this.#findEdits(words + this.#text.slice(from, items.at(-1)?.end), depth));
     let next = 0;
     for (const item of items) {
       for (let edit = edits[next]; edit !== undefined; edit = edits[(next += 1)]) {
         const [start, end] = [edit.start + from - words.length, edit.end + from - words.length];
         if (start >= item.end) break;
         if (end <= item.start) continue;
+        // An edit that could cut a quote or an escape would break the JSON. Then hide the whole item.
         if (item.start < start && end < item.end && !this.#text.slice(item.start, item.end).includes('\\')) this.edits.push({ start, end, text: edit.text });
         else this.#hide(item);
         // The edit may continue in the next item.
@@ -138,9 +141,10 @@ export class JsonReader {
   }
 
   /** Reads a string. `names` counts the redacted names of an object: if two become equal, the second one gets a number. */
-  #string(names?: Map<string, number>): string | undefined {
+  #string(depth: number, names?: Map<string, number>): string | undefined {
     const start = this.at + 1;
     // Find the closing quote (0x22). A backslash (0x5c) escapes the next character. Control characters (below 0x20) are invalid.
+    // So is NaN, which `charCodeAt` returns after the end.
     for (let code = 0; code !== 0x22; ) {
       this.at += 1;
       code = this.#text.charCodeAt(this.at);
@@ -155,7 +159,7 @@ export class JsonReader {
     } catch {
       return undefined;
     }
-    const found = this.#findEdits(text);
+    const found = this.#findEdits(text, depth);
     const decoded = found.length === 0 ? undefined : decode(source, 'json');
     for (const edit of found) {
       const original = decoded?.original(edit) ?? edit;

@@ -4,16 +4,18 @@ export const CREDENTIAL: string = [
   'secret(?:[-_]?id)?|token|credential|mnemonic|(?:seed|recovery|secret)[-_ ]?(?:phrase|code)|securestring',
   '(?:api|access|private|secret|encrypt(?:ion)?|signing|master|account|storage|shared|subscription|webhook|app|consumer|hmac|aes)[-_. ]?key(?:[-_]id)?',
 ].join('|');
+const STAGE = 'prod(?:uction)?|dev(?:elopment)?|test(?:ing)?|stag(?:e|ing)|live';
 /** Ends of longer names: `SECRET_KEY_BASE`, `passwordProd`, `token_2`. */
-export const SUFFIX = '(?:[-_]?(?:key|base|value|val|string|hash|plain|raw|text|prod(?:uction)?|dev(?:elopment)?|test(?:ing)?|stag(?:e|ing)|live|old|new|current|primary|secondary|default|main|master|\\d{1,3})){0,3}';
+export const SUFFIX: string = String.raw`(?:[-_]?(?:key|base|value|val|string|hash|plain|raw|text|${STAGE}|old|new|current|primary|secondary|default|main|master|\d{1,3})){0,3}`;
 /** Names with other meanings too. `isVagueSecret` decides. */
 export const VAGUE = '(?:pass|pwd|pw|psk|pin|seed|pk|otp|totp|auth|jwt|sig|creds|key)';
 
 const WHOLE_NAME = new RegExp(`^(?:x-)?(?:${CREDENTIAL}|credentials|(?:proxy-)?authorization|(?:set-)?cookies?)$`, 'i');
+/** Plurals count too, except `tokens`: `max_tokens` and `input_tokens` are about the usage of a model. */
 const END_OF_NAME = new RegExp(`(?:${CREDENTIAL}|authorization|cookie)${SUFFIX}s?(?<!tokens)$`, 'i');
 const END_OF_VAGUE_NAME = new RegExp(`${VAGUE}$`, 'i');
 
-/** Returns which values a name marks as secret: all, only strings, or only those that look like a secret. */
+/** Returns which values a name marks as secret: all (`password`), only strings (`hasPassword`), or those that look like one (`key`). */
 export function credentialName(name: string): 'all' | 'strings' | 'vague' | undefined {
   if (name.length > 128) return undefined;
   if (WHOLE_NAME.test(name)) return 'all';
@@ -21,6 +23,7 @@ export function credentialName(name: string): 'all' | 'strings' | 'vague' | unde
   return END_OF_VAGUE_NAME.test(name) ? 'vague' : undefined;
 }
 
+/** Ordinary values of settings, test results and types. */
 const SETTING = /^(?:true|false|yes|no|on|off|null|none|nil|undefined|all|any|ok|fail(?:ed)?|pass(?:ed)?|skip(?:ped)?|include|omit|same-origin|required|optional|string|str|bool(?:ean)?|\d{1,5}%?)$/i;
 /** A call or an index in code: `getpass()`, `auth[0]`. */
 const CODE = /^[\w.$]+[([]/;
@@ -38,6 +41,7 @@ export function isVagueSecret(name: string, value: string, { assigned }: { reado
   if (last === 'pin' && /^\d{4,12}$/.test(value)) return true;
   if (last === '' || SETTING.test(value) || CODE.test(value)) return false;
   if (CLEAR.test(name)) return !REFERENCE.test(value) && !/\.(?:pem|key|crt|cer|p12|pfx|jks|json|txt|ya?ml)$/.test(value);
+  // The numbers are minimum lengths. They are estimates, which the examples in rules/named.ts and in the test folder check.
   switch (last) {
     case 'pin':
       return false;
@@ -47,29 +51,36 @@ export function isVagueSecret(name: string, value: string, { assigned }: { reado
       // Neither a path nor a command of PowerShell: `$pw = Read-Host`.
       return (assigned && !/^(?:[~.]{0,2}\/|[A-Z][a-zA-Z]+-[A-Z])/.test(value)) || looksSecret(value, 6);
     case 'pwd':
+      // `PWD` is also the current folder of a shell.
       return !/^(?:[~./\\$<{%]|[A-Za-z]:)/.test(value) && (assigned || looksSecret(value, 4));
     case 'key':
       if (/(?:foreign|primary|public|cache|sort|partition|object|dedupe|idempotency)[-_]?key$/i.test(name)) return false;
       return looksSecret(value, /[A-Z0-9]_?KEY$/.test(name) ? 10 : 20);
     case 'auth':
+      // Docker and npm store `name:password` in base64.
       return /^[\x20-\x7e]+:/.test(decodeBase64(value) ?? '') || looksSecret(value, 20);
     default:
+      // The seeds of one-time passwords are base32.
       return looksSecret(value, 12) || /^[A-Z2-7]{16,}=*$/.test(value);
   }
 }
 
-/** Returns the readable string that a word encodes in base64, if any. */
+/** Returns the first 300 characters that a word encodes in base64, if they are readable. Callers only check its kind. */
 export function decodeBase64(word: string): string | undefined {
   if (word.length % 4 !== 0 || !/^[A-Za-z0-9+/]{8,}={0,2}$/.test(word)) return undefined;
   const text = atob(word.slice(0, 400));
   return /^[\t\n\r\x20-\x7e]{5,}$/.test(text) ? text : undefined;
 }
 
+/** Whether a value has both small and capital letters. */
+export const hasBothCases = (value: string): boolean => /[a-z]/.test(value) && /[A-Z]/.test(value);
+
 /** Whether a value is more than a word, a number, a version, an id, a path or a variable. */
 export function looksSecret(value: string, minLength: number): boolean {
   if (value.length < minLength || /\s/.test(value) || REFERENCE.test(value)) return false;
+  // A number, date or version, or else a UUID or ULID.
   if (/^v?\d+(?:[.:,/_-]\d+)*[a-z]{0,3}$/i.test(value) || /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|0[0-9A-HJKMNP-TV-Z]{25})$/i.test(value)) return false;
   if (!/[a-zA-Z]/.test(value)) return false;
   // Letters alone: long, mixed, and no name in camel case.
-  return /[\d!@#$%^&*+=?~]/.test(value) || (value.length >= 24 && /^[a-zA-Z]+$/.test(value) && /[a-z]/.test(value) && /[A-Z]/.test(value) && !/[a-z][A-Z][a-z]+[A-Z][a-z]/.test(value));
+  return /[\d!@#$%^&*+=?~]/.test(value) || (value.length >= 24 && /^[a-zA-Z]+$/.test(value) && hasBothCases(value) && !/[a-z][A-Z][a-z]+[A-Z][a-z]/.test(value));
 }

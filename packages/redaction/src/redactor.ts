@@ -22,7 +22,7 @@ const SHORT_WORD = /^(?=.{0,13}$)[A-Za-z_-]*\d{0,6}$/;
 
 /** Options of {@link createRedactor}. */
 export interface RedactorOptions {
-  /** Secret values, such as those of environment variables (AEP-0003 §9.4b). Values shorter than 4 characters are ignored. */
+  /** The secrets themselves, such as the values of environment variables, not their names (AEP-0003 §9.4b). Values shorter than 4 characters are ignored. */
   readonly names?: readonly string[];
   /** Prefixes of your own tokens, such as `acme_`. A token has 16 or more letters, digits, `_` or `-` after its prefix. */
   readonly tokenPrefixes?: readonly string[];
@@ -58,9 +58,10 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
   }
   if (!tokenPrefixes.every((prefix) => /^[A-Za-z0-9][\w-]{2,63}$/.test(prefix))) throw new RangeError('a token prefix must have 3 to 64 letters, digits, hyphens and underscores');
   const tokens = tokenRule([...tokenPrefixes.map((prefix) => String.raw`${prefix}[\w-]{16,}`), ...TOKENS.map(({ match }) => match?.source ?? '')]);
-  const configured: Readonly<Record<string, readonly Rule[]>> = { [SECRET]: [tokens, ...nameRules(names)], [HOME]: homeRules(homes) };
+  const values = names.map((name) => name.trim()).filter((name) => name.length >= MIN_NAME_LENGTH);
+  const configured: Readonly<Record<string, readonly Rule[]>> = { [SECRET]: [tokens, ...rulesFor('configured values', values)], [HOME]: homeRules(homes) };
   const steps = RULES.filter(({ replacement }) => pii || replacement !== PII).map(({ replacement, rules }): Step => {
-    // `tokens` stands for all rules of `TOKENS`.
+    // Leave out the rules of `TOKENS`, because `tokens` has joined them into one search.
     const all = [...(configured[replacement] ?? []), ...rules.filter((rule) => !TOKENS.includes(rule))];
     // Not Map.groupBy: hook commands also run on Node 20.
     const keys = [...new Set(all.map(({ needs }) => needs))];
@@ -74,6 +75,7 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
       const source = JSON.stringify(value) as string | undefined;
       if (source === undefined) throw new TypeError('the value must be JSON');
       const reader = new JsonReader(source, (text) => findEdits(text, pipeline));
+      // The source is valid JSON, so only its depth can stop the reader.
       if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
       return reader.edits.length === 0 ? value : (JSON.parse(applyEdits(source, reader.edits)) as JsonValue);
     },
@@ -83,21 +85,16 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
 const MIN_NAME_LENGTH = 4;
 const MAX_LENGTH = 8192;
 
-/** Returns rules for secret values that the user lists. */
-function nameRules(names: readonly string[]): Rule[] {
-  return rulesFor('configured values', names.map((name) => name.trim()).filter((name) => name.length >= MIN_NAME_LENGTH), '', '');
-}
-
-/** Returns rules for home folders that the user lists. */
+/** Returns rules for home folders that the user lists. Ignores `/` and `C:`, with which every path starts. */
 function homeRules(homes: readonly string[]): Rule[] {
   const folders = homes.map((home) => home.replace(/[\\/]+$/, '')).filter((home) => home.length > 1 && !/^[A-Za-z]:$/.test(home));
   return rulesFor('configured home folders', folders.flatMap((home) => [home, home.replaceAll('\\', '/')]), PATH_START, String.raw`(?![\w-]|\.\w)`);
 }
 
-/** Returns a rule for all strings, or none if the list is empty. */
-function rulesFor(finds: string, strings: readonly string[], before: string, after: string): Rule[] {
+/** Returns a rule for all strings, or none if the list is empty. `before` and `after` are patterns for the text around them. */
+function rulesFor(finds: string, strings: readonly string[], before = '', after = ''): Rule[] {
   if (strings.some((string) => string.length > MAX_LENGTH)) throw new RangeError(`names and homes must have at most ${MAX_LENGTH} characters`);
-  // The longest string comes first.
+  // The longest string comes first. Otherwise, a string that is the start of another would leave the rest of that one visible.
   const sources = strings.toSorted((a, b) => b.length - a.length).map((string) => string.replace(/[\\^$.*+?()[\]{}|/-]/g, String.raw`\$&`));
   return sources.length === 0 ? [] : [{ finds, match: new RegExp(`${before}(?:${sources.join('|')})${after}`, 'g'), secret: [], harmless: [] }];
 }

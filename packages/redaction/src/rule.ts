@@ -49,10 +49,12 @@ interface Value extends Span {
   readonly next: number;
 }
 
+/** An opening quote, with the prefix of a string in Python or C#: `rb"`, `$@"`. */
 const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?(["'`“‘«])/y;
 const CLOSING: Readonly<Record<string, string>> = { '“': '”', '‘': '’', '«': '»' };
 /** Ends a value without quotes: the next pair of a list, or a mark that ends the text around. */
 const STOP = /(?:[&;,]\s?|\\[nrt])["']?[\w.$-]{1,40}["']?\s?[=:]|["'`](?=[\s,;)}\]:>]|$)|\\+[nrt](?![\w-])|\\+["'`]|<\/?\w/iy;
+/** Characters that never end a value. U+E000 stands for JSON that find-edits.ts has masked. */
 const PLAIN = /[\w.+/=~\uE000-]+/y;
 const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
 const CONTINUED = /\\\r?\n/y;
@@ -62,7 +64,7 @@ const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n
 const JOINT = /[ \t]*(?:(?:\+|\.{1,2}|->|\|\||\?\?|\bor\b|\\\r?\n)[ \t]*(?=["'`])|=[ \t]*(?![=>]))/y;
 const MAX_PARTS = 16;
 
-/** Matches a sticky expression at a place. */
+/** Matches a sticky expression at a place, or a global one from there on. Its `lastIndex` is then the end of the match. */
 export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
   pattern.lastIndex = at;
   return pattern.exec(text);
@@ -85,6 +87,7 @@ function partAt(text: string, at: number): Value {
   let mark = matchAt(OPENING, text, at)?.[1];
   if (mark === undefined) return wordAt(text, at, at);
   let start = OPENING.lastIndex;
+  // Three quotes start a string of several lines, as in Python and TOML.
   if (text.startsWith(mark + mark, start)) {
     start += 2;
     mark = mark.repeat(3);
@@ -105,7 +108,7 @@ function closingAt(text: string, from: number, mark: string): number {
   return text.length;
 }
 
-/** Reads a value without quotes from `from` on. */
+/** Reads a value without quotes from `from` on. `start` is earlier if the value began with a quoted part. */
 function wordAt(text: string, start: number, from: number): Value {
   let at = from;
   while (at < text.length && !/\s/.test(text.charAt(at))) {

@@ -37,6 +37,15 @@ it('redacts a line of a megabyte', () => {
   expect(redactor.text(text)).toBe(text.replace('hunter2', '[REDACTED:secret]'));
 });
 
+it('redacts a string with 140,000 e-mail addresses', () => {
+  expect(redactor.text('a@b.io '.repeat(140_000)) === '[REDACTED:pii] '.repeat(140_000)).toBe(true);
+}, 60_000);
+
+it('hides a string whose JSON is nested too deeply across several strings', () => {
+  const nest = (text: string, times: number): string => (times === 0 ? text : nest('['.repeat(499) + JSON.stringify(text) + ']'.repeat(499), times - 1));
+  expect(redactor.text(nest('token=hunter2', 13))).toBe(nest('[REDACTED:secret]', 2));
+});
+
 it('ignores members of Object.prototype', () => {
   Object.defineProperty(Object.prototype, 'password', { value: 'x', configurable: true, enumerable: true, writable: true });
   try {

@@ -48,8 +48,9 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], l
   try {
     for (const group of groupsOf(lines)) {
       const expendable = group[0]?.expendable === true;
-      // Other lines may also take the room of stored expendable ones.
+      // Lines that are not expendable may also take the room of stored expendable ones.
       const room = freeBytes + (expendable ? 0 : totalOf(expendables).bytes);
+      // A file takes whole blocks on disk, so a part of a block is no room.
       const kept = firstThatFit(group, Math.floor(room / BLOCK_BYTES) * BLOCK_BYTES, bytesOf);
       outcome.dropped += group.length - kept.length;
       if (kept.length === 0) continue;
@@ -60,6 +61,7 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], l
         const oldest = expendables.shift();
         if (oldest === undefined) break;
         freeBytes += diskBytes(oldest.bytes);
+        // If the file is gone, another process has delivered or counted its lines. Its room is free in both cases.
         if (await folder.remove(oldest.name)) outcome.dropped += totalOf([oldest]).lines;
       }
       await replaceFile(folder.pathOf(name), content, { sync: fsync });

@@ -45,7 +45,7 @@ interface EntryContent {
   readonly lost: number;
 }
 
-/** Delivers batch by batch while `lock` is the newest one. */
+/** Delivers batch by batch while `lock` is the newest lock file. A newer one means that another process has taken over. */
 export async function drainLines(folder: Folder, lock: string, deliver: (lines: readonly string[]) => Promise<void>, bounds: Bounds): Promise<DrainOutcome> {
   const { maxLines, maxBytes } = bounds;
   for (let delivered = 0; ; ) {
@@ -76,7 +76,7 @@ async function readEntry(folder: Folder, entry: Entry): Promise<EntryContent[]> 
     const lines = isIntact ? all : all.filter((line) => line !== '' && !line.includes('\0'));
     return [{ entry, lines: lines.slice(entry.skipped), lost: Math.max(0, entry.lines - lines.length) }];
   } catch (error) {
-    // It would block the queue for ever. It is not removed, because it may belong to another user.
+    // It would block the queue for ever. It is not removed, because it may belong to another user. No drain reads `odd-…` files.
     if (FOREIGN_FILE_CODES.has(errorCode(error) ?? '')) await folder.rename(entry.name, `odd-${nonce()}-${entry.name}`);
     else if (errorCode(error) !== 'ENOENT') throw error;
     return [];
@@ -101,9 +101,11 @@ async function readOwnFile(path: string, bytes: number): Promise<Buffer> {
 async function removeLines(folder: Folder, files: readonly EntryContent[], count: number): Promise<void> {
   const whole = firstThatFit(files, count, ({ lines }) => lines.length);
   // If a file is gone, an append that needed room has dropped it during its delivery, and counted its lines.
+  // They have arrived after all, so a negative number takes that count back.
   await inParallel(whole, async ({ entry, lines, lost }) => folder.countDropped((await folder.remove(entry.name)) ? lost : -lines.length));
   const rest = count - whole.flatMap(({ lines }) => lines).length;
   const partial = files[whole.length]?.entry;
+  // Entries are never rewritten. The name of an empty file records how many of their lines were delivered.
   if (partial !== undefined && rest > 0) await folder.create(`skip-${partial.skipped + rest}-${partial.name}`);
 }
 

@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { errorCode } from './files.js';
 import { type Folder, nonce } from './folder.js';
 
-/** Time without a sign of life after which a reader on another machine counts as dead, in milliseconds. */
+/** Time without a sign of life after which a reader counts as dead if we cannot check its process, in milliseconds. */
 const LOCK_TIMEOUT_MS = 60_000;
 
 /** Locks of this process that could not be released. */
@@ -15,7 +15,8 @@ const unreleased = new Set<string>();
  * Runs a task with the lock of the reader, or returns undefined if another process has it. The task gets the name of the lock. It must stop if that
  * is not the newest one.
  *
- * The state of the lock is the name of a file. Every change is a `rename` of the name that was read, and only one process can succeed. So the lock of
+ * The state of the lock is the name of a file: `lock-{number}-{subject}`. The subject is the holder or `free`. Taking and releasing each add 1.
+ * Every change is a `rename` of the name that was read, and only one process can succeed. So the lock of
  * a dead process can be taken over safely: a slower process finds that the name no longer exists.
  */
 export async function withDrainLock<T>(folder: Folder, task: (lock: string) => Promise<T>): Promise<T | undefined> {
@@ -25,6 +26,7 @@ export async function withDrainLock<T>(folder: Folder, task: (lock: string) => P
     await folder.create('lock-0-free');
     [lock] = (await folder.list()).locks;
   }
+  // A listing can miss a file while another process renames it. Then that process is using the lock.
   if (lock === undefined) return undefined;
   const isReleased = lock.subject === 'free' || unreleased.has(lock.subject);
   // If its process cannot be checked, the age of the lock decides.
@@ -77,6 +79,7 @@ async function machineName(): Promise<string> {
     const [boot, space] = await Promise.all([readFile('/proc/sys/kernel/random/boot_id', 'utf8'), readlink('/proc/self/ns/pid')]);
     return `${boot.replace(/[^0-9a-f]/g, '').slice(0, 16)}_${space.replace(/\D/g, '')}`;
   } catch {
+    // Only Linux has these files. Elsewhere, the start time is unknown too, so `isAlive` never trusts a process id alone.
     return hostname().replace(/[^A-Za-z0-9-]/g, '_') || 'localhost';
   }
 }

@@ -85,8 +85,8 @@ export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
 }
 
 /**
- * Reads a file with secrets. Rejects if other users can read it, if it is too large, or if it is not a file, and with the error of the
- * file system.
+ * Reads a file with secrets. Rejects if another user owns it or can read it, if it is too large, or if it is not a file.
+ * Also rejects with the errors of the file system.
  */
 // oxlint-disable-next-line typescript/require-await -- to start the threads for asynchronous reading would cost each hook command 4 ms
 export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
@@ -95,6 +95,8 @@ export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promi
   try {
     const stats = fstatSync(file);
     if (!stats.isFile()) throw new Error(`${path} is not a file`);
+    // If the best mode would not make the file private, its owner is the problem.
+    if (!isPrivate({ mode: 0o600, uid: stats.uid })) throw new Error(`${path} belongs to another user. Run as that user, or use a file of your own`);
     if (!isPrivate(stats)) throw new Error(`other users can read ${path}. Run: chmod 600 ${path}`);
     if (stats.size > maxBytes) throw new Error(`${path} is larger than ${String(maxBytes)} bytes`);
     return readFileSync(file, 'utf8');

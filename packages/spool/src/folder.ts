@@ -45,7 +45,7 @@ export function entryName({ seq, expendable, lines, bytes, label }: Omit<Entry, 
   return name;
 }
 
-/** Returns whether a folder has lines to deliver, without opening it as a spool. False if there is no folder. */
+/** Returns whether a folder has lines to deliver, without opening it as a spool. False if the folder is missing or unreadable. */
 export function hasLines(path: string): boolean {
   try {
     return readdirSync(path).some((name) => ENTRY_NAME.test(name));
@@ -54,7 +54,7 @@ export function hasLines(path: string): boolean {
   }
 }
 
-/** Size of a block on disk in bytes. */
+/** Size of a block on disk in bytes. We assume this usual size, and do not ask the file system. */
 export const BLOCK_BYTES = 4096;
 
 /** Returns the disk space for a number of bytes, in whole blocks. */
@@ -76,7 +76,7 @@ interface StateFile {
 
 /** Content of a spool folder. */
 export interface Listing {
-  /** Sorted by place. */
+  /** Sorted by `seq`, their place in the queue. */
   readonly entries: readonly Entry[];
   /** `skip-{lines}-{entry}`: the delivered lines of an entry. */
   readonly skips: readonly StateFile[];
@@ -107,9 +107,10 @@ export class Folder {
     }
     const { uid, mode } = await stat(path);
     const { locks, counters, hasOtherFiles } = await this.list();
+    // Every spool has a lock file. With one, stray files are harmless. Without one, this folder has another purpose.
     if (locks.length === 0 && hasOtherFiles) throw new SpoolError('not-a-spool', `${path} contains other files. Choose an empty folder`);
-    const user = process.getuid?.();
-    if (user !== undefined && uid !== user) throw new SpoolError('not-a-spool', `${path} belongs to another user. Choose a folder of your own`);
+    // Windows has no user ids.
+    if (uid !== (process.getuid?.() ?? uid)) throw new SpoolError('not-a-spool', `${path} belongs to another user. Choose a folder of your own`);
     if (!isPrivate({ uid, mode })) await chmod(path, 0o700);
     // Create the counter now, so that it also works when the disk is full.
     if (counters.length === 0) await this.create(`dropped-0-${nonce()}`);

@@ -53,6 +53,7 @@ export class Spool {
   async drain(deliver: (lines: readonly string[]) => Promise<void>, { maxLines = 500, maxBytes = 1_048_576, signal }: DrainOptions = {}): Promise<DrainOutcome> {
     checkLimits({ maxLines, maxBytes });
     const busy = { delivered: 0, left: true, busy: true };
+    // A closed spool continues to `#use`, which throws.
     if (this.#draining !== undefined && !this.#isClosed) return busy;
     const bounds = { maxLines, maxBytes, isStopped: () => this.#isClosed || signal?.aborted === true };
     let delivery: Promise<void> | undefined;
@@ -61,7 +62,7 @@ export class Spool {
       this.#draining = this.#use(() => withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, bounds)));
       return (await this.#draining) ?? busy;
     } catch (error) {
-      // If the delivery has failed, pass on its error unchanged.
+      // `#use` has wrapped the error as one of the file system. If it came from the delivery, this throws the original instead.
       await delivery;
       throw error;
     } finally {
@@ -86,7 +87,10 @@ export class Spool {
     return this.#use(() => this.#folder.takeDropped());
   }
 
-  /** Ends a running drain after its current delivery. A spool keeps no file open, so you only need this call to stop a drain. */
+  /**
+   * Ends a running drain after its current delivery. A spool keeps no file open, so you only need this call to stop a drain.
+   * Appends that have not started reject with `closed`, so await yours first.
+   */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled([this.#appends, this.#draining]);
@@ -97,7 +101,7 @@ export class Spool {
       return await appendLines(this.#folder, lines, label);
     } catch (error) {
       if (errorCode(error) !== 'ENOENT') throw error;
-      // The folder was removed.
+      // The folder was removed, with any lines that this call had written. So write all of them again.
       await this.#folder.prepare();
       return appendLines(this.#folder, lines, label);
     }

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
+import { chmod, chown, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { makeFolder, readPrivateFile, replaceFile } from '../src/files.js';
 
@@ -67,6 +67,14 @@ describe('readPrivateFile', () => {
     await writeFile(dir.file('secret'), 'text', { mode: 0o600 });
     await symlink(dir.file('secret'), dir.file('link'));
     expect(await readPrivateFile(dir.file('link'))).toBe('text');
+  });
+
+  it.runIf(process.platform !== 'win32')('readPrivateFile does not suggest chmod for a file of another user', async () => {
+    await using dir = await tempDir();
+    await writeFile(dir.file('secret'), 'text', { mode: 0o600 });
+    if (process.getuid?.() === 0) await chown(dir.file('secret'), 1, 1);
+    using _asRoot = vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(0);
+    await expect(readPrivateFile(dir.file('secret'))).rejects.toThrow('belongs to another user');
   });
 
   it.runIf(process.platform !== 'win32')('readPrivateFile rejects a file that others can read, a large file, a folder and a pipe', async () => {

@@ -38,7 +38,7 @@ let decoder: { decode(bytes: Uint8Array): string } | undefined;
 export function readText(bytes: Uint8Array, from: number, to: number): string | undefined {
   const text = to - from <= MAX_SHORT_BYTES ? shortAscii(bytes, from, to) : undefined;
   if (text !== undefined) return text;
-  // Keep a byte-order mark, because topics are compared exactly.
+  // Despite its name, `ignoreBOM` keeps a byte-order mark. Topics are compared exactly.
   decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
     return decoder.decode(bytes.subarray(from, to));

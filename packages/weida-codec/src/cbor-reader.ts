@@ -36,7 +36,7 @@ export class CborReader {
     this.#base = offset - start;
   }
 
-  /** Releases the bytes. */
+  /** Releases the bytes, so that a reader that is reused does not keep them in memory. */
   close(): void {
     this.#bytes = NOTHING;
   }
@@ -63,7 +63,7 @@ export class CborReader {
   map(): number {
     const at = this.#at;
     const entries = Number(this.#head(MAJOR.map, 'a map'));
-    // A head of one byte announces few entries, and reading them finds the exact place of an error.
+    // Check only a longer head in advance. One byte announces at most 23 entries, and reading them finds the exact place of an error.
     if (this.#at > at + 1) this.#checkItems(at, 2 * entries);
     return entries;
   }
@@ -174,7 +174,7 @@ export class CborReader {
   /** Moves past `length` bytes of the item at `at`, and returns the index of the first one. */
   #advance(at: number, length: Uint): number {
     const from = this.#at;
-    // A `bigint` is longer than any header.
+    // A `bigint` is longer than any header, so any step beyond the end will do.
     this.#at += typeof length === 'number' ? length : this.#end;
     return this.#at > this.#end ? this.#truncated(at) : from;
   }
@@ -209,7 +209,7 @@ export class CborReader {
     const major = this.#peek() & ~INFO_BITS;
     const info = this.#peek() & INFO_BITS;
     if (info === INDEFINITE && major >= MAJOR.bytes && major <= MAJOR.map) {
-      // The rules for these four types are W-164 to W-167, in the same order.
+      // Bytes, text, array and map are the major types 2 to 5. Their rules are W-164 to W-167.
       this.failAt(at, 'indefinite-length', `W-${162 + (major >> 5)}`, 'an item has indefinite length');
     }
     if (major === MAJOR.tag) this.failAt(at, 'tag', 'W-168', 'tags are not allowed');

@@ -85,7 +85,7 @@ export class CborWriter {
     this.bytes(key, encoded, MAJOR.text);
   }
 
-  /** Writes a string without the slower encoder. Returns false if it is not ASCII. */
+  /** Writes a string without the slower encoder. Returns false if it is not ASCII. The next write then overwrites its bytes. */
   #tryAscii(key: number, value: string): boolean {
     const { length } = value;
     const bytes = this.#bytes;
@@ -103,6 +103,7 @@ export class CborWriter {
 
   /** Counts an entry in the head of the map. Then writes its key and the head of its value. */
   #entry(key: number, major: number, argument: Uint): void {
+    // The count always fits into this byte, because no header has more than 13 entries.
     this.#bytes[HEADER_START] = this.#view.getUint8(HEADER_START) + 1;
     this.#bytes[this.#at++] = key;
     this.#head(major, argument);

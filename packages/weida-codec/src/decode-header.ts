@@ -57,7 +57,7 @@ export function readHeader(kind: FrameKind, bytes: Uint8Array, start: number, en
   }
 }
 
-/** Reads `count` entries of a map and skips unknown keys. Stores the index of each value in `offsets`, for errors. */
+/** Reads `count` entries of a map and skips unknown keys, which later versions may add. Stores the index of each value in `offsets`, for errors. */
 function readEntries(count: number, fields: readonly Field[], offsets: Record<string, number>): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   let key: Uint = -1;
@@ -84,6 +84,7 @@ function readFields(kind: FrameKind, fields: readonly Field[], offsets: Record<s
 }
 
 function readHello(): HelloFrame {
+  // `readFields` overwrites this if the member exists. A missing one requires the defaults, so the error then points to the header.
   const offsets = { guaranteesRequired: reader.at };
   const frame = readFields('HELLO', HELLO, offsets) as HelloFrame;
   const excess = firstUnmet(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
@@ -127,7 +128,7 @@ function readFilter(): string {
 
 function readData(): DataFrame {
   const frame: { -readonly [K in keyof DataFrame]: DataFrame[K] } = { kind: 'DATA' };
-  // Index of `reportId` (key 9) or `report` (key 10). Each requires the other.
+  // Index of `reportId` (key 9) or `report` (key 10). Each requires the other. 0 means neither, because the head of the map comes first.
   let reportAt = 0;
   let key: Uint = -1;
   for (let left = reader.headerMap(); left > 0; left--) {

@@ -65,6 +65,7 @@ export function dispatch(transfer: TransferKind, registration: Registration, opt
   if (!SERVES[registration].includes(transfer)) return reject(transfer, registration, 'unsupported');
   const isQueue = registration === 'queue';
   if (options.authorization === 'rejected' || (isQueue && options.queueFull === true)) return reject(transfer, registration, 'rejected');
+  // A pattern that takes requests answers every local transfer, because it cannot tell them from one-way messages.
   const accepted = { action: 'accept', expectsReply: transfer !== 'uni' && SERVES[registration].includes('bidi') } as const;
   return isQueue && accepted.expectsReply ? { ...accepted, confirm: { kind: 'DATA', achieved: LEVEL.accepted } } : accepted;
 }
@@ -73,6 +74,7 @@ function reject(transfer: TransferKind, registration: Registration, rejection: R
   const code = APPLICATION_CODE[rejection];
   const reply: ErrorFrame = { kind: 'ERROR', code: ERROR_CODE[rejection] };
   if (transfer === 'uni') return { action: 'reject', code, stop: code };
+  // weida §9.4 adds a stop for a wrong path or pattern. A request without permission or space gets only the ERROR.
   if (transfer === 'bidi' && rejection !== 'rejected') return { action: 'reject', code, stop: code, reply };
   // A local connection cannot carry a stop code, and a one-way path writes nothing back. So its sender learns nothing (OPEN-27).
   const isOneWayPath = registration !== undefined && !SERVES[registration].includes('bidi');

@@ -54,6 +54,7 @@ function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number)
   const max = agreed?.sendMaxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES;
   if (writer.length > max) throw new WeidaEncodeError('too-long', 'header', 'W-090', `the header has ${writer.length} bytes, but the peer accepts at most ${max}`);
   if (agreed !== undefined && frame.kind === 'DATA') checkAgreed(agreed.guarantees, frame);
+  // After an error, we do not get here. The next call then creates a new writer.
   spareWriter = writer;
   return writer.finish(kind);
 }
@@ -69,6 +70,7 @@ function writeFields(writer: CborWriter, frame: Frame): void {
   else throw invalidField('kind', 'W-141', `the kind must be one of ${FRAME_KINDS.join(', ')}`);
 }
 
+/** Writes SUBSCRIBE, UNSUBSCRIBE or CREDIT. */
 function writeSubscription(writer: CborWriter, frame: SubscriptionFrame | CreditFrame): void {
   const { endpoint, filter } = frame;
   writer.text(0, 'endpoint', endpoint);
@@ -117,6 +119,7 @@ function writeData(writer: CborWriter, frame: DataFrame): void {
   if (producer !== undefined) writer.bytes(7, producer);
   if (achieved !== undefined) writer.uint(8, 'achieved', achieved);
   if (frame.reportId !== undefined || frame.report !== undefined) writeReport(writer, frame);
+  // The defaults, mode 0 and attempt 1, are never written.
   if (reportMode === 1) writer.uint(11, 'reportMode', reportMode);
   if (normalizeUint(deliveryAttempt) !== 1) writer.uint(12, 'deliveryAttempt', deliveryAttempt);
 }

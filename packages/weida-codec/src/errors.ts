@@ -1,7 +1,7 @@
 // The errors of this package, and the numbers with which peers report errors. "weida §3.2" and OPEN-14 refer to spec/weida-wire-v0.md.
 
 /**
- * Why data of a peer, or a topic filter, is invalid. All errors close the connection with `PROTOCOL_VIOLATION` (weida §3.2), except
+ * Why data of a peer, or a topic filter, is invalid. For data of a peer, close the connection with `PROTOCOL_VIOLATION` (weida §3.2), except after
  * `truncated-header`, which only affects its stream (OPEN-14).
  *
  * - `bad-magic`: the first byte is not `0x57`.
@@ -31,7 +31,7 @@
  * - `frame-not-allowed`: a frame of this kind must not start this stream.
  * - `missing-endpoint`: a DATA that starts a transfer has no endpoint.
  * - `local-preamble`: a local connection starts with an unknown byte.
- * - `pipe-chunk`: a chunk of a named pipe has an unknown kind.
+ * - `pipe-chunk`: a chunk of a socket or named pipe has an unknown kind.
  */
 export type WeidaDecodeErrorCode =
   | 'bad-magic'
@@ -153,4 +153,5 @@ export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICAT
 export type ApplicationCode = (typeof APPLICATION_CODE)[keyof typeof APPLICATION_CODE];
 
 /** Codes of ERROR frames (weida §6.3). Not the same as {@link APPLICATION_CODE}. */
-export const ERROR_CODE: { readonly unknownEndpoint: 1; readonly rejected: 2; readonly unsupported: 3; readonly internal: 4; readonly noReply: 5 } = Object.freeze({ unknownEndpoint: 1, rejected: 2, unsupported: 3, internal: 4, noReply: 5 });
+export const ERROR_CODE: { readonly unknownEndpoint: 1; readonly rejected: 2; readonly unsupported: 3; readonly internal: 4; readonly noReply: 5 } =
+  Object.freeze({ unknownEndpoint: 1, rejected: 2, unsupported: 3, internal: 4, noReply: 5 });

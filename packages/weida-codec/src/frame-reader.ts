@@ -60,6 +60,7 @@ export class FrameReader {
 
   /** @throws `TypeError` for an unknown `stream`; `RangeError` for an invalid `maxHeaderBytes` */
   constructor({ stream, maxHeaderBytes }: FrameReaderOptions = {}) {
+    // Called only so that an unknown role throws now, and not with the first bytes of a peer.
     if (stream !== undefined) allowedFrames(stream);
     this.#role = stream;
     this.#maxHeaderBytes = resolveLimit('maxHeaderBytes', maxHeaderBytes, DEFAULT_MAX_HEADER_BYTES);
@@ -137,6 +138,7 @@ export class FrameReader {
     const at = this.#headerAt;
     const length = this.#headerLength;
     const end = at + length - this.#position;
+    // Copy only a header that spans several chunks. A complete one is decoded in place.
     if (end > chunk.length) this.#header ??= new Uint8Array(length);
     this.#header?.set(chunk.subarray(start, end), this.#position + start - at);
     if (end > chunk.length) return end;

@@ -38,7 +38,7 @@ export interface HelloFrame {
 
 /**
  * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but every message except a reply needs `endpoint`.
- * {@link FrameReader} checks that. Decoded frames only have the members that were sent.
+ * {@link FrameReader} checks that if it has the option `stream`. Decoded frames only have the members that were sent.
  */
 export interface DataFrame {
   readonly kind: 'DATA';
@@ -118,6 +118,7 @@ export type Frame = HelloFrame | DataFrame | ErrorFrame | SubscriptionFrame<'SUB
  */
 export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer' | 'reverse';
 
+/** All kinds except ERROR, which only replaces a reply. */
 const UNI: readonly FrameKind[] = ['HELLO', 'DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR'];
 
 /** Frame kinds that can start each stream, with the rule in spec/clauses/weida.tsv. */

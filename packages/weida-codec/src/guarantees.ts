@@ -6,11 +6,13 @@ import { LEVEL } from './reports.js';
 /** Levels of `delivery`, weakest first (weida §6.5). */
 export const DELIVERY: { readonly bestEffort: 0; readonly atMostOnce: 1; readonly atLeastOnce: 2 } = Object.freeze({ bestEffort: 0, atMostOnce: 1, atLeastOnce: 2 });
 /** Levels of `ordering`, weakest first (weida §6.5). */
-export const ORDERING: { readonly none: 0; readonly perProducerDetect: 1; readonly perProducerReassemble: 2; readonly perKey: 3; readonly total: 4 } = Object.freeze({ none: 0, perProducerDetect: 1, perProducerReassemble: 2, perKey: 3, total: 4 });
+export const ORDERING: { readonly none: 0; readonly perProducerDetect: 1; readonly perProducerReassemble: 2; readonly perKey: 3; readonly total: 4 } =
+  Object.freeze({ none: 0, perProducerDetect: 1, perProducerReassemble: 2, perKey: 3, total: 4 });
 /** Levels of `deduplication`, weakest first (weida §6.5). */
 export const DEDUPLICATION: { readonly none: 0; readonly bounded: 1; readonly durable: 2 } = Object.freeze({ none: 0, bounded: 1, durable: 2 });
 /** Values of `backpressure`, which have no order (weida §6.5). */
-export const BACKPRESSURE: { readonly block: 0; readonly reject: 1; readonly drop: 2; readonly spill: 3; readonly coalesce: 4 } = Object.freeze({ block: 0, reject: 1, drop: 2, spill: 3, coalesce: 4 });
+export const BACKPRESSURE: { readonly block: 0; readonly reject: 1; readonly drop: 2; readonly spill: 3; readonly coalesce: 4 } =
+  Object.freeze({ block: 0, reject: 1, drop: 2, spill: 3, coalesce: 4 });
 
 /** The guarantees of a connection (weida §6.5). A missing dimension has its default level, and encoders leave defaults out. */
 export interface GuaranteeSet {
@@ -72,7 +74,7 @@ export interface GuaranteeIssue {
   readonly detail: string;
 }
 
-/** Returns the first undefined value or forbidden combination in a set (weida §6.5). */
+/** Returns the first unknown level or forbidden combination in a set (weida §6.5). */
 export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   for (const { name, max, clause } of DIMENSIONS) {
     const value: unknown = set[name];
@@ -108,7 +110,7 @@ export function withoutDefaults(set: GuaranteeSet): GuaranteeSet {
 export function firstUnmet(effective: GuaranteeSet, required: GuaranteeSet): GuaranteeDimension | undefined {
   return DIMENSIONS.find(({ name, core }) => {
     const wanted = required[name] ?? core;
-    // Durable deduplication has no window, which is better than any window.
+    // Durable deduplication has no window, which is better than any window. Other missing values reach no requirement: -1.
     const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
     // These two have no weaker or stronger levels, so they must be equal.
     if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;

@@ -36,7 +36,7 @@ const CONNECTION = {
   maxParkedReverse: 8,
 };
 
-/** Limits of a connection (weida §10). Times are in milliseconds. `Infinity` turns a limit off. */
+/** Limits of a connection (weida §10). Times are in milliseconds. `Infinity` turns most limits off, but not `maxHeaderBytes`. */
 export type ConnectionLimits = Readonly<typeof CONNECTION>;
 
 /** Defaults of weida §10. */
@@ -56,6 +56,7 @@ const RUNTIME = {
   maxResolvedAddresses: 8,
   /** Time for each of those addresses except the last. */
   connectAttemptTimeoutMs: 250,
+  /** Time for open transfers to finish when a side closes. */
   shutdownTimeoutMs: 1000,
 };
 

@@ -52,7 +52,7 @@ export function decodeLocalPreamble(bytes: Uint8Array): { readonly preamble: Loc
 export interface LocalCredentials {
   /** User id, or the security identifier (SID) on Windows. */
   readonly user: string | number;
-  /** Process id, if the platform reports it. Never used for authorization. */
+  /** Process id, if the platform reports it. It keeps other processes out of a group, but never grants access. */
   readonly pid?: number | undefined;
 }
 
@@ -66,7 +66,7 @@ export interface LocalGroup {
 
 /**
  * Returns whether a transfer or reverse connection belongs to a group (weida §2.1). It must have the token of an open control connection,
- * and the same user. Otherwise, ignore everything it sends. Compares tokens in constant time.
+ * and the same user and process id. Otherwise, ignore everything it sends. Compares tokens in constant time.
  */
 export function belongsToGroup(token: Uint8Array, credentials: LocalCredentials, group: LocalGroup | undefined): boolean {
   if (token.length !== GROUP_TOKEN_BYTES || group?.token.length !== GROUP_TOKEN_BYTES) return false;
@@ -108,6 +108,7 @@ export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
   checkBytes(chunk.bytes);
   const { length } = chunk.bytes;
   if (length > 0xffff_ffff) throw new RangeError('a chunk must be shorter than 2^32 bytes');
+  // The first byte stays 0, which is `CHUNK.payload`.
   const bytes = new Uint8Array(5 + length);
   new DataView(bytes.buffer).setUint32(1, length, true);
   bytes.set(chunk.bytes, 5);

@@ -52,7 +52,7 @@ export interface Agreed {
   readonly version: Uint;
   /** Maximum size of a header that this side may send. For received headers, our own limit applies. */
   readonly sendMaxHeaderBytes: Uint;
-  /** Contains all dimensions that have a default. Others are only present if both sides agree. */
+  /** Contains all dimensions that have a default. The others are present only if they apply to the agreed levels and have a common value. */
   readonly guarantees: GuaranteeSet;
 }
 
@@ -95,6 +95,7 @@ function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | Guara
   const effective: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
     if (!applies(name, effective)) continue;
+    // If only one side has a value, that is `weaker`. It then counts for `dedupWindowMs`, but not for the unordered dimensions.
     const [weaker, stronger] = [ours[name] ?? core, theirs[name] ?? core].filter((value) => value !== undefined).sort(ascending);
     if (weaker === undefined) continue;
     if (!UNORDERED.includes(name) || weaker === stronger) effective[name] = weaker;

@@ -18,7 +18,10 @@ function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T
   return oldest?.[1];
 }
 
-/** Numbers the messages of each scope from 0 (OPEN-15). All copies of a message have the same number (weida §6.2). */
+/**
+ * Numbers the messages of each scope from 0 (OPEN-15). All copies of a message have the same number (weida §6.2).
+ * Above 1024 scopes, it forgets the one that was idle for longest, which then starts at 0 again (weida §10).
+ */
 export class SequenceCounter {
   readonly #next = new Map<string, number>();
 
@@ -56,7 +59,7 @@ interface Scope<T> {
   readonly name: string;
   /** The number that is expected next. */
   next: bigint;
-  /** Early messages by number. A sender can use a number twice. */
+  /** Early messages by number. A sender can use a number twice, and both messages are passed on. */
   readonly waiting: Map<bigint, Waiting<T>[]>;
 }
 
@@ -89,7 +92,7 @@ export class ReorderBuffer<T> {
     const forgotten = remember(this.#scopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes, scope, state);
     const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
     if (number === state.next) state.next++;
-    // The message is the expected one, or late. The first message of a new scope always ends here.
+    // The message is the expected one, or late. The first message of a new scope always ends here, so `released` is empty below.
     if (number < state.next) return [...released, { value, scope, sequence: normalizeUint(sequence), missed: 0 }, ...this.#releaseFrom(state, state.next)];
     const item: Waiting<T> = { value, scope: state, sequence: number };
     this.#waiting.add(item);

@@ -4,7 +4,8 @@ import { invalidField } from './errors.js';
 import { encodeVarint, isUint, MAX_VARINT, normalizeUint, type Uint } from './integers.js';
 
 /** The levels that weida defines (weida §6.2). `transportReceipt` only means that the bytes have arrived. */
-export const LEVEL: { readonly none: 0; readonly transportReceipt: 1; readonly accepted: 2; readonly stored: 3; readonly replicated: 4; readonly processed: 5 } = Object.freeze({ none: 0, transportReceipt: 1, accepted: 2, stored: 3, replicated: 4, processed: 5 });
+export const LEVEL: { readonly none: 0; readonly transportReceipt: 1; readonly accepted: 2; readonly stored: 3; readonly replicated: 4; readonly processed: 5 } =
+  Object.freeze({ none: 0, transportReceipt: 1, accepted: 2, stored: 3, replicated: 4, processed: 5 });
 
 /** One of {@link LEVEL}. */
 export type CompletionLevel = (typeof LEVEL)[keyof typeof LEVEL];
@@ -30,8 +31,7 @@ export interface CursorRecord {
  *
  * @throws {@link WeidaEncodeError} `invalid-field` for a level from 6 to 15 and for values above 2^62−1
  */
-export function encodeRecord(record: CursorRecord): Uint8Array {
-  const { level, offset } = record;
+export function encodeRecord({ level, offset }: CursorRecord): Uint8Array {
   if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) throw invalidField('level', 'W-343', 'the level must be from 0 to 5, or from 16 to 2^62-1');
   if (!isUint(offset) || offset > MAX_VARINT) throw invalidField('offset', 'W-333', 'the offset must be an integer up to 2^62-1');
   return Uint8Array.of(...encodeVarint(level), ...encodeVarint(offset));
@@ -42,6 +42,7 @@ export function encodeRecord(record: CursorRecord): Uint8Array {
  * offsets and other levels are ignored. A level may never be reported.
  */
 export class Cursor {
+  /** Has a key for each requested level. Its value is `undefined` until the first record. */
   readonly #offsets = new Map<Uint, Uint | undefined>();
 
   /** @param levels the requested levels, which are the `report` of the DATA header */

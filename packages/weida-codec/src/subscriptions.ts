@@ -39,7 +39,7 @@ export class Credit {
     return true;
   }
 
-  /** Counts a delivery as settled. Returns false if none was unsettled. */
+  /** Counts a delivery as settled. Returns false if none was unsettled. The delivery still counts against the total. */
   settle(): boolean {
     if (this.#unsettled === 0) return false;
     this.#unsettled--;
@@ -71,7 +71,7 @@ export class SubscriptionTable {
   readonly #max: number;
   readonly #index = new TopicFilterIndex<StoredSubscription>();
   readonly #entries = new Map<string, TopicFilterEntry<StoredSubscription>>();
-  /** Credit whose SUBSCRIBE has not arrived yet, oldest first. */
+  /** Credit whose SUBSCRIBE has not arrived yet, oldest first. Each frame has its own stream, so one can overtake another. */
   readonly #earlyCredit = new Map<string, Uint>();
 
   constructor(options: SubscriptionTableOptions = {}) {

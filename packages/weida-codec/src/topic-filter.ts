@@ -110,8 +110,8 @@ export interface TopicFilterEntry<T> {
 }
 
 /**
- * Finds matching topic filters without checking all of them, with a tree of segments. Only filters that combine names and `*` in many ways
- * take longer, and never longer than checking each filter.
+ * Finds matching topic filters without checking all of them, with a tree of segments. At each segment, it follows both the name and `*`.
+ * It visits each node at most once, so the worst case equals checking each filter.
  */
 export class TopicFilterIndex<T> {
   readonly #root: Node<T> = { parent: undefined, segment: '', children: new Map(), entries: new Set() };
@@ -125,6 +125,7 @@ export class TopicFilterIndex<T> {
   /** Adds a filter with a value. The same pair can be added several times. */
   add(filter: TopicFilter, value: T): TopicFilterEntry<T> {
     const entry: TopicFilterEntry<T> = { filter, value };
+    // The empty filter matches every topic, as `#` does.
     const node = (filter.text || '#').split('.').reduce(childOf, this.#root);
     node.entries.add(entry);
     this.#nodes.set(entry, node);

@@ -10,9 +10,9 @@ import type { Cancellation } from './waiting.js';
 const BACKOFF = { minMs: 100, maxMs: 5000 };
 /** A connection that has lasted this long resets the delay between attempts, in milliseconds. */
 const STABLE_MS = 1000;
-/** Delay before the next try to open a stream on a connected link, in milliseconds. */
+/** Delay before the next try to open a stream, in milliseconds. If the link is gone, `BACKOFF` adds to it. */
 const OPEN_RETRY_MS = 20;
-/** Errors after which another attempt can succeed. */
+/** Errors after which another attempt can succeed. `rejected` is one, because a restarted server rejects the token of the old link. */
 const TEMPORARY: readonly WeidaErrorCode[] = ['unreachable', 'connection-lost', 'shutdown', 'restarting', 'limit-exceeded', 'timeout', 'rejected'];
 
 /**
@@ -78,6 +78,7 @@ export class Dialer {
     try {
       // If the server said that it restarts, skip the delay. Do so only once, so that it cannot cause a busy loop.
       const mustWait = this.#failures > (this.lastError?.code === 'restarting' ? 1 : 0) && options.reconnect !== false;
+      // This timer keeps the process alive, which a subscriber needs while its server is not running.
       if (mustWait) await delay(systemTimers, backoffMs(this.#failures - 1, BACKOFF), this.#closed.signal);
       const session = await this.#start(await this.#transport.connect());
       const startedAt = performance.now();

@@ -1,7 +1,7 @@
 import { type Authorization, type CreditFrame, dispatch, type Registration, type SubscriptionFrame, SubscriptionTable } from '@aepkit/weida-codec';
 
 import { fromWire, toWeidaError, WeidaError } from './errors.js';
-import type { Authorize, Settings } from './options.js';
+import type { Settings } from './options.js';
 import { checkPath } from './payload.js';
 import { answer, type Session, type SessionHandler, type Transfer } from './session.js';
 
@@ -53,7 +53,6 @@ export interface Client {
 /** The paths of a server and their subscribers. Passes each frame to its endpoint (weida §6.4, §9.4). */
 export class Endpoints implements SessionHandler {
   readonly settings: Settings;
-  readonly #authorize: Authorize | undefined;
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #clients = new Map<Session, Client>();
   readonly #subscribers = new Map<string, Set<Client>>();
@@ -61,7 +60,6 @@ export class Endpoints implements SessionHandler {
 
   constructor(settings: Settings) {
     this.settings = settings;
-    this.#authorize = settings.options.authorize;
   }
 
   /** Throws unless a path is valid and free. */
@@ -93,6 +91,7 @@ export class Endpoints implements SessionHandler {
   onTransfer(transfer: Transfer): void {
     const path = transfer.header.endpoint ?? '';
     const endpoint = this.#endpoints.get(path);
+    // Both of our transports are `local`. The other kinds are streams of QUIC.
     const decision = dispatch('local', endpoint?.pattern, { authorization: this.#authorization(transfer.session, path) });
     if (decision.action === 'accept') endpoint?.onTransfer?.(transfer);
     else {
@@ -105,6 +104,7 @@ export class Endpoints implements SessionHandler {
 
   onSubscription(session: Session, frame: SubscriptionFrame | CreditFrame): void {
     const { endpoint: path, filter } = frame;
+    // These frames have no reply, so a client without permission is not told. It just gets no messages.
     if (frame.kind !== 'UNSUBSCRIBE' && this.#authorization(session, path) !== 'allowed') return;
     const client = this.#clients.get(session) ?? { session, subscriptions: new SubscriptionTable(this.settings), buffer: new ByteBudget(this.settings.subscriberBufferBytes), paths: new Set() };
     this.#clients.set(session, client);
@@ -146,9 +146,10 @@ export class Endpoints implements SessionHandler {
 
   /** Any other result than `allowed`, and any error, denies access. `authorize` gets no process id, because those are reused (weida §9.4). */
   #authorization({ link: { identity } }: Session, path: string): Authorization {
-    if (this.#authorize === undefined) return 'allowed';
+    const { authorize } = this.settings.options;
+    if (authorize === undefined) return 'allowed';
     try {
-      const result = this.#authorize(identity && { uid: identity.uid, gid: identity.gid }, path);
+      const result = authorize(identity && { uid: identity.uid, gid: identity.gid }, path);
       return result === 'allowed' || result === 'hidden' ? result : 'rejected';
     } catch (error) {
       this.settings.options.onError?.(toWeidaError(error));

@@ -53,7 +53,7 @@ const WIRE_CODES: Readonly<Record<'application' | 'frame', Readonly<Record<strin
 /** Returns the name that the codec has for a code: `noReply` for `no-reply`. */
 const codecName = (code: WeidaErrorCode): string => code.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
-/** Returns the number to send when this error aborts a stream or a connection. */
+/** Returns the number to send when this error aborts a stream or a connection. Codes without a number, such as `timeout`, become `canceled`. */
 export const applicationCodeOf = (error: WeidaError): number => WIRE_CODES.application[codecName(error.code)] ?? APPLICATION_CODE.canceled;
 
 /** Creates the error for a number from the other side. An unknown number is a general failure (weida §6.3). */
@@ -67,6 +67,7 @@ export function toWeidaError(cause: unknown): WeidaError {
   if (cause instanceof WeidaError) return cause;
   if (cause instanceof WeidaEncodeError) return new WeidaError('invalid-argument', cause.message, { cause });
   if (cause instanceof WeidaDecodeError) {
+    // The only error of a single stream is a header that breaks off.
     const code = cause.scope === 'connection' ? 'protocol-violation' : 'connection-lost';
     return new WeidaError(code, `the other side sent invalid data: ${cause.message}. Check that it speaks weida 0`, { cause });
   }

@@ -69,6 +69,7 @@ export class Inbox<M> implements Messages<M> {
     this.#isClosed = true;
     this.end();
     this.#onClose();
+    // Each `#take` lets a waiting message into the queue, so this loop rejects those too.
     for (let transfer = this.#take(); transfer !== undefined; transfer = this.#take()) transfer.stream.stop(APPLICATION_CODE.rejected);
   }
 

@@ -41,6 +41,7 @@ export class Message implements AsyncIterable<Uint8Array> {
       const discardIfUnused = (): void => {
         if (!this.#hasReader) this.discard();
       };
+      // `after` starts the timer now. It returns the function that stops it.
       transfer.stream.onClose(after(systemTimers, transfer.session.link.settings.idleTimeoutMs, discardIfUnused));
     }
   }
@@ -76,6 +77,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   /** Drops the rest of the payload. This happens automatically if you do not start to read a large payload within `idleTimeoutMs`. */
   discard(): void {
     const { stream } = this.transfer;
+    // A requester that drops the reply gives up the whole call, including its upload (weida §9.3).
     if (stream.role === 'reply') stream.cancel();
     // If the whole payload has arrived, the sender has nothing to stop.
     else stream.stop(stream.isReadEnded ? undefined : APPLICATION_CODE.rejected);

@@ -1,5 +1,6 @@
 import { checkInteger, resolveLimits } from '@aepkit/envelope/internal';
-import { type Authorization, BACKPRESSURE, type ConnectionLimits, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, type GuaranteeSet, type HelloOptions, ORDERING, type RuntimeLimits } from '@aepkit/weida-codec';
+import { BACKPRESSURE, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, ORDERING } from '@aepkit/weida-codec';
+import type { Authorization, ConnectionLimits, GuaranteeSet, HelloOptions, RuntimeLimits } from '@aepkit/weida-codec';
 
 import type { WeidaError } from './errors.js';
 
@@ -62,6 +63,7 @@ export function settingsOf(options: Settings['options'], guarantees: Settings['g
   // This is the only limit that can be 0, so it has its own check.
   const { maxParkedReverse: wanted, ...others } = options;
   const limits = resolveLimits(others, { ...DEFAULT_CONNECTION_LIMITS, ...DEFAULT_RUNTIME_LIMITS });
+  // This is the maximum of `FrameReader`. Without the check, it would throw only when a peer connects.
   checkInteger('maxHeaderBytes', limits.maxHeaderBytes, 1, 2 ** 30);
   // The sockets that a subscriber opens in advance ("parks") count as streams. One stream must remain for SUBSCRIBE.
   const most = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;

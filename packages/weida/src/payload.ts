@@ -44,6 +44,7 @@ function asBytes(value: unknown): Uint8Array | undefined {
 
 function toJson(value: unknown): Uint8Array {
   try {
+    // For a function or `undefined`, `stringify` returns `undefined`, and `Buffer.from` throws.
     return Buffer.from(JSON.stringify(value));
   } catch (cause) {
     throw new WeidaError('invalid-argument', 'the payload must be a string, bytes, an async iterable or a JSON value', { cause });
@@ -64,6 +65,7 @@ export function encodeHead(frame: Frame, agreed?: Agreed): Uint8Array {
 
 /** Throws `invalid-argument` unless a header can contain this path. */
 export function checkPath(path: string): void {
+  // Nothing is sent. All frames have the same rule for paths, so any of them can check it.
   encodeHead({ kind: 'SUBSCRIBE', endpoint: path, filter: '' });
 }
 

@@ -155,6 +155,7 @@ export class Peer implements AsyncDisposable {
     const cancellation = new Cancellation();
     // The default timeout does not count a streamed upload, and starts again after it.
     let isTimerPaused = false;
+    // The timer also runs without a timeout: it keeps the process alive while the call waits.
     const timer = setTimeout(() => {
       if (isTimerPaused || timeoutMs === Infinity) return;
       const advice = dialer.lastError?.message ?? 'check the server, or allow more time';
@@ -195,6 +196,7 @@ export class Peer implements AsyncDisposable {
   #addRoute(path: string): Route {
     checkPath(path);
     const closeIfUnused = (): void => {
+      // The end of each call starts this timer again.
       if (route.calls.size > 0) return;
       this.#routes.delete(path);
       void route.dialer.drain(0);

@@ -129,12 +129,13 @@ export class Publisher {
   /** Returns a copy for each matching subscriber that accepts its header. A streamed message has no `body` yet. */
   #copiesOf(header: DataFrame, body: Uint8Array = new Uint8Array()): Copy[] {
     if (this.#isClosed) throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
+    // Each subscriber has chosen whether it wants numbers. A dropped copy uses up its number too, so that the subscriber sees the gap.
     const plain = encodeHead(header);
     const numbered = this.#counter.use(sequenceScope(header), (sequence) => encodeHead({ ...header, sequence }));
     const copies: Copy[] = [];
     for (const client of this.#endpoints.subscribersOf(this.#path)) {
       if (client.subscriptions.match(this.#path, header.topic ?? '').length === 0) continue;
-      // An older message must never follow this one.
+      // Send the kept messages first, so that an older one of this topic never follows the new one.
       if (this.#unsent.has(client)) this.#sendUnsent(client);
       const head = client.session.isNumbered ? numbered : plain;
       if (fitsPeer(head, client.session)) copies.push({ client, head, body });

@@ -21,6 +21,7 @@ export class IncomingRequest extends Message {
 
   /** Aborted when the requester gives up or dies. */
   get signal(): AbortSignal {
+    // Created on first use, so that handlers without it do not pay for it.
     if (this.#signal !== undefined) return this.#signal;
     const { stream } = this.transfer;
     const controller = new AbortController();
@@ -40,6 +41,7 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
       answer(transfer, NO_REPLY);
       return;
     }
+    // A reply has no path, because it uses the stream of its request.
     const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
     await writeTransfer(stream, encodeHead(header, session.agreed), body);
     // Discard any part of the request that the handler has not read.

@@ -19,6 +19,7 @@ import { onAbort } from './waiting.js';
  */
 export async function serve(addresses: string | readonly string[], options: ServeOptions = {}): Promise<Server> {
   // Offer the strongest ordering that we can. The weaker offer counts, so the client chooses.
+  // `reassemble` would wait for the messages that `coalesce` drops.
   const settings = settingsOf(options, { offered: guaranteesOf(options, options.coalesce ? 'detect' : 'reassemble') });
   const transports = [addresses].flat().map((address) => transportOf(address, settings));
   if (transports.length === 0) throw new WeidaError('invalid-argument', 'serve() needs at least one address');
@@ -44,7 +45,7 @@ export async function serve(addresses: string | readonly string[], options: Serv
   return server;
 }
 
-/** The listening side. Each path does one thing: it replies, pulls or publishes. Registering a path twice throws `invalid-argument`. */
+/** The listening side. Each path does one thing: it replies, pulls, publishes or is a queue. Registering a path twice throws `invalid-argument`. */
 export class Server implements AsyncDisposable {
   /** @internal For the broker. */
   readonly endpoints: Endpoints;

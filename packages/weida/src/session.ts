@@ -2,7 +2,8 @@
 // SUBSCRIBE, UNSUBSCRIBE and CREDIT say which messages a client wants, and how many. CURSOR is a report: a series of records that say which
 // "levels" a message has reached at its receiver, such as accepted or processed.
 import { after, systemTimers } from '@aepkit/envelope/internal';
-import { type Agreed, APPLICATION_CODE, type CreditFrame, Cursor, type CursorRecord, type DataFrame, encodeFrame, type ErrorFrame, type Frame, type FrameEvent, FrameReader, hello, type HelloFrame, negotiate, ORDERING, type Released, ReorderBuffer, SequenceCounter, sequenceScope, type SubscriptionFrame, type Uint } from '@aepkit/weida-codec';
+import { APPLICATION_CODE, Cursor, encodeFrame, FrameReader, hello, negotiate, ORDERING, ReorderBuffer, SequenceCounter, sequenceScope } from '@aepkit/weida-codec';
+import type { Agreed, CreditFrame, CursorRecord, DataFrame, ErrorFrame, Frame, FrameEvent, HelloFrame, Released, SubscriptionFrame, Uint } from '@aepkit/weida-codec';
 
 import { asIndeterminate, errorOf, fromWire, ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { encodeHead } from './payload.js';
@@ -10,7 +11,7 @@ import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import { Semaphore } from './waiting.js';
 
-/** A message waits this long for missing earlier ones, in milliseconds. A dropped publication never arrives. */
+/** A message waits at most this long for missing earlier ones, in milliseconds. A dropped publication never arrives. */
 const REORDER_WAIT_MS = 1000;
 
 /** An incoming message whose header was read. Its payload follows on the stream. */
@@ -49,8 +50,9 @@ interface Head {
 /** The protocol on one connection (link). Client and server use the same class. */
 export class Session {
   readonly link: Link;
+  readonly #negotiated = Promise.withResolvers<Agreed>();
   /** Resolves when the negotiation has succeeded. */
-  readonly ready: Promise<unknown>;
+  readonly ready: Promise<unknown> = this.#negotiated.promise;
   readonly #ended = Promise.withResolvers<WeidaError>();
   /** Resolves when the link has ended. */
   readonly ended: Promise<WeidaError> = this.#ended.promise;
@@ -58,7 +60,6 @@ export class Session {
   agreed: Agreed | undefined;
   readonly #handler: SessionHandler;
   readonly #ourHello: HelloFrame;
-  readonly #negotiated = Promise.withResolvers<Agreed>();
   readonly #headerSlots: Semaphore;
   /** The open reports that this side has requested, by id. */
   readonly #reports = new Map<Uint, ReportHandler & { readonly cursor: Cursor }>();
@@ -72,7 +73,6 @@ export class Session {
     const { settings } = link;
     this.#ourHello = hello({ ...settings.guarantees, maxHeaderBytes: settings.maxHeaderBytes });
     this.link = link;
-    this.ready = this.#negotiated.promise;
     this.ready.catch(ignoreError);
     this.#handler = handler;
     this.#headerSlots = new Semaphore(settings.maxHeaderStreams);
@@ -102,6 +102,7 @@ export class Session {
   /** Writes the end of a one-way stream, and waits until the other side has taken it. */
   async finish(stream: Stream, parts: readonly Uint8Array[]): Promise<void> {
     stream.abortAfter(this.link.settings.idleTimeoutMs);
+    // If the write fails, `untilTaken` throws the reason.
     await stream.write(parts, 'fin').catch(() => stream.reset());
     await this.untilTaken(stream);
   }
@@ -112,6 +113,7 @@ export class Session {
       if (await stream.hasAnswer()) await this.readReply(stream);
       else if (stream.failure !== undefined) throw errorOf(stream.failure);
     } finally {
+      // This drops a reply that nobody will read. It does nothing if the stream has closed.
       stream.cancel();
     }
   }
@@ -122,6 +124,7 @@ export class Session {
       throw asIndeterminate(this.handleReadError(error));
     });
     if (head.frame.kind === 'ERROR') throw fromWire('frame', head.frame.code, head.frame.message);
+    // The reader allows only DATA and ERROR in a reply.
     return { session: this, stream, header: head.frame as DataFrame };
   }
 
@@ -163,12 +166,14 @@ export class Session {
       }
       if (frame.kind === 'HELLO') this.#negotiate(frame);
       else if (frame.kind === 'CURSOR') await this.#readReport(stream, frame.reportId, head);
+      // The reader has rejected an ERROR already. That test is for the compiler.
       else if (frame.kind !== 'ERROR' && this.link.endReason === undefined) this.#handler.onSubscription?.(this, frame);
       stream.stop();
       stream.endWriting();
     } catch (cause) {
       const error = this.handleReadError(cause);
       stream.abort(error);
+      // A sender may give up. A failed HELLO ends the link, which is reported then.
       if (error.code !== 'canceled' && stream.role !== 'control') this.warn(error);
     }
   }
@@ -272,9 +277,8 @@ export class Session {
 /** Ends our side of an incoming transfer, with a frame if one is given. Discards any unread payload, with `stopCode` as the reason. */
 export function answer({ session, stream }: Transfer, frame?: DataFrame | ErrorFrame, stopCode?: number): void {
   stream.stop(stopCode);
-  const write = async (): Promise<void> => {
-    if (frame === undefined) stream.endWriting();
-    else await stream.write([encodeHead(frame, session.agreed)], 'fin');
-  };
-  write().catch(() => stream.cancel());
+  // `async` turns an error of the encoder into a rejection. The frame can be too large for the other side.
+  const write = async (reply: Frame): Promise<void> => stream.write([encodeHead(reply, session.agreed)], 'fin');
+  if (frame === undefined) stream.endWriting();
+  else write(frame).catch(() => stream.cancel());
 }

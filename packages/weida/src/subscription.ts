@@ -49,7 +49,9 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
 
   async #keepSubscribed(options: SubscriberOptions<M>): Promise<void> {
     let error = await this.#runConnection(options).catch(toWeidaError);
+    // The dialer waits between attempts, so this is not a busy loop.
     while (this.dialer.shouldRetry(error)) error = await this.#runConnection(options).catch(toWeidaError);
+    // This does nothing if `ready` has resolved before.
     this.#subscribed.reject(error);
     this.end(this.dialer.isClosed ? undefined : error);
   }

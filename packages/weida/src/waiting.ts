@@ -61,7 +61,7 @@ export class Condition {
     if (this.#checks.length > 0) this.#checks = this.#checks.filter((check) => check());
   }
 
-  /** Resolves to true when the test passes, or to false after the time. */
+  /** Resolves to true when the test passes, or to false after the time. The test runs now and at each `notify`. Default: no time limit. */
   until(test: () => boolean, timeoutMs?: number): Promise<boolean> {
     if (test() || timeoutMs === 0) return Promise.resolve(test());
     return new Promise((resolve) => {
@@ -90,7 +90,7 @@ export class Cancellation {
     this.#listener?.(this.#error);
   }
 
-  /** Replaces the listener. Calls it immediately if the call is already canceled. */
+  /** Replaces the listener, because the step before has ended. Calls it immediately if the call is already canceled. */
   onCancel(listener: (error: WeidaError) => void): void {
     this.#listener = listener;
     if (this.#error !== undefined) listener(this.#error);

@@ -54,6 +54,19 @@ describe('other processes', () => {
     expect([(await run(address, program).exit).stdout, errors]).toEqual(['rejected\n', ['rejected']]);
   });
 
+  it('serve reports a missing permission for an existing socket', async () => {
+    const { dir, address } = await pair('unix', { socketMode: 0 });
+    chmodSync(dir.path, 0o755);
+    const program = `await import('koffi'); if (process.getuid() === 0) process.seteuid(65534);
+      await serve(address).catch((error) => console.log(error.message));`;
+    expect((await run(address, program).exit).stdout).toContain('you have no permission');
+  });
+
+  it.runIf(process.platform === 'linux')('serve names the folder if only its temporary path is too long', async () => {
+    const folder = `/${'a'.repeat(100)}`;
+    await expect(serve(unixAddress(`${folder}/s`))).rejects.toThrow(`the path ${folder} has more than 97 bytes`);
+  });
+
   it('peer has user and group from LOCAL_PEERCRED, and no pid, with a simulated macOS kernel [W-021]', async () => {
     // Only SOL_LOCAL (0) with LOCAL_PEERCRED (1) succeeds. A `struct xucred` has 76 bytes: version, uid, number of groups, groups.
     const program = `const { default: koffi } = await import('koffi');

@@ -1,6 +1,10 @@
+// `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts describes all members of a rule.
+// `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token.
 import { looksSecret } from '../names.js';
 import type { Rule } from '../rule.js';
 import { isLiteral, isStrong } from './named.js';
+
+const CHAT_WEBHOOK = /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|chat\.googleapis\.com\/v1\/spaces/;
 
 /** Secrets in addresses and connection strings. */
 export const ADDRESSES: readonly Rule[] = [
@@ -14,6 +18,7 @@ export const ADDRESSES: readonly Rule[] = [
   },
   {
     finds: 'passwords in addresses of databases',
+    // Unlike in a web address, the password may contain `/`. Digits directly before a path are a port.
     before: /(?<!https?):\/\/[^\s/:@"'`<>]{0,256}:(?!\d{1,5}[/?#])/g,
     value: /[^\s"'`<>?]{1,400}(?=@)/y,
     accepts: isLiteral,
@@ -37,7 +42,7 @@ export const ADDRESSES: readonly Rule[] = [
   },
   {
     finds: 'webhook addresses',
-    before: /(?:hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|outlook\.office(?:365)?\.com\/webhook|hooks\.zapier\.com\/hooks\/catch|chat\.googleapis\.com\/v1\/spaces|maker\.ifttt\.com\/trigger)\//g,
+    before: new RegExp(String.raw`(?:${CHAT_WEBHOOK.source}|outlook\.office(?:365)?\.com/webhook|hooks\.zapier\.com/hooks/catch|maker\.ifttt\.com/trigger)/`, 'g'),
     value: /[\w/@.=&?%+-]{16,}/y,
     secret: ['https://hooks.slack.com/services/⟦T0000000/B0000000/{a24}⟧', 'https://discord.com/api/webhooks/⟦123456789012345678/{a60}⟧'],
     harmless: ['https://hooks.slack.com/services/', 'https://discord.com/channels/1'],
@@ -61,6 +66,7 @@ export const ADDRESSES: readonly Rule[] = [
   },
   {
     finds: 'passwords in password files of PostgreSQL',
+    // A line is `host:port:database:user:password`. Only the usual ports of PostgreSQL and PgBouncer tell it from other lines with colons.
     needs: /:(?:54\d\d|6432|\*):/,
     before: /(?<![^\s"'`])(?:[\w.-]{1,128}|\*):(?:54\d\d|6432|\*):[\w.*-]{1,64}:[\w.*@-]{1,64}:(?=\S)/g,
     value: /\S+/y,

@@ -1,9 +1,13 @@
+// `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts describes all members of a rule.
+// `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token.
 import { CREDENTIAL } from '../names.js';
 import type { Rule } from '../rule.js';
 import { isLiteral } from './named.js';
 
+/** Commands that store a value, such as `gh secret set`. */
+const STORES = /\bchpasswd|\bcreate secret\b|\b(?:secrets?|env|config|credentials?|vars?|variables?|vault|kv|pass|versions)(?::|\s+)(?:put|set|add|create|insert|import|write|store)\b/;
 /** Commands that read a secret from standard input. */
-const READS_SECRET = /--(?:password|token|secret)-stdin|--with-token|--stdin\b|\bsudo\s+-\w*S|\bchpasswd|\bcreate secret\b|--passphrase-fd|\b(?:secrets?|env|config|credentials?|vars?|variables?|vault|kv|pass|versions)(?::|\s+)(?:put|set|add|create|insert|import|write|store)\b|\s(?:login|signin|auth)(?![\w./-])/;
+const READS_SECRET = new RegExp(String.raw`--(?:password|token|secret)-stdin|--with-token|--stdin\b|\bsudo\s+-\w*S|--passphrase-fd|${STORES.source}|\s(?:login|signin|auth)(?![\w./-])`);
 const PIPED = new RegExp(`^["'\`]?\\s*\\|[^\\n]*(?:${READS_SECRET.source})`);
 const ECHO = String.raw`(?:echo|printf|print)(?:[ \t]+-\w{1,3})*[ \t]+`;
 
@@ -45,6 +49,7 @@ export const COMMANDS: readonly Rule[] = [
     finds: 'passwords in `-u name:password`',
     before: /(?<=[\s"'`])(?:-\w{1,8}u(?=\s)|-u|-U|-a|--user|--proxy-user|--auth)(?:["'`]?(?:,\s*|\s+)|=)?["'`]?[\w.@\\-]{1,64}:(?=[^\s/~.:$])/g,
     value: /(?<=["'`][\w.@\\-]{1,64}:)[^"'`\n]+|[^\s"'`]+/y,
+    // Docker has the same form for user and group: `1000:1000`, `node:node`.
     accepts: (value, { match }) => !/^\d+$/.test(value) && !match.endsWith(`${value}:`),
     secret: ['curl -u me:⟦pw⟧ http://x', 'curl -sSLu "me:⟦a b⟧" x'],
     harmless: ['docker run -u 1000:1000 x', 'link -out:x.dll', 'rsync -u h:/a b', 'docker run --user node:node app'],
@@ -70,6 +75,7 @@ export const COMMANDS: readonly Rule[] = [
     finds: 'secrets in here-documents',
     needs: READS_SECRET,
     before: /^[^\n]{0,400}<<-?[ \t]*["']?\w{1,32}["']?[^\n]{0,200}\n/gm,
+    // All lines up to one that looks like an end marker, such as `EOF`.
     value: /[^\n]+(?:\n(?![ \t]*[A-Z_]{2,32}[ \t]*(?:\n|$))[^\n]*)*/y,
     accepts: (_, { match }) => READS_SECRET.test(match),
     secret: ['gh secret set KEY <<EOF\n⟦one\ntwo⟧\nEOF'],
@@ -86,6 +92,7 @@ export const COMMANDS: readonly Rule[] = [
   },
   {
     finds: 'secure strings of PowerShell, and passwords that expect sends',
+    // Scripts for the program `expect` wait for `assword`, which matches both `Password` and `password`.
     before: /(?:ConvertTo-SecureString\s+(?:-String\s+)?|(?<=ass(?:word|phrase)[^\n]{0,40})\bsend\s+(?:--\s+)?)(?=["'\\])/g,
     secret: ['ConvertTo-SecureString "⟦a b⟧" -AsPlainText', 'expect "assword:"; send "⟦pw\\r⟧"'],
     harmless: ['$pw = Read-Host -AsSecureString', 'expect "ready"; send "go\\r"'],

@@ -1,10 +1,14 @@
-import { CREDENTIAL, decodeBase64, isVagueSecret, looksSecret, SUFFIX, VAGUE } from '../names.js';
+// `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts describes all members of a rule.
+// `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token.
+// "Such a name" is the name of a credential, such as `password`. ../names.ts lists them.
+import { CREDENTIAL, decodeBase64, hasBothCases, isVagueSecret, looksSecret, SUFFIX, VAGUE } from '../names.js';
 import type { Rule } from '../rule.js';
 
 const { raw } = String;
 const QUOTE = '["\'`“”’»]';
 /** Marks after a name: quotes, the end of an index, emphasis. */
 const MARKS = raw`(?:${QUOTE}\]?|\*{1,2}|</\w{1,6}>){0,3}`;
+/** An assignment or comparison in any language. Markup, the `string(2)` of PHP, or a continued line may follow. */
 const ASSIGNS = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</\w{1,6}>\s*|string\(\d+\) |\\\r?\n\s*)?`;
 /** The text between a flag and its argument, in shells and in lists of strings. */
 const ARGUMENT = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
@@ -12,27 +16,32 @@ const NAMED = new RegExp(CREDENTIAL, 'gi');
 
 /** Returns the patterns of a rule for values after the name of a credential. `start` and `end` match the text around the name. */
 function afterName(start: string, end: string): { readonly needs: RegExp; readonly before: RegExp } {
+  // A pattern that starts with the name is sticky (`y`): it is only tried where the shared search `NAMED` has found one.
   return { needs: NAMED, before: new RegExp(`${start}(?:${CREDENTIAL})${SUFFIX}${end}`, start === '' ? 'yi' : 'gi') };
 }
 
+const COMMON_WORD = 'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|sets?|here';
+const FLAG_WORD = 'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support|string|file|path|env|stdin|missing|field';
 /** Prose about a flag, and the names that manuals write in place of a value. */
-const PROSE = /^(?:flags?|options?|arguments?|param(?:eter)?s?|values?|is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|sets?|here|required|support|string|file|path|env|stdin|missing|field|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|ID|PATH|FILE|URL))[\])>,.;]?$/;
-const VARIABLE = /^(?:\$[\w{(]|%\w+%$|<|\{\{|\*{3}|\.{3}|…|-)/;
+const PROSE = new RegExp(raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|ID|PATH|FILE|URL))[\])>,.;]?$`);
+/** The start of a variable, a placeholder such as `<key>` or `***`, or a flag. */
+const NOT_A_VALUE = /^(?:\$[\w{(]|%\w+%$|<|\{\{|\*{3}|\.{3}|…|-)/;
 const ALGORITHM = /^(?:base|sha|utf|oauth|http|md|pbkdf|argon|aes|rs|hs|es|ed|ipv|bcrypt|scrypt)-?\d/i;
 const PHRASE = /^[a-z]{2,32}(?:-[a-z]{2,32}){3,11}$/;
 
-const isVariable = (value: string): boolean => /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
+const isShellVariable = (value: string): boolean => /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
 /** Whether an argument is a value, and no variable, flag or prose. */
-export const isLiteral = (value: string): boolean => !VARIABLE.test(value) && !PROSE.test(value);
+export const isLiteral = (value: string): boolean => !NOT_A_VALUE.test(value) && !PROSE.test(value);
 /** Whether a word in a sentence looks like a secret, and not like an algorithm or a commit. */
 const isSecretInProse = (value: string): boolean => looksSecret(value, 6) && !ALGORITHM.test(value) && !/^[0-9a-f]{7,12}$/.test(value);
 /** Whether a value looks like a secret even without a name. */
-export const isStrong = (value: string): boolean => isSecretInProse(value) && !/[/\\().:]/.test(value) && /\d/.test(value) && (/[!@#$%^&*+=?~]/.test(value) || (/[a-z]/.test(value) && /[A-Z]/.test(value)));
+export const isStrong = (value: string): boolean => isSecretInProse(value) && !/[/\\().:]/.test(value) && /\d/.test(value) && (/[!@#$%^&*+=?~]/.test(value) || hasBothCases(value));
 
 /** Secrets that are known by a name in front of them. */
 export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of names such as password, secret, api_key and token',
+    // The specification removes every such value, even a type such as `string` (AEP-0003 §9.4).
     ...afterName('', `${MARKS}${ASSIGNS}`),
     secret: [
       'password=⟦hunter2⟧',
@@ -62,9 +71,11 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of names such as pass, pin and key that look like a secret',
     before: new RegExp(`${VAGUE}${MARKS}${ASSIGNS}`, 'gi'),
+    // The match has only the end of the name, so take its start from the text before.
     accepts: (value, { match, before }) => isVagueSecret(`${/[\w.-]{0,64}$/.exec(before)?.[0] ?? ''}${/^\w+/.exec(match)?.[0] ?? ''}`, value, { assigned: /[='"]/.test(match) }),
     secret: ['SECRETS_PIN=⟦483920⟧ openssl enc', 'TOTP_SEED=⟦JBSWY3DPEHPK3PXP⟧', 'ETH_PK=⟦0x{x64}⟧', 'LDAP_BIND_PW=⟦pw⟧', 'STRIPE_KEY=⟦{a24}⟧', 'SESSION_KEY=⟦correcthorse⟧', '\tpsk="⟦pw pw⟧"'],
-    harmless: ['PWD=/srv/app', 'tests pass: 12', 'primary_key: id', 'LED_PIN=13', 'SEED=42', 'compass=north', 'pw = getpass.getpass()', '"key": "ArrowDown"', 'key: 01ARZ3NDEKTSV4RRFFQ69G5FAV', 'sessionKey: string', 'CLIENT_KEY=certs/client.pem'],
+    harmless: ['PWD=/srv/app', 'tests pass: 12', 'primary_key: id', 'LED_PIN=13', 'SEED=42', 'compass=north',
+      'pw = getpass.getpass()', '"key": "ArrowDown"', 'key: 01ARZ3NDEKTSV4RRFFQ69G5FAV', 'sessionKey: string', 'CLIENT_KEY=certs/client.pem'],
   },
   {
     finds: 'phrases of words, and passwords in groups of four letters',
@@ -130,7 +141,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'credentials in Authorization headers',
     before: /authorization["'”]?\s*[:=]\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
-    accepts: (value) => !isVariable(value),
+    accepts: (value) => !isShellVariable(value),
     secret: ['Authorization: Basic ⟦dXNlcjpw⟧', 'authorization: ⟦x⟧'],
     harmless: ['authorization is needed', "{ authorization: '' }"],
   },
@@ -152,7 +163,7 @@ export const NAMED_VALUES: readonly Rule[] = [
     finds: 'tokens after `Bearer`, and longer ones after `bearer`',
     before: /bearer[ +]+(?=\S)/gi,
     value: /[^\s"'`<>,;)}\]\\|]+(?<![.:!?])/y,
-    accepts: (value, { match, before }) => !isVariable(value) && (match.startsWith('Bearer') || (/^[\w+/=.-]{8}/.test(value) && !/[a-zA-Z]$/.test(before))),
+    accepts: (value, { match, before }) => !isShellVariable(value) && (match.startsWith('Bearer') || (/^[\w+/=.-]{8}/.test(value) && !/[a-zA-Z]$/.test(before))),
     secret: ['Bearer ⟦x⟧', '-H "authorization: bearer ⟦abcdefgh1⟧"', 'Bearer%20⟦{a20}⟧'],
     harmless: ['Authorization: Bearer $TOKEN', 'the bearer of news', 'a bearer token', 'forbearer abcdefghijk'],
   },
@@ -161,7 +172,8 @@ export const NAMED_VALUES: readonly Rule[] = [
     ...afterName('', raw`(?<=(?:^|[\s"'${'`'}(,[|])--?[\w-]{0,80})${ARGUMENT}`),
     accepts: (value, { match }) => isLiteral(value) && !/^secret-id/i.test(match),
     secret: ['x --password ⟦hunter2⟧ -v', 'x --token \\\n  ⟦a1⟧', '"--password", "⟦a b⟧", "-v"'],
-    harmless: ['usage: x [--token TOKEN] [--api-key <key>]', 'the --token flag', 'use --password-stdin here', '--token is required', '"--password","--force"', 'aws secretsmanager get-secret-value --secret-id prod/db'],
+    harmless: ['usage: x [--token TOKEN] [--api-key <key>]', 'the --token flag', 'use --password-stdin here', '--token is required', '"--password","--force"',
+      'aws secretsmanager get-secret-value --secret-id prod/db'],
   },
   {
     finds: 'passwords without a separator in SQL, netrc files and settings of Redis',

@@ -175,14 +175,16 @@ class Queue implements Endpoint {
           this.#budget.release(entry.bytes);
           void entry.reporter?.end();
         } else this.#waiting.add(entry);
-        // Older messages are sent first, so that one message that always fails does not block the queue.
+        // Older messages are sent first, so that one message that always fails does not block the queue. Attempts have no limit.
         this.onChange(client);
+        // If this consumer has not taken it again, offer it to the others.
         if (this.#waiting.has(entry)) this.#enqueue(entry);
       },
     });
     // A consumer reads a large message only after it has processed the earlier ones, which can take any time.
     stream.idleTimeoutMs = Infinity;
     const header = { ...entry.header, ...reportFields, deliveryAttempt: entry.attempts };
+    // `async` turns an error of the encoder into a rejection. The header was valid before, so `invalid-argument` means that it is too large.
     const send = async (): Promise<void> => writeTransfer(stream, session.encodeNumbered(header), entry.body);
     send().catch((cause: unknown) => {
       const error = toWeidaError(cause);

@@ -35,6 +35,7 @@ export class Delivery extends Message {
 
   /** Removes the message from the queue. Resolves to false if the connection was lost, so the message may be delivered again. */
   processed(): Promise<boolean> {
+    // The queue needs the full length, even if the application has not read the payload. Our queues always announce it.
     this.#reporter.record({ level: LEVEL.processed, offset: this.header.contentLen ?? this.bytesRead });
     return this.#settle();
   }

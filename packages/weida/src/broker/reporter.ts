@@ -52,6 +52,7 @@ export class Reporter {
       await (isLast ? session.finish(this.#stream, parts) : this.#stream.write(parts, 'more'));
       return true;
     } catch {
+      // Every cause has the same effect: the other side lacks the report. `end` tells the caller.
       this.#hasFailed = true;
       this.#stream?.cancel();
       return false;

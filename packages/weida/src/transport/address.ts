@@ -25,6 +25,7 @@ export function transportOf(address: string, settings: Settings): Transport {
     throw new WeidaError('unavailable', `weida+pipe:// is not supported, because Node.js cannot identify the user of a Windows pipe. ${EXAMPLES}`);
   }
   const [, scheme, encoded = ''] = /^weida\+(unix|inproc):\/\/([^/]+)$/.exec(address) ?? [];
+  // Unlike `decodeURIComponent`, this does not throw for a stray `%`.
   const name = unescape(encoded);
   if (scheme === undefined || name.includes('\0')) throw new WeidaError('invalid-argument', `${JSON.stringify(address)} is not a weida address. ${EXAMPLES}`);
   if (scheme === 'inproc') return inProcessTransport(name, settings);

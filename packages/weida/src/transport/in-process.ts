@@ -68,6 +68,7 @@ class MemoryLink extends Link {
   }
 
   protected createStream(): Stream {
+    // A server that has stopped listening rejects new streams, as with a socket whose file is gone.
     if (servers.get(this.#server.name) !== this.#server) throw new WeidaError('unreachable');
     return this.#createPair();
   }
@@ -89,6 +90,7 @@ class MemoryLink extends Link {
 
 /** One end of a stream. It passes everything directly to the opposite end. */
 class MemoryStream extends Stream {
+  /** `this` is a placeholder until `createOpposite` pairs two ends. */
   #other: MemoryStream = this;
 
   createOpposite(idleTimeoutMs: number): MemoryStream {
@@ -102,6 +104,7 @@ class MemoryStream extends Stream {
     const bytes = Buffer.concat(parts);
     const hasSpace = this.#other.receive(bytes, bytes.length);
     if (next === 'fin') this.#other.receiveEnd('fin');
+    // Nothing follows the last write, so it need not wait for the reader.
     return hasSpace || next === 'fin';
   }
 
@@ -119,6 +122,7 @@ class MemoryStream extends Stream {
 
   protected release(): void {
     if (this.failure !== undefined) this.#other.fail(this.failure);
+    // Only the first end counts, so this does nothing after a regular one.
     this.#other.receiveEnd(this.failure ?? 'connection-lost');
   }
 }

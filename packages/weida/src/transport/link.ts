@@ -6,7 +6,7 @@ import type { Stream } from './stream.js';
 /** Time for open streams to finish after the other side has left, in milliseconds (weida §2.1). */
 const GRACE_MS = 10_000;
 
-/** The other process, as the kernel reports it. */
+/** The other process, as the kernel reports it. A link inside one process has none. */
 export interface PeerIdentity {
   readonly uid: number;
   readonly gid: number;
@@ -52,7 +52,7 @@ export abstract class Link {
     this.slots = new Semaphore(settings.maxLocalStreams);
   }
 
-  /** Whether `tryOpen` would succeed. */
+  /** Whether `tryOpen` would succeed. It says nothing about `open`. */
   abstract readonly canOpen: boolean;
 
   /** Sends our HELLO, the frame that starts a connection. The HELLO of the other side arrives as a stream. */
@@ -66,6 +66,7 @@ export abstract class Link {
 
   /** Opens a stream, and waits while `maxLocalStreams` are open. If it throws, nothing was sent. */
   async open(cancellation?: Cancellation): Promise<Stream> {
+    // `wait` alone would work too, but costs a promise for each message.
     if (!this.slots.tryAcquire()) await this.slots.wait(cancellation);
     try {
       if (this.endReason !== undefined) throw this.endReason;

@@ -11,10 +11,10 @@ const MAX_PATH_BYTES = process.platform === 'linux' ? 107 : 103;
 /** Connections that the kernel keeps until we accept them. */
 const BACKLOG = 4096;
 
-/** Throws `invalid-argument` if a path is too long for a socket. */
-export function checkSocketPath(path: string): void {
-  if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return;
-  throw new WeidaError('invalid-argument', `the socket path ${path} has more than ${MAX_PATH_BYTES} bytes. Choose a shorter one`);
+/** Throws `invalid-argument` if a path has more than `maxBytes`. Default: the limit for sockets. */
+export function checkSocketPath(path: string, maxBytes: number = MAX_PATH_BYTES): void {
+  if (Buffer.byteLength(path) <= maxBytes) return;
+  throw new WeidaError('invalid-argument', `the path ${path} has more than ${maxBytes} bytes, too many for a socket. Choose a shorter one`);
 }
 
 /** Makes a server listen at a path. Returns a function that removes the file. Throws `unavailable`. */
@@ -22,7 +22,8 @@ export async function bindSocketFile(server: NetServer, path: string, mode: numb
   // Bind in a private folder first, so that nobody can connect before the file has its mode.
   const folder = join(dirname(path), `.${randomBytes(4).toString('base64url')}`);
   const hidden = join(folder, 's');
-  checkSocketPath(hidden);
+  // The hidden path must fit too, so its names are short. The error names the folder that the caller knows.
+  checkSocketPath(dirname(path), MAX_PATH_BYTES - (hidden.length - dirname(path).length));
   try {
     await removeStale(path);
     mkdirSync(folder, 0o700);
@@ -50,12 +51,11 @@ async function removeStale(path: string): Promise<void> {
   if (found === undefined) return;
   if (!found.isSocket()) throw new WeidaError('unavailable', `${path} exists and is not a socket. Choose another path`);
   const probe = createConnection(path);
-  const isStale = await once(probe, 'connect').then(
-    () => false,
-    (error: unknown) => (error as NodeJS.ErrnoException).code === 'ECONNREFUSED',
-  );
+  const code = await once(probe, 'connect').then(() => undefined, (error: unknown) => (error as NodeJS.ErrnoException).code);
   probe.destroy();
-  if (!isStale) throw new WeidaError('unavailable', `a server already listens at ${path}. Stop it, or choose another path`);
+  if (code === 'EACCES') throw new WeidaError('unavailable', `you have no permission to open the existing socket ${path}. Run as its owner, or choose another path`);
+  // Only this code proves that nobody listens. A busy server causes other errors.
+  if (code !== 'ECONNREFUSED') throw new WeidaError('unavailable', `a server already listens at ${path}. Stop it, or choose another path`);
   removeIfSame(path, found);
 }
 

@@ -80,6 +80,7 @@ export class SocketStream extends Stream {
     if (this.isClosed) return;
     // A peer that has only ended its direction still takes an empty write. A peer that has closed or died does not.
     if (this.#socket.writable) this.#socket.write(NOTHING);
+    // A plain stream has no end marker. If its sender is gone, it may have finished or died.
     this.isEndUncertain = mayBeFin && !this.#socket.writable;
     this.receiveEnd('fin');
   }
@@ -96,6 +97,7 @@ export class SocketStream extends Stream {
   }
 
   protected sendReset(code: number): void {
+    // A plain stream has no way to send a reset, except to close its socket.
     if (this.framing === 'plain') this.abort('canceled');
     else if (this.#socket.writable) writeNow(this.#socket, Buffer.concat([this.preamble, encodePipeChunk({ type: 'reset', code })]));
   }

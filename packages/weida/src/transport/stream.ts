@@ -34,6 +34,7 @@ export abstract class Stream {
   /** `undefined` after the stream has closed. */
   #closeListeners: (() => void)[] | undefined = [];
   #chunks: Uint8Array[] = [];
+  /** Bytes since `#chunks` was last empty. So a paused transport continues only after all chunks were read. */
   #unreadBytes = 0;
   /** How the incoming direction has ended. */
   #readEnd: 'fin' | Failure | undefined;
@@ -66,7 +67,7 @@ export abstract class Stream {
     else this.#closeListeners.push(listener);
   }
 
-  /** Resolves to the error when `failure` is set. */
+  /** Resolves to the error when `failure` is set. It never resolves for a stream that succeeds. */
   async failed(): Promise<WeidaError> {
     await this.#changed.until(() => this.failure !== undefined);
     return errorOf(this.failure ?? 'canceled');
@@ -75,6 +76,7 @@ export abstract class Stream {
   /** Waits for data or the end. Resolves to true if there is data, or an error with details, such as the code of a reset. */
   async hasAnswer(): Promise<boolean> {
     await this.#changed.until(() => this.#isReadable());
+    // A failure without details, such as a closed socket, is stored as a string.
     return this.#chunks.length > 0 || typeof this.#readEnd === 'object';
   }
 
@@ -156,6 +158,7 @@ export abstract class Stream {
   /** Returns true if the bytes have left. Otherwise, the transport calls `flushed` or `fail` later. */
   protected abstract send(parts: readonly Uint8Array[], next: Next): boolean;
   protected abstract sendReset(code: number): void;
+  /** Missing on sockets, which cannot carry a stop. */
   protected sendStop?(code: number): void;
   /** Continues after `receive` has returned false. */
   protected abstract resume(): void;

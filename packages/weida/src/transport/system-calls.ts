@@ -28,7 +28,7 @@ export function writeNow(socket: Socket, bytes: Uint8Array, onWritten?: (error?:
 /** Returns the process at the other end of a socket, or `undefined` if the kernel does not report it. */
 export type Identify = (socket: Socket) => PeerIdentity | undefined;
 
-/** Level and name of the socket option: `SO_PEERCRED` on Linux, `LOCAL_PEERCRED` on macOS. */
+/** Level and name of the socket option: `SO_PEERCRED` on Linux, `LOCAL_PEERCRED` on macOS. The numbers are from their C headers, and differ on PowerPC. */
 function socketOption(): readonly [number, number] {
   if (process.platform === 'darwin') return [0, 1];
   if (process.platform === 'linux') return [1, process.arch === 'ppc64' ? 21 : 17];
@@ -57,6 +57,7 @@ async function load(): Promise<Identify> {
   const length = new Uint32Array(1);
   return (socket) => {
     const fd = descriptorOf(socket);
+    // The call overwrites this with the length of its result.
     length[0] = value.byteLength;
     if (fd === undefined || getsockopt(fd, level, name, value, length) !== 0) return undefined;
     const uid = value[1] ?? NO_USER;

@@ -19,7 +19,7 @@ import { type Identify, loadIdentify, writeNow } from './system-calls.js';
 /** Delay before the next try to park a connection, in milliseconds. */
 const PARK_RETRY_MS = 50;
 
-/** All sockets read into this buffer, which avoids an allocation of 64 KiB for each read. */
+/** All sockets read into this buffer, which avoids an allocation of 64 KiB for each read. Each read is copied out immediately. */
 const readBuffer = Buffer.allocUnsafeSlow(65_536);
 
 /** An open socket. Its owner sets `onBytes` in the tick in which it gets the socket. */
@@ -43,7 +43,7 @@ function openSocket(path: string, identify: Identify, uid: number | undefined): 
       if (identity !== undefined && (uid === undefined || identity.uid === uid)) resolve((connection = { socket, identity }));
       else {
         socket.destroy();
-        reject(new WeidaError('unavailable', `the server at ${path} does not belong to the expected user. Check who created the socket`));
+        reject(new WeidaError('unavailable', `cannot confirm that the server at ${path} belongs to the expected user. Check who created the socket`));
       }
     };
     // A Unix socket usually connects immediately, and only then does the kernel know its peer.
@@ -70,6 +70,7 @@ export async function connectUnix(path: string, settings: Settings): Promise<Lin
 
 class ClientLink extends Link {
   readonly canServerReport = false;
+  /** Only servers use `tryOpen`. A client uses `open`. */
   readonly canOpen = false;
   readonly #control: Connection;
   readonly #helloStream: SocketStream;
@@ -139,6 +140,7 @@ class ClientLink extends Link {
     const release = (): void => semaphores.forEach((each) => each.release());
     while (this.endReason === undefined) {
       for (const each of semaphores) if (!each.tryAcquire()) await each.wait();
+      // Try again after any error. If the server is gone, the control connection reports it and ends this loop.
       const connection = await this.#openSocket().catch(ignoreError);
       if (connection !== undefined) {
         onParked();

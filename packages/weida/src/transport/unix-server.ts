@@ -99,6 +99,7 @@ class Acceptor {
 
   /** Takes the connections that the kernel has queued, because their senders consider them delivered. Then drops all that still wait. */
   async finish(): Promise<void> {
+    // The socket file is gone, so no new connections come and this loop ends.
     for (let seen = -1; seen !== this.#accepted; ) {
       seen = this.#accepted;
       // One tick accepts a connection, and the next one reads it.
@@ -149,7 +150,7 @@ class Acceptor {
   }
 
   #expire(pending: PendingSocket): void {
-    if (pending.stopWaiting === undefined) this.#drop(pending, new WeidaError('negotiation-failed', 'closed a connection that sent no preamble within helloTimeoutMs. Check that the client speaks weida'));
+    if (pending.stopWaiting === undefined) this.#drop(pending, new WeidaError('negotiation-failed', 'closed a client that sent no preamble within helloTimeoutMs. Check that it speaks weida'));
     else this.#drop(pending, new WeidaError('limit-exceeded', 'closed a connection that found no free slot. Raise maxConnections or maxLocalStreams'));
   }
 
@@ -201,6 +202,7 @@ class ServerLink extends Link implements LocalGroup {
 
   start(handler: LinkHandler, hello: Uint8Array): void {
     const { socket } = this.#control;
+    // The protocol has no goodbye, so a client that dies looks like one that leaves. Neither is an error (OPEN-20).
     const onGone = (): void => this.end(new WeidaError('shutdown'));
     this.handler = handler;
     socket.on('end', onGone).on('error', onGone).write(this.token);
