@@ -58,9 +58,9 @@ function orderOf(event: AepEvent): Order {
   return [epochOf(event), event.seq ?? 0, event.id];
 }
 
-/** Two Events at one position break the rules. Their ids still give every reader the same order. */
-function compareOrder([epoch, seq, id]: Order, [otherEpoch, otherSeq, otherId]: Order): number {
-  return epoch - otherEpoch || seq - otherSeq || Number(id > otherId) - Number(id < otherId);
+/** Compares by epoch, `seq` and id. Two Events at one position break the rules, but their ids give every reader the same order. */
+function compareOrder(a: Order, b: Order): number {
+  return a[0] - b[0] || a[1] - b[1] || Number(a[2] > b[2]) - Number(a[2] < b[2]);
 }
 
 /** Types that agents send under their own name, such as `x.codex.run.usage`. */

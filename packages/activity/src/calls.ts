@@ -119,11 +119,12 @@ function describeInput(input: JsonValue | undefined): string | null {
   if (typeof input === 'string') return stringAt(input);
   for (const name of DESCRIPTIVE_MEMBERS) {
     const value = memberAt(input, name);
+    if (typeof value === 'string' && value !== '') return stringAt(value);
+    if (!Array.isArray(value)) continue;
     // `commands`, `files` and `questions` list several things. `command` lists the words of one.
     const separator = name.endsWith('s') ? '; ' : ' ';
     const parts = elementsOf(value).flatMap((part) => stringAt(part) ?? stringAt(part, 'path') ?? stringAt(part, 'question') ?? []);
-    const text = stringAt(value) ?? stringAt(parts.join(separator));
-    if (text !== null) return text;
+    if (parts.length > 0) return stringAt(parts.join(separator));
   }
   return null;
 }
@@ -154,5 +155,6 @@ function changedLines(value: JsonValue | undefined): Pick<Call, 'linesAdded' | '
 function patchIn(value: JsonValue | undefined): readonly unknown[] {
   const command = memberAt(value, 'command');
   if (typeof command === 'string' && command.startsWith('*** Begin Patch')) return command.split('\n');
-  return elementsOf(memberAt(value, 'structuredPatch')).flatMap((hunk) => elementsOf(memberAt(hunk, 'lines')));
+  const hunks = memberAt(value, 'structuredPatch');
+  return Array.isArray(hunks) ? hunks.flatMap((hunk: JsonValue) => elementsOf(memberAt(hunk, 'lines'))) : [];
 }

@@ -1,11 +1,11 @@
 // Keeps track of turns.
 import { numberAt, type Step, stringAt } from './activity.js';
-import { NO_TOKENS, type Tokens, type Turn } from './rows.js';
+import { NO_TOKENS, type Turn } from './rows.js';
 
 const MAX_RECENT_TURNS = 4;
 
 /** A number that both a session and each of its turns add up. */
-type Total = 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs' | keyof Tokens;
+type Total = 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs';
 
 /** Returns the turn of an Event: the one of its run, or the latest one if it names no run. */
 export function turnOf({ activity, event }: Step): Turn | undefined {

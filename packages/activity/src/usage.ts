@@ -1,15 +1,15 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { memberAt, numberAt, type Step, stringAt } from './activity.js';
-import { NO_TOKENS, type Tokens, type Usage } from './rows.js';
-import { addToTotal, turnOf } from './turns.js';
+import type { Tokens, Usage } from './rows.js';
+import { turnOf } from './turns.js';
 
 /** Maximum number of models in one Event. */
 const MAX_MODELS = 100;
 
 /** Handles `run.finished` with usage, and `x.*.run.usage`, which brings what the agent reports later. */
 export function addUsage(step: Step): void {
-  const turn = turnOf(step)?.number ?? null;
+  const turn = turnOf(step);
   const { activity, data, time } = step;
   const models = memberAt(data, 'models');
   const parts = Array.isArray(models) ? models.slice(0, MAX_MODELS).map(modelTokens) : [modelTokens(turnTokens(data))];
@@ -22,7 +22,7 @@ export function addUsage(step: Step): void {
     const usage: Usage = {
       ...part,
       number: activity.usages,
-      turn,
+      turn: turn?.number ?? null,
       run: step.event.run ?? null,
       time,
       model: part.model ?? activity.model,
@@ -30,8 +30,18 @@ export function addUsage(step: Step): void {
       currency: stated === null ? null : stringAt(data, 'cost', 'currency'),
     };
     step.changed({ kind: 'usage', row: usage });
-    for (const kind of Object.keys(NO_TOKENS) as (keyof Tokens)[]) addToTotal(step, turn, kind, part[kind]);
+    addTokens(activity, part);
+    if (turn === undefined) continue;
+    addTokens(turn, part);
+    step.changed({ kind: 'turn', row: turn });
   }
+}
+
+function addTokens(total: Tokens, part: Tokens): void {
+  total.inputTokens += part.inputTokens;
+  total.outputTokens += part.outputTokens;
+  total.cacheReadTokens += part.cacheReadTokens;
+  total.cacheWriteTokens += part.cacheWriteTokens;
 }
 
 type Part = Pick<Usage, keyof Tokens | 'model' | 'requests' | 'cacheWrite1hTokens'>;
