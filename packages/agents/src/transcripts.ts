@@ -44,19 +44,20 @@ export async function findTranscripts(agent: string): Promise<readonly Transcrip
   return found.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
 }
 
-/** Reads a whole transcript of any kind as lines, a few at a time. Rejects with an error that has `code`, `errno` and `cause`. */
+/** Reads a whole transcript of any kind as lines, a few at a time. If the file is unreadable, the error has `code` and `errno`. */
 export async function* transcriptLines({ agent, path, session, bytes }: Transcript): AsyncGenerator<TranscriptLines> {
   const { database, linesOfFolder } = (await TRANSCRIPT_FORMATS.get(agent)?.()) ?? {};
-  try {
-    if (database !== undefined) {
-      for await (const { line } of rowsOf(path, database.lines, session ?? '')) yield { lines: [String(line)], end: bytes };
-    } else if (linesOfFolder !== undefined) {
-      for (const line of linesOfFolder(await documentsBeside(path))) yield { lines: [JSON.stringify(line)], end: bytes };
-    } else yield* readTranscript(path);
-  } catch (cause) {
-    // An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none.
-    throw Object.assign(new Error(`cannot read ${path}`, { cause }), { code: errorCode(cause) ?? 'EIO', errno: -5, path });
-  }
+  if (database !== undefined) {
+    for await (const { line } of rowsOf(path, database.lines, session ?? '')) yield { lines: [String(line)], end: bytes };
+  } else if (linesOfFolder !== undefined) {
+    const documents = await documentsBeside(path).catch((cause: unknown) => throwUnreadable(path, cause));
+    for (const line of linesOfFolder(documents)) yield { lines: [JSON.stringify(line)], end: bytes };
+  } else yield* readTranscript(path);
+}
+
+/** An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none. */
+function throwUnreadable(path: string, cause: unknown): never {
+  throw Object.assign(new Error(`cannot read ${path}`, { cause }), { code: errorCode(cause) ?? 'EIO', errno: -5, path });
 }
 
 /** Returns the transcript of a session, if it exists and its format has a `followedFile`. */
@@ -124,11 +125,14 @@ const MAX_DOCUMENT_BYTES = 67_108_864;
 /** Returns the rows of a query. The agent may write to its database meanwhile. */
 async function* rowsOf(path: string, query: string, ...values: readonly string[]): AsyncGenerator<Readonly<Record<string, unknown>>> {
   const { DatabaseSync } = await import('node:sqlite');
-  const database = new DatabaseSync(path, { readOnly: true });
+  let database;
   try {
+    database = new DatabaseSync(path, { readOnly: true });
     yield* database.prepare(query).iterate(...values);
+  } catch (cause) {
+    throwUnreadable(path, cause);
   } finally {
-    database.close();
+    database?.close();
   }
 }
 

@@ -2,12 +2,13 @@ import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync } from 'node:zlib';
 
+import { transcript as cline } from '@aepkit/adapter-cline/transcript';
 import { tempDir } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 
 import { PartialLine } from '../src/transcript-lines.js';
-import { findTranscripts, readTranscript, transcriptAt } from '../src/transcripts.js';
+import { findTranscripts, readTranscript, transcriptAt, transcriptLines } from '../src/transcripts.js';
 
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -63,6 +64,24 @@ it('a compressed transcript is unpacked, and a damaged one is an error', async (
   expect((await linesOf(path)).lines).toEqual(lines);
   writeFileSync(path, 'something else');
   await expect(linesOf(path)).rejects.toHaveProperty('errno');
+});
+
+it.each(['cline', 'opencode'])('a damaged transcript of %s counts as an unreadable file', async (agent) => {
+  await using dir = await tempDir();
+  const path = dir.file('a.json');
+  writeFileSync(path, 'something else');
+  await expect(transcriptLines({ agent, path, bytes: 14, modifiedAt: 0 }).next()).rejects.toMatchObject({ errno: -5, path });
+});
+
+it('a bug in an adapter does not count as an unreadable file', async () => {
+  await using dir = await tempDir();
+  const path = dir.file('a.json');
+  writeFileSync(path, '{}');
+  const bug = new TypeError('a bug');
+  vi.spyOn(cline, 'linesOfFolder').mockImplementationOnce(() => {
+    throw bug;
+  });
+  await expect(transcriptLines({ agent: 'cline', path, bytes: 2, modifiedAt: 0 }).next()).rejects.toBe(bug);
 });
 
 it('cuts long strings in long lines, and keeps everything else', async () => {
