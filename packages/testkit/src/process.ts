@@ -65,7 +65,7 @@ export function launch(command: string, { args = [], env, cwd, input }: LaunchOp
     stdout: () => output.stdout,
     stderr: () => output.stderr,
     /** Waits until standard output or standard error matches. Rejects with the output if the program ends first. */
-    output: (pattern: RegExp) => watcher.until(() => pattern.exec(output.stdout) ?? pattern.exec(output.stderr)),
+    output: (pattern: RegExp) => watcher.until(pattern, () => pattern.exec(output.stdout) ?? pattern.exec(output.stderr)),
     /** Sends a signal and waits for the end. */
     stop(signal: NodeJS.Signals = 'SIGTERM') {
       child.kill(signal);

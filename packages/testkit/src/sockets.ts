@@ -25,9 +25,9 @@ export async function rawClient(port: number) {
     /** Stops sending, and continues to read. */
     end: () => void socket.end(),
     /** Waits until the received bytes match. Rejects if the connection closes first. `exec` returns null to keep waiting. */
-    until: <T = RegExpExecArray>(pattern: { exec(text: string): T | null }) => watcher.until(() => pattern.exec(received)),
+    until: <T = RegExpExecArray>(pattern: { exec(text: string): T | null }) => watcher.until(pattern, () => pattern.exec(received)),
     /** Waits for the end of the connection. Resolves to everything received. */
-    closed: () => watcher.until(() => (socket.closed ? received : undefined)),
+    closed: () => watcher.until('close', () => (socket.closed ? received : undefined)),
     /** Stops reading. The buffers of the kernel fill up, and then those of the server. */
     stall: () => void socket.pause(),
     /** Continues reading. */
@@ -49,9 +49,10 @@ export async function cuttingProxy(target: number, marker: string, times: number
     client.pipe(server);
     let received = '';
     server.on('data', (chunk: Buffer) => {
+      if (isHealed) return void client.write(chunk);
       received += chunk.toString('latin1');
       const parts = received.split(marker);
-      if (isHealed || parts.length <= times) return void client.write(chunk);
+      if (parts.length <= times) return void client.write(chunk);
       const afterCut = parts.slice(times).join(marker);
       cuts += 1;
       client.write(chunk.subarray(0, chunk.length - afterCut.length));

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { inspect } from 'node:util';
 
 import { Wakeup } from '@aepkit/envelope/internal';
 
@@ -7,21 +8,21 @@ export const tick = (): Promise<void> => setImmediate();
 
 /** Lets tests wait for something in a growing output, without timers. Call `wake` after each addition. */
 export class Watcher extends Wakeup {
-  #error: string | undefined;
+  #finalOutput: string | undefined;
 
-  /** Resolves to the first result of `find` that is not null or undefined. Rejects if the output ends before. */
-  async until<T>(find: () => T): Promise<NonNullable<T>> {
+  /** Resolves to the first result of `find` that is not null or undefined. Rejects if the output ends before, and names what was `awaited`. */
+  async until<T>(awaited: unknown, find: () => T): Promise<NonNullable<T>> {
     for (;;) {
       const found = find();
       if (found !== undefined && found !== null) return found;
-      if (this.#error !== undefined) throw new Error(this.#error);
+      if (this.#finalOutput !== undefined) throw new Error(`the output ended without ${inspect(awaited)}:\n${this.#finalOutput}`);
       await this.wait();
     }
   }
 
   /** Notes that nothing more will come. Waiting tests fail, and show this output. */
   end(output: string): void {
-    this.#error = `the output ended without a match:\n${output}`;
+    this.#finalOutput = output;
     this.wake();
   }
 }
@@ -42,6 +43,6 @@ export function watchLog() {
     /** All messages except those of `debug`, with their data. */
     messages,
     /** Waits until `times` messages match. Resolves to the data of the last one. */
-    until: (pattern: RegExp, times = 1) => watcher.until(() => messages.filter(([message]) => pattern.test(message))[times - 1]?.[1]),
+    until: (pattern: RegExp, times = 1) => watcher.until(pattern, () => messages.filter(([message]) => pattern.test(message))[times - 1]?.[1]),
   };
 }

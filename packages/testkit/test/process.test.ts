@@ -23,9 +23,9 @@ describe('launchNode', () => {
       expect((await program.stop('SIGKILL')).signal).toBe('SIGKILL');
     }));
 
-  it('rejects with the output when the program ends without the words', () =>
+  it('rejects with the pattern and the output when the program ends without the words', () =>
     run('console.log("something else");', async (script) => {
-      await expect(launchNode(script).output(/ready/)).rejects.toThrow(/something else/);
+      await expect(launchNode(script).output(/ready/)).rejects.toThrow(/\/ready\/.*something else/s);
     }));
 });
 
