@@ -170,6 +170,8 @@ export class PipeReader {
   }
 
   #uint32At(start: number): number {
-    return this.#head.slice(start, start + 4).reduceRight((value, byte) => value * 256 + byte);
+    let value = 0;
+    for (let i = start + 3; i >= start; i--) value = value * 256 + (this.#head[i] ?? 0);
+    return value;
   }
 }

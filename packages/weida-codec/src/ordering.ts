@@ -129,16 +129,21 @@ export class ReorderBuffer<T> {
   }
 }
 
-/** Finds duplicates among the last 4096 messages (weida §10). The caller chooses a string as the identity of each message. */
+/** Finds duplicates among recent messages (weida §10). The caller chooses a string as the identity of each message. */
 export class DedupWindow {
   readonly #windowMs: number;
+  readonly #maxEntries: number;
   /** Time at which each identity was first seen, oldest first. */
   readonly #seen = new Map<string, number>();
 
-  /** @param windowMs how long to remember an identity: the negotiated `dedupWindowMs` */
-  constructor(windowMs: number) {
+  /**
+   * @param windowMs how long to remember an identity: the negotiated `dedupWindowMs`
+   * @param options `maxEntries` is the maximum number of identities. The oldest is dropped first. `Infinity` turns the limit off. Default: 4096.
+   */
+  constructor(windowMs: number, options: { readonly maxEntries?: number | undefined } = {}) {
     if (!(windowMs >= 0)) throw new RangeError('windowMs must not be negative');
     this.#windowMs = windowMs;
+    this.#maxEntries = resolveLimit('maxEntries', options.maxEntries, DEFAULT_CONNECTION_LIMITS.maxDedupEntries);
   }
 
   /** Number of remembered identities. */
@@ -154,7 +159,7 @@ export class DedupWindow {
       this.#seen.delete(old);
     }
     if (this.#seen.has(identity)) return false;
-    remember(this.#seen, DEFAULT_CONNECTION_LIMITS.maxDedupEntries, identity, now);
+    remember(this.#seen, this.#maxEntries, identity, now);
     return true;
   }
 }

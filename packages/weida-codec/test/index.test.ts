@@ -83,6 +83,7 @@ describe('the limits', () => {
       for (const make of [
         () => new weida.SubscriptionTable({ maxSubscriptions: bad }),
         () => new weida.ReorderBuffer({ maxWaiting: bad === 0 ? -1 : bad }),
+        () => new weida.DedupWindow(1, { maxEntries: bad }),
       ]) {
         expect(make).toThrow(RangeError);
       }

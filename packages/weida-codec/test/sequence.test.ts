@@ -116,6 +116,12 @@ describe('deduplication', () => {
     expect([window.size, window.admit('1'), window.admit('0')]).toEqual([4096, false, true]);
   });
 
+  it('maxEntries sets how many identities deduplication remembers', () => {
+    const window = new DedupWindow(Infinity, { maxEntries: 5000 });
+    for (let i = 0; i <= 5000; i++) window.admit(`${i}`);
+    expect([window.size, window.admit('1'), window.admit('0')]).toEqual([5000, false, true]);
+  });
+
   it('deduplication remembers identities for the negotiated window', () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
