@@ -13,7 +13,8 @@ const ENTRY_OVERHEAD_BYTES = 512;
 export interface SendOptions {
   /**
    * Whether to send unconfirmed Events again after a reconnect. With `false`, the call fails with `disconnected`, and a missing connection
-   * is opened immediately. Default: `true`.
+   * is opened immediately. If an Event is too large for the endpoint, the call then fails with an `index`, and its later Events are not sent.
+   * Default: `true`.
    */
   readonly resend?: boolean;
   /** Aborts the call. Events that were not written yet are not sent. */
@@ -40,7 +41,7 @@ interface Entry {
   readonly bytes: number;
   readonly index: number;
   readonly call: Call;
-  /** Number of the ping that follows the Event, after it was written. */
+  /** Number of the ping that follows the Event. 0 if it was never written, on any connection. */
   ping: number;
 }
 
@@ -59,8 +60,11 @@ export class SendQueue {
   /** Total size of all Events in bytes, including those in flight. */
   bytes = 0;
   #lastPing = 0;
-  /** Whether to send one Event at a time, to find the one that is too large for the endpoint. */
-  #isOneByOne = false;
+  /**
+   * Size of the smallest entry that seems too large for the endpoint. The endpoint closes the connection without naming the Event. So Events of
+   * this size or more are sent alone, until one of them is confirmed.
+   */
+  #suspectBytes = Infinity;
 
   constructor(settings: SocketClientSettings, connection: ClientConnection) {
     this.#settings = settings;
@@ -84,30 +88,28 @@ export class SendQueue {
 
   /** Called after the connection has ended, with its close code. */
   closed(code: number | undefined): void {
-    const isTooLarge = code === CLOSE_CODES.tooLarge;
-    if (isTooLarge && this.#written.length === 1) {
-      this.#settle(0, 1, { code: 'too-large', detail: 'the Event is too large for the endpoint. Shorten it' });
-    }
+    if (code === CLOSE_CODES.tooLarge) this.#handleTooLarge();
     const written = this.#written.splice(0);
     this.#writtenBytes = 0;
-    this.#isOneByOne = isTooLarge;
     this.#waiting = [...written, ...this.#waiting];
     this.#giveUp(written.filter(({ call }) => call.once), disconnectedError('written'));
     this.#giveUp(this.#waiting.filter(({ call }) => call.once), disconnectedError('not-written'));
   }
 
-  /** Rejects all calls. Those in flight get the reason `written`, because their Events may have arrived. */
+  /** Rejects all calls. With `closed`, those whose Events may have arrived get the reason `written`. With `rejected`, the reason is the code of the endpoint. */
   end(error: SocketClientError): void {
-    this.#giveUp(this.#written, new SocketClientError(error.code, error.message, { reason: 'written' }));
-    this.#giveUp(this.#waiting, error);
+    const entries = [...this.#written, ...this.#waiting];
+    if (error.code === 'closed') this.#giveUp(entries.filter(({ ping }) => ping > 0), new SocketClientError('closed', error.message, { reason: 'written' }));
+    this.#giveUp(entries, error);
   }
 
   /** Confirms the Events before the ping with this `t`. */
   pong(t: unknown): void {
     const ping = typeof t === 'string' ? Number(/^kept-(\d+)$/.exec(t)?.[1]) : Number.NaN;
+    // A pong for a ping that we have not sent confirms nothing.
     const count = ping <= this.#lastPing ? this.#written.findLastIndex((entry) => entry.ping <= ping) + 1 : 0;
     if (count === 0) return;
-    this.#isOneByOne = false;
+    if (this.#isSuspect(this.#written[0])) this.#suspectBytes = Infinity;
     this.#connection.reconnector.reset();
     this.#settle(0, count);
   }
@@ -117,6 +119,21 @@ export class SendQueue {
     // Take the oldest Event with this id, because answers arrive in order.
     const index = this.#written.findIndex(({ id }) => id === frame.cause);
     if (index >= 0) this.#settle(index, 1, rejectedItem(frame));
+  }
+
+  /** Suspects the largest Event in flight. If it was the only one, it is rejected. */
+  #handleTooLarge(): void {
+    const [largest, ...others] = this.#written.toSorted((a, b) => b.bytes - a.bytes);
+    if (largest === undefined) return;
+    this.#suspectBytes = Math.min(this.#suspectBytes, largest.bytes);
+    if (others.length > 0) return;
+    this.#settle(0, 1, { code: 'too-large', detail: 'the Event is too large for the endpoint. Shorten it' });
+    // After `disconnected`, the caller would send the same Event again and again.
+    if (largest.call.once) this.#giveUp([largest], largest.call.rejection);
+  }
+
+  #isSuspect(entry: Entry | undefined): boolean {
+    return entry !== undefined && entry.bytes >= this.#suspectBytes;
   }
 
   #entry(event: WireEvent | AepEvent, index: number, call: Call): Entry {
@@ -131,9 +148,9 @@ export class SendQueue {
   /** Writes as many Events as may be in flight, and then a ping. */
   flush(): void {
     if (this.#connection.endpoint === undefined) return;
-    const maxBytes = this.#isOneByOne ? 0 : this.#settings.maxUnconfirmedBytes;
     const before = this.#written.length;
     for (const entry of this.#waiting) {
+      const maxBytes = this.#isSuspect(entry) || this.#isSuspect(this.#written[0]) ? 0 : this.#settings.maxUnconfirmedBytes;
       const isFull = this.#written.length > 0 && this.#writtenBytes + entry.bytes > maxBytes;
       if (isFull || !this.#connection.send(entry.text)) break;
       entry.ping = this.#lastPing + 1;

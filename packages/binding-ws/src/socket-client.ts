@@ -82,7 +82,7 @@ export class SocketClient implements AsyncDisposable {
    * sent again with the same text.
    *
    * Rejects with {@link SocketClientError}: `rejected` contains `index` and `reason` of the first rejected Event, and all others were
-   * accepted. Rejects with `EnvelopeError` for an invalid Event.
+   * accepted, unless `resend` is `false`. Rejects with `EnvelopeError` for an invalid Event.
    */
   async send(events: readonly (WireEvent | AepEvent)[], options: SendOptions = {}): Promise<void> {
     const { resend = true, signal } = options;

@@ -84,7 +84,7 @@ describe('send', () => {
     await expect(client.send([event(1)])).rejects.toMatchObject({ code: 'closed' });
   });
 
-  it('send finds the Event that is too large for the endpoint, and drops only this one', async () => {
+  it('send stops sending Events alone after the endpoint has confirmed one of that size', async () => {
     const { client, socket, clock } = scripted(emitter);
     const calls = [0, 1, 2].map((seq) => client.send([event(seq)]));
     for (const each of calls) each.catch(() => undefined);
@@ -106,6 +106,40 @@ describe('send', () => {
     socket().confirm();
     expect(await Promise.allSettled(calls)).toMatchObject([{ status: 'fulfilled' }, { status: 'rejected', reason: { code: 'too-large', index: 0 } }, { status: 'fulfilled' }]);
     await client.close();
+  });
+
+  it.each([true, false])('send finds an Event that is too large with one reconnect, if resend is %s', async (resend) => {
+    const { client, socket, clock } = scripted(emitter);
+    const batch = [event(0), event(1), { ...event(2).event, subject: 'x'.repeat(200) }, event(3)];
+    const send = () => client.send(batch, { resend }).catch((error: unknown) => error);
+    const sentIds = () => socket().frames('tool.requested').map(({ id }) => id);
+    const first = send();
+    socket().greet();
+    socket().end(1009);
+    await clock.advance(500);
+    const outcome = resend ? first : send();
+    socket().greet();
+    expect(sentIds()).toEqual(['e0', 'e1']);
+    socket().confirm();
+    expect(sentIds()).toEqual(['e0', 'e1', 'e2']);
+    socket().end(1009);
+    await clock.advance(500);
+    socket().greet();
+    expect(sentIds()).toEqual(resend ? ['e3'] : []);
+    if (resend) socket().confirm();
+    expect(await outcome).toMatchObject({ code: 'too-large', index: 2 });
+    expect(client.stats().queuedBytes).toBe(0);
+    await client.close();
+  });
+
+  it('close between two connections reports which Events may have arrived', async () => {
+    const { client, socket } = scripted(emitter);
+    const written = client.send([event(0)]);
+    socket().greet();
+    socket().end();
+    const outcomes = Promise.allSettled([written, client.send([event(1)])]);
+    await client.close();
+    expect(await outcomes).toMatchObject([{ reason: { code: 'closed', reason: 'written' } }, { reason: { code: 'closed', reason: undefined } }]);
   });
 
   it('send without resend fails with the connection, and opens a new one immediately', async () => {
