@@ -2,6 +2,8 @@ import { Wakeup } from '@aepkit/envelope/internal';
 
 /** Unsent bytes of one response that make the hub wait. */
 const HIGH_WATER_MARK_BYTES = 65_536;
+/** The hub continues when only this many are left, so that the client does not run out of data. */
+const LOW_WATER_MARK_BYTES = HIGH_WATER_MARK_BYTES / 2;
 
 /** The part of `http.ServerResponse` and `http2.Http2ServerResponse` that a stream needs. */
 export interface NodeResponse {
@@ -22,20 +24,22 @@ export class ResponseWriter {
   readonly body: ReadableStream<Uint8Array>;
   readonly #onClose: () => void;
   readonly #outgoing: NodeResponse | undefined;
+  /** `body` calls `pull` while it has fewer bytes than this. With 0, it does so only if its reader waits, which allows a raw write. */
+  readonly #pullBelowBytes: number;
   readonly #drain = new Wakeup();
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
-  /** Whether the server has read all chunks of `body`, and has asked for the next one. */
-  #isReaderWaiting = false;
+  /** Whether `body` has asked for more since its last chunk. */
+  #hasPulled = false;
   #state: 'open' | 'ending' | 'closed' = 'open';
 
   /** Calls `onClose` once: when the peer has disconnected, or everything was sent after `end`. */
   constructor(onClose: () => void, outgoing?: NodeResponse) {
     this.#onClose = onClose;
     this.#outgoing = outgoing;
+    this.#pullBelowBytes = outgoing === undefined ? LOW_WATER_MARK_BYTES : 0;
     this.body = new ReadableStream<Uint8Array>(
       { start: (controller) => (this.#controller = controller), pull: () => this.#pull(), cancel: () => this.#close() },
-      // With this limit, `pull` runs only if the queue is empty, and `desiredSize` is minus the size of the queue.
-      new ByteLengthQueuingStrategy({ highWaterMark: 0 }),
+      new ByteLengthQueuingStrategy({ highWaterMark: this.#pullBelowBytes }),
     );
     outgoing?.on('close', () => this.#close());
     outgoing?.on('error', () => this.#close());
@@ -44,7 +48,8 @@ export class ResponseWriter {
 
   /** Number of bytes that were written, but not sent. */
   get buffered(): number {
-    return (this.#outgoing?.writableLength ?? 0) - (this.#controller?.desiredSize ?? 0);
+    const queuedBytes = this.#state === 'closed' ? 0 : this.#pullBelowBytes - (this.#controller?.desiredSize ?? 0);
+    return queuedBytes + (this.#outgoing?.writableLength ?? 0);
   }
 
   get isFull(): boolean {
@@ -65,14 +70,14 @@ export class ResponseWriter {
     const outgoing = this.#outgoing;
     if (outgoing?.destroyed === true) this.#close();
     if (!this.isOpen) return;
-    if (this.#isReaderWaiting && outgoing?.headersSent === true) {
+    if (this.#hasPulled && outgoing?.headersSent === true) {
       // `drain` fires only above the limit of Node. The callback also works for a lower one.
       outgoing.write(bytes, this.#onSent);
       return;
     }
     // Close the connection with the stream, so that a shutdown does not wait for an idle one.
     if (outgoing?.shouldKeepAlive === true) outgoing.shouldKeepAlive = false;
-    this.#isReaderWaiting = false;
+    this.#hasPulled = false;
     this.#controller?.enqueue(bytes);
   }
 
@@ -81,7 +86,7 @@ export class ResponseWriter {
     this.write(bytes);
     if (this.isOpen) this.#state = 'ending';
     this.#drain.wake();
-    if (this.#isReaderWaiting) this.#pull();
+    if (this.#hasPulled) this.#pull();
   }
 
   /** Ends the response immediately, without the bytes that wait. */
@@ -92,13 +97,14 @@ export class ResponseWriter {
   }
 
   readonly #onSent = (): void => {
-    if (this.buffered <= HIGH_WATER_MARK_BYTES / 2) this.#drain.wake();
+    if (this.buffered <= LOW_WATER_MARK_BYTES) this.#drain.wake();
   };
 
   #pull(): void {
-    this.#isReaderWaiting = true;
+    this.#hasPulled = true;
     this.#onSent();
-    if (this.#state !== 'ending') return;
+    const isBodyEmpty = this.#controller?.desiredSize === this.#pullBelowBytes;
+    if (this.#state !== 'ending' || !isBodyEmpty) return;
     this.#controller?.close();
     // A raw response reports its end later, after it has sent everything.
     if (this.#outgoing === undefined) this.#close();

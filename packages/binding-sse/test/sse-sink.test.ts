@@ -284,6 +284,24 @@ describe('SseSink', () => {
     });
   });
 
+  it('a web stream has room again when half of its limit is left, and closes after its last byte', async () => {
+    const calls: string[] = [];
+    const writer = new ResponseWriter(() => calls.push('closed'));
+    const reader = writer.body.getReader();
+    const read = async (chunks: number): Promise<string[]> => {
+      for (let count = 0; count < chunks; count += 1) await reader.read();
+      await tick();
+      return calls;
+    };
+    for (let count = 0; count < 7; count += 1) writer.write(new Uint8Array(10_000));
+    void writer.drained().then(() => calls.push('drained'));
+    expect(await read(3)).toEqual([]);
+    expect(await read(1)).toEqual(['drained']);
+    writer.end(new Uint8Array(1));
+    expect(await read(3)).toEqual(['drained']);
+    expect(await read(1)).toEqual(['drained', 'closed']);
+  });
+
   it('SseSink treats a response that closed before the start as a disconnect', () => {
     const { response, begin, disconnects } = setUp();
     response.state.destroyed = true;
