@@ -142,7 +142,7 @@ const MAX_MISSES = 200;
  *
  * The value is at least the current time, so that epochs grow even if the folder was deleted.
  */
-export async function nextEpoch(folder: string, above = -1): Promise<number> {
+async function nextEpoch(folder: string, above = -1): Promise<number> {
   for (;;) {
     const last = await readCounter(folder);
     const next = Math.max(last + 1, above + 1, Date.now());

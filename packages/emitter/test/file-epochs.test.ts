@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { EpochStoreError, fileEpochs, nextEpoch } from '../src/epoch-file.js';
+import { EpochStoreError, fileEpochs } from '../src/epoch-file.js';
 import type { SessionMemory } from '../src/index.js';
 
 const SOURCE = 'aep://h/agent/a/session/s';
@@ -170,6 +170,6 @@ describe('fileEpochs', () => {
     await using dir = await tempDir();
     await mkdir(dir.file('counter'));
     await writeFile(dir.file('counter', `epoch.${2 ** 53 - 1}`), '');
-    await expect(nextEpoch(dir.file('counter'), 0)).rejects.toMatchObject({ code: 'not-a-store' });
+    await expect(fileEpochs({ path: dir.path }).open('s', SOURCE)).rejects.toMatchObject({ code: 'not-a-store' });
   });
 });
