@@ -13,7 +13,7 @@ import { CodedError } from '@aepkit/envelope/internal';
  * - `unexpected-answer`: neither 202 nor an error, for example a redirect or a page of a proxy.
  * - `overloaded`: 429, until no attempts or time were left.
  * - `unavailable`: 5xx, until no attempts or time were left.
- * - `network`: no response, until no attempts or time were left.
+ * - `network`: no response or 408, until no attempts or time were left.
  * - `aborted`: the signal of the caller was aborted.
  * - `queue-full`: too many Events are waiting. Nothing was sent.
  */
@@ -77,7 +77,7 @@ export class HttpEmitError extends CodedError<HttpEmitErrorCode> {
  *
  * - `network`: no response in time.
  * - `unauthorized`: 401 or 403. The token is missing or wrong.
- * - `not-found`: another status than 200, so there is no discovery document.
+ * - `not-found`: any other status than 200, also 5xx. See `status`.
  * - `invalid-document`: the response is not a valid discovery document.
  * - `aborted`: the signal of the caller was aborted.
  */

@@ -75,6 +75,7 @@ export async function discover(url: string | URL, options: DiscoverOptions = {})
 }
 
 function readDocument(text: string, url: string): Discovery {
+  // The size was limited while the response was read.
   const document = ignoreErrors(() => parseJson(text, { maxBytes: Infinity }));
   if (!isObject(document)) throw invalid('is not a JSON object');
   const { aep, endpoints, role, capabilities } = document;

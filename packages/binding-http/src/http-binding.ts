@@ -65,7 +65,7 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
 export function httpBinding(options: HttpBindingOptions): Hono {
   const resolved = resolveOptions(options);
   const settings = { ...resolved, readBody: sharedBodyReader(resolved) };
-  // Use one handler per path, because Hono then does not create a chain.
+  // Use one handler per path, because Hono calls a single handler directly, which is faster.
   const app = new Hono();
   app.all('/events', (c) => answer(requestView(c), 'events', settings));
   app.all('/.well-known/aep', (c) => answer(requestView(c), 'discovery', settings));
@@ -95,6 +95,7 @@ async function answer(request: RequestView, route: HttpRejection['route'], setti
     throw rejection('method-not-allowed', `the methods here are ${allow}`, {}, { allow });
   } catch (thrown) {
     const error = rejectionOf(thrown);
+    // `GET /events` asks for the discovery document, too.
     ignoreErrors(() => onRejection({ route: method === 'GET' || method === 'HEAD' ? 'discovery' : route, ...error.describe(thrown) }));
     return errorResponse(request, error, cors);
   }

@@ -1,5 +1,8 @@
 import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isCount, isWireEvent, parseRetryAfter, resolveLimits, responseObject, systemTimers, utf8Length, withDeadline, within } from '@aepkit/envelope/internal';
+import {
+  backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isCount, isWireEvent,
+  parseRetryAfter, resolveLimits, responseObject, systemTimers, utf8Length, withDeadline, within,
+} from '@aepkit/envelope/internal';
 
 import { errorCodeOf, HttpEmitError, type HttpEmitErrorCode } from './client-errors.js';
 
@@ -156,6 +159,7 @@ export class HttpEmitter {
   async #readResponse(response: Response, { lines, offset }: OutgoingBatch, attempts: number): Promise<HttpEmitError | undefined> {
     const { token } = this.#settings;
     const { status } = response;
+    // Read the body of a 202 as well, so that the connection can be reused.
     const body = await responseObject(response);
     if (status === 202) return undefined;
     const [reason, detail] = [body.error, body.detail].map((text) => safeText(text, token));

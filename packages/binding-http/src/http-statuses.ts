@@ -43,6 +43,7 @@ export function rejectionOf(error: unknown, location?: EventLocation): RouteErro
   }
   if (error instanceof HubError) {
     const { status, code, detail } = error;
+    // The hub sees only accepted tokens, so its `unauthorized` means a missing permission.
     return new RouteError(status, code === 'unauthorized' ? 'forbidden' : code, detail, {}, { ...location, code });
   }
   if (error instanceof AccessError) {

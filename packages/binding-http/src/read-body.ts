@@ -77,6 +77,7 @@ export function sharedBodyReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs }: 
     };
     const bounds = { maxBytes, timeoutMs, reserve };
     try {
+      // If a middleware has read from the request of Node, only the web body can still have all bytes.
       const sent = await (incoming === undefined || incoming.readableDidRead ? readStream(request.body(), bounds) : readIncoming(incoming, bounds));
       return await use(coding === undefined ? sent : await oneAtATime(() => inflate(sent, coding, bounds)));
     } finally {
@@ -128,8 +129,10 @@ const DECOMPRESSORS = { gzip: promisify(gunzip), deflate: promisify(inflateDefla
 
 /** Decompresses a body up to a limit, whatever length it states. Several gzip members are one body. Rejects with {@link RouteError}. */
 export async function inflate(bytes: Uint8Array, coding: Coding, { maxBytes, reserve }: Pick<BodyBounds, 'maxBytes' | 'reserve'>): Promise<Buffer> {
+  // With `info`, zlib also returns its engine, whose `bytesWritten` counts the input that it has used.
   const options = { maxOutputLength: Math.min(maxBytes, constants.MAX_LENGTH), chunkSize: 65_536, info: true };
   const result = (await DECOMPRESSORS[coding](bytes, options).catch((error: unknown) => {
+    // Any other error leaves no result, which is rejected below.
     if (error instanceof RangeError) throw tooLarge(maxBytes, 'inflated');
   })) as { readonly buffer: Buffer; readonly engine: Zlib } | undefined;
   // zlib ignores data after the end. Events in there would be lost although the response is 202.
@@ -152,7 +155,7 @@ function overloaded(): RouteError {
 export const EVENT_LIMITS = {
   /** Maximum size of an Event in bytes. Default: 1 MiB. */
   maxEventBytes: 1_048_576,
-  /** Maximum number of Events in one request. As many blank lines are skipped. Default: 10,000. */
+  /** Maximum number of Events in one request. Blank lines are counted separately, with the same limit. Default: 10,000. */
   maxLines: 10_000,
 };
 

@@ -26,7 +26,7 @@ const QUERY_TOKEN = /[?&]access_token=([^&#]*)/;
 /** Creates a {@link RequestView}. */
 export function requestView({ env, req }: Context): RequestView {
   const incoming = (env as { readonly incoming?: IncomingMessage } | undefined)?.incoming;
-  // No route here accepts a token in the URL. Access rejects it.
+  // No route here accepts a token in the URL. Pass it on anyway, so that `@aepkit/access` can reject it.
   const info = requestInfo(incoming ?? req.raw, QUERY_TOKEN.exec(req.url)?.[1]);
   return {
     method: req.method,
@@ -56,6 +56,7 @@ export function bodyShape(header: string | null | undefined): BodyShape {
   const shape = SHAPES.get(type);
   if (shape === undefined) throw unsupported('Content-Type is neither application/json nor application/x-ndjson');
   const charsets = parameters.filter((parameter) => parameter.startsWith('charset='));
+  // In a quoted value, a backslash can escape any character (RFC 9110 §5.6.4).
   if (charsets.some((charset) => charset !== 'charset=utf-8' && charset.replace(/\\(.)/g, '$1') !== 'charset="utf-8"')) throw unsupported('the only supported charset is utf-8');
   return shape;
 }

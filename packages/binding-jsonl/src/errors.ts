@@ -76,7 +76,7 @@ const CODES_BY_ERRNO: readonly (readonly [JsonlWriteErrorCode, readonly string[]
   ['closed', ['ERR_STREAM_DESTROYED', 'ERR_STREAM_WRITE_AFTER_END']],
 ];
 
-/** Wraps an error of the system. Without `path`, it comes from a stream. */
+/** Wraps an error of the system. Without `path`, it comes from a stream. `code` replaces the one that follows from the error. */
 export function writeError(cause: unknown, path?: string, code?: JsonlWriteErrorCode): JsonlWriteError {
   if (cause instanceof JsonlWriteError) return cause;
   const detail = errorCode(cause) ?? (cause instanceof Error ? cause.message : String(cause));

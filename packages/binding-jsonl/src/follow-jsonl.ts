@@ -80,6 +80,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   async *#batches(): Batches {
     try {
       for await (const reason of this.#watcher.changes()) {
+        // Begin inside the loop, because the watcher knows its folders only from its first round on.
         if (this.#scans.length === 0) yield* this.#begin();
         yield this.#watcher.failures.splice(0);
         yield* this.#readCurrent();
@@ -222,6 +223,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     this.#late.push(tail);
   }
 
+  /** Reads and closes the oldest rotated files until `maxFiles` are left. */
   async *#limitLate(maxFiles: number): Batches {
     for (const tail of this.#late.slice(0, Math.max(0, this.#late.length - maxFiles))) {
       yield* tail.read();

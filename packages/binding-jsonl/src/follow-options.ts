@@ -30,7 +30,8 @@ export type FollowedLine = JsonlItem & { readonly file: string };
  * - `truncated`: `file` was cut or rewritten after it had been read up to `offset`. Reading starts again at 0. Unread lines are lost,
  *   unless a copy was found.
  * - `missing`: there is no file at the path.
- * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path.
+ * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path. With `offset` 0, a rotated file
+ *   disappeared before it was read.
  * - `polling`: the system cannot watch the folder, so changes are found by polling.
  */
 export type FollowNote =

@@ -6,7 +6,7 @@ import { JsonlWriteError, writeError } from './errors.js';
 /** An Event to write: as received, or built in code. */
 export type Writable = WireEvent | AepEvent;
 
-/** An Event to write, copied so that later changes by the caller do not affect it. */
+/** An Event with its text. The text is taken during the call, so later changes by the caller do not affect it. */
 interface OutgoingLine extends WireEvent {
   /** Size of the text in bytes, with its line feed. */
   readonly size: number;

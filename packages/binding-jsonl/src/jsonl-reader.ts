@@ -45,7 +45,7 @@ export interface JsonlStats {
 
 /** Options of a reader. */
 export interface JsonlReaderOptions extends LineReaderOptions {
-  /** Byte offset of the first byte to read. Must be the start of a line. Default: 0. */
+  /** Where the first chunk starts in its file, in bytes. The reader counts from there, and skips nothing. Must be the start of a line. Default: 0. */
   readonly offset?: number;
   /** Number of the line that starts at `offset`. Default: 1. */
   readonly line?: number;

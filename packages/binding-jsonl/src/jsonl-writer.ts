@@ -45,6 +45,7 @@ abstract class Appender implements AsyncDisposable {
     if (call.length === 0) return;
     const lines = call.map(({ event, json, size }): QueuedLine => ({ json, size, path: this.pathOf(event), call }));
     const size = checkRoom(call, this.#queuedBytes, this.#settings.maxQueuedBytes);
+    // The first waiting call plans a write. Later calls join it until it starts.
     if (this.#waiting.length === 0) this.#written = this.enqueue(() => this.#writeWaiting());
     for (const line of lines) this.#waiting.push(line);
     this.#queuedBytes += size;
@@ -53,6 +54,7 @@ abstract class Appender implements AsyncDisposable {
     const first = lines.find(({ error }) => error !== undefined)?.error;
     if (first === undefined) return;
     const failed = lines.flatMap(({ error }, index) => (error === undefined ? [] : [index]));
+    // Several calls can share an error, but each has its own `failed`.
     throw Object.assign(new JsonlWriteError(first.code, first.message, first), { failed });
   }
 

@@ -36,6 +36,7 @@ function splitBlock(block: Uint8Array, onLine: OnLine): boolean {
   if (text === undefined) return false;
   let start = 0;
   for (const line of text.split('\n').slice(0, -1)) {
+    // Equal lengths mean that the block is ASCII, with one byte per character.
     const size = text.length === block.length ? line.length : block.indexOf(LF, start) - start;
     onLine(size, line);
     start += size + 1;

@@ -67,7 +67,7 @@ export class LogFile {
       }
       const previous = lines[index - 1];
       if (previous?.error !== undefined && previous.call === line.call) {
-        // Do not write the rest of a failed call: it would follow a gap that nobody knows about.
+        // Do not write the rest of a failed call: its Events would be out of order after a retry.
         line.error = previous.error;
       } else {
         batch.push(line);
@@ -126,6 +126,7 @@ export class LogFile {
       // The first byte is a line feed, which terminates an incomplete last line of the file.
       reached = await this.#writeFrom(open, bytes, end.torn ? 0 : 1);
       if (reached === bytes.length) open.end = { size: end.size + size + (end.torn ? 1 : 0), torn: false };
+      // After a short write, try once more.
       else reached = Math.max(reached, await this.#writeFrom(open, bytes, retryStart(bytes, reached)));
       if (reached < bytes.length) throw new JsonlWriteError('short-write', 'the system wrote only a part of the lines', { path: this.#path });
       if (this.#settings.fsync === 'always') await this.sync();
@@ -159,6 +160,7 @@ export class LogFile {
   /** Returns the file that is at the path now, with room for `size` more bytes. */
   async #prepare(size: number): Promise<{ readonly open: OpenFile; readonly end: FileEnd }> {
     const { rotateBytes, onError } = this.#settings;
+    // After a rotation, the next round opens the new file.
     for (;;) {
       const stats = await statPath(this.#path);
       // The file was renamed or deleted, so continue in a new one.

@@ -8,7 +8,7 @@ import { fileId, LF, readRange } from './file-system.js';
 import type { FollowItem, FollowSettings, JsonlPosition } from './follow-options.js';
 import { JsonlReader } from './jsonl-reader.js';
 
-/** Number of bytes before an offset that identify it: several lines with Event ids. */
+/** Number of bytes before an offset that are compared to recognise a file. They usually contain ids of Events, which are unique. */
 const WINDOW_BYTES = 4_096;
 const CHUNK_BYTES = 65_536;
 

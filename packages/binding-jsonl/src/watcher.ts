@@ -43,6 +43,7 @@ export class Watcher {
       while (signal?.aborted !== true) {
         // Start to wait before the check, so that no change during it is missed.
         const changed = this.#wakeup.wait();
+        // There is no timer at the start, and after it has fired.
         const isPoll = cancelPoll === undefined;
         cancelPoll ??= after(systemTimers, pollMs, () => {
           cancelPoll = undefined;
@@ -91,6 +92,7 @@ export class Watcher {
     const fail = (error: unknown): void => void this.failures.push({ type: 'polling', directory, errno: errorCode(error) });
     try {
       watch(directory, { signal: this.#unwatch.signal }, (_event, name) => {
+        // Some systems do not name the file. Rotated files with other names are found by the next poll.
         if (name === null || name.startsWith(logName)) this.#wakeup.wake();
       }).once('error', fail);
     } catch (error) {

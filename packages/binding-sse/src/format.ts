@@ -69,6 +69,7 @@ export function parseExhausted(comment: string): Position | undefined {
   return position && { ...position, session: position.session.replace(/%(?:0[0adAD]|25)/g, decodeURIComponent) };
 }
 
+/** Takes session, epoch and seq from the groups of a match. Without a match the numbers are NaN, so the result is undefined. */
 function matchedPosition(match: RegExpExecArray | null): Position | undefined {
   const position = { session: match?.[1] ?? '', epoch: Number(match?.[2]), seq: Number(match?.[3]) };
   return Number.isSafeInteger(position.epoch) && Number.isSafeInteger(position.seq) ? position : undefined;

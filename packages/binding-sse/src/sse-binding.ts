@@ -100,6 +100,7 @@ function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Re
   const sink = new SseSink(options.heartbeatMs, outgoing?.headersSent === false ? outgoing : undefined);
   const connection = connect(options, sink, principal);
   subscribe(connection, parameters, typeof last === 'object' ? [last] : undefined);
+  // The comment `stream` gives the client a first byte, even if no Event follows for a long time.
   const body = sink.start(last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'], () => connection.close());
   return c.body(body, 200, { ...STREAM_HEADERS, ...cors });
 }
@@ -129,6 +130,7 @@ function reject(c: Context, thrown: unknown, options: SseBindingOptions, cors: R
   const error = rejectionOf(thrown);
   ignoreErrors(() => options.onRejection?.(error.describe(thrown)));
   const { status, code, message, headers, members } = error;
+  // `members.code` is the more exact code of hub or access. Leave it out if it only repeats `error`.
   return c.json({ error: code, detail: message, ...(members.code === code ? {} : members) }, status as ContentfulStatusCode, {
     'Cache-Control': 'no-store',
     ...(status === 503 ? { 'Retry-After': '1' } : {}),

@@ -109,6 +109,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
     void source.cancel().catch(() => undefined);
     const detail = this.#closingComment;
     this.#closingComment = undefined;
+    // Other endpoints may send no closing comment, so a normal end without one completes a replay, too.
     const isComplete = !this.#settings.live && (detail === 'replay-done' || (detail === undefined && reason === 'ended'));
     return isComplete ? { type: 'closed', reason: 'complete' } : defined({ type: 'closed', reason, detail });
   }
@@ -142,6 +143,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
 
   #handleMessage(data: string): void {
     try {
+      // `sseReader` has already limited the size.
       if (this.receive(parseEvent(data, { maxBytes: Infinity }))) this.#reconnector.reset();
     } catch (error) {
       if (error instanceof EnvelopeError) this.push({ type: 'invalid', code: error.code, detail: error.message });

@@ -55,6 +55,7 @@ export function sseReader(maxMessageBytes: number, callbacks: SseCallbacks): (ch
   return (chunk) => {
     const start = chunk.indexOf(LF) + 1;
     const end = chunk.lastIndexOf(LF) + 1;
+    // The first line may have begun in an earlier chunk.
     feedLines(chunk.subarray(0, start));
     // Usually the complete lines of a chunk are valid and short. Decoding them together is faster.
     const text = end - start > maxMessageBytes ? undefined : ignoreErrors(() => decodeUtf8(chunk.subarray(start, end)));

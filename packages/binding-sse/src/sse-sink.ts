@@ -14,7 +14,7 @@ const REPLAY_GRACE_MS = 30_000;
 export class SseSink implements Sink {
   readonly #heartbeatMs: number;
   readonly #writer: ResponseWriter;
-  #wroteAt = 0;
+  #idleSince = 0;
   #cancelTimer: (() => void) | undefined;
   #onClose: (() => void) | undefined;
 
@@ -58,17 +58,17 @@ export class SseSink implements Sink {
 
   #send(bytes: Uint8Array): void {
     this.#writer.write(bytes);
-    this.#wroteAt = performance.now();
+    this.#idleSince = performance.now();
   }
 
   #heartbeat(): void {
     const now = performance.now();
-    if (now - this.#wroteAt >= this.#heartbeatMs) {
-      this.#wroteAt = now;
-      // If bytes are waiting, the stream is not idle, and a ping after them would be useless.
+    if (now - this.#idleSince >= this.#heartbeatMs) {
+      this.#idleSince = now;
+      // Pings to a client that does not read must not pile up above the limit.
       if (!this.#writer.isFull) this.#writer.write(comment('ping'));
     }
-    if (this.#writer.isOpen) this.#cancelTimer = after(backgroundTimers, Math.max(1, this.#wroteAt + this.#heartbeatMs - now), () => this.#heartbeat());
+    if (this.#writer.isOpen) this.#cancelTimer = after(backgroundTimers, Math.max(1, this.#idleSince + this.#heartbeatMs - now), () => this.#heartbeat());
   }
 
   /** Destroys the response after a while, because a full socket does not transmit the end of a response (AEP-0003 §8.4). */

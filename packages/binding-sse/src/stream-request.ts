@@ -9,10 +9,10 @@ import type { Closed, MemoryOptions, ReconnectOptions, Rejected, ResumeItem, Res
  * - `cut`: the connection broke.
  * - `no-answer`: there was no connection, or no response in time.
  * - `silent`: there was no data for `heartbeatTimeoutMs`.
- * - `unavailable`: 429 or 5xx.
- * - `protocol`: the data is not a valid event stream, for example a line that never ends.
- * - `complete`: a request with `live: false` got its whole replay. The run has ended.
- * - `no-content`: 204. The endpoint wants no further requests. The run has ended.
+ * - `unavailable`: 408, 425, 429 or 5xx.
+ * - `protocol`: the data is not a valid event stream, for example a message whose lines never end.
+ * - `complete`: a request with `live: false` got its whole replay. The subscription has ended.
+ * - `no-content`: 204. The endpoint wants no further requests. The subscription has ended.
  */
 export type ClosedReason = 'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'complete' | 'no-content';
 
@@ -39,9 +39,9 @@ export interface SseConsumerOptions extends SubscribeOptions, ReconnectOptions, 
   readonly token?: string;
   /** Further request headers. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** `false` ends the run after the replay. Requires `from` or saved positions. Default `true`. */
+  /** `false` ends the subscription after the replay. Requires `from` or saved positions. Default `true`. */
   readonly live?: boolean;
-  /** Ends the run. */
+  /** Ends the subscription. */
   readonly signal?: AbortSignal;
   /** Default: the global one. */
   readonly fetch?: FetchLike;

@@ -16,7 +16,7 @@ const LIMITS = {
   idleTimeoutMs: 90_000,
   /** Time for closing a connection, in milliseconds. Then its socket is destroyed. Default: 10 s. */
   closeGraceMs: 10_000,
-  /** Maximum size of a text message in bytes. Larger ones close the connection with 1009. Default: 4 MiB, or the size of the largest Event. */
+  /** Maximum size of a text message in bytes. Larger ones close the connection with 1009. Default: 4 MiB, or `maxEventBytes` if that is more. */
   maxMessageBytes: 4_194_304,
   /** Maximum size of an Event in bytes. Larger ones get `invalid-event`. Default: 1 MiB. */
   maxEventBytes: 1_048_576,
@@ -38,7 +38,7 @@ const FIXED_LIMITS = {
   highWaterMarkBytes: 65_536,
   /** The binding stops reading from a connection with this many unsent bytes, and sends it no commands. */
   maxBufferedBytes: 1_048_576,
-  /** Total size of all incomplete messages. Above it, the connections with the largest ones are closed. */
+  /** Total size of all incomplete messages. Above it, the connections with the largest ones are closed, whatever `maxMessageBytes` allows. */
   maxUnfinishedBytes: 67_108_864,
   maxRosterBytes: 4_194_304,
   /** Number of connections without a `hello`. */

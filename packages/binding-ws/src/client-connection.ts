@@ -192,7 +192,7 @@ export class ClientConnection {
       // An endpoint that does not read the answers must not fill our memory.
       if ((this.#socket?.bufferedAmount ?? 0) <= MAX_PONG_BACKLOG) this.send({ type: 'pong', t: frame.t });
     } else if (frame.type === 'pong' && frame.t === KEEPALIVE_PING) {
-      // The connection has lasted long enough for a ping.
+      // The connection has lasted long enough for a ping, so the next reconnect starts with a short delay.
       this.reconnector.reset();
     } else if (frame.type === 'closing') {
       this.#closingReason = frame.reason.slice(0, MAX_DETAIL_LENGTH);
@@ -209,12 +209,14 @@ export class ClientConnection {
     this.#hasReceived = false;
     this.#setTimer(pingIntervalMs, () => {
       const silentMs = this.#hasReceived || this.#isPaused ? 0 : silentBeforeMs + pingIntervalMs;
+      // Set the next timer first, so that `#fail` cancels it.
       this.#watch(silentMs);
       if (silentMs >= silenceTimeoutMs) this.#fail({ reason: 'silent' });
       else this.send({ type: 'ping', t: KEEPALIVE_PING });
     });
   }
 
+  /** Replaces the only timer. It waits for the `hello`, then for each ping, and finally for the end after `closing`. */
   #setTimer(ms: number, callback: () => void): void {
     this.#cancelTimer();
     this.#cancelTimer = after(systemTimers, ms, callback);

@@ -12,7 +12,7 @@ import type { ErrorFrame, HelloFrame, Identity, Role } from './frame.js';
  * - `cut`: the connection was lost.
  * - `no-answer`: it could not be opened, or there was no `hello` in time.
  * - `silent`: nothing arrived for `silenceTimeoutMs`.
- * - `unavailable`: the endpoint answered 429, 5xx, or close code 1013.
+ * - `unavailable`: the endpoint answered 408, 425, 429, 5xx, or close code 1013.
  * - `protocol`: one side violated AEP-0003, for example with a binary message.
  * - `overrun`: Events arrived faster than you read them, and the socket cannot be paused. The client reconnects when there is space.
  */

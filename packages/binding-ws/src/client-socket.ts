@@ -18,6 +18,7 @@ export interface SocketEnd {
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
   let failure: SocketEnd = {};
   socket.onerror = (event?: { readonly message?: unknown; readonly error?: { readonly code?: unknown } }) => {
+    // The error of `ws` has the status only in its message. Browsers do not reveal it.
     const status = /^Unexpected server response: ([1-5]\d\d)$/.exec(String(event?.message))?.[1];
     failure = { status: status === undefined ? undefined : Number(status), errno: /^[A-Z0-9_]{1,40}$/.exec(String(event?.error?.code))?.[0] };
   };
@@ -29,6 +30,7 @@ export interface WebSocketLike {
   binaryType: string;
   /** Number of unsent bytes, if known. */
   readonly bufferedAmount?: number;
+  // `never` fits the different event types of all implementations.
   onopen: ((event: never) => void) | null;
   onmessage: ((event: never) => void) | null;
   onclose: ((event: never) => void) | null;

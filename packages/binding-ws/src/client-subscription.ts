@@ -38,8 +38,9 @@ export class SocketSubscription extends Subscription<ClosedReason> {
   readonly #capture: Capture | undefined;
   readonly #maxBytes: number;
   readonly #connection: ClientConnection;
-  /** The request that waits for its answer, and the rejection of the first one. */
+  /** The request that waits for its answer. */
   #request: ResumeRequest | undefined;
+  /** The first rejection on this connection. */
   #rejection: Rejected | undefined;
 
   constructor(options: SubscribeOptions, { settings, counts, subscriptions }: SubscriptionClient) {

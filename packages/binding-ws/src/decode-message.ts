@@ -80,7 +80,7 @@ function decodeText(text: string, maxEventBytes: number): DecodedMessage {
     return read.type === 'event' ? read : defined({ ...read, cause: echoed(members.id) });
   }
   if (!isFrameType(type)) return { type: 'unknown' };
-  // The numbers in a ping can become longer in the answer.
+  // Pings have a lower limit, because the answer copies `t`, and a number such as 1e20 becomes longer there.
   const isLongPing = type === 'ping' && text.length > MAX_PING_LENGTH;
   const frame = isLongPing ? invalid('invalid-request', `$: more than ${MAX_PING_LENGTH} characters`) : FRAME_READERS[type](members);
   return frame.type === 'invalid' ? { ...frame, frame: type } : { type: 'frame', frame };

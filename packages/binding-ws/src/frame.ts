@@ -127,7 +127,7 @@ export function exactJson(value: unknown): string {
   return `{${members.join(',')}}`;
 }
 
-/** Writes trailing zeros as an exponent. Otherwise, a number like 1e300 would become much longer. */
+/** Writes 24 or more trailing zeros as an exponent, so that ordinary ids keep their form. Otherwise, a number like 1e300 would become much longer. */
 function exactInteger(value: bigint): string {
   return String(value).replace(/0{24,}$/, (zeros) => `e${zeros.length}`);
 }

@@ -37,6 +37,7 @@ interface InboundHost {
 interface Batch {
   readonly events: WireEvent[];
   readonly pongs: PingFrame[];
+  /** Length of their JSON in UTF-16 units, as an estimate of the bytes. */
   bytes: number;
   isSettled?: true;
 }
@@ -178,6 +179,7 @@ export class InboundQueue {
       // The hub also ends the connection. No pong may confirm these Events.
       this.stop();
     } else {
+      // The hub rejects a batch as a whole, so each of its Events gets the error.
       for (const { event } of batch.events) this.#host.send({ type: 'error', ...errorFrameOf(error), cause: event.id });
       this.#settle(batch);
     }

@@ -22,7 +22,7 @@ interface LivenessHost {
 export class Liveness {
   readonly #host: LivenessHost;
   #aliveAt: number;
-  /** Number of times that data has arrived. */
+  /** Number of signs of life. A probe compares it, because two readings of the clock can be equal. */
   #arrivals = 0;
   #pingAt: number;
   #stopTimer = (): void => undefined;
@@ -69,7 +69,7 @@ export class Liveness {
   #check(): void {
     const { wire, options } = this.#host;
     const { idleTimeoutMs, messageTimeoutMs, pingMs, maxBufferedBytes } = options;
-    // We stopped reading from this peer, so its silence proves nothing.
+    // We stopped reading from this peer, so its silence proves nothing. But it does count if we stopped because the peer does not read.
     if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
     const { unfinished } = wire;
     const isIdle = performance.now() - this.#aliveAt >= idleTimeoutMs;

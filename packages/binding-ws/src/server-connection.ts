@@ -172,12 +172,13 @@ export class ServerConnection implements WireListener {
 
   #handleInvalid({ code, detail, id, cause }: InvalidMessage): void {
     const { maxInvalidMessages } = this.#options;
+    // Only unreadable messages count. An invalid Event or frame just gets its error.
     if (code === 'invalid-message') this.#invalidMessages += 1;
     if (this.#invalidMessages > maxInvalidMessages) this.#endWithError('too-many-faults', `there were more than ${maxInvalidMessages} unreadable messages`);
     else this.#sendError(defined({ code, detail, id, cause }));
   }
 
-  /** Ignores frames for clients, and answers to pings. */
+  /** Ignores `pong`, and frames that only an endpoint sends. {@link InboundQueue} answers pings. */
   #handleFrame(frame: Frame): void {
     try {
       if (frame.type === 'hello') this.#sendError({ code: 'invalid-request', detail: 'a connection can have only one hello' });
@@ -193,6 +194,7 @@ export class ServerConnection implements WireListener {
 
   #subscribe({ id, filter, from, capture }: SubscribeFrame): void {
     const asJson = (value: unknown) => (value === undefined ? undefined : { value });
+    // The hub validates all three members, also `capture`.
     this.#connection?.subscribe(defined({ id, filter: asJson(filter), from: asJson(from), capture: capture as string | undefined }));
     this.#send({ type: 'subscribed', id });
   }

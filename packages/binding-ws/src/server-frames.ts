@@ -109,6 +109,6 @@ export function errorFrameOf(thrown: unknown): { readonly code: WsErrorCode; rea
   if (code === 'unavailable' || code === 'overloaded') throw thrown;
   // Only certain codes may answer a subscribe (AEP-0003 §6.5). The connection ends soon anyway.
   if (code === 'closing') return { code: 'limit-exceeded', detail };
-  // A command that is rejected without an answer of `Commands` has no specific code.
+  // The hub has rejected the command without a `refusal`, so there is no more exact code.
   return { code: code === 'command-refused' ? 'unauthorized' : code, detail };
 }

@@ -73,6 +73,7 @@ export class SocketClient implements AsyncDisposable {
 
   /** Subscribes to Events, over a connection of its own. Throws {@link SocketClientError} `closed`, or `RangeError` or `TypeError` for invalid options. */
   subscribe(options: SubscribeOptions = {}): SocketSubscription {
+    // The other failure, `rejected`, concerns only the connection for sending.
     if (this.#failure?.code === 'closed') throw this.#failure;
     return new SocketSubscription(options, { settings: this.#settings, counts: this.#counts, subscriptions: this.#subscriptions });
   }

@@ -13,9 +13,10 @@ const RETRY_AFTER = { 'Retry-After': '1' };
 
 /** Maximum number of fragments of a message. */
 const MAX_FRAGMENTS = 4_096;
-/** The largest message can only be sent if its fragments have at least this size on average. */
+/** Limits the chunks that `ws` buffers. A message of the maximum size must arrive in chunks of at least this average size. */
 const MIN_CHUNK_BYTES = 512;
 
+/** Shared by all bindings, because several can use one hub, where ids must be unique. */
 let lastId = 0;
 
 /**

@@ -64,6 +64,7 @@ export function nodeWire(ws: WebSocket, socket: Duplex, listener: () => WireList
     onUnfinished(change);
   };
   ws.on('message', (data, isBinary) => {
+    // This resets the count to 0 at the end of the chunk.
     finishedBytes = Infinity;
     listener().receive(isBinary ? 'binary' : (data as Buffer));
   });

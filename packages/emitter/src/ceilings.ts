@@ -4,7 +4,7 @@ import { defined, isCapture } from '@aepkit/envelope/internal';
 
 /** How much content Events may have. */
 export interface CeilingOptions {
-  /** Highest capture level of all Events. Default `metadata`, and `redacted` for `attention`, so that people can read questions (AEP-0003 §9.1). */
+  /** Highest capture level of all Events. If you do not set it: `metadata`, but `redacted` for `attention`, so that people can read questions (AEP-0003 §9.1). */
   readonly ceiling?: Capture | undefined;
   /** Levels of single categories, in place of `ceiling`: `{ tool: 'none' }`. The category of a vendor type is its third part. */
   readonly ceilings?: Readonly<Partial<Record<string, Capture>>> | undefined;

@@ -92,7 +92,7 @@ export function snapshot(root: unknown, name: string, maxDepth: number, maxLengt
   throw new EmitterError('invalid-payload', 'must be an object', { path: `$.${name}` });
 }
 
-/** Returns a shallow copy of an optional argument. A getter or proxy could return another value the second time, or throw later. */
+/** Returns a shallow copy of an optional argument, or throws `code` if it is not an object. A getter or proxy could return another value the second time, or throw later. */
 export function copyArgument<T extends object>(given: T | undefined, code: EmitterErrorCode, path = '$'): Partial<T> {
   const copy = ignoreErrors(() => (given === undefined || isObject(given) ? { ...given } : undefined));
   if (copy === undefined) throw new EmitterError(code, 'must be a plain object', { path });

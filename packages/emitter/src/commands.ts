@@ -30,7 +30,7 @@ export function commandInbox(settings: EmitterSettings, sender: Sender, findSess
   return createInbox({
     accepts,
     ackWindowMs,
-    // As for any Event, content above the ceiling is removed.
+    // The inbox need not remove content, because `createAck` applies the ceiling, as for any Event.
     capture: 'full',
     owns: (name) => findSession(name) !== undefined,
     decide: (command) => decide(command, sessionOf(command.session), onCommand),
@@ -113,7 +113,7 @@ function commandSession(command: AepEvent, session: OwnedSession, respond: Check
       if (respond === undefined) throw new EmitterError('unknown-request', 'call settle only for a control.attention.respond', { path: '$.subject' });
       const { request, answer } = respond;
       const attributes = { subject: request.id, run: request.run };
-      // The ceiling may remove text and free text of forms.
+      // Pass the whole answer. `emit` removes the content that is above the ceiling.
       const data = { answer, via: 'control', by: command.agent };
       const cause = session.emit('attention.answered', { ...attributes, cause: command.id, data });
       session.emit('attention.resolved', { ...attributes, cause, data: { resolution: 'answered' } });

@@ -24,6 +24,7 @@ export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & { type: str
 export function createDraft(scope: 'agent' | 'session', type: unknown, emission: AnyEmission | undefined): Draft {
   const given = copyArgument(emission, 'invalid-payload');
   if (!isKnownType(type)) throw new EmitterError('unknown-type', 'must be a registered type or x.{vendor}.{category}.{rest}', { path: '$.type' });
+  // A foreign emitter is not the owner of the session: it sends commands, or routes requests.
   if (isAgentScoped(type) !== (scope === 'agent') || isForeignEmitter(type)) {
     throw new EmitterError('wrong-scope', `must be a type that the ${scope} itself emits`, { path: '$.type' });
   }
@@ -36,6 +37,7 @@ export function createDraft(scope: 'agent' | 'session', type: unknown, emission:
   checkIdentifier('step', step, type.startsWith('run.step.'));
   checkIdentifier('subject', subject, type.startsWith('attention.') && type !== 'attention.requested');
   checkIdentifier('cause', cause, type === 'control.accepted' || type === 'control.rejected');
+  // A full queue never drops a `notice` to make room (AEP-0003 §8.4).
   const severity = given.severity ?? (type.startsWith('attention.') ? 'notice' : undefined);
   const [time, extensions, data] = [timeOf(given.time), extensionsOf(given.extensions), payloadOf(given)];
   return { type, subject, time, run, step, cause, traceparent, severity, capture, data, extensions, late, requests };

@@ -48,6 +48,7 @@ export class Emitter implements AsyncDisposable {
   readonly #agentEvents: EventMaker;
   /** Sessions that are open, or are being opened. */
   readonly #open = new Map<string, OwnedSession | Promise<OwnedSession>>();
+  /** Ended sessions stay known for `late` Events, and to reject commands for them. */
   readonly #ended: BoundedMap<OwnedSession>;
   /** Latest epoch of each session, also of a released one. */
   readonly #epochs: BoundedMap<number>;
@@ -88,6 +89,7 @@ export class Emitter implements AsyncDisposable {
     const known = this.#open.get(session) ?? this.#ended.get(session);
     if (known !== undefined) return known;
     if (!isNew && epochs === undefined) throw new EmitterError('no-epoch-memory', 'a session by name needs the option epochs', { path: '$.session' });
+    // Ended sessions do not count.
     if (this.#open.size >= maxSessions) throw new EmitterError('too-many-sessions', `${maxSessions} sessions are open. End or release one, or raise maxSessions`);
     // Store the promise, so that two calls with the same name get the same session.
     const opening = this.#openSession(session, { ...options, extensions }, isNew);
@@ -139,6 +141,7 @@ export class Emitter implements AsyncDisposable {
     return session instanceof OwnedSession ? session : undefined;
   }
 
+  /** `isNew`: the name was just created, so the session has no earlier Events anywhere. */
   async #openSession(name: string, { history = [], ...attributes }: SessionOptions, isNew: boolean): Promise<OwnedSession> {
     const settings = this.#settings;
     const state = new SessionRules(isNew);

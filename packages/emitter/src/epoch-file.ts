@@ -42,7 +42,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
   checkLimit('maxSessions', maxSessions);
   const counter = join(path, 'counter');
   const folder = join(path, 'sessions');
-  /** Files of the sessions that this process has open. */
+  /** Files of the sessions that this process has opened and not ended. They are never pruned. */
   const files = new Map<string, string>();
   let isClosed = false;
 
@@ -80,7 +80,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
   };
 }
 
-/** Returns the notes of a session. Creates its file if it is missing. */
+/** Returns the notes of a session, and shortens their file. For a new session, it creates the file and returns undefined. */
 async function loadSession(file: string, session: string, source: string): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
   const text = (await orMissing(readFile(file, 'utf8'))) ?? '';
   const memory = readNotes(text, session);

@@ -62,6 +62,7 @@ export function clockEpochs(): EpochStore {
   let last = 0;
   return {
     open(_session, _source, above = -1) {
+      // The second clock never goes back, but only the first one follows a correction forwards.
       const time = Math.floor(Math.max(Date.now(), performance.timeOrigin + performance.now()));
       if (time < EARLIEST_MS) return Promise.reject(new EmitterError('invalid-epoch', 'the clock shows a time before 2026. Set it, or use fileEpochs', { path: '$.epoch' }));
       last = Math.max(time, last + 1, above + 1);

@@ -105,7 +105,7 @@ export class TransportError extends Error {
 
 /**
  * Returns the valid members of a {@link TransportError}, also from another copy of this package. Other errors count as `retryable`.
- * `events` is the length of the batch.
+ * `events` is the length of the batch. The numbers are checked, because programs can pass their own transport.
  */
 export function transportErrorInfo(error: unknown, events: number): Pick<TransportError, 'retryable' | 'accepted' | 'index' | 'retryAfterMs'> {
   const isKnown = error instanceof Error && error.name === 'TransportError';

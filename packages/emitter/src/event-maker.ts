@@ -70,6 +70,7 @@ export class EventMaker {
     this.#reportedDrops = Number(event[DROPS_ATTRIBUTE] ?? this.#reportedDrops);
   }
 
+  /** Removes content above the ceiling. Returns the rest, with its capture level. */
   #lower({ type, subject, capture = 'full', data }: Draft, fields: readonly FieldSpec[] | undefined): ReturnType<typeof lowerData> {
     const { agent, redactor, onIssue } = this.#settings;
     const ceiling = lowerLevel(capture, ceilingOf(this.#settings, type));

@@ -107,6 +107,7 @@ export class EventQueue {
     return this.settle(() => true);
   }
 
+  /** Returns whether the queue can grow by this much. The numbers are negative if more is dropped than added. */
   #hasRoom(count: number, bytes: number): boolean {
     return this.count + count <= this.#limits.maxQueuedEvents && this.bytes + bytes <= this.#limits.maxQueuedBytes;
   }

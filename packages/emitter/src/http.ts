@@ -17,6 +17,7 @@ export type HttpTransportOptions = Pick<HttpEmitterOptions, 'url' | 'token' | 'f
  * const transport = httpTransport({ url: 'http://127.0.0.1:4319/events', token });
  */
 export function httpTransport(options: HttpTransportOptions): Transport {
+  // The emitter that uses this transport limits the queue and retries.
   const emitter = new HttpEmitter({ ...options, maxQueuedBytes: Infinity, maxAttempts: 1 });
   return {
     async send(batch, { signal }) {
@@ -33,7 +34,7 @@ export function httpTransport(options: HttpTransportOptions): Transport {
 function isAboutEvent({ code, reason, index }: HttpEmitError): boolean {
   // A 400 without details may come from a proxy.
   if (code === 'invalid-event') return reason !== undefined;
-  // Commands are always rejected here. But a token can get a missing scope later.
+  // A POST never accepts commands, and an index names an Event that this token may not send. A missing scope can be added later.
   if (code === 'forbidden') return reason === 'command-refused' || index !== undefined;
   // The batch was already split until one Event was left.
   return code === 'too-large';

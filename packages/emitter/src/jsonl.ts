@@ -32,7 +32,7 @@ export function jsonlTransport(options: JsonlTransportOptions): Transport {
 function throwForTransport(error: unknown): never {
   if (!(error instanceof JsonlWriteError)) throw error;
   const { code, message, failed } = error;
-  // Some of several files may be written. Events at the start of the batch that were written are not sent again.
+  // Events before the first failed one are not sent again. Later ones are, so other files can get duplicates, which have the same id.
   const accepted = code === 'sync-failed' ? 0 : (failed?.[0] ?? 0);
   throw new TransportError(message, { retryable: !['too-large', 'invalid-name', 'not-one-line'].includes(code), accepted, cause: error });
 }

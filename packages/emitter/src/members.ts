@@ -12,7 +12,7 @@ export function objects(value: unknown, max?: number): readonly JsonObject[] {
   return Array.isArray(value) ? (value as readonly JsonValue[]).filter(isObject).slice(0, max) : [];
 }
 
-/** Returns an own member that is a whole number above 0, otherwise 0. */
+/** Returns an own member that is a whole number above 0. Returns 0 for anything else. */
 export function countOf(value: unknown, name: string): number {
   const member = own(value, name);
   return isCount(member) && member > 0 ? member : 0;

@@ -86,7 +86,7 @@ export interface EmitterOptions extends CeilingOptions, Partial<Readonly<typeof 
   readonly onIssue?: (issue: EmitterIssue) => void;
 }
 
-/** An error of the redaction pipeline, the epoch store or a command. */
+/** An error of the redaction pipeline, the epoch store (`memory`) or a command. */
 export interface EmitterIssue {
   readonly type: 'redaction' | 'memory' | 'command';
   readonly error: unknown;

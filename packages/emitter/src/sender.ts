@@ -131,6 +131,7 @@ export class Sender {
       while (!isDone() && !signal.aborted) await this.#progress.wait();
       this.#flushes -= 1;
       const flushed = this.#flushTransport(signal);
+      // This wait ends with the signal of the deadline.
       await within(systemTimers, Infinity, flushed, signal);
       if (signal.aborted) await within(systemTimers, FLUSH_GRACE_MS, flushed);
     });
@@ -155,6 +156,7 @@ export class Sender {
   #outcome(done: boolean): FlushOutcome {
     const { queued: left, queuedBytes: leftBytes, spooled } = this.stats();
     const { flush, loss, send = OUT_OF_TIME } = this.#errors;
+    // If nothing is left, only a loss needs an explanation. Otherwise, sending has failed or the time was too short.
     const issue = flush ?? (done && spooled === 0 ? loss : send);
     return defined({ done, left, leftBytes, spooled, lost: this.#losses.total, issue });
   }
@@ -188,7 +190,7 @@ export class Sender {
   }
 
   async #attempt(): Promise<void> {
-    // Wait for the next tick, so that Events of the same tick are sent together.
+    // Let the running code finish, so that the Events that it emits are sent together.
     await Promise.resolve();
     const { signal } = this.#stop;
     const { transport, maxBatchEvents, maxBatchBytes } = this.#settings;
@@ -224,6 +226,7 @@ export class Sender {
     if (willRetry) await delay(backgroundTimers, delayMs, this.#retryNow.signal);
     else if (retryable) this.#lose('gave-up', this.#queue.settle((at) => at < events), error);
     else if (index === undefined) this.#isOneByOne = true;
+    // `index` counts from the start of the batch, but the accepted Events have left the queue.
     else this.#lose('rejected', this.#queue.settle((at) => at === index - accepted), error);
   }
 

@@ -27,6 +27,7 @@ export class SessionRules extends SessionState {
   /** Adds what an epoch store remembers. Requests that the history has closed stay closed. */
   remember({ ended = false, closedRuns = [], requests = [] }: SessionMemory): void {
     this.ended ||= ended;
+    // The store does not know how a run ended. Any end has the same effect here.
     for (const run of closedRuns) this.runs.set(run, { type: 'run.finished' });
     for (const request of requests) if (!this.#closedRequests.has(request.id) && !this.openRequests.has(request.id)) this.addRequest({ ...request });
   }
@@ -92,6 +93,7 @@ function stateOf({ data }: EventInfo): { readonly key: string; readonly revision
 }
 
 function isOperation(operation: unknown): boolean {
+  // A JSON Pointer (RFC 6901). An empty string is a valid one, so a missing member needs another default.
   const hasPointer = (name: string): boolean => /^(?:\/(?:[^~/]|~[01])*)*$/.test(ownString(operation, name) ?? 'missing');
   const op = own(operation, 'op');
   if (op === 'add' || op === 'replace' || op === 'test') return hasPointer('path') && own(operation, 'value') !== undefined;

@@ -204,6 +204,7 @@ export function unfinishedCall({ id, name, callId, subject, run }: OpenCall): Pi
 
 /** Returns an `attention.requested` without content, so that a store can write it to the disk. */
 export function requestOf({ id = '', subject, run, data }: EventInfo): RequestMemory {
+  // The name of the agent is used only for the prompt, which is not stored.
   const shown = data && gateData('attention.requested', data, 'metadata', { agent: '' });
   const form = own(shown, 'fields');
   const fields = Array.isArray(form) ? (form as unknown as readonly FieldSpec[]) : undefined;

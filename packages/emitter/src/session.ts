@@ -88,7 +88,7 @@ export class OwnedSession implements Session {
   /** Closes requests and tool calls before the end of their run or session (AEP-0002 §7.2). */
   #closeBefore(end: Draft, requests: readonly string[], calls: readonly OpenCall[]): void {
     const { time } = end;
-    // An invalid end must throw before anything changes.
+    // An invalid end must throw before anything changes. `make` only checks it here, and uses no position.
     if (requests.length + calls.length > 0) this.events.make(end);
     for (const subject of requests) {
       if (end.requests === 'timeout') this.emit('attention.timeout', { subject, time });
@@ -147,6 +147,7 @@ function noteOf(event: EventInfo & { readonly id: string }): SessionNote | undef
  * checked by `checkAnswer` of `@aepkit/control`, which is stricter.
  */
 function checkAnswered(answer: AepEvent, { id, kind, fields }: RequestMemory): void {
+  // The validator compares Events of a stream, so give it a stream of two: the rebuilt request, then the answer.
   const validator = new StreamValidator();
   const { aep, time, source, agent, session } = answer;
   validator.push(defined({ aep, id, type: 'attention.requested', time, source, agent, session, seq: 0, data: defined({ kind, prompt: '', fields }) }));

@@ -102,7 +102,7 @@ class SpoolTransport implements Required<Transport> {
     });
   }
 
-  /** Waits as long as deliveries continue. Rejects with the error of the inner transport, or if no delivery ends within `directTimeoutMs`. */
+  /** Waits as long as deliveries continue. Rejects if the inner transport fails, still hangs, or ends no delivery within `directTimeoutMs`. */
   async flush({ signal }: TransportOptions): Promise<void> {
     const isOver = (): boolean => !this.#hasBacklog || signal.aborted || this.#closed.signal.aborted;
     this.#rejection = undefined;
@@ -119,6 +119,7 @@ class SpoolTransport implements Required<Transport> {
   }
 
   pending(): number {
+    // A drain can deliver Events that another process has added since the last count.
     return Math.max(0, this.#waiting);
   }
 
@@ -231,6 +232,7 @@ class SpoolTransport implements Required<Transport> {
       const { retryable, accepted, index } = transportErrorInfo(error, batch.length);
       if (retryable) throw error;
       if (index === undefined) {
+        // Send them separately to find the rejected one. A single Event always gets an index, so this ends.
         for (const wire of batch.slice(accepted)) await this.#sendSpooled([wire]);
         return;
       }

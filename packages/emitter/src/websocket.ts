@@ -56,7 +56,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   function handleStatus(status: SocketStatus): void {
     lastStatus = status;
     dropClosedClaims();
-    // A receiver ignores a second copy by its id.
+    // A receiver ignores a second copy by its id. If the connection breaks, the next one sends the claims again.
     if (status.type === 'open' && claims.size > 0) client?.send([...claims.values()], { resend: false }).catch(() => undefined);
     onStatus?.(status);
   }
@@ -83,6 +83,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
       });
       for (const wire of batch) {
         const { session, seq } = wire.event;
+        // Only an Event with a position claims a session.
         if (session === undefined || seq === undefined) continue;
         claims.delete(session);
         if (targets.has(session)) claims.set(session, wire);

@@ -5,7 +5,7 @@ import { CodedError } from '@aepkit/envelope/internal';
  *
  * - `already-running`: a subscription can be read only once.
  * - `store-failed`: positions could not be loaded or saved. `cause` has the error of the store. Events after the saved positions arrive again in the
- *   next run.
+ *   next subscription.
  */
 export type SubscriptionErrorCode = 'already-running' | 'store-failed';
 

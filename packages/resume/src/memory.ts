@@ -43,7 +43,7 @@ interface SessionProgress {
   readonly session: string;
   /** The highest position that was received. */
   high: SeqPosition;
-  /** This run wants only Events from here on, because it started live. Absent if it also asked for earlier ones. */
+  /** The consumer wants only Events from here on, because it started live. Absent if it also asked for earlier ones. */
   low: SeqPosition | undefined;
   /** Up to here, ids have been forgotten or were never known. Only the position can show that an Event is a duplicate. */
   forgotten: SeqPosition | undefined;
@@ -69,7 +69,7 @@ interface SeenEvent {
  * Remembers received Events: recent `(source, id)` pairs, and a position per `(source, session)`. Both are limited.
  *
  * A known id shows that an Event is a duplicate. If its id was forgotten, the position decides, but only during a replay of everything. Live, an
- * Event before the highest position is late backfill (AEP-0003 §7).
+ * Event before the highest position is new, and was only delivered late (AEP-0003 §7).
  *
  * Call {@link Memory.connected} for each connection, {@link Memory.judge} for each Event, and {@link Memory.taken} after it was handled.
  *
@@ -104,7 +104,7 @@ export class Memory {
     this.#sessions = new BoundedMap(maxSessions);
   }
 
-  /** Continues from the positions that an earlier run saved. */
+  /** Continues from the positions that an earlier subscription saved. */
   restore(saved: readonly SavedPosition[]): void {
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
@@ -130,7 +130,7 @@ export class Memory {
     }
   }
 
-  /** Returns whether an Event is new, and whether Events before it are missing. Changes no position. */
+  /** Returns whether an Event is new, and whether Events before it are missing. Call it once per Event, because it tracks the replay. */
   judge(wire: WireEvent): { readonly verdict: Verdict; readonly missing?: Missing } {
     const position = positionOf(wire.event);
     const progress = position === undefined ? undefined : this.#sessions.get(sessionKey({ source: wire.event.source, session: position.session }));
@@ -145,7 +145,7 @@ export class Memory {
     const seen = position === undefined ? this.#seenWithoutPosition : this.#seen;
     const key = dedupeKey(event);
     const rank = Math.max(captureRank(captureOf(event)), seen.get(key)?.rank ?? 0);
-    // Do not keep the session of each Event in memory.
+    // Copy only the numbers, so that the name of the session is not stored once per Event.
     const reached = position && { epoch: position.epoch, seq: position.seq };
     seen.set(key, { rank, connection: this.#connection, progress: position && this.#advance(event.source, position), reached });
   }

@@ -4,9 +4,9 @@ import { BoundedMap, resolveLimits } from '@aepkit/envelope/internal';
 import { SubscriptionError } from './errors.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
 
-/** Storage for positions between runs. There is one record per `(source, session)`. A later one replaces it. */
+/** Storage for positions across restarts. There is one record per `(source, session)`. A later one replaces it. */
 export interface PositionStore {
-  /** Called once, at the start of a run. */
+  /** Called once, at the start of a subscription. */
   load(): Promise<readonly SavedPosition[]> | readonly SavedPosition[];
   /** Called with the positions that have changed since the last call. Calls never overlap. */
   save(changed: readonly SavedPosition[]): Promise<void> | void;
@@ -29,7 +29,7 @@ export class ProcessedPositions {
     this.#store = options.positions;
   }
 
-  /** Returns the positions that an earlier run saved, and continues from them. */
+  /** Returns the positions that an earlier subscription saved, and continues from them. */
   async load(): Promise<readonly SavedPosition[]> {
     try {
       // The store may be empty, or contain data of another program.
@@ -51,7 +51,7 @@ export class ProcessedPositions {
     const saved = { source: event.source, session, epoch, seq };
     const key = sessionKey(saved);
     const known = this.#positions.get(key);
-    // Late backfill does not move a position (AEP-0003 §7).
+    // An older Event that arrives late does not move a position back (AEP-0003 §7).
     if (known !== undefined && comparePositions(known, position) >= 0) return;
     this.#changed.set(key, saved);
     this.#positions.set(key, saved);

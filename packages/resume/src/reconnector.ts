@@ -16,7 +16,7 @@ export type ReconnectOptions = Partial<Readonly<typeof BACKOFF>>;
 
 /** Connects again after each break. The delay doubles until a connection was useful. */
 export class Reconnector {
-  /** Shortest delay that the endpoint has asked for, in milliseconds. */
+  /** The `retry` field of an event stream, in milliseconds. It raises `minBackoffMs` for all later attempts. */
   retryMs = 0;
   readonly #options: Required<ReconnectOptions>;
   readonly #connect: () => void;

@@ -23,7 +23,7 @@ export interface ResumeOptions {
   readonly from?: 'all' | readonly Position[] | undefined;
   /** The only sessions that are wanted. Default: all. */
   readonly sessions?: ReadonlySet<string> | undefined;
-  /** First choice if all sessions are wanted. Default `all`. */
+  /** How to resume if all sessions are wanted. With `positions`, the plan never falls back to `all`. Default `all`. */
   readonly prefer?: 'all' | 'positions';
   /** `false` if the endpoint rejects `all`, or if it would send unwanted sessions. Default `true`. */
   readonly all?: boolean;

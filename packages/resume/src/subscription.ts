@@ -74,6 +74,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   #isResuming = false;
   /** Whether the endpoint has rejected a request for `all` on this connection. */
   #isAllRejected = false;
+  /** False for all later connections, once the endpoint has rejected `all` but accepted an alternative. */
   #isAllSupported = true;
   #isBeingRead = false;
 
@@ -233,7 +234,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   }
 }
 
-/** Each item counts with the length of the text that the endpoint has chosen. */
+/** Estimates the memory of an item. Only strings that an endpoint can make long are measured. */
 function sizeOf(item: ResumeItem): number {
   if (item.type === 'event') return ITEM_OVERHEAD_BYTES + item.event.json.length;
   if (item.type === 'invalid') return ITEM_OVERHEAD_BYTES + item.detail.length;

@@ -68,7 +68,7 @@ export interface AgentPlace {
 export interface HookSituation {
   /** Content of the settings file. */
   readonly settings: Readonly<Record<string, unknown>>;
-  /** Returns the values that a setting such as `hooks.enabled` has in the {@link HookSettings.switchFiles}, in rising order of precedence. Further names are older ones. */
+  /** Returns the values that a setting such as `hooks.enabled` has in the {@link HookSettings.switchFiles}, in rising order of precedence. Also pass its former names. */
   readonly valuesOf: (...names: readonly string[]) => readonly { readonly file: string; readonly value: unknown }[];
   /** Names that the settings file has, with and without links. */
   readonly files: readonly string[];
@@ -85,9 +85,9 @@ export interface InstalledHook {
   readonly timeout?: number | undefined;
   /** Limits the hook to some calls. */
   readonly matcher?: string | undefined;
-  /** Place in the list of the hook. */
+  /** Index in the outer list of the settings, `hooks.NAME`. */
   readonly group: number;
-  /** Place in the group. */
+  /** Index in the inner list, `hooks.NAME[group].hooks`. */
   readonly handler: number;
 }
 

@@ -24,7 +24,7 @@ export function callKey(name: string): string {
 
 /**
  * Returns the ULID that is `steps` after `key`, in the same millisecond. The Events of a hook call get their ids from its key, so a call that arrives
- * twice creates the same ids.
+ * twice creates the same ids. The random part wraps after its highest value.
  */
 export function idAfter(key: string, steps: number): string {
   const value = Array.from(key.slice(TIME_DIGITS)).reduce((sum, digit) => sum * 32n + BigInt(DIGITS.indexOf(digit)), 0n);

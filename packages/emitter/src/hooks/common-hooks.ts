@@ -81,6 +81,7 @@ export function commonTool(call: HookCall): ToolCall {
 
 /** Returns the answer that a person gave in the agent's terminal. It closes the request about the call, if there is one. `deny` ends the call. */
 export function permissionAnswer(tool: ToolCall, option: 'allow' | 'deny'): HookEvent {
+  // `oob` is out of band: the answer did not come through aepkit.
   return { type: 'attention.answered', tool, data: { answer: { option }, via: 'oob' } };
 }
 

@@ -1,3 +1,6 @@
+// Builds an adapter from a table of hooks. An adapter handles a hook call in two steps, which can run in different processes:
+// 1. `read` maps the payload to a record, and removes content above the capture level. It needs no state.
+// 2. `place` gives the Events of the record their ids, positions and links. It needs the session.
 import { captureOf, createId as createUlid, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
 import { BoundedMap, checkLimit, defined, timeMs } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
@@ -80,6 +83,7 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
     const question = Object.hasOwn(questions, call.hook) ? questions[call.hook] : undefined;
     return question?.accepts?.(call) === false ? undefined : question;
   };
+  // These two need no state, so the definition and all its adapters share them.
   const asking = {
     question(payload: unknown): TerminalPrompt | undefined {
       const call = hookCall(payload, spec);
@@ -132,21 +136,15 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       sessions.set(name, session);
     },
 
-    read(payload, { key, isWaiting = false, expiresAt, ceiling, time: given, events: reported } = {}) {
+    read(payload, { key, isWaiting = false, expiresAt, ceiling, time: givenTime, events: reported } = {}) {
       if (key !== undefined && !isCallKey(key)) throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
       const call = hookCall(payload, spec);
       const { hook, session } = call;
-      // An unknown hook becomes an empty Event of the default type.
-      const mapped = reported ?? (Object.hasOwn(spec.hooks, hook) ? spec.hooks[hook]?.(call) : {});
-      const ended = mapped !== undefined && 'endedCalls' in mapped ? mapped.endedCalls : undefined;
-      const events = mapped === undefined || 'endedCalls' in mapped ? [] : [mapped].flat();
-      const terminal = isWaiting ? asking.question(payload) : undefined;
-      // A question that the terminal shows as well does not expire.
-      const expiry = terminal !== undefined && terminal !== 'meanwhile' && expiresAt !== undefined ? new Date(expiresAt).toISOString() : undefined;
-      // `oob` is out of band: only the terminal of the agent can answer.
-      const request = defined({ respond_via: [terminal === undefined ? 'oob' : 'control'], expires_at: expiry });
+      const { events, endedCalls } = reported === undefined ? mapCall(spec, call) : { events: reported };
+      const request = requestMembers(isWaiting ? asking.question(payload) : undefined, expiresAt);
       const ceilings = ceiling === undefined ? lowering.ceilings : lowerCeilings(lowering.ceilings, { ceiling, ceilings: {} });
-      const [run, time] = [spec.run?.(call), given ?? spec.time?.(call) ?? Number.NaN];
+      const run = spec.run?.(call);
+      const time = givenTime ?? spec.time?.(call) ?? Number.NaN;
       const helper = spec.helper?.(call);
       // The turns and the end of a helper are not those of the session.
       const kept = events.filter(({ type = '' }) => helper === undefined || !/^(?:run|session)\./.test(type));
@@ -160,7 +158,8 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
         ...ceilings,
         run: isRunId(run) ? run : undefined,
         events: kept.map((event) => recordEvent(event, vendorType(agent, hook), { request, helper }, { ...lowering, ceilings })),
-        endedCalls: ended === undefined || ceilingOf(ceilings, 'tool.requested') === 'none' ? undefined : callIds(ended),
+        // At `none`, a record has no ids of calls.
+        endedCalls: endedCalls === undefined || ceilingOf(ceilings, 'tool.requested') === 'none' ? undefined : callIds(endedCalls),
       });
     },
 
@@ -174,6 +173,7 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
     handle: (payload, reading) => adapter.place(adapter.read(payload, reading)),
 
     identityOf({ key, session, events }) {
+      // An Event about the agent has the source of the agent, not of the session.
       const source = events[0]?.type.startsWith('agent.') === true ? sourceUri({ host, agent }) : sessionOf(session).source;
       return key === undefined ? undefined : { source, id: key };
     },
@@ -182,12 +182,30 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       const session = sessions.get(name);
       if (session === undefined) throw new AdapterError('unknown-session', '$.session', 'this session is not in memory. Restore it first');
       const level = ceilingOf(lowering.ceilings, type);
+      // If the Event answers a form, the fields decide which values are content.
       const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
       const shown = data === undefined ? { capture: lowerLevel(level, 'metadata') } : lowered(type, data, level, { subject, fields }, lowering);
       return session.place(defined({ type, subject, severity: SEVERITIES[type], ...shown }), { id: createId(), time: now(), run: run ?? session.run?.id, cause });
     },
   };
   return adapter;
+}
+
+/** Returns the result of the table for a call. */
+function mapCall({ hooks }: AdapterSpec, call: HookCall): Partial<EndedCalls> & { readonly events: readonly HookEvent[] } {
+  // An unknown hook becomes an empty Event of the default type.
+  if (!Object.hasOwn(hooks, call.hook)) return { events: [{}] };
+  const mapped = hooks[call.hook]?.(call) ?? [];
+  return 'endedCalls' in mapped ? { ...mapped, events: [] } : { events: [mapped].flat() };
+}
+
+/** Returns how and until when a request can be answered. `terminal` is undefined if no hook waits for the answer. */
+function requestMembers(terminal: TerminalPrompt | undefined, expiresAt: number | undefined): JsonObject {
+  // `oob` is out of band: only the terminal of the agent can answer.
+  if (terminal === undefined) return { respond_via: ['oob'] };
+  // A question that the terminal shows as well does not expire.
+  if (terminal === 'meanwhile' || expiresAt === undefined) return { respond_via: ['control'] };
+  return { respond_via: ['control'], expires_at: new Date(expiresAt).toISOString() };
 }
 
 /** `x.{agent}.session.` and the name of the hook in snake case, where each inner capital starts a word (AEP-0002 Annex A). */

@@ -38,6 +38,7 @@ export function questionAnswers(input: JsonObject | undefined, answers: JsonValu
   );
 }
 
+/** The agent joins several chosen labels with a comma. If a part is not a label, the whole answer is free text. */
 function answerOf(question: JsonObject, answer: string): JsonValue {
   const labels = optionsOf(question).map((option) => own(option, 'label'));
   const multi = own(question, 'multiSelect') === true;
@@ -100,7 +101,7 @@ export function formAnswers(values: JsonObject | undefined): JsonObject {
 
 /**
  * Returns a mark for each answer that is a string: four digits of its digest. A string is content unless it is one of the choices, which only
- * the session knows. The mark finds it among the choices, and is too short to find it anywhere else.
+ * the session knows. The mark finds it among the choices, but is too short to reveal free text.
  */
 export function answerMarks(values: JsonValue | undefined): JsonObject {
   return Object.fromEntries((isObject(values) ? Object.entries(values) : []).flatMap(([id, value]) => (typeof value === 'string' ? [[id, markOf(value)]] : [])));

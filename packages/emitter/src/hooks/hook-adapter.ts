@@ -88,11 +88,11 @@ export interface HookAdapter {
   read(payload: unknown, options?: ReadOptions): HookRecord;
   /** Checks a record from a disk or a network, and lowers it to the levels of this adapter. Throws {@link AdapterError} `invalid-record`. */
   parse(record: unknown): HookRecord;
-  /** Makes the Events of a record, with their positions: none, one or several. If it throws, the session is forgotten. */
+  /** Makes the Events of a record, with their positions. A duplicate may give no Event. If it throws, the session is forgotten. */
   place(record: HookRecord): readonly WireEvent[];
   /** Returns the Events of a hook call. It calls {@link read}, and then {@link place}. */
   handle(payload: unknown, options?: ReadOptions): readonly WireEvent[];
-  /** Returns source and id of the first Event of a record. If a log has it, the call was stored before. The session must be known or new. */
+  /** Returns source and id of the first Event of a record. If a log has it, the call was stored before. Restore its session first. Undefined without a `key`. */
   identityOf(record: HookRecord): { readonly source: string; readonly id: string } | undefined;
   /**
    * Adds Events from the past of a session, which another adapter of this agent made. They get the source and the next positions of the session. A run

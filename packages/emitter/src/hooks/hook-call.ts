@@ -10,7 +10,7 @@ import { AdapterError, type AdapterErrorCode } from './errors.js';
 /** Maximum depth of a value that is taken from a payload. */
 export const MAX_PAYLOAD_DEPTH = 256;
 
-// A metadata member may hold structural words only (AEP-0003 §9.2).
+// A token is a short name here, not a credential. Metadata may contain only such words (AEP-0003 §9.2).
 const TOKEN = /^[A-Za-z0-9][A-Za-z0-9._:/@[\]-]{0,127}$/;
 
 // The name of a run is also safe in a path (AEP-0003 §9.6).
@@ -110,7 +110,7 @@ export function membersOf(object: unknown, path: string, code: AdapterErrorCode)
   };
 }
 
-/** Returns a copy without lone surrogates. Numbers that a JSON number of JavaScript cannot hold become strings, as RFC 8785 advises. */
+/** Returns a copy without lone surrogates. A `bigint`, NaN and infinities become strings. */
 function jsonOf(value: unknown, depth: number, reject: (message: string) => never): JsonValue {
   if (depth > MAX_PAYLOAD_DEPTH) return reject(`is nested deeper than ${MAX_PAYLOAD_DEPTH}`);
   switch (typeof value) {

@@ -92,6 +92,7 @@ export function recordEvent(event: HookEvent, defaultType: string, common: CallM
   const subject = event.subject ?? tool?.name;
   const level = ceilingOf(options.ceilings, type);
   const data = payloadOf(event, type, common);
+  // Keep only the metadata of the fields. The name of the agent is used for prompts only.
   const fields = event.fields === undefined ? undefined : (gateData('attention.requested', { fields: event.fields }, 'metadata', { agent: '' })?.fields as readonly JsonObject[]);
   const isShown = level !== 'none';
   return defined({
@@ -99,7 +100,7 @@ export function recordEvent(event: HookEvent, defaultType: string, common: CallM
     subject,
     severity: event.severity ?? SEVERITIES[type],
     ...(event.isContent === true ? loweredContent(data, level, options) : lowered(type, data, level, { subject, prompt, fields }, options)),
-    // At `none` there is no digest and no id of a call.
+    // At `none` there is no digest and no id of a call. `tool` finds an earlier call, so a `tool.requested` does not need it.
     tool: tool === undefined || type === 'tool.requested' ? undefined : { name: tool.name, ...(isShown ? defined({ call: tool.call, input: digest(tool.input) }) : {}) },
     prompt: isShown ? prompt : undefined,
     fields: isShown ? fields : undefined,

@@ -80,7 +80,7 @@ function ceilingsOf(record: Members): Ceilings {
   return { ceiling: levelOf(record, 'ceiling', '$'), ceilings: Object.fromEntries(Object.keys(categories).map((name) => [name, levelOf(levels, name, '$.ceilings')])) };
 }
 
-// Commands and their acks come from elsewhere (AEP-0004).
+// Any type except `control.*`, because commands and acks do not come from hooks (AEP-0004). Of `attention.*`, only these three.
 const TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-9_.-]{1,256}$/;
 
 function parseEvent(value: unknown, path: string, options: LowerOptions): RecordedEvent {
@@ -112,7 +112,7 @@ function shownData(type: string, data: JsonObject, capture: Capture, context: Lo
   if (level === 'none') return { capture: level };
   if (level === capture && level !== 'redacted') return { capture, data };
   const shown = lowered(type, data, level, context, options);
-  // Content may have been cut since its digest was taken.
+  // Keep the original digests, because the content may have been cut since they were taken.
   return { ...shown, data: { ...shown.data, ...Object.fromEntries(Object.entries(data).filter(([name]) => name.endsWith('_digest'))) } };
 }
 

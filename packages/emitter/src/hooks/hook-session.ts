@@ -37,7 +37,7 @@ export class HookSession extends SessionState {
     if (deleted !== undefined) [this.#epoch, this.#nextSeq] = [deleted.epoch, deleted.seq + 1];
   }
 
-  /** Updates the state with the next Event of the session. The last one may come twice. */
+  /** Updates the state with the next Event of the session. It can be stored or new. The last stored one may come twice. */
   restore(event: AepEvent): void {
     const { type, id, run, seq } = event;
     if (seq === undefined) return;
@@ -47,6 +47,7 @@ export class HookSession extends SessionState {
     this.#nextSeq = seq + 1;
     this.apply(event);
     if (startsUnit(event) || type === 'session.started' || type === 'attention.requested') this.resumed = this.ended;
+    // This includes `x.{agent}.session.ended`, the end of a resumed session.
     if (type.endsWith('session.ended')) this.resumed = false;
     if (type === 'session.started') this.#start = { time, digest: dataDigest(event) };
     if (RUN_ENDS.has(type) || type.endsWith('session.ended')) this.#start = undefined;

@@ -1,3 +1,6 @@
+// Hooks report single moments: they omit ends, repeat each other, and do not know the ids of earlier Events. This file fills in `run` and `cause`,
+// drops duplicates, and adds the missing ends.
+// A run is a turn. A call is a tool call. A request is a question to a person. `none` is the capture level without any `data`.
 import { digest, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
 import { gateData } from '@aepkit/taxonomy';
@@ -50,8 +53,8 @@ class Linker {
   add(event: RecordedEvent): void {
     const { type } = event;
     const { run, time } = this.#record;
-    // An import has already added this run.
-    if (type.startsWith('run.') && run !== undefined && run !== this.#session.run?.id && this.#session.hasEndedAfter(run, time)) return;
+    const isImportedRun = type.startsWith('run.') && run !== undefined && run !== this.#session.run?.id && this.#session.hasEndedAfter(run, time);
+    if (isImportedRun) return;
     if (type === 'run.started') this.#startRun(event);
     else if (RUN_ENDS.has(type)) this.#endRun(event);
     else if (type === 'session.ended') this.#endSession(event);
@@ -64,6 +67,7 @@ class Linker {
     else if (type === 'attention.answered' || type === 'attention.resolved') this.#answerForm(event);
     else if (type === 'delegation.subagent.stopped') this.#emit(event, { run: this.#runOf(event), cause: this.#session.causeOf(event) });
     else this.#emit(event, { run: this.#runOf(event) });
+    // If too many calls are open, give up the oldest one.
     const overdue = this.#session.overdueCall();
     if (overdue !== undefined) this.#markUnfinished(overdue);
   }
@@ -71,6 +75,7 @@ class Linker {
   /** Closes the tool calls with these ids. For a call that a person has denied, no other hook reports an end. */
   endCalls(ids: readonly string[]): void {
     for (const id of ids) {
+      // Only the id is known, so a match by name does not count.
       const call = this.#session.findCall({ name: '', call: id });
       if (call?.callId !== id) continue;
       for (const request of this.#session.requestsAbout(call.id)) this.#dismiss(request);
@@ -90,16 +95,18 @@ class Linker {
     this.#markAllUnfinished();
     // An interrupted turn has no hook for its end.
     this.#cancelRun();
-    this.#emit(event, { run: this.#namedRun() ?? this.#record.key ?? this.#options.createId() });
+    // If the agent has no new name for the run, use the key of the hook call. It stays the same if the call arrives again.
+    this.#emit(event, { run: this.#namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId() });
   }
 
   #endRun(event: RecordedEvent): void {
     const open = this.#session.run;
-    const run = this.#exactRun() ?? open?.id ?? this.#namedRun();
+    const run = this.#exactRun() ?? open?.id ?? this.#namedRunUnlessEnded();
     if (run === undefined || this.#session.hasEnded(run)) return;
     // The end of another run says nothing about what is open in this one.
     if (open === undefined || open.id === run) {
       const endsCalls = event.endsCalls === true || event.type === 'run.cancelled';
+      // Tool calls can outlast their run, and so can their requests. A permission prompt without a call ends with the run.
       for (const request of this.#session.requests()) if (endsCalls || (request.call === undefined && request.memory.kind === 'permission')) this.#dismiss(request);
       if (endsCalls) this.#markAllUnfinished();
     }
@@ -129,20 +136,25 @@ class Linker {
   #openRequest(event: RecordedEvent): void {
     const { tool, unless } = event;
     const open = this.#session.requests();
-    if (unless !== undefined && open.some(({ memory }) => unless.includes(memory.kind))) return;
-    if (unless?.includes('permission') === true && Math.abs(this.#record.time - this.#session.permissionAnsweredAt) < LATE_REMINDER_MS) return;
+    if (this.#isReminder(event)) return;
     // A notification that the agent waits for a person does not name the call, which was reported last.
     const isAboutLastCall = tool === undefined && event.subject === undefined && unless === undefined;
     const call = isAboutLastCall ? this.#session.openCalls().at(-1) : tool && this.#session.findCall(tool, { preferUnasked: true });
-    // Requests about two calls that were not reported yet look the same, and so do all at `none`.
+    // Drop a duplicate, but only if it is certain. Different requests look the same at `none`, or if their calls were not reported yet.
     const isComparable = event.data !== undefined && (call !== undefined || tool === undefined);
     if (isComparable && open.some((other) => other.call === call?.id && asksSame(other, event))) return;
     const run = this.#runOf(event);
-    // A notification about the same dialog can come first. It says less.
+    // A notification about the same dialog can come first. It says less, so this request replaces it.
     const kind = tool === undefined ? 'input' : 'permission';
     const notifications = open.filter((other) => other.memory.kind === kind && other.call === undefined && other.memory.subject === undefined);
     if (unless === undefined) for (const request of notifications) this.#dismiss(request, 'auto', run);
     this.#emit(defined({ subject: call?.name, ...event }), { run, cause: call?.id });
+  }
+
+  /** Returns whether a request only repeats one that is open or was just answered. `unless` lists the kinds that it can repeat. */
+  #isReminder({ unless = [] }: RecordedEvent): boolean {
+    if (this.#session.requests().some(({ memory }) => unless.includes(memory.kind))) return true;
+    return unless.includes('permission') && Math.abs(this.#record.time - this.#session.permissionAnsweredAt) < LATE_REMINDER_MS;
   }
 
   /** A person has allowed or denied a call in the terminal. At `none` the Event does not say which. */
@@ -153,6 +165,7 @@ class Linker {
     if (request !== undefined) this.#settle(request, answerTo(request, option), call?.run);
     if (call === undefined || call.unfinished) return;
     if (option === 'deny') this.#markUnfinished(call);
+    // A call with an id needs no flag, because `isDuplicate` finds it. Without a request or a digest, only the name has matched, which is too little.
     else this.#isCallKnown = call.callId === undefined && (request !== undefined || call.digest !== undefined);
   }
 
@@ -172,10 +185,12 @@ class Linker {
     }
     const { fields = [] } = request.memory;
     const given = own(own(event.data, 'answer'), 'values');
+    // The record may lack the chosen strings. Their marks, which are short digests, find them among the choices.
     const values = marks === undefined ? given : answersByField(fields, given, marks);
     const data = { ...event.data, answer: isObject(values) && Object.keys(values).length > 0 ? { values } : {} };
-    const isStructure = gateData(type, data, 'metadata', { agent: this.#record.agent, fields }) === data;
-    this.#settle(request, data.answer, run, isStructure ? 'metadata' : event.capture);
+    // `gateData` returns the same object if it finds no content to remove.
+    const isOnlyMetadata = gateData(type, data, 'metadata', { agent: this.#record.agent, fields }) === data;
+    this.#settle(request, data.answer, run, isOnlyMetadata ? 'metadata' : event.capture);
   }
 
   /** Records an answer that was given in the interface of the agent (`oob`: out of band), and closes the request. */
@@ -228,9 +243,9 @@ class Linker {
     return before.length === 1 ? before : [];
   }
 
-  /** The run of an Event: the open one, or else the one that the agent names, unless that has ended. */
+  /** Returns the run of an Event. A reliable name comes first, then the open run, then any other name. */
   #runOf({ type, outsideRun }: RecordedEvent): string | undefined {
-    return outsideRun === true || type === 'session.started' ? undefined : (this.#exactRun() ?? this.#session.run?.id ?? this.#namedRun());
+    return outsideRun === true || type === 'session.started' ? undefined : (this.#exactRun() ?? this.#session.run?.id ?? this.#namedRunUnlessEnded());
   }
 
   /** Returns the run that the hook names, if this agent's names are reliable. */
@@ -238,8 +253,7 @@ class Linker {
     return this.#options.namedRuns ? this.#record.run : undefined;
   }
 
-  /** Returns the run that the hook names, unless it has ended. */
-  #namedRun(): string | undefined {
+  #namedRunUnlessEnded(): string | undefined {
     const { run } = this.#record;
     return run === undefined || this.#session.hasEnded(run) ? undefined : run;
   }

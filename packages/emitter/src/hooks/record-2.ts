@@ -5,8 +5,9 @@ import { defined } from '@aepkit/envelope/internal';
 import { isObject, objects, own } from '../members.js';
 import { membersOf } from './hook-call.js';
 
-/** Returns a record of version 2 in the form of version 3. Calls that wait in the spools of earlier releases have it. */
+/** Returns a record of version 2 in the form of version 3. Old spools can contain such records. `parseRecord` checks the result. */
 export function fromVersion2({ steps: given, ...record }: JsonObject): JsonObject {
+  // `value` limits the depth, so that `merge` cannot overflow the stack.
   const steps = objects(membersOf({ steps: given }, '$', 'invalid-record').value('steps'));
   const level = own(record.ceilings, 'attention') ?? record.ceiling ?? null;
   const endedCalls = steps.find((step) => step.do === 'end-calls')?.calls;

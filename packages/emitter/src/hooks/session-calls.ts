@@ -113,10 +113,11 @@ export class SessionCalls {
     if (outcome === 'failed') this.reportCall(id, 'PostToolUseFailure', { error: output });
     if (outcome === 'denied') this.reportCall(id, 'PermissionReply', { allowed: false });
     this.#calls.delete(id ?? '');
+    // If nothing follows, the turn ends at the time of this step.
     if (this.#ending?.hook === 'Interrupt') this.unfinished();
   }
 
-  /** Reports the tokens of one answer of a model, if there are any. */
+  /** Reports the tokens of one answer of a model, if there are any. The hook `Usage` ignores `cacheWrite1h`. */
   usage(id: string | undefined, tokens: AnswerTokens): void {
     if (tokens.input + tokens.output > 0) this.report('Usage', { ...tokens }, id);
   }

@@ -39,6 +39,7 @@ export function sessionReader(agent: string, headerOf: (line: JsonValue) => Sess
   };
 
   const start = (header: SessionHeader): typeof known => {
+    // A missing time is NaN.
     if (header.session === undefined || !(header.time > 0)) return undefined;
     const calls = new SessionCalls(header.session, add);
     calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
@@ -59,6 +60,7 @@ export function sessionReader(agent: string, headerOf: (line: JsonValue) => Sess
       }
     },
     end() {
+      // `at(0)` keeps the last time and leaves a helper, which could not end the turn.
       known?.calls.at(0).endTurn();
       return steps.splice(0);
     },

@@ -94,7 +94,7 @@ export interface AnswerTokens {
   readonly cacheWrite1h?: number | undefined;
 }
 
-/** Returns the Event for the tokens of one answer: `x.{agent}.run.usage`. Hooks do not report them. */
+/** Returns the Event for the tokens of one answer: `x.{agent}.run.usage`. The hooks of agents do not report them, but transcripts and plugins do. */
 export function usageEvent(agent: string, { model, input, output, cacheRead = 0, cacheWrite = 0, cacheWrite1h }: AnswerTokens): HookEvent {
   const tokens = { model, requests: 1, input, output, cache_read: cacheRead, cache_write: cacheWrite, cache_write_1h: cacheWrite1h === 0 ? undefined : cacheWrite1h };
   return { type: `x.${agent}.run.usage`, data: { models: [tokens] } };
