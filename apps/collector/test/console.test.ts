@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
 import { openSpool } from '@aepkit/spool';
-import type { Page } from 'playwright-core';
+import type { Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { accessibilityIssues, chromiumPath, type OpenPage, PageTest, press, WIDE } from './page-support.js';
@@ -62,6 +62,13 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(await (await fetch(`${test.collector.url}/api/export`, { headers: { authorization: `Bearer ${key}` } })).text()).not.toContain('Too early');
     expect(problems).toEqual([]);
     expect(page.url()).not.toContain('code=');
+  });
+
+  it('the collector serves the licence of each library in the page', async () => {
+    const sections = (await (await fetch(`${test.collector.url}/assets/licenses.txt`)).text()).split('\n## ');
+    for (const name of ['preact', '@preact/signals', '@preact/signals-core', 'idb-keyval']) {
+      expect(sections.find((section) => section.startsWith(`${name} - `)), name).toMatch(/Copyright/);
+    }
   });
 
   it('the set-up page says how many calls of an agent wait on disk', async () => {
@@ -367,6 +374,35 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await page.getByText(`Busy ${seq}`).waitFor();
       await page.clock.fastForward(2500);
     }
+  });
+
+  it('the page does not search again when a person stops following', async () => {
+    const { page } = await test.open('/find?text=narwhal', (tab) => tab.clock.install());
+    await page.getByText('Live', { exact: true }).waitFor();
+    await page.getByRole('heading', { name: 'Nothing found' }).waitFor();
+    const counted = page.waitForEvent('requestfinished', (request) => request.url().includes('/find/counts'));
+    await page.getByRole('button', { name: 'Follow new ones' }).click();
+    await page.clock.runFor(3000);
+    await counted;
+    const searches: string[] = [];
+    page.on('request', (request) => request.url().includes('text=narwhal') && searches.push(request.url()));
+    await page.getByRole('button', { name: 'Following new ones' }).click();
+    await page.clock.runFor(3000);
+    // This request follows any that the click has caused.
+    await page.evaluate(`fetch('/assets/icon.svg').then(() => undefined)`);
+    expect(searches).toEqual([]);
+  });
+
+  it('a hidden tab that loses the stream tells other tabs a time in the future for its next attempt', async () => {
+    const stream = Promise.withResolvers<Route>();
+    const { page } = await test.open('/', (tab) => Promise.all([tab.clock.install(), tab.route('**/api/changes*', stream.resolve, { times: 1 })]));
+    const route = await stream.promise;
+    await page.evaluate(`Object.defineProperty(document, 'hidden', { value: true });
+      globalThis.told = new Promise((resolve) => (new BroadcastChannel('aepkit key').onmessage = ({ data }) => resolve(data.connection))); undefined`);
+    await page.clock.fastForward(30_000);
+    await route.fulfill({ body: '' });
+    const { since, retryAt } = await page.evaluate<{ since: number; retryAt: number }>('told');
+    expect(retryAt).toBeGreaterThan(since);
   });
 
   it('the page closes its stream while it is hidden, and shows the latest state afterwards', async () => {

@@ -50,6 +50,13 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     expect(sent).toEqual([{ answer: { option: 'allow' } }]);
   });
 
+  it('the announcement for screen readers is empty after an answer, so that the same words can be said again', async () => {
+    const agent = test.ask('ask', 'make again');
+    await button('Deny').click();
+    await agent;
+    await expect.poll(() => page.locator('.sr-only[aria-live]').textContent()).toBe('');
+  });
+
   it('a double click answers one question, the next one stays in its place, and the keyboard alone answers it', async () => {
     const first = test.ask('one', 'make one');
     await button('Allow').waitFor();

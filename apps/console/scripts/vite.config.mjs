@@ -9,6 +9,7 @@ export default {
     outDir: '../dist/page',
     emptyOutDir: true,
     target: ['es2023', 'chrome125', 'firefox128', 'safari18'],
+    license: { fileName: 'assets/licenses.txt' },
     modulePreload: false,
     // The names need no hash: browsers ask the collector each time whether a file has changed.
     rolldownOptions: { output: { entryFileNames: 'assets/main.mjs', assetFileNames: 'assets/main[extname]' } },

@@ -2,7 +2,7 @@
 import { codeError, hasKey } from './browser-key.js';
 import { Icon } from './drawing.js';
 import { askCount, formatCount, formatTime, sentence } from './format.js';
-import { connection, hasLoaded, isOutdated, listError, needsKey, now, ordered, questions } from './live.js';
+import { clockOffsetMs, connection, hasLoaded, isOutdated, listError, needsKey, now, ordered, questions } from './live.js';
 import { spoken } from './notify.js';
 import { isDrawerOpen } from './requests.js';
 import { address } from './route.js';
@@ -65,7 +65,7 @@ function ConnectionState() {
   if (live) return <span class="line num"><i class="dot" data-tone="live" />Live</span>;
   if (needsKey.value) return <span>No key</span>;
   if (!hasLoaded.value) return <span>Connecting …</span>;
-  const seconds = Math.ceil((retryAt - now.value) / 1000);
+  const seconds = Math.ceil((retryAt + clockOffsetMs - now.value) / 1000);
   const countdown = <span class="desktop" aria-hidden="true">, trying again{seconds > 0 && ` in ${seconds} s`}</span>;
   return <span class="fail" role="status">Not connected since {formatTime(since, Date.now())}{countdown}</span>;
 }

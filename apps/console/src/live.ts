@@ -10,7 +10,7 @@ export interface Connection {
   readonly live: boolean;
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
-  /** When the page tries again, by the clock of {@link now}. */
+  /** When the page tries again, by the clock of this machine. {@link now} stands still in a hidden tab. */
   readonly retryAt?: number;
 }
 
@@ -81,7 +81,7 @@ const PAGE_SESSIONS = 200;
 /** Number of the latest change that the page has applied. */
 export let appliedRevision = 0;
 /** Time of the collector minus the time of this machine. */
-let clockOffsetMs = 0;
+export let clockOffsetMs = 0;
 let loadedAt = 0;
 let wantedPages = 1;
 /** The updates that arrived during each load in flight. They can be newer than its answer. */

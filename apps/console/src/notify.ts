@@ -26,6 +26,8 @@ export function announceQuestions(): void {
     const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
     document.querySelector('link[rel=icon]')?.setAttribute('href', `/assets/${icon}.svg`);
     if (!hasLoaded.value) return;
+    // A screen reader speaks only if the string changes, and the same session may ask again.
+    if (length < (known?.size ?? 0)) spoken.value = '';
     // Questions that waited before the page was opened are not news.
     const added = waiting.filter(({ event }) => known !== undefined && !known.has(event));
     known = new Set(waiting.map(({ event }) => event));

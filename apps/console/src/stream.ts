@@ -3,7 +3,7 @@ import { delay, systemTimers } from '@aepkit/envelope/internal';
 
 import { request } from './api.js';
 import { hasKey } from './browser-key.js';
-import { appliedRevision, applyUpdate, type Connection, connection, loadAll, now, tick, type Update } from './live.js';
+import { appliedRevision, applyUpdate, type Connection, connection, loadAll, tick, type Update } from './live.js';
 import { settings } from './settings.js';
 
 const MIN_RETRY_MS = 500;
@@ -74,7 +74,7 @@ async function readForAllTabs(tabs: BroadcastChannel, firstLoad: Promise<void>, 
     if (stop.aborted) return;
     const pauseMs = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** failures);
     const since = connection.value.live ? Date.now() : connection.value.since;
-    await broadcast({ connection: { live: false, since, retryAt: now.value + pauseMs } });
+    await broadcast({ connection: { live: false, since, retryAt: Date.now() + pauseMs } });
     if (!(await delay(systemTimers, pauseMs, stop))) return;
   }
 }

@@ -22,7 +22,10 @@ const TYPING_MS = 250;
 export function Find() {
   const { search, searchParams } = address.value;
   const isFollowing = useSignal(false);
-  const { found, loadOlder, countOlder, retry } = useSearch(search, isFollowing.value && sessions.value);
+  // A new value repeats the search and drops the older hits. So the last value stays when a person stops following.
+  const revision = useRef<unknown>(undefined);
+  if (isFollowing.value) revision.current = sessions.value;
+  const { found, loadOlder, countOlder, retry } = useSearch(search, revision.current);
   const hasMore = found?.next !== undefined;
   const counts = found?.counts?.hits === 0 ? undefined : found?.counts;
   return (
