@@ -25,6 +25,7 @@ function writeIcons() {
   }
 }
 
+/** The collector sends these files to browsers that accept them. Their extensions are values of `Content-Encoding`. */
 function compress() {
   for (const file of globSync('dist/page/**/*.{css,html,mjs}')) {
     writeFileSync(`${file}.gzip`, gzipSync(readFileSync(file), { level: 9 }));

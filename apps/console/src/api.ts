@@ -47,6 +47,7 @@ export async function request(path: string, init: RequestInit = {}, attempt = 1)
     forgetToken(token);
     return request(path, init, attempt + 1);
   }
+  // An error response that is not JSON, for example from a proxy, gets the general message.
   const error = (await response.json().catch(() => ({}))) as { readonly error?: string; readonly detail?: string };
   throw new ApiError(response.status, error.error ?? 'failed', error.detail ?? `the collector answered ${response.status}. Check it with: aep doctor`);
 }

@@ -12,7 +12,7 @@ interface StoredKey {
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 
-/** IndexedDB is the only storage that takes a key which scripts cannot read. */
+/** IndexedDB is the only storage that takes a key which scripts cannot read. With other names, browsers would lose their keys. */
 const keyStore = idb.createStore('aepkit', 'keys');
 const key = signal<StoredKey | undefined>(undefined);
 /** Why the code in the address gave this browser no key, as a sentence. */
@@ -35,6 +35,7 @@ async function loadKey(): Promise<void> {
   // A new address in the tab of the page differs only after #, so the browser would load nothing.
   addEventListener('hashchange', () => location.hash.startsWith('#code=') && location.reload());
   firstNonce = createNonce();
+  // A browser without a key never awaits it. `signIn` still gets the error.
   firstNonce.catch(() => undefined);
   try {
     const code = new URLSearchParams(location.hash.slice(1)).get('code');
@@ -46,7 +47,7 @@ async function loadKey(): Promise<void> {
 }
 
 async function tradeCode(code: string): Promise<void> {
-  // The code must not stay in the history of the browser. `new` only made the browser load the page again.
+  // The code must not stay in the history of the browser. The parameter `new` only made the browser load the page again.
   history.replaceState(null, '', withQuery(location.pathname + location.search, { new: null }));
   if (!isSecureContext) throw new Error('a browser can store a key only for an address with https. Start aepkit with TLS');
   const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
@@ -77,6 +78,7 @@ async function signIn({ id, privateKey }: StoredKey): Promise<string | undefined
   const signature = base64(await crypto.subtle.sign({ name: ALGORITHM.name, hash: 'SHA-256' }, privateKey, text));
   const granted = await post<{ token: string }>(`keys/${id}/tokens`, { nonce, signature });
   if (granted === undefined) {
+    // The collector no longer knows this key. After any other error, the key stays.
     await idb.del('key', keyStore);
     key.value = undefined;
   }
@@ -103,6 +105,7 @@ function base64(bytes: ArrayBuffer): string {
 /** Returns browser and system, such as `Firefox on Linux`, to tell keys apart. */
 function browserName(): string {
   const { userAgent } = navigator;
+  // The order matters: Edge also calls itself Chrome, and Chrome also Safari.
   const browser = ['Edg', 'Firefox', 'Chrome', 'Safari'].find((name) => userAgent.includes(`${name}/`)) ?? 'Browser';
   const system = ['Android', 'iPhone', 'iPad', 'Windows', 'Mac', 'Linux'].find((name) => userAgent.includes(name));
   return `${browser === 'Edg' ? 'Edge' : browser}${system === undefined ? '' : ` on ${system}`}`;

@@ -54,6 +54,7 @@ interface DialogProps {
 /** A button, and the dialog that it opens. Escape and a click beside the dialog close it, too. */
 export function Dialog({ label, look = 'text-btn', title, confirm, children }: DialogProps) {
   const [isOpen, setOpen] = useState(false);
+  // The box fills the dialog, so only a click beside it has the dialog itself as its target.
   const closeOnBackdrop = ({ target }: Event): unknown => target instanceof HTMLDialogElement && target.close();
   return (
     <>

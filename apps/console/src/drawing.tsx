@@ -20,6 +20,7 @@ export function block(from: number, to: number, height: number): string {
 
 /** Returns the path of one bar per step. `scale` is the height of one call. */
 export function bars(buckets: readonly Bucket[], scale: number): string {
+  // Bars are one unit apart, and at least two units high, so that a single call stays visible.
   return buckets.map(([step, calls]) => block(step * STEP, (step + 1) * STEP - 1, Math.max(2, Math.round(calls * scale)))).join('');
 }
 

@@ -14,6 +14,7 @@ export const DAY_MS = 86_400_000;
 /** Returns a time: `13:02` today, `Wed 13:02` this week, `3 Nov` before. */
 export function formatTime(at: number, now: number): string {
   if (isSameDay(at, now)) return formatClock(at);
+  // Six days, so that the name of a day never is that of today.
   return now - at < 6 * DAY_MS ? `${formatWeekday(at)} ${formatClock(at)}` : formatDate(at);
 }
 

@@ -46,6 +46,7 @@ function runKey(keys: Keys, event: KeyboardEvent): void {
   const action = keys[event.key];
   if (action === undefined || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
   if (document.querySelector('dialog[open], select:focus, input:focus:not([type=checkbox], [type=radio])') !== null) return;
+  // The setting turns off letters, digits and signs. Escape and the arrows always work.
   if (event.key.length === 1 && !settings.value.keys) return;
   event.preventDefault();
   action();

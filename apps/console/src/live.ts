@@ -126,12 +126,14 @@ async function fetchSessions(pages: number, before?: string): Promise<SessionLis
   });
   if (pages === 1 || page.next === undefined) return page;
   const older = await fetchSessions(pages - 1, page.next);
+  // The list has the revision of its first page, so that no change during the later requests is missed.
   return { ...page, sessions: [...page.sessions, ...older.sessions], next: older.next };
 }
 
 /** Applies an update, and loads the questions if it can concern them. Never rejects. */
 export async function applyUpdate(update: Update): Promise<void> {
   for (const updates of updatesDuringLoads) updates.push(update);
+  // A session asks now, or it did before this update.
   const concernsQuestions = update.sessions.some(({ key, openRequests }) => openRequests > 0 || sessions.value.get(key)?.openRequests);
   setSessions(update, [...sessions.value.values()], new Set(update.deleted));
   deletions.value += update.deleted.length;

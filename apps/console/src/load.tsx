@@ -20,6 +20,7 @@ export interface Loaded<T> {
  *
  * @param key the subject of the task. With a new key, a new task starts immediately
  * @param pauseMs time between two runs
+ * @param task only the first function for each key is used, so it must not depend on other values of a render
  */
 export function useTask(key: unknown, revision: unknown, pauseMs: number, task: () => Promise<void>) {
   const stop = useMemo(() => new AbortController(), [key]);

@@ -39,6 +39,7 @@ listenToKeys({
     if (location.pathname !== '/find') go('/find');
     requestAnimationFrame(() => document.getElementById('words')?.focus());
   },
+  // This button in the header opens the dialog with settings and keys.
   '?': () => document.querySelector<HTMLElement>('.help')?.click(),
   a: focusOldest,
   c: () => void copy(document.activeElement instanceof HTMLAnchorElement ? document.activeElement.href : location.href),

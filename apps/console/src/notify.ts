@@ -10,7 +10,7 @@ import { settings } from './settings.js';
 /** Said to users of screen readers. It is about questions only, never about Events. */
 export const spoken = signal('');
 
-/** Minimum time between two announcements to a screen reader. */
+/** Minimum time between two announcements to a screen reader. A question that comes sooner is not announced. */
 const MIN_SPEECH_MS = 5000;
 /** Highest number that the icon of the tab can show. */
 const MAX_ICON = 9;
@@ -51,6 +51,6 @@ function notify({ name, text, tool, event }: Question): void {
       notification.close();
     };
   } catch {
-    // Browsers of phones have no notifications of pages.
+    // On phones, the constructor is missing or throws.
   }
 }

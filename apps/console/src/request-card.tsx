@@ -36,11 +36,13 @@ export function RequestCard({ question, onAnswer }: RequestCardProps) {
   const fields = itemsOf(question.question?.fields);
   // Nobody can allow what they cannot read.
   const isReadable = question.text !== null || fields.length > 0 || typeof question.question?.prompt === 'string';
+  // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
   const mayAnswer = question.respondVia === 'control' && hasKey() && isReadable;
   const isPermission = question.kind === 'permission';
   const { what, why } = readPermission(textOf(question));
   const shown = isOpen ? what : beginning(what, FIRST_LINES, FIRST_CHARS);
   const rest = what.slice(shown.length);
+  // The form shows its labels, and the same words need not appear twice.
   const formHasQuestion = mayAnswer && what === fields[0]?.label;
   const session = sessions.value.get(question.session);
   // The number of a session needs room, and the tool must stay in sight.

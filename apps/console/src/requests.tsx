@@ -44,6 +44,7 @@ export function Requests({ session, rowsAbove }: { session?: number; rowsAbove?:
 /** Returns the `ref` for a list that ignores clicks after it has changed, moved or come into sight. `cardKeys` names its cards. */
 function useClickGuard(cardKeys: string, rowsAbove: number | undefined) {
   const list = useRef<HTMLDivElement>(null);
+  // `top` and `uncoveredAt` have one use: a new value runs the last effect again.
   const [top, setTop] = useState<number>();
   useLayoutEffect(() => setTop(cardKeys === '' ? undefined : list.current?.getBoundingClientRect().top), [cardKeys, rowsAbove]);
   const [uncoveredAt, setUncoveredAt] = useState(0);

@@ -7,7 +7,7 @@ import { type QueryChanges, withQuery } from './format.js';
 /** Address of the page: path and conditions. Links and the browser's buttons change it. */
 export const address = signal(new URL(location.href));
 
-/** Number of the call whose details are open. */
+/** Number of the call whose details are open. Calls count from 1. */
 export const chosenCall = computed(() => Number(address.value.searchParams.get('call')) || undefined);
 
 /** Returns the address of a call, in the view of its session. */

@@ -21,6 +21,7 @@ const DEFAULTS: Settings = { theme: 'system', density: 'comfortable', keys: true
 export const settings = signal<Settings>(readSettings());
 
 function readSettings(): Settings {
+  // If the storage is blocked or damaged, the defaults apply.
   const stored = ignoreErrors(() => JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Settings>);
   return { ...DEFAULTS, ...stored };
 }

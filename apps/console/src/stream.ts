@@ -59,6 +59,7 @@ async function readForAllTabs(tabs: BroadcastChannel, firstLoad: Promise<void>, 
   };
   for (let failures = 0; ; failures += 1) {
     try {
+      // Only the first attempt has 0 here: the loop adds one after each break, also if the stream had worked.
       await (failures === 0 ? firstLoad : loadAll());
       if (failures > 0) tabs.postMessage({ reload: true });
       for await (const block of streamBlocks(stop)) {
@@ -95,6 +96,7 @@ async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
       yield* blocks;
     }
   } finally {
+    // Closes the connection, also if the caller has left its loop with an error.
     silence.abort();
   }
 }

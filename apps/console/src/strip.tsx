@@ -29,6 +29,7 @@ export function Strip({ session }: { session: Session }) {
   const { key, state, since, name, agent, turn, pinned, seenAt } = session;
   const silentMs = now.value - session.lastAt;
   const isSilent = state === 'working' && silentMs > SILENT_MS;
+  // You have seen a session if you opened it, or if you marked all news as seen.
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);
   return (
     <li>
@@ -96,6 +97,7 @@ function Ribbon({ session }: { session: Session }) {
   const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
   const untilNow = (time: number, height: number): string => block(minuteOf(time) * STEP, RIBBON_WIDTH - 1, height);
   const seenMinute = minuteOf(seen.value?.seenAt ?? 0);
+  // A failed turn gets a cross, also if none of its calls failed.
   const failures = crosses(state === 'failed' ? [...buckets, [minuteOf(since), 0, 1]] : buckets);
   const calls = buckets.reduce((total, [, each]) => total + each, 0);
   const label = `Last hour: ${formatCount(calls, 'call')}${failures === '' ? '' : ', with failures'}${state === 'asks-you' ? ', waits for you' : ''}`;

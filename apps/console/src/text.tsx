@@ -35,6 +35,7 @@ export function beginning(text: string, lines: number, chars: number): string {
 /** A button that says how much of a string is not shown: `36 more lines`. */
 export function More({ rest, onClick }: { rest: string; onClick: () => void }) {
   if (rest === '') return null;
+  // A single line can be very long, so its characters say more.
   const lines = rest.split('\n').length - 1;
   return <button class="more" onClick={onClick}>{lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character')}</button>;
 }

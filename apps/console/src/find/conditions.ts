@@ -51,6 +51,7 @@ export function commandOf(search: string, session: string | undefined): string {
   return ['npx --no aep search', ...(looksLikeFlag ? [...flags, '--', ...words] : [...words, ...flags])].join(' ');
 }
 
+/** Returns milliseconds as ISO 8601, or undefined for any other string. Up to 14 digits are always a valid date. */
 function isoOf(ms = ''): string | undefined {
   return /^\d{1,14}$/.test(ms) ? new Date(Number(ms)).toISOString() : undefined;
 }

@@ -114,6 +114,7 @@ export function Histogram({ counts }: { counts: Counts }) {
 
 /** Widens a span of time, so that its labels are at round times. */
 function roundSpan(first: number, last: number): Span {
+  // One step is spare, because the start is rounded down by up to a step.
   const least = (last - first) / (LABELS - 1) / MINUTE_MS;
   const step = (LABEL_MINUTES.find((minutes) => minutes >= least) ?? Math.ceil(least / DAY_MINUTES) * DAY_MINUTES) * MINUTE_MS;
   const from = first - ((first - new Date(first).setHours(0, 0, 0, 0)) % step);

@@ -1,4 +1,4 @@
-// The view "Find". It calls a hit a "place".
+// The view "Find". Its headings call a hit a "place". The condition `place` is the part of an Event that has the words, such as its prompt.
 import { after, systemTimers } from '@aepkit/envelope/internal';
 import { computed, type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';

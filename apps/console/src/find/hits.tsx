@@ -25,6 +25,7 @@ export function HitList({ found }: { found: Found }) {
 /** Hits of a turn. `count` includes those that are not loaded. */
 function HitGroup({ hits, sessions, count }: { hits: readonly Hit[]; sessions: Found['sessions']; count: number }) {
   const [isOpen, setOpen] = useState(false);
+  // A group has at least one hit, and the latest comes first.
   const [{ session, turn, time: latestAt }] = hits as [Hit];
   const title = turn === undefined ? 'Outside of turns' : (turn.prompt ?? `Turn ${turn.number}`);
   const hitInPrompt = hits.find(({ place }) => place === 'prompt');
@@ -73,6 +74,7 @@ function endingOf({ place, event, call }: Hit): VNode | string {
   if (call === undefined || place === 'output' || place === 'error') return '';
   if (call.outcome === 'failed') return <span class="line fail"><Icon shape="failed" />{call.timesSeen > 1 && `attempt ${call.timesSeen} `}failed</span>;
   if (call.outcome === 'running') return <span class="line"><Icon shape="working" />runs</span>;
+  // `completed` alone is not a key of `ENDS`, so such a call shows its duration.
   return ENDS[call.outcome] ?? (call.ms === null ? '' : formatCallDuration(call.ms));
 }
 

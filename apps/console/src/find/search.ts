@@ -88,5 +88,6 @@ export async function saveHits(search: string): Promise<void> {
   Object.assign(document.createElement('a'), { href, download: 'found.jsonl' }).click();
   URL.revokeObjectURL(href);
   if (before === undefined) return;
+  // No request has failed, but the page shows the message of an error only if it is an ApiError.
   throw new ApiError(413, 'too-many', `the file has only the latest ${formatCount(lines.length, 'place')}. Narrow the time to save older ones`);
 }

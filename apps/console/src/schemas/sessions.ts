@@ -41,7 +41,10 @@ export const USAGE = object({
   requests: numberOrNull, cacheWrite1hTokens: number, cost: numberOrNull, currency: stringOrNull,
 });
 
-/** A session. `key` is its number in this collector. Up to `seenAt`, a person has seen what it did. */
+/**
+ * A session. `key` is its number in this collector, and `session` its id in Events. Up to `seenAt`, a person has seen what it did.
+ * Its `state` began at `since`, and is `inferred` if it follows from silence. `usualMs` is how long the last call with the same input took.
+ */
 export const SESSION = object({
   ...TOKENS, key: number, source: string, session: string, agent: string, name: string,
   folder: stringOrNull, branch: stringOrNull, model: stringOrNull, pinned: boolean, seenAt: number,

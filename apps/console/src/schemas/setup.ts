@@ -1,6 +1,7 @@
 // Answers about the collector itself: its agents, settings, imports, browsers and uplink.
 import { boolean, list, number, numberOrNull, object, oneOf, optional, string, stringOrNull, type TypeOf } from './builders.js';
 
+/** Hook calls of one agent. `refused` counts rejected ones, `waiting` those on disk. `holdMs` is how long a permission prompt waits for an answer. */
 const HOOKS = object({ lastCallAt: numberOrNull, refused: number, waiting: optional(number), holdMs: number, capture: string, categories: list(string) });
 /** An agent. `limits` say what aepkit cannot see of it. With `needsHold`, aepkit can answer its permission prompts only if the hooks have `--hold`. */
 export const KNOWN_AGENT = object({ agent: string, title: string, limits: list(string), needsHold: boolean, hooks: optional(HOOKS) });

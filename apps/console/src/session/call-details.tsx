@@ -31,6 +31,7 @@ export function CallDetails({ session, number, turn, cost, onClose }: CallDetail
   const start = useLoad<StoredEvent>(eventPath(session.key, call?.startEvent));
   const end = useLoad<StoredEvent>(eventPath(session.key, call?.endEvent));
   const [showsEvents, setShowsEvents] = useState(false);
+  // Different tools can have the same input.
   const same = repeats.data?.rows.filter(({ tool }) => tool === call?.tool) ?? [];
   const failed = [calls, start, end].find(({ error }) => error !== undefined);
   return (
@@ -91,6 +92,7 @@ function Repeats({ call, same }: { call: Call; same: readonly Call[] }) {
 function Texts({ call, start, end }: { call: Call; start: Payload; end: Payload }) {
   const input = start.args ?? start.args_redacted;
   const output = textOf(end.result ?? end.result_redacted);
+  // Tools that edit a file, such as Edit of Claude Code, have the first two members.
   const [before, after, command] = ['old_string', 'new_string', 'command'].map((name) => stringAt(input, name));
   const isEdit = before !== undefined && after !== undefined;
   const inputText = isEdit ? call.text : textOf(input);

@@ -42,6 +42,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   const [left = 0, right = 0] = sight.value?.map(xOf) ?? [];
   const inSight = turnAt(turns, sight.value?.[0])?.number ?? 1;
   const totals = `${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`;
+  // With time and place swapped, the axis gives the time under the pointer.
   const seek = (event: TargetedPointerEvent<Element>): void => onSeek(interpolate(axis.map(([moment, x]) => [x, moment]), trackPointer(event)));
   const step = (event: KeyboardEvent): void => {
     const count = TURNS_BY_KEY[event.key];

@@ -96,6 +96,7 @@ function SettledQuestion({ request }: { request: Request }) {
 /** Shows when a call ran within its turn, in front of a line for each quarter. */
 function Bar({ part: [from, to], span: [start, end], tone }: { part: Span; span: Span; tone: Tone }) {
   const whole = Math.max(1, end - start);
+  // A bar is at least two units wide, also at the right edge.
   const x = clamp(((from - start) / whole) * BAR_WIDTH, 0, BAR_WIDTH - 2);
   const width = clamp(((to - from) / whole) * BAR_WIDTH, 2, BAR_WIDTH - x);
   return (

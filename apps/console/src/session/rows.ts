@@ -17,10 +17,11 @@ const MAX_PAGES = 10;
 
 /** The rows of a turn that pass one filter. */
 class RowCache {
-  /** Pages that are loaded or requested. `request` and `folds` say which answer the rows are from. */
+  /** Pages that are loaded or requested, with the number and the open folds of the request that their rows are from. */
   readonly pages = new Map<number, { rows: readonly Row[]; request: number; folds: string }>();
   /** Numbers of the pages in sight. A window is never as high as a page, so these are one or two. */
   inSight = new Set([0]);
+  /** Number of the latest request. */
   requests = 0;
   /** Number of all rows. Undefined until the first answer. */
   total: number | undefined;

@@ -21,7 +21,7 @@ const RELOAD_MS = 500;
 
 /** Loads a session, and marks it as seen when you come and when you leave. */
 export function SessionPage({ id }: { id: number }) {
-  // An old session joins `sessions` when it changes. Until then, it can only be deleted.
+  // `sessions` lacks an old session until it changes. Such a session is loaded again after each deletion, to see whether it still exists.
   const { data, error, reload } = useLoad<SessionDetails>(`sessions/${id}`, sessions.value.get(id) ?? deletions.value, RELOAD_MS);
   useEffect(() => {
     if (!hasKey()) return;
@@ -38,6 +38,7 @@ export function SessionPage({ id }: { id: number }) {
 function SessionView({ session, turns, reload }: SessionDetails & { reload: () => Promise<void> }) {
   const sight = useSignal<Span | undefined>(undefined);
   const [seekTime, setSeekTime] = useState<number>();
+  // If the address names none of these turns, the latest one is shown.
   const index = Math.max(0, turns.findIndex(({ number }) => String(number) === address.value.searchParams.get('turn')));
   const turn = turns[index];
   const call = chosenCall.value;

@@ -48,6 +48,7 @@ export function Title({ session, cost, onChange }: { session: Session; cost: num
 
 function Totals({ session, cost }: { session: Session; cost: number | undefined }) {
   const { turns, calls, failedCalls, inputTokens, outputTokens } = session;
+  // The sum of the collector lacks the wait that has not ended.
   const waitedMs = session.waitedMs + (session.state === 'asks-you' ? now.value - session.since : 0);
   return (
     <div class="totals wrap apart num quiet">

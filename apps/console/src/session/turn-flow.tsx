@@ -56,6 +56,7 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
   useEffect(() => {
     if (!isLoaded || !hasTarget) return;
     const target = seekTime === undefined ? { call: chosenCall.value } : { time: Math.round(seekTime) };
+    // Only the collector knows the index of that row. If the request fails, the list stays where it is.
     get<TurnRows>(withQuery(path, { ...target, open: openFolds.value.join(), count: 1 })).then(({ from }) => setTargetRow(from), () => undefined);
   }, [chosenCall.value, seekTime, isLoaded]);
   useKeys({ e: () => void goToFailure(path, 'next'), E: () => void goToFailure(path, 'previous'), f: toEnd });

@@ -50,6 +50,7 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
     const isGoodMargin = (rows: number): boolean => rows >= OVERSCAN / 2 && rows <= 2 * OVERSCAN;
     setRange((range) => (isGoodMargin(from - range[0]) && isGoodMargin(range[1] - to) ? range : [from - OVERSCAN, to + OVERSCAN]));
   };
+  // After every render, since content above the list can move it. This ends as soon as no state changes.
   useEffect(measure);
   useListener('scroll', measure);
   useLayoutEffect(() => {

@@ -12,6 +12,7 @@ import { Step } from './steps.js';
 /** Connects agents. The change to their settings is shown first. */
 export function Agents({ all, onChange }: { all: readonly AgentSetup[]; onChange: () => Promise<void> }) {
   const found = all.filter((agent) => agent.found || agent.connected);
+  // The signal `agents` can be a minute old, so the numbers of waiting hook calls are loaded with each new `all`.
   const { data } = useLoad<{ agents: KnownAgent[] }>('agents', all);
   const others = all.filter((agent) => !found.includes(agent));
   return (
@@ -75,6 +76,7 @@ function changedLines(diff: string): string {
   return visible(diff.split('\n').filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line)).join('\n').trimEnd());
 }
 
+/** Shortens a path for display. The browser does not know the home folder, so this recognises the usual ones. */
 function withTilde(file: string): string {
   return visible(file.replace(/^\/(?:home\/[^/]+|Users\/[^/]+|root)(?=\/)/, '~'));
 }

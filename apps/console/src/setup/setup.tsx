@@ -20,7 +20,7 @@ export function Setup() {
   return (
     <main class="setup stack">
       <h1>See what your agents do, and who needs you</h1>
-      {state === undefined && error !== undefined && <NotAllowed error={error} />}
+      {state === undefined && error !== undefined && <SetupError error={error} />}
       {state !== undefined && (
         <>
           <Agents all={state.agents} onChange={reload} />
@@ -34,8 +34,8 @@ export function Setup() {
   );
 }
 
-/** Shown to a browser without a key, and to a phone. */
-function NotAllowed({ error }: { error: unknown }) {
+/** Shown if set-up cannot be loaded: to a browser without a key or on another machine, and after any other error. */
+function SetupError({ error }: { error: unknown }) {
   const isKeyMissing = error instanceof ApiError && (error.status === 401 || error.status === 403);
   return (
     <Step title="Connect your agents" text={isKeyMissing ? 'This needs a browser with a key, on the machine where aepkit runs.' : errorText(error)}>

@@ -46,6 +46,7 @@ interface SettingProps<Key extends keyof Chosen> {
 }
 
 const REDACTED_SAMPLE = <>curl -H "Authorization: <i class="primary">removed</i>" api.test/refunds</>;
+/** Values of the setting `capture`. The value `default` is a level that people can choose. The origin `default` means that nobody has chosen. */
 const LEVELS = [
   { value: 'redacted', title: 'Readable, secrets removed', hint: 'recommended', sample: REDACTED_SAMPLE },
   { value: 'default', title: 'Names and numbers only', hint: 'questions for you stay readable', sample: null },
@@ -108,6 +109,7 @@ export function ImportPast({ mayStart }: { mayStart: boolean }) {
   const progress = useLoad<{ import: ImportProgress | null }>('import', undefined, REFRESH_MS);
   const job = progress.data?.import ?? undefined;
   const isRunning = job?.state === 'running';
+  // Each answer is a new `job`, so this asks again until the import ends.
   useEffect(() => {
     if (isRunning) void progress.reload();
   }, [job]);

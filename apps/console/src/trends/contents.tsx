@@ -129,6 +129,7 @@ function shortDuration(ms: number): string {
 /** Returns a number of tokens: `840`, `12 k`, `5.7 M`. */
 function formatTokens(count: number): string {
   if (count < 1000) return String(count);
+  // A larger number would be rounded to `1000 k`.
   if (count < 999_500) return `${Math.round(count / 1000)} k`;
   return `${(count / 1_000_000).toFixed(1)} M`;
 }

@@ -66,6 +66,7 @@ const MAX_TOOLS = 6;
 export function Columns<Day extends { since: number }>({ days, partsOf, format }: ColumnsProps<Day>) {
   const sumOf = (day: Day): number => partsOf(day).reduce((sum, [, value]) => sum + value, 0);
   const most = Math.max(...days.map(sumOf));
+  // In more than a week, the names of days would repeat.
   const formatDay = days.length > 7 ? formatDate : formatWeekday;
   const isDense = days.length > MAX_LABELS;
   return (

@@ -25,6 +25,7 @@ export function Trends() {
   const waits = useLoad<Waits>(withQuery('waits', query), revision);
   const tools = useLoad<Tools>(withQuery('tools?limit=200', query), revision);
   const showCost = (usage: Usage): PanelContent => costContent(usage, days, byModel.data, byTurn.data);
+  // Without `query`, so that a choice does not remove the other folders from the menu.
   const folders = useLoad<Usage>(`usage?by=folder&since=${midnight(30)}`).data?.rows.flatMap(({ key }) => key ?? []) ?? [];
   return (
     <main class="stack">
