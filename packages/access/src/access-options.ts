@@ -62,6 +62,7 @@ export interface ResolvedAccess {
 }
 
 function webUrl(text: string): URL | undefined {
+  // Callers in JavaScript can pass any type.
   if (typeof text !== 'string' || !URL.canParse(text)) return undefined;
   const url = new URL(text);
   return /^https?:$/.test(url.protocol) && url.username === '' && url.password === '' ? url : undefined;
@@ -108,7 +109,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const servesOthers = (options.tokens?.length ?? 0) > 0 && anonymous.length === 0;
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) {
-    if (!servesOthers) throw new AccessConfigError('token-required', 'a host other than loopback needs a token, always');
+    if (!servesOthers) throw new AccessConfigError('token-required', 'a host other than loopback needs a token for every caller. Configure one, or listen on 127.0.0.1');
     if (options.tls !== true && !hasTlsProxy) {
       throw new AccessConfigError('tls-required', 'a host other than loopback needs TLS: set tls, or tlsTerminatedByProxy where a proxy does it');
     }

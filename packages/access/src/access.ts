@@ -76,7 +76,7 @@ export class Access {
     if (principal.scopes.has(scope) || (scope === 'metrics' && principal.scopes.has('observe'))) return principal;
     if (scope === 'owner') throw new AccessError('insufficient-scope', 'only the owner of this endpoint may do this, on the machine where it runs');
     const caller = principal.authenticated ? 'this token' : 'a caller without a token';
-    throw new AccessError('insufficient-scope', `${caller} has no right to ${scope === 'metrics' ? 'read metrics' : scope}`);
+    throw new AccessError('insufficient-scope', `${caller} has no right to ${scope === 'metrics' ? 'read metrics' : scope}. Use a token with the scope ${scope}`);
   }
 
   /** Like {@link Access.admit}, for a route that needs no scope. */
@@ -85,7 +85,7 @@ export class Access {
     if (!this.#mustCheckToken(request)) return this.#anonymous;
     const token = this.#tokenOf(request, options);
     const principal = this.#tokens.find(token) ?? this.#findToken(token);
-    if (!principal) throw new AccessError('invalid-token', 'the token is not known');
+    if (!principal) throw new AccessError('invalid-token', 'the token is not known. Ask the operator for a new one');
     return principal.scopes.has('owner') && !isLocal(request) ? withoutOwner(principal) : principal;
   }
 
@@ -116,6 +116,7 @@ export class Access {
 
   /** If a token is sent, it is checked, even if the caller does not need one. A wrong token must not count as an anonymous caller. */
   #mustCheckToken(request: RequestInfo): boolean {
+    // An endpoint that never had a token or an owner key ignores tokens. One whose last token was removed stays closed.
     if (this.#tokens.size === 0) return this.#access.servesOthers;
     return this.#access.anonymous.length === 0 || headerOf(request, 'authorization') !== undefined || request.queryToken !== undefined;
   }
@@ -125,15 +126,15 @@ export class Access {
     const header = headerOf(request, 'authorization');
     if (header !== undefined) {
       const token = parseBearer(header);
-      if (token === undefined) throw new AccessError('invalid-token', 'the Authorization header is not one bearer token');
+      if (token === undefined) throw new AccessError('invalid-token', 'the Authorization header is not one bearer token. Send it once, as: Bearer TOKEN');
       return token;
     }
     const token = request.queryToken;
-    if (token === undefined) throw new AccessError('missing-token', 'a bearer token is needed');
+    if (token === undefined) throw new AccessError('missing-token', 'a bearer token is needed. Send it in the Authorization header');
     if (route.queryToken !== true || !this.#access.queryTokens) {
       throw new AccessError('query-token-not-allowed', 'the token has to come in the Authorization header');
     }
-    if (!isTokenText(token)) throw new AccessError('invalid-token', 'access_token is not a bearer token');
+    if (!isTokenText(token)) throw new AccessError('invalid-token', 'access_token is not a bearer token. Send only the token, percent-encoded');
     return token;
   }
 }

@@ -38,6 +38,7 @@ export function parseHost(text: string): ParsedHost | undefined {
 
 /** Parses an address to bind to: a name, an IPv4 address, or an IPv6 address with or without brackets. A port is not allowed. */
 export function parseAddress(text: string): ParsedHost | undefined {
+  // Removes the zone of an IPv6 address, such as `%eth0`.
   const host = parseHost(isIPv6(text) ? `[${text.replace(/%.*$/, '')}]` : text);
   return host?.port === undefined ? host : undefined;
 }
@@ -71,9 +72,10 @@ export function isLoopbackHost(host: string): boolean {
   return parsed !== undefined && isLoopback(parsed);
 }
 
+/** An origin with another scheme, such as `chrome-extension://id`. */
 const OPAQUE_ORIGIN = /^[a-z][a-z0-9+.-]{0,31}:\/\/[A-Za-z0-9._-]{1,253}$/;
 
-/** Returns the {@link originKey} of a host with the scheme `http` or `https`. */
+/** Returns the {@link originKey} of a host with the scheme `http` or `https`. It is only compared, and is not a URL. */
 export function webOriginKey(scheme: string, { name, port }: ParsedHost): string {
   return `${scheme}://${name} ${port ?? (scheme === 'https' ? 443 : 80)}`;
 }

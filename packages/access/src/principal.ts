@@ -6,7 +6,7 @@ import type { Capture } from '@aepkit/envelope';
  */
 export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
 
-/** Scopes of a token with all rights. Only the `ownerKey` of an endpoint gives `owner`. */
+/** Scopes of a token with all rights. `observe` includes `metrics`. Only the `ownerKey` of an endpoint gives `owner`. */
 export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'control'] as const);
 
 /** Restricts a caller to some Events. If there are two lists, an Event must be in both. */
@@ -31,7 +31,7 @@ export interface Principal {
   readonly only?: Restriction | undefined;
   /** Identifies the configured token. A new token with the same name has another id. */
   readonly tokenId?: string;
-  /** `rate` of that token. */
+  /** Events or requests per second that this token may send. Default: the limit of the endpoint. */
   readonly rate?: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** The parts of Node's `IncomingMessage` that are read here. Programs for browsers reach this file, and lack the types of Node. */
+/** The parts of Node's `IncomingMessage` that are read here. Packages for browsers import types from this file, and lack the types of Node. */
 interface NodeRequest {
   readonly headers: Readonly<Record<string, unknown>>;
   readonly rawHeaders: readonly string[];

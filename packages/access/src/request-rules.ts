@@ -36,10 +36,11 @@ export function headerOf(request: RequestInfo, name: string): string | undefined
 /** Returns whether a request was made on this machine, to a loopback address. A proxy that hides itself still passes on a public `Host`. */
 export function isLocal(request: RequestInfo): boolean {
   const host = hostOf(headerOf(request, 'host') ?? '');
-  return host !== undefined && isLoopback(host) && !isProxied(request);
+  return host !== undefined && isLoopback(host) && !isFromElsewhere(request);
 }
 
-function isProxied(request: RequestInfo): boolean {
+/** Returns whether a request comes from another machine or through a proxy. */
+function isFromElsewhere(request: RequestInfo): boolean {
   const remote = request.remoteAddress;
   if (remote !== undefined && !isLocalPeer(remote)) return true;
   return request.headerNames?.some((name) => PROXY_HEADERS.has(name)) ?? [...PROXY_HEADERS].some((name) => headerOf(request, name) !== undefined);
@@ -65,23 +66,25 @@ function isOwnHost(host: ParsedHost, access: ResolvedAccess): boolean {
  */
 export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess): void {
   // Through a proxy, other machines can reach a loopback address, so they need a token.
-  if (!access.servesOthers && isProxied(request)) throw new AccessError('proxied-without-token', 'no token is configured, and the request was not made on this machine');
+  if (!access.servesOthers && isFromElsewhere(request)) {
+    throw new AccessError('proxied-without-token', 'no token is configured, and the request was not made on this machine. The operator has to configure a token');
+  }
   const host = hostOf(headerOf(request, 'host') ?? '');
   const isOwn = host !== undefined && isOwnHost(host, access);
   if (!host || !(isOwn || access.publicHosts.has(host.name))) {
-    throw new AccessError('host-not-allowed', `the Host header names neither loopback, nor ${access.place}, nor a configured public URL`);
+    throw new AccessError('host-not-allowed', `the Host header names neither loopback, nor ${access.place}, nor a configured public URL. Use one of these, or add a public URL`);
   }
   const origin = headerOf(request, 'origin');
   if (origin === undefined) {
     // Pages of other sites also send requests without `Origin`: for images, scripts and frames. Only opening a link is accepted.
     const site = headerOf(request, 'sec-fetch-site');
     if (site === undefined || site === 'same-origin' || site === 'none' || headerOf(request, 'sec-fetch-dest') === 'document') return;
-    throw new AccessError('origin-not-allowed', 'a page of another site sends this request');
+    throw new AccessError('origin-not-allowed', 'a page of another site sends this request. Open the address directly');
   }
   const key = originKey(origin);
   if (key !== undefined && (access.publicOrigins.has(key) || access.allowedOrigins.has(key))) return;
   if (isOwn && isSameOrigin(key, host, request, access)) return;
-  throw new AccessError('origin-not-allowed', 'the Origin header names another site; configured are public URLs and allowed origins');
+  throw new AccessError('origin-not-allowed', 'the Origin header names another site. The operator can add it to the allowed origins');
 }
 
 /**

@@ -103,12 +103,12 @@ function storedToken(hashed: string, principal: Principal, expiresAt = Infinity)
 
 /** Throws if two entries have the same name or token. */
 export function checkUnique(entries: readonly TokenEntry[], place: (index: number) => string, lines?: readonly number[]): void {
-  if (entries.length > MAX_TOKENS) throw new AccessConfigError('too-many-tokens', `more than ${MAX_TOKENS} tokens`);
+  if (entries.length > MAX_TOKENS) throw new AccessConfigError('too-many-tokens', `more than ${MAX_TOKENS} tokens. Remove some`);
   const names = new Set<string>();
   const tokens = new Set<string>();
   for (const [index, { name, token }] of entries.entries()) {
-    if (names.has(name)) throw new AccessConfigError('duplicate-name', `${place(index)}: this name is used above`, lines?.[index]);
-    if (tokens.has(token)) throw new AccessConfigError('duplicate-token', `${place(index)}: this token is used above`, lines?.[index]);
+    if (names.has(name)) throw new AccessConfigError('duplicate-name', `${place(index)}: this name is used above. Choose another one`, lines?.[index]);
+    if (tokens.has(token)) throw new AccessConfigError('duplicate-token', `${place(index)}: this token is used above. Remove one of the two`, lines?.[index]);
     names.add(name);
     tokens.add(token);
   }
@@ -126,11 +126,12 @@ export class TokenTable {
     checkUnique(checked, (index) => `tokens[${index}]`);
     this.hashes = checked.map(({ token }) => token);
     for (const { name, token, scopes, only, rate, expiresAt } of checked) {
+      // `token` is a hash already, but a secret one: see `Access.tokenHashes`. So the id has a hash of it.
       const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
       this.#byId.set(tokenId, storedToken(token, { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate }, expiresAt));
     }
     this.#all = [...this.#byId.values()];
-    // A token may have the name `owner`, too.
+    // Added after the check for unique names, because a token may have the name `owner`, too.
     if (ownerHash !== undefined) this.#all.push(storedToken(ownerHash, { name: 'owner', scopes: new Set([...SCOPES, 'owner']), authenticated: true }));
   }
 
