@@ -37,7 +37,7 @@ export type Sent = 'taken' | 'too-large' | 'rejected' | 'failed';
 export async function sendCall(call: HookCall, request: HookRequest): Promise<Sent> {
   try {
     const answer = await postHook(call.target, { ...call, ...request }, call.target.timeoutMs);
-    if (answer !== '') await call.onAnswer(answer);
+    if (answer !== '') await call.printReply(answer);
     return 'taken';
   } catch (error) {
     report(error);

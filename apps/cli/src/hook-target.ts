@@ -58,8 +58,8 @@ export interface HookCall {
   readonly holdMs: number;
   /** Called when the question starts to wait. Default: from then on, this process ends with its parent. */
   readonly onPending: (() => void) | undefined;
-  /** Called with the response of the collector when the wait has ended. */
-  readonly onAnswer: (answer: string) => Promise<void>;
+  /** Calls `printReply` of `hook-record.ts`, which only `hook.ts` may load, with the response of the collector. */
+  readonly printReply: (answer: string) => Promise<void>;
 }
 
 /** Reads the environment of a hook and finds the collector. Rejects if `AEP_URL` is not a URL. */

@@ -46,8 +46,8 @@ async function takeCall(agent: string, options: readonly string[], line?: Buffer
     const giveUp = setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2 * target.timeoutMs + MAX_DISK_MS + (holdMs === 0 ? 0 : holdMs + HOLD_SLACK_MS));
     // The launcher has sent this call already, and the collector may have taken it. By the key it stores the call once.
     const sentKey = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
-    const onAnswer = async (answer: string): Promise<void> => (await slowPart()).printReply(call, answer);
-    const call: HookCall = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending, onAnswer };
+    const printReply = async (answer: string): Promise<void> => (await slowPart()).printReply(call, answer);
+    const call: HookCall = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending, printReply };
     await pass(call, body, { wasSent: sentKey !== undefined }).finally(() => clearTimeout(giveUp));
   } catch (error) {
     report(error);
