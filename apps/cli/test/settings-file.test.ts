@@ -45,3 +45,12 @@ it('a collector whose output is redirected prints no key, but a command that pri
   await collector.stop();
   expect(second.stderr + (await collector.exit).stderr).not.toContain('#code=');
 });
+
+it('the command that prints a key names the data folder from the file in AEP_CONFIG', { timeout: 60_000 }, async () => {
+  await using home = await tempDir();
+  await writeFile(home.file('other.toml'), `port = 0\ndata = ${JSON.stringify(home.file('history'))}\n`);
+  const collector = aepIn(home.path).start(['collector'], { AEP_CONFIG: home.file('other.toml') });
+  const [advice] = await collector.output(/with a key, run: .*\n/);
+  await collector.stop();
+  expect(advice).toContain(`AEP_DATA="${home.file('history')}"`);
+});

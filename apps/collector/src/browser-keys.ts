@@ -101,6 +101,7 @@ export class BrowserKeys {
     const key = this.#keys.get(id);
     if (this.#nonces.take(nonce) === undefined || key?.origin !== origin) return undefined;
     const signed = Buffer.from([id, nonce, origin].join('\n'));
+    // Web Crypto signs in the format of IEEE P1363. Node expects DER by default.
     if (!verify('sha256', signed, { key: readPublicKey(key.publicKey), dsaEncoding: 'ieee-p1363' }, Buffer.from(signature, 'base64'))) return undefined;
     const now = Date.now();
     if (now - key.usedAt >= USED_MS) {

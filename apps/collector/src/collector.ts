@@ -77,6 +77,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
       const { id, history, browserKeys } = await explained('data-unusable', `cannot use the data folder ${data}`, () => openData(values, log), whyUnusable);
       // One process has to number all hook calls of a session, so collectors that share a database take none.
       const local = values.store === undefined ? [setupRoutes, hooks] : [agentsRoute];
+      // `settings` is a plug-in too: it watches the settings file from start to close.
       const plugins = [consolePage, importRoutes, uplink, historyRoutes, retention, keyRoutes, ...local, notifications, () => settings];
       if (history.backup !== undefined) log.info({ copy: history.backup }, 'the history was upgraded; delete this copy of the old one when you no longer need it');
       return {
@@ -140,9 +141,10 @@ async function greeting(state: string, data: string, url: string, sources: Setti
 }
 
 /** Returns the advice that replaces the code of the page in a log. */
-function keyAdvice(data: string, { flags, config, env = {} }: SettingSources): string {
-  // `aep console` finds a collector by its data folder, and does not know the flags of this run.
-  const variable = (flags?.data ?? config ?? env.AEP_DATA) === undefined ? '' : `AEP_DATA="${resolve(data)}" `;
+function keyAdvice(data: string, sources: SettingSources): string {
+  const { flags, env = {}, userConfig } = sources;
+  // `aep console` finds a collector by its data folder, and does not know the flags, variables and settings file of this run.
+  const variable = (flags?.data ?? env.AEP_DATA) === undefined && configPath(sources) === userConfig ? '' : `AEP_DATA="${resolve(data)}" `;
   // After `npm start` or `npx`, the command is not on the user's PATH.
   const aep = env.npm_command === undefined ? 'aep' : 'npx --no aep';
   return `The page needs a key, which is never logged. For an address with a key, run: ${variable}${aep} console`;

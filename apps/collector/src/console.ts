@@ -40,6 +40,7 @@ export const consolePage: Plugin = ({ route }) => {
   const page = async (c: Context): Promise<Response> => {
     const url = new URL(c.req.url);
     // Another user may listen on the same port of another loopback address. `localhost` can lead there, and the page with it.
+    // So `localhost` is redirected to our IP address. With HTTPS, the certificate prevents that attack.
     if (own?.protocol !== 'http:' || url.host !== `localhost:${own.port}`) return await file(c, 'index.html');
     url.hostname = own.hostname;
     return new Response(null, { status: 302, headers: { location: url.href } });

@@ -24,5 +24,6 @@ export function tokenFile(folder: string): string {
 
 /** Returns whether aepkit writes a file or folder of this name into a data folder. `aep uninstall` deletes no others there. */
 export function isDataFile(name: string): boolean {
+  // `marks.json` is from earlier versions. Names and pins are in the history now.
   return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|marks|transcripts)\.json|endpoint-id|owner-token|tokens|hook|hook-keys)$/.test(name);
 }

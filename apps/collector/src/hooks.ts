@@ -86,9 +86,11 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
     const largeCalls = new LargeCalls();
     const keys = createHookKeys(() => access.tokenHashes(), values['public-url']);
 
+    // Before a hook command sends a call to the port, it asks for proof that its collector listens there.
     route('/hooks/:agent', ['GET'], 'open', (c) => {
       const proof = keys.answer(c.req.header(PROOF_HEADER) ?? '', c.req.header('host') ?? '');
-      if (proof === undefined) throw new RouteError(403, 'not-proven', `${PROOF_HEADER} has to prove that the sender knows a secret of this collector and means its port; other ports belong in public-url`);
+      const advice = `${PROOF_HEADER} has to prove that the sender knows a secret of this collector and means its port; other ports belong in public-url`;
+      if (proof === undefined) throw new RouteError(403, 'not-proven', advice);
       return new Response(null, { status: 204, headers: { [PROOF_HEADER]: proof, 'cache-control': 'no-store' } });
     });
 
@@ -105,7 +107,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       async start(url) {
         folders = hookFolders(values.data, url);
         if (values.spool !== 'off') void spools.watch([...folders.map((folder) => join(folder, 'spool')), ...spoolFolders(url, values)]);
-        // Last: a call that comes before the spools are known would overtake those that wait in them.
+        // After the spools: a call that comes before the spools are known would overtake those that wait in them.
         closeSockets = await Promise.all(folders.map((folder) => openHookSocket(folder, take, log)));
         await informCommands(settings.current()).catch((error: unknown) => {
           log.warn({ err: error }, 'cannot write the settings for hook commands: calls that wait have names and numbers only');

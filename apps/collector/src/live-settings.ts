@@ -49,13 +49,14 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
   return {
     /** Returns the settings in force. */
     current: () => current,
-    /** Calls `apply` for each change. If it throws, the change does not count. */
+    /** Calls `apply` for each change. During the call, `current` has the old values. If it throws, they stay, but earlier listeners are not undone. */
     onChange: (apply: (typeof listeners)[number]) => void listeners.push(apply),
     /** Reads the settings file now, and applies it. Rejects with ConfigError. */
     reload,
     /** Returns the settings that set-up asks for. */
     choices(): Chosen {
       const origins = sources && loadSettings(collectorSettings, sources).origins;
+      // Without `sources`, a program has passed the values. The page cannot change them, as with flags.
       const choice = <Key extends keyof Chosen>(key: Key) => ({ value: current[key], origin: origins?.[key] ?? ('flag' as const) });
       return { capture: choice('capture'), autostart: choice('autostart') };
     },

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -38,10 +38,11 @@ export async function findCollector(data: string, builtFile?: string): Promise<R
   if (owner === undefined) return undefined;
   // After a crash or a restart of the machine, the process of the file may be another program.
   const socket = await socketState(join(hookFolder(data), 'socket'));
-  const version = socket === 'abandoned' ? undefined : await versionOf(owner.url);
-  if (version === undefined && socket !== 'open') return undefined;
-  // Only this user can open the socket. The port may belong to another collector by now.
-  if (socket === 'missing' && !(await acceptsToken(owner))) return undefined;
+  if (socket === 'abandoned') return undefined;
+  const version = await versionOf(owner.url);
+  // An open socket is proof, even if the collector hangs: only this user can create it. A port may belong to another collector by now.
+  const isRunning = socket === 'open' || (version !== undefined && (await acceptsToken(owner)));
+  if (!isRunning) return undefined;
   const { VERSION } = await loadEndpoint();
   const order = version?.localeCompare(VERSION, 'en', { numeric: true }) ?? 0;
   const isRebuilt = builtFile !== undefined && (await changedAt(builtFile)) > (await changedAt(ownerTokenFile(data)));
@@ -59,14 +60,18 @@ export async function stopCollector(data: string): Promise<boolean> {
   if (pid === undefined) return false;
   signal(pid, 'SIGTERM');
   // It removes its token before it closes the history, so only the end of the process frees the folder.
-  if (await until(() => !signal(pid, 0))) return true;
-  // In a container without an init process, a process that has ended stays in the list.
-  if ((await findCollector(data))?.pid !== pid) return true;
+  if (await until(async () => !signal(pid, 0) || (await isZombie(pid)))) return true;
   const { EndpointError } = await loadEndpoint();
   throw new EndpointError('data-unusable', `a collector still uses ${data}, and does not end. Stop it first: kill -9 ${pid}`);
 }
 
-/** Returns whether the process exists. */
+/** Returns whether all threads of a process have ended, but Linux still lists it. In a container without an init process, that lasts for ever. */
+async function isZombie(pid: number): Promise<boolean> {
+  const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
+  return /^State:\s+Z/m.test(status) && /^Threads:\s+1$/m.test(status);
+}
+
+/** Sends a signal, and returns whether the process exists. Signal 0 only checks that. */
 function signal(pid: number, name: 'SIGTERM' | 0): boolean {
   return ignoreErrors(() => process.kill(pid, name)) ?? false;
 }
@@ -80,11 +85,12 @@ async function until(isDone: () => boolean | Promise<boolean>): Promise<boolean>
   return false;
 }
 
+/** Returns NaN for a missing file, so that each comparison is false. */
 function changedAt(file: string): Promise<number> {
   return stat(file).then(({ mtimeMs }) => mtimeMs, () => NaN);
 }
 
-/** Collectors on Windows and of early versions have no socket. */
+/** `abandoned`: the file is there, but no process listens. Collectors on Windows and of early versions have no socket. */
 function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
   const socket = connect(path);
   const stateAfter = (error: unknown) => (errorCode(error) === 'ECONNREFUSED' ? 'abandoned' : 'missing');

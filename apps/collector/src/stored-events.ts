@@ -71,7 +71,7 @@ export function rescueData(folder: string): Rescued {
   });
 }
 
-/** The history may lack sessions that were imported, so the next import has to read all transcripts. */
+/** The history may lack sessions that were imported, so the next import has to read all transcripts. If a restore fails, that only costs time. */
 function forgetImports(folder: string): void {
   rmSync(importedFile(folder), { force: true });
 }

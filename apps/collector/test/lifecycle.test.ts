@@ -1,11 +1,12 @@
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { stat, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 
 import { buildSession, rawClient, selfSigned, tempDir } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
-import { startCollector } from '../src/index.js';
+import { ownerTokenFile, startCollector } from '../src/index.js';
+import { stopCollector } from '../src/running-collector.js';
 import { launchCollector, ndjson, post, readReplay } from './support.js';
 
 const { cert: CERT, key: KEY } = selfSigned();
@@ -32,6 +33,25 @@ describe('shutdown', () => {
     const again = await launchCollector({ data: dir.path });
     expect((await readReplay(again.url)).data).toEqual(events.map(({ json }) => json));
     await again.process.stop();
+  });
+
+  it('stopCollector reports a collector that hangs after it has removed its token', async () => {
+    await using dir = await tempDir();
+    const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
+    // The process survives the signal, and each look at it takes a minute.
+    const now = vi.spyOn(Date, 'now');
+    const kill = vi.spyOn(process, 'kill').mockImplementation((_pid, signal) => {
+      if (signal === 'SIGTERM') rmSync(ownerTokenFile(dir.path));
+      now.mockReturnValue(Date.now() + 60_000);
+      return true;
+    });
+    try {
+      await expect(stopCollector(dir.path)).rejects.toThrow(`kill -9 ${process.pid}`);
+    } finally {
+      kill.mockRestore();
+      now.mockRestore();
+      await collector.close();
+    }
   });
 
   it('collector can be closed twice, and leaves no timer', async () => {

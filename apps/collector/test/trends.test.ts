@@ -138,3 +138,9 @@ it('the waits since a person looked count a question only until it expires', asy
   await post(collector.url, ndjson(session('killed', 'codex', start, [['attention.requested', 'r9', question]])));
   expect((await get('seen')).body).toMatchObject({ waitedMs: 60_000 });
 });
+
+it.each(['usage', 'waits', 'series'])('the period of /api/%s for one session begins on the first day of that session', async (route) => {
+  const [{ key }] = (await get('sessions?id=shop')).body.sessions as unknown as [{ key: number }];
+  const { body } = await get(`${route}?session=${key}&until=${MONDAY + HOUR}&zone=Europe/Berlin`);
+  expect(body).toMatchObject(route === 'series' ? { times: [SUNDAY, MONDAY] } : { since: SUNDAY });
+});

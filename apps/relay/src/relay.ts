@@ -27,7 +27,7 @@ export async function startRelay(given: Partial<RelayValues> = {}, log?: Endpoin
     ownerTokenFile: values['owner-token'],
     open: () => ({
       id: createId(),
-      // Each JSON text is decoded separately here, so the buffer needs no copy.
+      // A slice of a string keeps the whole string in memory. Our bindings decode each Event separately, so the buffer needs no copy.
       events: memoryLog(new ReplayBuffer({ perSession: buffer, sessions, bytes, copy: false })),
       sessions,
     }),

@@ -15,12 +15,14 @@ export type ConfigOrigin = 'flag' | 'environment' | 'file' | 'default';
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly code: ConfigErrorCode;
+  /** Name of the setting. Empty if the error concerns the whole file. */
   readonly key: string;
-  readonly origin: ConfigOrigin;
+  /** Undefined if a program has checked the value after all sources were merged. */
+  readonly origin: ConfigOrigin | undefined;
   /** An existing name close to an unknown one. */
   readonly suggestion: string | undefined;
 
-  constructor(code: ConfigErrorCode, key: string, origin: ConfigOrigin, message: string, suggestion?: string) {
+  constructor(code: ConfigErrorCode, key: string, origin: ConfigOrigin | undefined, message: string, suggestion?: string) {
     super(message);
     this.code = code;
     this.key = key;

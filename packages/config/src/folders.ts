@@ -28,8 +28,8 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
 }
 
 /**
- * Returns the folder with the launcher that agents run for each hook, and the socket of the collector. It is in the data folder. That of the default
- * data folder has the same path on every platform, since people share the settings of a project.
+ * Returns the folder with the launcher that agents run for each hook, and the socket of the collector. By default it has the same path on every
+ * platform, since people share the settings of a project, which name the launcher. With another data folder, it is inside that one.
  *
  * @param data the data folder, if it is not the default one
  */

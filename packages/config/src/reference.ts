@@ -32,7 +32,7 @@ function table(settings: Settings): string {
   return ['| File | Flag | Environment | Default | Meaning |', '|---|---|---|---|---|', ...rows].join('\n');
 }
 
-/** Returns a flag as a usage text shows it, such as `--port <n>`. */
+/** Returns a flag as a usage text shows it, such as `--port <n>`. A switch that is off by default needs no value. */
 export function flagUsage(key: string, setting: Setting): string {
   return setting.default === false ? `--${key}` : `--${key} <${setting.placeholder}>`;
 }

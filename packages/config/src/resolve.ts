@@ -100,5 +100,6 @@ function readValue(key: string, setting: Setting, given: unknown, origin: Config
 /** Returns the most similar name, if `given` looks like a typing error. */
 function nearest(given: string, names: readonly string[]): string | undefined {
   const wanted = given.slice(0, MAX_LENGTH);
+  // A typing error changes up to a third of the characters, or two in a short name.
   return closestMatch(wanted, names, { maxDistance: Math.max(2, Math.floor(wanted.length / 3)) });
 }

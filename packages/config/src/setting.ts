@@ -6,7 +6,7 @@ export interface Row {
   readonly help: string;
   /** Environment variable. Default: `AEP_` and the key, such as `AEP_LOG_LEVEL`. */
   readonly env?: string;
-  /** Default: true. A secret has no flag, because other users can see command lines. Neither has a setting that is for later runs. */
+  /** Default: true. A secret has no flag, because other users can see command lines. Neither has a setting that must outlast one run, such as `autostart`. */
   readonly flag?: false;
   /** Whether the value is never shown. Default: false. */
   readonly secret?: true;
@@ -36,7 +36,7 @@ export type Settings = Readonly<Record<string, Setting & { readonly env: string 
 /** Values of settings, by key. */
 export type Values<T extends Settings> = { readonly [K in keyof T]: T[K]['default'] };
 
-/** Adds the name of its environment variable to each setting, and returns the same table. */
+/** Adds the name of its environment variable to each setting, and returns the same table. A copy would lose the getter of {@link folder}. */
 export function withVariables<T extends Record<string, Setting>>(table: T) {
   for (const [key, setting] of Object.entries(table)) Object.assign(setting, { env: setting.env ?? `AEP_${key.toUpperCase().replaceAll('-', '_')}` });
   return table as { readonly [K in keyof T]: T[K] & { readonly env: string } };

@@ -62,6 +62,7 @@ export function changeSettings(settings: Settings, file: { readonly text: string
   }
   const changed = { text, name: file.name };
   resolveSettings(settings, { file: changed });
+  // The pattern does not know all of TOML, so this checks that nothing else has changed.
   if (!isDeepStrictEqual({ ...parse(text) }, { ...parse(file.text), ...changes })) {
     throw new ConfigError('invalid-file', '', 'file', `cannot change ${Object.keys(changes).join(', ')} in ${file.name} without changing other lines. Edit the file yourself`);
   }

@@ -127,7 +127,9 @@ export const collectorSettings = { ...collector, ...endpointSettings, ...notific
 /** Settings of the relay. */
 export const relaySettings = { ...relay, ...endpointSettings };
 /** Settings of all programs, by heading of the reference. */
-export const settingGroups: Readonly<Record<string, Settings>> = { 'Collector and relay': endpointSettings, 'Collector only': collector, 'Notifications of the collector': notifications, 'Relay only': relay };
+export const settingGroups: Readonly<Record<string, Settings>> = {
+  'Collector and relay': endpointSettings, 'Collector only': collector, 'Notifications of the collector': notifications, 'Relay only': relay,
+};
 
 /** Values of {@link endpointSettings}. */
 export type EndpointValues = Values<typeof endpointSettings>;

@@ -66,7 +66,7 @@ export class EndpointAccess extends Access {
     const admitted = (incoming as Incoming)[ADMITTED];
     if (admitted === undefined) return false;
     const { request, options, principal } = admitted;
-    // Saves the comparison with all tokens.
+    // The same object means that the tokens were not reloaded. That saves the comparison with all of them.
     if (principal === this.principalOf(principal.tokenId ?? '')) return false;
     const now = ignoreErrors(() => super.authenticate(request, options));
     if (now === undefined) return true;

@@ -46,13 +46,13 @@ export class EndpointHub extends Hub {
   ofPlugins = { connections: 0, subscriptions: 0 };
   /** Called with the time from accepting a batch to its commit. */
   onStored: ((seconds: number) => void) | undefined;
-  /** Number of error responses, by HTTP status. */
+  /** Number of error responses, by HTTP status. The usual ones start at 0, so that the metrics have them before the first error. */
   readonly rejections: Record<number, number> = { 400: 0, 401: 0, 403: 0, 413: 0, 429: 0, 500: 0, 503: 0 };
   readonly #parts: EndpointParts;
   #failedAt = -Infinity;
 
   constructor({ chain, role, events, access, authenticates, watermarks, values, log }: EndpointHubOptions) {
-    // On a shared log, a local router would not know all claims (AEP-0004 §4.5).
+    // Only a shared log has `sync`. There, a local router would not know the agents that are connected to other processes (AEP-0004 §4.5).
     const create = events.sync === undefined ? createRouter : events.createRouter;
     const commands = create?.({
       probe: ({ id }) => this.socket.probe(id),
@@ -115,6 +115,7 @@ export class EndpointHub extends Hub {
         (error: unknown) => {
           this.rejectedEvents += events.length;
           if (error instanceof HubError && error.code === 'command-refused') return;
+          // Logs only the first of a series of failures.
           if (this.problem === undefined) this.#parts.log.error({ err: error }, 'cannot store Events');
           this.#failedAt = performance.now();
         },

@@ -3,7 +3,7 @@ import { CodedError } from '@aepkit/envelope/internal';
 /**
  * Why an endpoint did not start.
  *
- * - `config-unreadable`: a setting is invalid, or names a file that cannot be read.
+ * - `config-unreadable`: the program cannot use the value of a setting, or it names a file that cannot be read.
  * - `token-file-unusable`: a file of tokens cannot be read, or other users can read it.
  * - `tls-unusable`: certificate or key are missing, unreadable, or do not belong together.
  * - `data-unusable`: the data folder cannot be created or opened, for example because another collector uses it.
@@ -11,7 +11,7 @@ import { CodedError } from '@aepkit/envelope/internal';
  * - `owner-token-unusable`: the file for the owner's token cannot be written.
  * - `upstream-unusable`: the URL of an upstream or its token cannot be used.
  *
- * An invalid setting is a `ConfigError`, an address that needs a token or TLS an `AccessConfigError`.
+ * A setting of the wrong type or range is a `ConfigError`, an address that needs a token or TLS an `AccessConfigError`.
  */
 export type EndpointErrorCode =
   | 'config-unreadable'

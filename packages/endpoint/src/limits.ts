@@ -39,6 +39,7 @@ export class RateLimits {
   countEvents(count: number, { principal, via }: Ingress): void {
     // `countRequest` has counted the first Event of a request already.
     const isRequest = via !== 'connection';
+    // `needed: 0` accepts a batch of any size, unless an earlier one has left the allowance below 0.
     const seconds = this.#take(principal, { cost: isRequest ? Math.max(0, count - 1) : count, needed: 0 });
     if (seconds > 0) throw isRequest ? rateLimited(seconds) : new HubError('overloaded', 'this token has exceeded its rate limit');
   }

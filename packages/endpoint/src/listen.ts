@@ -16,7 +16,7 @@ import { EndpointError, explained } from './errors.js';
 import { httpError, json, parserError } from './http-statuses.js';
 import { SOCKET_PATH } from './routes.js';
 
-/** Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so that their error messages name these. */
+/** Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so that a client gets their more exact error messages. */
 export const MAX_HEAD_BYTES = 98_304;
 /** Time between two looks for idle connections during a shutdown, in milliseconds. */
 const IDLE_CHECK_MS = 20;
@@ -148,6 +148,7 @@ function rejectBrokenRequests(server: Server, pending: PendingResponses): void {
     // If a response has begun, the bytes of another one would become part of it.
     const hasBegun = [...(pending.get(socket) ?? [])].some(({ headersSent }) => headersSent);
     if (hasBegun || !socket.writable || error.code === 'ECONNRESET') socket.destroy();
+    // `rejectUpgrade` writes an error response to any bare socket.
     else rejectUpgrade(socket, parserError(error));
   });
   server.on('connect', (_request: IncomingMessage, socket: Duplex) => {

@@ -55,6 +55,7 @@ export function createMetrics(sources: MetricSources): () => Promise<Response> {
   const latency = new Histogram({ name: 'aep_store_duration_seconds', help: 'Time from accepting a batch to its commit.', buckets: STORE_SECONDS, registers: [] });
   sources.hub.onStored = (seconds) => latency.observe(seconds);
   return async () => {
+    // Each request gets new metrics that start at 0, so `inc` sets their value. Only the histogram lasts, from the first request on.
     const registry = new Registry();
     registry.registerMetric(latency);
     for (const [name, help, value, label = ''] of await readRows(sources)) {

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { ignoreErrors } from '@aepkit/envelope/internal';
-import { errorCode, readPrivateFile, replaceFile } from '@aepkit/spool/files';
+import { orMissing, readPrivateFile, replaceFile } from '@aepkit/spool/files';
 
 /** Token of the owner of a running endpoint. */
 export interface OwnerToken {
@@ -35,11 +35,12 @@ export function createOwnerToken(): string {
 /**
  * Writes the file of an endpoint that has started, readable by its owner only. It replaces the file of an earlier run.
  *
- * Rejects if another kind of file has this name, and with the error of the file system.
+ * Rejects if another kind of file has this name, if other users can read it, and with the error of the file system.
  */
 export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<void> {
-  const old = await readPrivateFile(file, MAX_BYTES).catch((error: unknown) => (errorCode(error) === 'ENOENT' ? undefined : ''));
-  if (old !== undefined && parse(old) === undefined) throw new Error('another kind of file has this name');
+  const old = await orMissing(readPrivateFile(file, MAX_BYTES));
+  // A relay takes the path from a setting, so a mistake there must not destroy a file.
+  if (old !== undefined && parse(old) === undefined) throw new Error('another kind of file has this name. Move it away, or name another file');
   await replaceFile(file, `${JSON.stringify(owner)}\n`);
 }
 
@@ -69,6 +70,7 @@ export async function readOwnerToken(file: string, { url }: { readonly url?: str
 function parse(text: string): OwnerToken | undefined {
   const { url, token, pid } = ignoreErrors(() => JSON.parse(text) as Record<string, unknown> | null) ?? {};
   if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol)) return undefined;
+  // 256 bits are 43 characters in base64url.
   if (typeof token !== 'string' || !/^[\w-]{43}$/.test(token)) return undefined;
   if (typeof pid !== 'number' || !Number.isSafeInteger(pid) || pid < 1) return undefined;
   return { url, token, pid };

@@ -81,6 +81,7 @@ export function endpointRoutes({ access, check, problem, readError, onError }: E
     if (detail !== undefined) throw httpError('not-ready', detail, { 'retry-after': '1' });
     return json({ status: 'ok' }, 200);
   });
+  // Real upgrades do not get here: `listen.ts` passes them to the WebSocket binding.
   route(SOCKET_PATH, ['GET'], 'open', () => {
     // The response has no Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose the response.
     throw httpError('upgrade-required', 'a WebSocket is served here');

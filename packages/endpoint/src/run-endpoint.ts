@@ -40,6 +40,7 @@ export async function runEndpoint<T extends Settings, E extends Endpoint>({ name
   for (const warning of resolved.warnings) report(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, resolved).split('\n') }, 'settings');
   const starting = start(resolved.values, log);
+  // Before the start has ended, because SIGHUP without a listener ends the process.
   onReloadSignal(async () => {
     try {
       const next = loadSettings(settings, sources);
@@ -77,6 +78,7 @@ function onReloadSignal(reload: () => Promise<void>): void {
   // Standard input, output and error.
   const terminals = [0, 1, 2].filter(isatty);
   process.on('SIGHUP', () => {
+    // A terminal that has closed is no longer a TTY.
     if (terminals.every(isatty)) void reload();
     else process.removeAllListeners('SIGHUP').kill(process.pid, 'SIGHUP');
   });

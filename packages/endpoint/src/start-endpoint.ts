@@ -158,6 +158,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   try {
     const chain = new OwnChain(id);
     await watermarks.measure();
+    // A token file counts even if it is missing, since tokens can be added while the endpoint runs.
     const authenticates = (values.token ?? tokenFile ?? ownerKey) !== undefined;
     const hub = (serving = new EndpointHub({ ...parts, chain, role, events, authenticates }));
     const { app, route } = endpointRoutes({ access, check, problem: () => hub.problem, readError: options.readError, onError });
@@ -170,8 +171,10 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
       metrics ??= createMetrics({ hub, watermarks, upstreams: linkStates, storeBytes: store.bytes });
       return await metrics();
     });
+    // `upkeep` needs the server, so it is created below, before the first request is served.
     route('/reload', ['POST'], 'owner', async () => json({ problems: await upkeep() }, 200));
     const plugins = (store.plugins ?? []).map((plugin) => plugin({ id, hub, access, log, route, app, http }) ?? {});
+    // Nothing listens yet, so all connections are those of plug-ins.
     hub.ofPlugins = hub.stats();
     const onRejected = (status: number): void => hub.countRejection(status);
     listening = await listen({ app, host: values.host, port: values.port, tls, socket: hub.socket, onError, onRejected, onForeignWorker });

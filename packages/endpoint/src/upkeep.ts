@@ -25,6 +25,7 @@ export function createUpkeep({ values, tokenFile, tokenText, tls, access, waterm
   let problems: readonly string[] = [];
 
   async function reloadTokens(): Promise<void> {
+    // If the file was deleted, its tokens are revoked.
     const text = await readTokenFile(tokenFile, { mayBeMissing: true });
     if (text === loaded.tokenText && values.token === loaded.token) return;
     access.setTokens(parseTokens(text, values.token));

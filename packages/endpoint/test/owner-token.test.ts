@@ -43,12 +43,19 @@ describe('the file of an owner token', () => {
     ['another JSON file', '{"url":"http://127.0.0.1:1","token":"short","pid":1}'],
   ])('writeOwnerToken does not replace %s', async (_, text) => {
     await using dir = await tempDir();
-    await writeFile(dir.file('file'), text);
+    await writeFile(dir.file('file'), text, { mode: 0o600 });
     await expect(writeOwnerToken(dir.file('file'), owner())).rejects.toThrow(/another kind of file/);
     expect(await readFile(dir.file('file'), 'utf8')).toBe(text);
     await expect(writeOwnerToken(dir.file('no', 'folder'), owner())).rejects.toMatchObject({ code: 'ENOENT' });
     await mkdir(dir.file('folder'));
     await expect(writeOwnerToken(dir.file('folder'), owner())).rejects.toThrow();
+  });
+
+  it('writeOwnerToken names the remedy if other users can read the old file', async () => {
+    await using dir = await tempDir();
+    await writeOwnerToken(dir.file('file'), owner());
+    await chmod(dir.file('file'), 0o644);
+    await expect(writeOwnerToken(dir.file('file'), owner())).rejects.toThrow('chmod 600');
   });
 
   it('writeOwnerToken leaves no file if it fails', async () => {

@@ -90,17 +90,20 @@ function describeApi(routes: ReadonlyMap<RouteName, Declaration>): object {
     (paths[path] ??= {})[method.toLowerCase()] = describeRoute(path, declaration);
   }
   const references = new Map<unknown, object>(Object.entries(NAMED).map(([name, { json }]) => [json, { $ref: `#/components/schemas/${name}` }]));
+  const description = 'Routes of a collector, which stores what AI coding agents do. Times are in milliseconds since 1970. Routes may change with each release.';
+  const aboutKey = 'The key in the file `owner-token` of the data folder, or a configured token. Without one, programs on the same machine can read names and numbers.';
   const document = {
     openapi: '3.1.0',
-    info: { title: 'aepkit collector', version: VERSION, description: 'Routes of a collector, which stores what AI coding agents do. Times are in milliseconds since 1970. Routes may change with each release.' },
+    info: { title: 'aepkit collector', version: VERSION, description },
     servers: [{ url: '/' }],
     paths,
     components: {
-      securitySchemes: { key: { type: 'http', scheme: 'bearer', description: 'The key in the file `owner-token` of the data folder, or a configured token. Without one, programs on the same machine can read names and numbers.' } },
+      securitySchemes: { key: { type: 'http', scheme: 'bearer', description: aboutKey } },
       // Copies, so that a name is not replaced by a reference to itself.
       schemas: Object.fromEntries(Object.entries(NAMED).map(([name, { json }]) => [name, { ...json }])),
     },
   };
+  // Replaces each named schema, at any depth, with its reference.
   return JSON.parse(JSON.stringify(document, (_name, value: unknown) => references.get(value) ?? value)) as object;
 }
 

@@ -11,8 +11,9 @@ import { viewSession } from './views.js';
 
 /** Shortest time between two updates of one client, in milliseconds. */
 const UPDATE_MS = 250;
-/** A comment that shows clients and proxies that the stream is alive, in milliseconds. */
+/** Silence after which a comment shows clients and proxies that the stream is alive, in milliseconds. */
 const HEARTBEAT_MS = 15_000;
+/** Sessions in one update. The next update has the rest. */
 const MAX_SESSIONS = 500;
 const MAX_CLIENTS = 100;
 const HEADERS = { 'content-type': 'text/event-stream', 'cache-control': 'no-store', 'x-accel-buffering': 'no' };

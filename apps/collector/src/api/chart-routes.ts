@@ -41,7 +41,7 @@ const SERIES = {
 /** Adds `GET /api/series`, for charts. */
 export function seriesRoute(api: AddRoute, history: HistoryReader): void {
   api('GET /api/series', SERIES, async ({ measure, percentile, by, step, limit, ...query }, reader) => {
-    const { period, calendar } = periodOf(query, reader);
+    const { period, calendar } = await periodOf(history, query, reader);
     const times = step === undefined ? calendar.daysOf(period.since, period.until).map(({ since }) => since) : stepsOf(period, step);
     const sessions = new Map<number, SessionSummary | undefined>();
     const groups = new Map<string | null, { total: number; readonly steps: number[][] }>();
@@ -81,6 +81,7 @@ function valueOf(values: readonly number[], percentile: keyof typeof PERCENTILES
 }
 
 async function* samplesOf(history: HistoryReader, measure: (typeof MEASURES)[number], period: PeriodQuery): AsyncGenerator<Sample> {
+  // One more than the maximum, so that the caller notices that there are too many.
   const query = { ...period, limit: MAX_SAMPLES + 1 };
   if (measure === 'waitedMs') {
     const waits = await history.rows('requests', { ...query, columns: ['session', 'tool', 'askedAt', 'settledAt', 'expiresAt'] });
@@ -104,6 +105,7 @@ export function hourRoute(api: AddRoute, history: HistoryReader): void {
     const from = Date.now() - HOUR_MS;
     const minutes: Record<number, [minute: number, calls: number, failed: number][]> = {};
     for (const { session, startedAt, outcome } of await history.rows('calls', { since: from, order: 'descending', limit: MAX_CALLS, columns: ['session', 'startedAt', 'outcome'] })) {
+      // A call whose time is in the future counts for the last minute.
       const minute = Math.min(59, Math.floor((startedAt - from) / MINUTE_MS));
       const list = (minutes[session] ??= []);
       let bucket = list[0];

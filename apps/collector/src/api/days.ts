@@ -9,7 +9,7 @@ export interface Day {
   readonly until: number;
 }
 
-/** Days are longer or shorter than 24 hours when clocks change. None is this long. */
+/** Days are longer or shorter than 24 hours when clocks change. One has 48 if a country crosses the date line. None is this long. */
 const LONGEST_DAY_S = 49 * 3600;
 const MAX_DAYS = 400;
 const DAY_MS = 86_400_000;
@@ -53,6 +53,7 @@ export class Calendar {
   startOfDay(time: number, daysBefore = 0): number {
     const [year = 0, month = 1, day = 1] = this.dateOf(time).split('-').map(Number);
     const wanted = new Date(Date.UTC(year, month - 1, day - daysBefore)).toISOString().slice(0, 10);
+    // Starts before that day in every time zone, and walks forward.
     let start = Date.parse(`${wanted}T00:00:00Z`) - LONGEST_DAY_S * 1000;
     while (this.dateOf(start) < wanted) start = this.nextDay(start);
     return start;

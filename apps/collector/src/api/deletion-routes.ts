@@ -36,6 +36,7 @@ const INTERVAL_MS = 3_600_000;
 
 /** Deletes old sessions once an hour, and adds `POST /api/prune`, which does it now. Pinned sessions stay, and those that the uplink has not sent. */
 export function retention({ api, history, settings, centre, log }: CollectorContext): Lifecycle | undefined {
+  // These two settings change only with a restart. 0 means no limit.
   const { 'keep-days': days, 'keep-mb': megabytes } = settings.current();
   const prune = async (): Promise<Deleted> => {
     const deleted = await history.prune({
@@ -51,16 +52,8 @@ export function retention({ api, history, settings, centre, log }: CollectorCont
     return await prune();
   });
   if (days === 0 && megabytes === 0) return undefined;
-  const run = (): void => {
-    prune().catch((error: unknown) => {
-      log.warn({ err: error }, 'old sessions cannot be deleted');
-    });
-  };
+  const run = (): void => void prune().catch((error: unknown) => log.warn({ err: error }, 'old sessions cannot be deleted'));
   run();
   const timer = setInterval(run, INTERVAL_MS).unref();
-  return {
-    close: () => {
-      clearInterval(timer);
-    },
-  };
+  return { close: () => clearInterval(timer) };
 }

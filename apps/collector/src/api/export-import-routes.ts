@@ -30,6 +30,7 @@ export function exportRoute(api: AddRoute, history: History): void {
   const summary = 'everything stored as NDJSON, in the order of the log, page by page. `aep-through` and `aep-next` are `through` and `after` of the next page';
   const contentType = 'application/x-ndjson';
   api('GET /api/export', { summary, scope: 'observe', parameters: PARAMETERS, answer: string, contentType }, async ({ filter, through: given = Infinity, ...query }, reader) => {
+    // In a shared database, this waits for the Events that other collectors have acknowledged.
     await history.sync?.();
     const through = Math.min(given, history.offset());
     const { lines, next } = await exportPage(history.events(query), through, (stored) => (filter?.matches(stored.event) === false ? undefined : eventFor(reader, stored).json));
@@ -62,7 +63,8 @@ export async function exportPage(events: AsyncIterable<StoredEvent>, through: nu
 
 /**
  * Adds `POST /api/import/events` for Events from another log, and `GET /api/uplinks/{id}`. Commands among the Events are stored and shown, but not sent
- * to agents. They need the scope `control`. Otherwise a sender could forge who has given a command to an agent.
+ * to agents. A token needs the scope `control` for them. Otherwise it could forge who has given a command to an agent.
+ * Callers without a token are not checked. They get here only from this machine, and only while no tokens are configured.
  */
 export function importRoutes({ app, api, http, history, id: ownId }: CollectorContext): undefined {
   // The HTTP binding reads the body, and knows nothing about uplinks. This carries their header to `ingest`, and the number of duplicates to the response.

@@ -32,7 +32,8 @@ export function findRoutes(api: AddRoute, history: HistoryReader): void {
     return { now: Date.now(), looked, hits: visibleTo(reader, hits.map(viewHit)), sessions, next };
   });
 
-  const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. It stops after 2,000: continue with `next` as `before`, and add up';
+  const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. '
+    + 'It stops after 2,000: continue with `next` as `before`, and add up';
   const step = withDefault(whole('width of a bar in `by.time`, in milliseconds', 1), 600_000);
   const top = whole('most keys in each group but `time`: those with the largest numbers', 1);
   api('GET /api/find/counts', { summary: counting, scope: 'observe', parameters: { ...CONDITIONS, step, top }, answer: HIT_COUNTS }, async ({ step, top, ...conditions }, reader) => {
@@ -123,7 +124,7 @@ export async function sessionsWith(
   const found: SessionSummary[] = [];
   for (const summary of sessions) {
     const { key, firstTime, lastTime } = summary;
-    // Keys descend, so the list after `key + 1` begins with this session.
+    // A cursor excludes its own key, and keys descend. So a search that stops inside this session continues at `key + 1`.
     const before = cursor?.key === key + 1 ? cursor.search : undefined;
     const { hits, next } = await search(history, { ...query, before, session: key, since: firstTime, until: lastTime + 1, limit: 1 });
     if (hits.length > 0) found.push(summary);

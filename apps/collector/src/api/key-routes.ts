@@ -35,12 +35,15 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
     return key && callerOf(key, access);
   });
 
-  api('GET /api/keys', { summary: 'browsers that were let in', scope: 'owner', answer: BROWSERS }, () => ({ keys: keys.list().map(({ id, name, origin, token, createdAt, usedAt }) => ({ id, name, origin, token, createdAt, usedAt })) }));
+  // `token` is the id of a token, not its secret.
+  const browsers = () => ({ keys: keys.list().map(({ id, name, origin, token, createdAt, usedAt }) => ({ id, name, origin, token, createdAt, usedAt })) });
+  api('GET /api/keys', { summary: 'browsers that were let in', scope: 'owner', answer: BROWSERS }, browsers);
 
   const codesSummary = '`path` of the page with a code that lets one browser in. Needs the key of the owner, or a token';
   api('POST /api/keys/codes', { summary: codesSummary, scope: 'observe', answer: object({ path: string, expiresAt: number, publicUrl: stringOrNull }) }, (_parameters, caller) => {
     // A page could otherwise make keys that outlast its own.
     if (!caller.authenticated || caller.name.startsWith(BROWSER)) throw new RouteError(403, 'key-needed', 'only the owner, or a caller with a token, can let browsers in');
+    // Null stands for the owner. Away from this machine, the key of the owner has neither the scope `owner` nor a `tokenId`.
     const token = caller.scopes.has('owner') ? null : caller.tokenId;
     if (token === undefined) throw new RouteError(403, 'key-needed', 'at this address a browser needs a token. Create one with: aep token create');
     const { code, expiresAt } = keys.createCode(token);
@@ -48,7 +51,8 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
     return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt, publicUrl: publicUrls[0] ?? null };
   });
 
-  const trade = { summary: 'lets a browser in that has a code from `/api/keys/codes`. Its public key is for ECDSA on P-256, as SPKI in base64', scope: 'open', body: object({ code: string, publicKey: string, name: string }), answer: object({ id: string }), status: 201 } as const;
+  const tradeSummary = 'lets a browser in that has a code from `/api/keys/codes`. Its public key is for ECDSA on P-256, as SPKI in base64';
+  const trade = { summary: tradeSummary, scope: 'open', body: object({ code: string, publicKey: string, name: string }), answer: object({ id: string }), status: 201 } as const;
   api('POST /api/keys', trade, async ({ body }, _caller, c) => {
     const origin = originOf(c);
     const { code, publicKey, name } = readStrings(body, 'code', 'publicKey', 'name');
@@ -59,7 +63,8 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
 
   api('POST /api/keys/nonces', { summary: 'a `nonce` that a browser signs to get a token', scope: 'open', answer: object({ nonce: string }) }, () => ({ nonce: keys.createNonce() }));
 
-  const signIn = { summary: 'a token for a browser that signed its `id`, the `nonce` and its origin, one per line', scope: 'open', parameters: { id: ID }, body: object({ nonce: string, signature: string }), answer: object({ token: string }) } as const;
+  const signInSummary = 'a token for a browser that signed its `id`, the `nonce` and its origin, one per line';
+  const signIn = { summary: signInSummary, scope: 'open', parameters: { id: ID }, body: object({ nonce: string, signature: string }), answer: object({ token: string }) } as const;
   api('POST /api/keys/{id}/tokens', signIn, async ({ id, body }, _caller, c) => {
     const origin = originOf(c);
     const { nonce, signature } = readStrings(body, 'nonce', 'signature');
@@ -81,6 +86,7 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
       origins.add(new URL(localUrl(url)).origin);
       isStarted = true;
     },
+    // A service worker of another program runs at our origin, so it could use the key of its browser.
     async foreignWorker() {
       const removed = await keys.remove();
       if (removed > 0) log.warn({ browsers: removed }, 'another program has used the address of the page while this collector was not running, so browsers need a new address: aep console');

@@ -9,8 +9,9 @@ import { sessionKey } from './parameters.js';
 import { lengthOfWait } from './trend-routes.js';
 
 const MAX_NAME_CHARS = 100;
+/** Only this many of the latest turns and questions are counted. */
 const MAX_ROWS = 5000;
-/** A turn that ended since a person looked began at most this long before. */
+/** Turns are looked up by their start. A turn that began more than this before the last look is not counted. */
 const LONGEST_TURN_MS = 86_400_000;
 
 /** Adds `GET /api/seen`. */
@@ -43,10 +44,11 @@ export function marksRoutes(api: AddRoute, history: History): void {
   api('PUT /api/sessions/{key}/marks', change, async ({ key, body: { name, pinned, seenAt } }) => {
     const [session] = await history.sessions({ key });
     if (session === undefined) throw new RouteError(404, 'unknown-session', 'there is no such session');
-    if (name !== undefined && name !== null && (typeof name !== 'string' || name.trim() === '' || name.length > MAX_NAME_CHARS)) throw invalid(`name must have 1 to ${MAX_NAME_CHARS} characters, or be null`);
+    const isName = typeof name === 'string' && name.trim() !== '' && name.length <= MAX_NAME_CHARS;
+    if (name !== undefined && name !== null && !isName) throw invalid(`name must have 1 to ${MAX_NAME_CHARS} characters, or be null`);
     if (pinned !== undefined && typeof pinned !== 'boolean') throw invalid('pinned must be true or false');
     if (seenAt !== undefined && (typeof seenAt !== 'number' || Math.abs(seenAt) > Number.MAX_SAFE_INTEGER)) throw invalid('seenAt must be milliseconds since 1970');
-    const marks = defined({ name: name?.trim() ?? name, pinned, seenAt: seenAt && Math.floor(seenAt) });
+    const marks = defined({ name: isName ? name.trim() : name, pinned, seenAt: seenAt && Math.floor(seenAt) });
     await history.mark(key, marks);
     return { ...session.marks, ...marks };
   });

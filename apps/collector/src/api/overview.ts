@@ -4,7 +4,7 @@ import type { HistoryReader, StoredRow } from '@aepkit/history';
 
 import { Slices } from '../slices.js';
 
-/** Number of bars across the width of an overview. */
+/** Number of bars across the width of an overview. The page stretches them to fit, so the exact number does not matter. */
 const BARS = 345;
 /** A time in which the agent did nothing takes at most this part of the time in which it worked. */
 const GAP_PART = 0.08;
@@ -34,9 +34,10 @@ export async function overviewOfSession(history: HistoryReader, session: number,
   return { axis, bars: BARS, calls: [...bars].map(([bar, sums]) => [bar, ...sums]), waits };
 }
 
+type DrawnTable = 'turns' | 'calls' | 'requests';
 type Span = readonly [from: number, to: number];
 
-/** Returns the points of an axis on which times between turns, and those of waiting for a person, are short. */
+/** Returns the points of an axis on which times between turns, and those of waiting for a person, are short. `x` goes from 0 to 1. */
 export function axisOf(turns: readonly Span[], waits: readonly Span[]): readonly (readonly [time: number, x: number])[] {
   const spans: [number, number][] = [];
   const byStart = waits.toSorted(([a], [b]) => a - b);
@@ -79,7 +80,7 @@ function placeIn(axis: Timeline['axis'], segment: number, time: number): number 
 }
 
 /** Returns some columns of all rows that a session has in a table. */
-async function readAll<Table extends 'turns' | 'calls' | 'requests', Column extends keyof StoredRow<Table>>(history: HistoryReader, table: Table, session: number, columns: readonly (Column | 'number')[]): Promise<readonly Pick<StoredRow<Table>, Column | 'number'>[]> {
+async function readAll<Table extends DrawnTable, Column extends keyof StoredRow<Table>>(history: HistoryReader, table: Table, session: number, columns: readonly (Column | 'number')[]) {
   const rows: Pick<StoredRow<Table>, Column | 'number'>[] = [];
   const slices = new Slices();
   for (;;) {

@@ -127,6 +127,7 @@ const MAX_BODY_BYTES = 65_536;
 
 /** Returns the body of a request, which must be a JSON object. Throws RouteError `invalid-body`. */
 export async function jsonBody(c: Context, maxBytes: number = MAX_BODY_BYTES): Promise<Body> {
+  // A body that is too long, or of unknown length, is not read. It gets the same error as invalid JSON.
   const text = Number(c.req.header('content-length') ?? Infinity) > maxBytes ? '' : await c.req.text();
   const value = ignoreErrors((): unknown => JSON.parse(text));
   if (isObject(value)) return value;

@@ -31,6 +31,7 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
   } as const;
   api('GET /api/requests', questions, async ({ state, before, limit }, reader) => {
     const outcomes = state === 'settled' ? SETTLED : ['open'];
+    // `before` is the `next` of the previous page. Open questions are listed oldest first, so for them it is a lower limit.
     const latestFirst = { order: 'descending', until: before } as const;
     const oldestFirst = { order: 'ascending', since: before === undefined ? undefined : before + 1 } as const;
     const page = await history.rows('requests', { outcomes, limit, ...(state === 'settled' ? latestFirst : oldestFirst) });
@@ -122,6 +123,7 @@ async function withQuestion(history: History, row: StoredRow<'requests'>, reader
 async function sendAnswer(request: AepEvent, { hub, principal, name, answer }: GivenAnswer): Promise<CommandOutcome> {
   const sender = createSender({ source: `aep://${name}/console`, agent: name });
   const sink = { ...callbackSink((event) => sender.observe(event)), close: () => sender.close() };
+  // The hub accepts commands only from a connection. This one receives no commands, so `send` returns false.
   const peer: PeerConnection = { id: createId(), principal, role: 'consumer', send: () => false };
   const connection = hub.connect({ sink, principal, peer });
   try {

@@ -18,7 +18,7 @@ const CATCH_UP_MS = 5000;
 
 /** Adds the routes that read and change the history. Each file beside this one serves a subject. */
 export function historyRoutes({ api, history, hub }: CollectorContext): Lifecycle {
-  // In a database that several collectors share, another one may derive the rows, and this one cannot hurry it.
+  // Only a database that several collectors share has `sync`. There, another collector may derive the rows, and this one cannot hurry it.
   const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
   readingRoutes(caughtUp, history);
   requestRoutes(caughtUp, history, hub);
@@ -38,7 +38,7 @@ export function readingRoutes(api: AddRoute, history: HistoryReader): void {
 export function afterCatchingUp(api: AddRoute, history: HistoryReader, maxWaitMs: number): AddRoute {
   return (name, declaration, handle) => api(name, declaration, async (parameters, caller, c) => {
     const caughtUp = history.caughtUp('text' in parameters ? 'search' : 'rows').catch((error: unknown) => {
-      // If the disk is full, people need the list of sessions to delete some.
+      // If the history cannot catch up, the answer has older rows. With a full disk, people need the list of sessions to delete some.
       if (!(error instanceof HistoryError)) throw error;
     });
     if (await within(backgroundTimers, maxWaitMs, caughtUp.then(() => true))) return await handle(parameters, caller, c);

@@ -67,7 +67,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
       ...(conditions as typeof CALL_CONDITIONS),
     };
     api(`GET /api/sessions/{key}/${table}`, { summary, scope: 'observe', parameters, answer: object({ rows: list<object>(row) }) }, async ({ key, turn, outcome, input, ...query }, reader) => {
-      // A turn has its own number in another column than the rows in it.
+      // The table of turns has no column `turn`. So this reads the row after `turn - 1`, and the filter below drops it if it is another turn.
       const ofTurn = table === 'turns' && turn !== undefined ? { after: turn - 1, limit: 1 } : { turn };
       const rows = await history.rows(table, { session: key, ...query, ...ofTurn, inputDigest: input, outcomes: outcome });
       return { rows: visibleTo(reader, rows.filter(({ number }) => table !== 'turns' || number === (turn ?? number))) };
@@ -100,7 +100,8 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
   } as const;
   api('GET /api/sessions/{key}/overview', overview, ({ key }) => overviewOfSession(history, key, Date.now()));
 
-  const event = { summary: 'one Event with its whole text: input, output, question', scope: 'observe', parameters: { key: sessionKey, id: inPath(text('`id` of the Event')) }, answer: anyObject } as const;
+  const eventParameters = { key: sessionKey, id: inPath(text('`id` of the Event')) };
+  const event = { summary: 'one Event with its whole text: input, output, question', scope: 'observe', parameters: eventParameters, answer: anyObject } as const;
   api('GET /api/sessions/{key}/events/{id}', event, async ({ key, id }, reader) => {
     const event = await eventOfSession(history, key, id);
     if (event === undefined) throw new RouteError(404, 'unknown-event', 'the session has no such Event');
@@ -115,6 +116,7 @@ const CALL_DETAILS = {
     key: sessionKey,
     call: inPath(whole('`number` of the call')),
     from: withDefault(whole('place in the output, in UTF-16 code units'), 0),
+    // At least 2, because one character can have two code units.
     count: withDefault(whole('most code units of the output', 2, 1_048_576), 65_536),
   },
   answer: object({

@@ -31,13 +31,15 @@ export function setupRoutes({ api, settings, hookCommand }: CollectorContext): u
   api('PUT /api/setup/settings', choosing, async ({ body }) => {
     const unknown = Object.keys(body).find((key) => !CHOICES.some((choice) => choice === key));
     if (unknown !== undefined) throw new RouteError(400, 'invalid-setting', `set-up changes only ${CHOICES.join(' and ')}`);
+    // `choose` checks the values.
     await settings.choose(body as SettingChanges);
     return { settings: settings.choices() };
   });
 
   const parameters = { agent: inPath(text('name of the agent')) };
+  const previewing = { summary: 'shows how `POST` changes the file', scope: 'owner', parameters, answer: object({ file: string, diff: string }) } as const;
   for (const [action, summary] of [['connect', 'adds hooks to the settings of an agent'], ['disconnect', 'removes the hooks from the settings of an agent']] as const) {
-    api(`GET /api/setup/agents/{agent}/${action}`, { summary: `shows how \`POST\` changes the file`, scope: 'owner', parameters, answer: object({ file: string, diff: string }) }, async ({ agent }) => {
+    api(`GET /api/setup/agents/{agent}/${action}`, previewing, async ({ agent }) => {
       const preview = await change(agent, action, { dryRun: true });
       return { file: preview.file, diff: textDiff(preview) };
     });

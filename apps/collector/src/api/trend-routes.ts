@@ -1,7 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import { type ObjectOf, TOOLS, USAGE_GROUPS, USAGE_REPORT, type UsageSums, WAITS, type Waits } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
-import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/history';
+import type { HistoryReader, TurnUsage, Wait } from '@aepkit/history';
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
 import type { AddRoute } from './api.js';
@@ -46,7 +46,7 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
   } as const;
   api('GET /api/usage', usage, async ({ by, limit, ...query }, reader) => {
     if (by === 'folder') checkKey(reader);
-    const { period, calendar } = periodOf(query, reader);
+    const { period, calendar } = await periodOf(history, query, reader);
     const days = by === 'day' ? calendar.daysOf(period.since, period.until) : [];
     const keyOf = KEYS[by] ?? (({ time }) => days.find(({ until }) => time < until)?.key ?? null);
     // The list of prices is large. Most collectors run for hours before a client asks for costs.
@@ -63,7 +63,7 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
   });
 
   api('GET /api/waits', { summary: 'how long agents waited for people, by day', scope: 'observe', parameters: PERIOD, answer: WAITS }, async (query, reader) => {
-    const { period, calendar } = periodOf(query, reader);
+    const { period, calendar } = await periodOf(history, query, reader);
     const days = calendar.daysOf(period.since, period.until).map((day) => ({ day, waits: [] as Wait[] }));
     const now = Date.now();
     for await (const wait of history.waits(period)) days.find(({ day }) => wait.askedAt < day.until)?.waits.push(wait);
@@ -71,18 +71,22 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
     return { since: period.since, until: period.until, zone: calendar.zone, total: sumWaits(days.flatMap(({ waits }) => waits), now), rows };
   });
 
-  api('GET /api/tools', { summary: 'calls, failures and time by tool', scope: 'observe', parameters: { ...PERIOD, limit: limit(MAX_ROWS, 100) }, answer: TOOLS }, async ({ limit, ...query }, reader) => {
-    const { period } = periodOf(query, reader);
+  const byTool = { summary: 'calls, failures and time by tool', scope: 'observe', parameters: { ...PERIOD, limit: limit(MAX_ROWS, 100) }, answer: TOOLS } as const;
+  api('GET /api/tools', byTool, async ({ limit, ...query }, reader) => {
+    const { period } = await periodOf(history, query, reader);
     const tools = (await history.tools(period)).map(({ tool, calls, failed, ms, medianMs }) => ({ key: tool, calls, failed, toolMs: ms, medianMs }));
     const sum = (name: 'calls' | 'failed' | 'toolMs'): number => tools.reduce((total, tool) => total + tool[name], 0);
     return { since: period.since, until: period.until, total: { calls: sum('calls'), failed: sum('failed'), toolMs: sum('toolMs') }, groups: tools.length, rows: tools.slice(0, limit) };
   });
 }
 
-/** Returns the period of a request. Throws RouteError. */
-export function periodOf({ zone, until = Date.now(), since: given, ...query }: ObjectOf<typeof PERIOD>, reader: Principal): { readonly period: PeriodQuery; readonly calendar: Calendar } {
+/** Returns the period of a request, and the calendar of its time zone. Rejects with RouteError. */
+export async function periodOf(history: HistoryReader, { zone, until = Date.now(), since: given, ...query }: ObjectOf<typeof PERIOD>, reader: Principal) {
   const calendar = new Calendar(zone);
-  const since = given ?? (query.session === undefined ? calendar.startOfDay(until, DEFAULT_DAYS - 1) : 0);
+  const [session] = query.session === undefined ? [] : await history.sessions({ key: query.session });
+  // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
+  const firstTime = session && Math.max(0, Math.min(session.firstTime, until - 1));
+  const since = given ?? (firstTime === undefined ? calendar.startOfDay(until, DEFAULT_DAYS - 1) : calendar.startOfDay(firstTime));
   if (since >= until) throw new RouteError(400, 'invalid-parameter', 'since must be before until');
   // The result would tell in which folders agents work.
   if (query.folder !== undefined) checkKey(reader);
@@ -104,7 +108,7 @@ async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { exampl
   return { ...details, turn: number, startedAt: turn?.startedAt, ...visibleTo(reader, { prompt: turn?.prompt ?? null }) };
 }
 
-/** Returns the length of a wait. An agent that no longer waits for an answer may have been unable to say so. */
+/** Returns the length of a wait. An open one ends at its deadline, because an agent that was killed never reports the end. */
 export function lengthOfWait({ askedAt, settledAt, expiresAt }: Pick<Wait, 'askedAt' | 'settledAt' | 'expiresAt'>, now: number): number {
   return Math.max(0, (settledAt ?? Math.min(now, expiresAt ?? now)) - askedAt);
 }

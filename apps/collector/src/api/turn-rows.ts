@@ -72,7 +72,7 @@ export async function gapsAndQuestions(history: HistoryReader, { key, count, act
   const requests = await history.rows('requests', { session: key, turn, outcomes: SETTLED });
   const rows = requests.map((request): GapOrQuestion => ({ kind: 'request', at: request.askedAt, until: request.settledAt ?? request.askedAt, request }));
   const [epoch, seq] = activity?.last ?? [0, 0];
-  // Most sessions are complete, and have as many Events as positions.
+  // Most sessions have no gap to look for: one epoch, and an Event for each `seq` from 0 to the last.
   if (epoch === 0 && seq < count) return rows;
   const [row] = await history.rows('turns', { session: key, after: turn - 1, limit: 1 });
   const gaps = (await history.gaps(key)).filter(({ since, until }) => until >= (row?.startedAt ?? 0) && since <= (row?.endedAt ?? Infinity));
@@ -85,7 +85,7 @@ const SLOW_MS = 10_000;
 const PAUSE_MS = 300_000;
 /** A fold is one row for at least this many similar calls. */
 const MIN_FOLD = 3;
-/** Commands differ too much to share one row. */
+/** Tools that run shell commands. Their calls differ too much to share one row. */
 const COMMANDS = /bash|shell|exec|command|terminal/i;
 /** Calls before an Event among which its own call is looked for. */
 const TARGET_CALLS = 5000;
@@ -187,7 +187,7 @@ export function indexOfRow(rows: readonly TurnRow[], { event, call, time }: RowT
 /** Returns rows with their calls: one, or the first ones of a fold. `sameAs` is the time of the first call of the turn with the same input. */
 export async function withCalls(history: HistoryReader, session: number, rows: readonly TurnRow[], { firsts }: TurnOutline): Promise<TurnRow[]> {
   const numbersOf = (row: TurnRow): number[] => ('number' in row ? Array.from({ length: row.kind === 'fold' ? MIN_FOLD : 1 }, (_, index) => row.number + index) : []);
-  // Numbers that follow each other need one query.
+  // Numbers that follow each other need one query. In a sorted list, they have the same `number - index`.
   const stretches = Map.groupBy(new Set(rows.flatMap(numbersOf).sort((a, b) => a - b)), (number, index) => number - index);
   const found = await Promise.all([...stretches.values()].map((numbers) => history.rows('calls', { session, after: Math.min(...numbers) - 1, limit: numbers.length })));
   const calls = new Map(found.flat().map((call) => [call.number, call]));

@@ -24,7 +24,7 @@ interface Cost {
  * @param usages by session and turn, as from `History.usage`
  * @param withModels whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows
  */
-export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageGroup['key'], prices: EstimateCost, { withModels }: { withModels: boolean }): Promise<{ total: UsageSums; rows: UsageGroup[] }> {
+export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageGroup['key'], prices: EstimateCost, { withModels }: { withModels: boolean }) {
   const total = new UsageAdder();
   const rows = new Map<UsageGroup['key'], UsageGroup>();
   for await (const usage of usages) {
@@ -54,7 +54,7 @@ export function byCost(a: UsageSums, b: UsageSums): number {
   return (b.cost.usd ?? 0) - (a.cost.usd ?? 0) || tokensOf(b) - tokensOf(a) || b.turns - a.turns;
 }
 
-/** Adds up usage, and counts each turn once. */
+/** Adds up usage, and counts each turn once. Usages must come sorted by session and turn. */
 export class UsageAdder {
   readonly sums: UsageSums = {
     inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0,
@@ -84,6 +84,7 @@ export class UsageAdder {
   }
 }
 
+/** `inputTokens` includes the tokens of the cache. */
 function tokensOf({ inputTokens, outputTokens }: Readonly<Tokens>): number {
   return inputTokens + outputTokens;
 }

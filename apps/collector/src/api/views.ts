@@ -10,7 +10,7 @@ import { gate } from '@aepkit/taxonomy';
 /** Members of rows and sessions that can hold what people and agents wrote. */
 const TEXTS = new Set(['prompt', 'answer', 'error', 'text', 'folder', 'branch', 'label']);
 
-/** Returns whether a caller may read content. Other users of this machine can reach the collector as well, and get names, times and numbers only. */
+/** Returns whether a caller may read content. Only callers without a token have a `ceiling`, since they may be other users of this machine. */
 export function mayReadTexts({ ceiling = 'full' }: Principal): boolean {
   return ceiling === 'full';
 }
@@ -25,7 +25,7 @@ export function eventFor({ ceiling = 'full' }: Principal, event: WireEvent): Wir
   return gate(event, ceiling);
 }
 
-/** Returns a value as a caller may see it. */
+/** Returns a value as a caller may see it. Without the right to content, the strings named in {@link TEXTS} become null at any depth. */
 export function visibleTo<T>(reader: Principal, value: T): T {
   if (mayReadTexts(reader)) return value;
   return JSON.parse(JSON.stringify(value, (name, member: unknown) => (TEXTS.has(name) && typeof member === 'string' ? null : member))) as T;
@@ -34,7 +34,7 @@ export function visibleTo<T>(reader: Principal, value: T): T {
 /** Outcomes of questions that no longer wait. */
 export const SETTLED: readonly string[] = ['answered', 'dismissed', 'auto', 'expired'];
 
-/** Returns a session for the API. Undefined until its first Events were read. */
+/** Returns a session for the API. Undefined until the history has derived its state, which it does after the commit. */
 export function viewSession({ key, activity, marks: { name, pinned, seenAt } }: SessionSummary, now: number, reader: Principal): Session | undefined {
   return activity && { key, pinned, seenAt, ...overviewOf(visibleTo(reader, { ...activity, label: name ?? activity.label }), now, seenAt) };
 }

@@ -23,7 +23,7 @@ export interface ApprovalsParts {
   readonly hookIngest: Pick<HookIngest, 'take' | 'add'>;
   /** Longest wait of each agent in milliseconds. Prompts of an agent that is missing here never wait. */
   readonly times: ReadonlyMap<string, number>;
-  /** Identity of this collector, for the roster. */
+  /** Identity of this collector, for the list of programs that accept commands. */
   readonly instance: string;
   readonly log: EndpointLog;
 }
@@ -112,6 +112,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     /** Changes that have to be undone if the commit fails. */
     const made: { isNew?: true; answer?: Answer } = {};
     try {
+      // `add` runs this function after earlier calls of the session, and resolves when its Events are stored.
       await hookIngest.add(
         { agent, session },
         (adapter) => {
@@ -176,6 +177,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     /** Returns until when a prompt of an agent may wait, in milliseconds since 1970; undefined if it may not, or there is no room. */
     deadline(agent: string, waitMs: number): number | undefined {
       const limit = times.get(agent);
+      // `waitMs` is NaN if the hook command did not offer to wait.
       return isClosed || limit === undefined || !(waitMs >= 1) || open.size + beingStored >= MAX_PENDING_APPROVALS ? undefined : Date.now() + Math.min(limit, waitMs);
     },
 
@@ -227,7 +229,7 @@ export function isAnswerable({ event: { type, data } }: WireEvent): boolean {
   return type === 'attention.requested' && (data === undefined || (Array.isArray(data.respond_via) && data.respond_via.includes('control')));
 }
 
-/** The agent asks in its terminal now, so there is a new request, which says so. */
+/** The agent asks in its terminal now, so there is a new request. Its `oob` (out of band) says that aepkit cannot answer it. */
 function askInTerminal(adapter: HookAdapter, { id, session = '', subject, run, cause, data }: AepEvent): readonly WireEvent[] {
   const { expires_at: _, ...question } = data ?? {};
   return [

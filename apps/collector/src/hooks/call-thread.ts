@@ -13,9 +13,11 @@ async function read({ agent, bytes, options, settings }: LargeCall): Promise<Thr
   try {
     const { adapter } = await loadAgent(agent);
     const payload = parsePayload(bytes);
+    // A record has no host, so any name works here.
     const record = adapter.create({ host: 'localhost', ...captureOptions(settings) }).read(payload, options);
     return { record, transcript: own(payload, 'transcript_path') };
   } catch (error) {
+    // This ends the thread. `LargeCalls` rejects the call, and starts a new thread for the next one.
     if (!(error instanceof AdapterError)) throw error;
     const { code, path, message } = error;
     // The message starts with `path: `, and the main thread adds that again.

@@ -17,9 +17,9 @@ export type CaptureSettings = Pick<CollectorValues, 'capture-category' | (keyof 
 export function captureOptions(settings: CaptureSettings): Required<Pick<AdapterOptions, 'ceiling' | 'ceilings' | 'redactor'>> {
   const { capture, 'redact-file': file } = settings;
   const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
-  const names = [...settings['redact-env'].map((name) => process.env[name] ?? ''), ...inFile].filter((value) => value !== '');
+  const secrets = [...settings['redact-env'].map((name) => process.env[name] ?? ''), ...inFile].filter((value) => value !== '');
   const homes = [homedir(), ...settings['redact-home']];
-  const redactor = createRedactor({ names, homes, pii: settings['redact-pii'], tokenPrefixes: settings['redact-prefix'] });
+  const redactor = createRedactor({ names: secrets, homes, pii: settings['redact-pii'], tokenPrefixes: settings['redact-prefix'] });
   // By default the folder of a session is readable. Without it, people see an id that says nothing.
   const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};
   for (const item of settings['capture-category']) {

@@ -22,7 +22,7 @@ export async function writeCommandSettings(folder: string, settings: CommandSett
   await replaceFile(join(folder, FILE), JSON.stringify(settings));
 }
 
-/** Returns the settings in a hook folder. If there are none, hooks store names and numbers, and do not start the collector. */
+/** Returns the settings in a hook folder. If they are missing or damaged, hooks store names and numbers, and do not start the collector. */
 export function readCommandSettings(folder: string): CommandSettings {
   try {
     return JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings;

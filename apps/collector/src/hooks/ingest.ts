@@ -4,7 +4,7 @@ import { BoundedMap, ownString } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';
 
-/** Calls that are remembered although the log does not know them, since they gave no Event. */
+/** Number of recent calls whose keys are remembered. The log cannot show the duplicate of a call that gave no Event. */
 const MAX_KNOWN_CALLS = 10_000;
 /** Sessions that belong to a connection. The oldest are forgotten. */
 const MAX_CLAIMED_SESSIONS = 10_000;
@@ -115,6 +115,7 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
       // A call that said nothing new left no trace in the log. If a later call was stored, so was this one, and by now it could look like
       // news: the request that made it silent may be closed. Of two copies in one batch, the first one counts.
       else if (!(hasLaterStored && mayBeSilent(record))) {
+        // `set` alone would leave the entry at the place of the later copy.
         fresh.delete(record.key ?? call);
         fresh.set(record.key ?? call, call);
       }

@@ -12,7 +12,7 @@ export const LARGE_CALL_BYTES = 131_072;
 /** A hook call at its capture level. */
 export interface ReadCall {
   readonly record: HookRecord;
-  /** File in which the agent writes the session down, as the call says. */
+  /** File in which the agent writes the session down, as the call says. It is not checked yet. */
   readonly transcript: unknown;
 }
 
@@ -27,7 +27,7 @@ export interface LargeCall {
 /** Answer of the thread: the call, or the parts of an `AdapterError`. */
 export type ThreadAnswer = ReadCall | { readonly code: AdapterErrorCode; readonly path: string; readonly message: string };
 
-// Sources run only in tests of this package, where a thread cannot load TypeScript.
+// Tests run this file as TypeScript, which a thread cannot load. They use the built file.
 const THREAD = new URL(import.meta.url.endsWith('.ts') ? '../../dist/hooks/call-thread.js' : './call-thread.js', import.meta.url);
 
 /** Reads large calls in a thread, so that the others do not wait for them. The thread starts with the first call. */

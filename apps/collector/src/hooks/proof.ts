@@ -35,7 +35,7 @@ export function createProofNonce(): string {
  * every request, strangers could try to guess its tokens offline.
  */
 export function hookProof({ secret, host, nonce }: HookProofOptions): HookProof {
-  // The form in which collectors store tokens.
+  // A collector has only the hash of a token, and a hook command has the token. So both use the hash as the key.
   const key = secret.startsWith('sha256:') ? secret : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
   const prove = (side: 'hook' | 'collector'): string => createHmac('sha256', key).update(`${side} ${nonce} ${host}`).digest('hex');
   return { ask: `${nonce} ${prove('hook')}`, answer: prove('collector') };
@@ -49,5 +49,6 @@ export function isSameProof(a: string, b: string): boolean {
 
 /** Returns the file in which this user's collector keeps its key while it runs: one for each port. Other users cannot read it. */
 export function hookKeyFile({ port, protocol }: URL, environment?: UserEnvironment): string {
+  // A URL with the default port has an empty `port`. Its file is named `http` or `https`.
   return join(dataFolder(environment), 'hook-keys', port === '' ? protocol.slice(0, -1) : port);
 }

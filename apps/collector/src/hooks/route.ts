@@ -50,7 +50,9 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
   const takePayload: TakeBody = async (c, adapter, bytes, principal) => {
     const isLarge = bytes.length > LARGE_CALL_BYTES;
     const payload = isLarge ? undefined : decoded(() => parsePayload(bytes));
+    // Calls that wait on disk are older, so they are stored first.
     await spools.flush();
+    // A large call is not parsed yet, so it may be a question.
     const mayWait = isLarge || adapter.question(payload) !== undefined;
     const deadline = mayWait ? approvals.deadline(adapter.agent, Number(c.req.header(WAIT_HEADER))) : undefined;
     const level = c.req.header('aep-capture');
@@ -92,7 +94,7 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
       throw new RouteError(415, 'unsupported-media-type', `the body is a hook payload in application/json, or records in ${RECORDS_TYPE}`, { connection: 'close' });
     }
     const takeBody = type === RECORDS_TYPE ? takeRecords : takePayload;
-    /** Undefined until the whole body was read. */
+    /** Undefined until the whole body was read. That tells errors of reading from errors of storing. */
     let storing: ReturnType<TakeBody> | undefined;
     // This releases the memory of the body before the request waits for an answer.
     const taken = await bodies.take(c, (bytes) => (storing = takeBody(c, adapter, bytes, principal))).catch((error: unknown) => {

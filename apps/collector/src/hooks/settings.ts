@@ -28,7 +28,7 @@ export function captureVariables(values: Pick<CollectorValues, (typeof CAPTURE_K
 
 /**
  * Returns how long questions of each agent may wait, in milliseconds. Agents that may not are missing. An item of the setting is a number of
- * seconds for every agent, or `agent=seconds`. Throws EndpointError `config-unreadable`.
+ * seconds for every agent, or `agent=seconds`. A later item beats an earlier one. Throws EndpointError `config-unreadable`.
  */
 export function approvalTimes(items: readonly string[], agents: readonly string[]): ReadonlyMap<string, number> {
   const times = new Map<string, number>(agents.map((agent) => [agent, MAX_WAIT_S * 1000]));

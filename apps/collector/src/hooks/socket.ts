@@ -30,7 +30,7 @@ export function hookFolders(data: string, url: string): readonly string[] {
 
 /**
  * Listens on the socket of a hook folder for `POST /hooks/{agent}`, and for nothing else. A socket that is there is replaced: this collector holds the
- * lock of the data folder, so the one that left it is gone.
+ * lock of the data folder, or the default port for the default folder. So the one that left it is gone.
  *
  * Returns a function that stops taking new calls, and settles when those that have begun are answered.
  * Returns undefined on Windows, and if the system does not allow it. Then hook commands use the port, or put their calls into the spool.

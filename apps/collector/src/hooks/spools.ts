@@ -12,7 +12,7 @@ import type { HookIngest } from './ingest.js';
 
 /** How often the collector looks into a spool, in milliseconds. */
 const POLL_MS = 1000;
-/** How often a direct call looks whether another process has emptied a spool, and how long it waits in between. */
+/** Attempts to empty a spool that another process is reading, and the milliseconds between them. After that, a new call no longer waits. */
 const MAX_TRIES = 50;
 const TRY_MS = 20;
 
@@ -69,7 +69,7 @@ export class HookSpools {
     return counts;
   }
 
-  /** Settles after the delivery that runs. */
+  /** Settles after the delivery that runs. Calls that still wait stay on disk for the next start. */
   close(): Promise<void> {
     this.#closing.abort();
     return this.flush();

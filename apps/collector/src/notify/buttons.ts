@@ -11,7 +11,7 @@ const MAX_BUTTONS = 1000;
 /** A connection to ntfy is replaced after this time: one that broke during sleep never ends. */
 const CONNECTION_MS = 60_000;
 const RECONNECT_MS = 5000;
-/** Body of a button, as it arrives in the topic for answers. */
+/** Body of a button, as it arrives in the topic for answers. 43 characters are 32 bytes in base64url. */
 const TOKEN = /\{"token":"([\w-]{43})"\}/g;
 /** End of a chunk that is searched again with the next one. It is longer than the body of a button. */
 const OVERLAP_CHARS = 100;
@@ -55,6 +55,7 @@ export class Buttons {
     this.#isListening = true;
     let hasFailed = false;
     while (Date.now() < this.#lastExpiresAt && !this.#signal.aborted) {
+      // The pause runs during the connection, so it delays only the attempt after a quick failure.
       const pause = delay(backgroundTimers, RECONNECT_MS, this.#signal);
       const timeout = AbortSignal.timeout(CONNECTION_MS);
       const isRead = await this.#read(url, AbortSignal.any([this.#signal, timeout])).catch(() => timeout.aborted || this.#signal.aborted);

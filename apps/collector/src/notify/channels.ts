@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 
 import type { CollectorValues } from '@aepkit/config';
+import { CodedError } from '@aepkit/envelope/internal';
 import { errorCode } from '@aepkit/spool/files';
 
 import type { Message } from './message.js';
@@ -14,15 +15,15 @@ export interface Channel {
   send(message: Message, signal: AbortSignal): Promise<void>;
 }
 
-/** A notification was not delivered. The message has no secret, so it can be logged. */
-export class SendError extends Error {
-  /** Whether another attempt may work. */
-  readonly isTemporary: boolean;
-
-  constructor(message: string, { isTemporary = false } = {}) {
-    super(message);
-    this.isTemporary = isTemporary;
-  }
+/**
+ * A notification was not delivered. The message has no secret, so it can be logged.
+ *
+ * - `unavailable`: the server does not answer, or is busy. Another attempt may work.
+ * - `rejected`: the server does not accept the request.
+ * - `program-failed`: the program is missing, has failed, or did not end.
+ */
+export class SendError extends CodedError<'unavailable' | 'rejected' | 'program-failed'> {
+  override readonly name = 'SendError';
 }
 
 const TIMEOUT_MS = 10_000;
@@ -84,11 +85,11 @@ async function post(url: string, { headers, body, signal }: { headers: Record<st
   const init = { method: 'POST', headers: { 'content-type': 'application/json', ...headers }, body, redirect: 'manual', signal: AbortSignal.any([signal, timeout]) } as const;
   const response = await fetch(url, init).catch((error: unknown) => {
     const cause = timeout.aborted ? `no answer in ${TIMEOUT_MS / 1000} s` : (errorCode((error as Error).cause) ?? 'no connection');
-    throw new SendError(`cannot reach ${host}: ${cause}. Check the address and your network`, { isTemporary: true });
+    throw new SendError('unavailable', `cannot reach ${host}: ${cause}. Check the address and your network`);
   });
   await response.body?.cancel().catch(() => undefined);
-  const isTemporary = response.status === 429 || response.status >= 500;
-  if (!response.ok) throw new SendError(`${host} answered ${response.status}. ${isTemporary ? 'Try again later' : remedy}`, { isTemporary });
+  if (response.status === 429 || response.status >= 500) throw new SendError('unavailable', `${host} answered ${response.status}. Try again later`);
+  if (!response.ok) throw new SendError('rejected', `${host} answered ${response.status}. ${remedy}`);
 }
 
 const DESKTOP_REMEDY = 'Start aepkit on your desktop, not over SSH. Linux needs the package libnotify-bin or libnotify';
@@ -128,7 +129,7 @@ function run([program = '', ...args]: readonly string[], message: Message, signa
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { env, signal, killSignal: 'SIGKILL', stdio: ['pipe', 'ignore', 'ignore'], windowsHide: true });
     const timer = setTimeout(() => child.kill('SIGKILL'), TIMEOUT_MS).unref();
-    const fail = (problem: string): void => reject(new SendError(`${program} ${problem}. ${remedy}`));
+    const fail = (problem: string): void => reject(new SendError('program-failed', `${program} ${problem}. ${remedy}`));
     child.on('error', (error) => fail(errorCode(error) === 'ENOENT' ? 'was not found' : `cannot run: ${errorCode(error)}`));
     child.on('close', (code) => {
       clearTimeout(timer);

@@ -34,11 +34,12 @@ export function note(reason: Message['reason'], title: string, text: string): Me
 }
 
 /** Returns the message for an occasion, and the ids of the options that its buttons may choose. */
-export async function compose(history: Pick<History, 'event'>, occasion: Occasion, values: { readonly 'notify-text': boolean }): Promise<{ readonly message: Message; readonly options: readonly string[] }> {
+export async function compose(history: Pick<History, 'event'>, occasion: Occasion, values: { readonly 'notify-text': boolean }) {
   const { reason, activity, name } = occasion;
   const agent = (await AGENTS.get(activity.agent)?.())?.hookSettings.title ?? shortName(activity.agent);
   const session = shortName(name ?? overviewOf(activity, Date.now()).name);
   const { titleEnd, action, content, options } = await detailsOf(history, occasion);
+  // One character more than is shown, to notice a cut.
   const whole = values['notify-text'] ? visibleText(content.slice(0, MAX_CHARS + 1)) : '';
   const shown = whole.slice(0, MAX_CHARS).split('\n', MAX_LINES).join('\n');
   const isCut = shown !== whole;
@@ -46,7 +47,7 @@ export async function compose(history: Pick<History, 'event'>, occasion: Occasio
   const text = [summary, shown, isCut ? '… The page shows the rest.' : ''].filter((line) => line !== '').join('\n').toWellFormed();
   return {
     message: { ...note(reason, `${session}${titleEnd}`, summary), text, agent: activity.agent, session: activity.session },
-    // The beginning of a command can look harmless.
+    // The beginning of a command can look harmless, so a message that is cut gets no Allow button.
     options: isCut ? options.filter((option) => option === 'deny') : options,
   };
 }

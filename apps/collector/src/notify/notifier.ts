@@ -43,6 +43,7 @@ export function notifications({ api, history, hub, settings, log }: CollectorCon
 
 const MINUTE_MS = 60_000;
 const MAX_PER_MINUTE = 20;
+/** Notifications that can wait at a time. Further ones are dropped. */
 const MAX_PENDING = 1000;
 /** Waits before the attempts to deliver a message, in milliseconds. */
 const ATTEMPTS_MS = [0, 5000, 60_000];
@@ -111,6 +112,7 @@ class Notifier {
   async #waitUntilDue(occasion: Occasion): Promise<boolean> {
     for (let waitMs = this.#values['notify-delay-ms']; await this.#isStillNeededAfter(waitMs, occasion); waitMs = MINUTE_MS) {
       const now = new Date();
+      // `abs`, because the clock can be set back.
       this.#sentAt = this.#sentAt.filter((time) => Math.abs(now.getTime() - time) < MINUTE_MS);
       if (this.#sentAt.length < MAX_PER_MINUTE && !isQuietTime(this.#values['notify-quiet'], now)) {
         this.#sentAt = [...this.#sentAt, now.getTime()];
@@ -138,7 +140,7 @@ class Notifier {
         return;
       } catch (error) {
         if (!signal.aborted) this.#parts.log.warn({ channel: channel.name }, `cannot send a notification: ${(error as Error).message}`);
-        if (!(error instanceof SendError && error.isTemporary)) return;
+        if (!(error instanceof SendError && error.code === 'unavailable')) return;
       }
     }
   }
@@ -147,7 +149,7 @@ class Notifier {
     if (occasion.reason !== 'asks-you') return [];
     const answer = { ...this.#parts, principal: PRINCIPAL, name: SENDER, key: occasion.key, event: occasion.request.event, answer: { option } };
     return this.buttons.create(option === 'allow' ? 'Allow' : 'Deny', () => answerRequest(answer).catch((error: unknown) => {
-      // The phone shows a success as soon as ntfy has the answer.
+      // The phone shows a success as soon as ntfy has the answer, so a failure needs its own message.
       const cause = error instanceof RouteError ? error.message : 'the collector has failed';
       void this.#deliver(channel, note('too-late', 'Your answer did not count', `The reason: ${cause}.`));
       throw error;

@@ -14,7 +14,7 @@ export type Occasion = {
   readonly since: number;
 } & ({ readonly reason: 'asks-you'; readonly request: Request } | { readonly reason: 'your-turn' | 'failed'; readonly turn: Turn });
 
-/** Older occasions come from an import, or have waited on disk. */
+/** Older occasions cause no notification. They come from an import, or have waited on disk. */
 const MAX_AGE_MS = 600_000;
 /** A hook that starts the collector reports something from just before the start. */
 const START_MS = 10_000;
@@ -34,7 +34,7 @@ export function occasionsOf({ key, activity, marks: { name, seenAt } }: SessionS
   const turn = activity.recentTurns.at(-1);
   if (typeof turn?.endedAt !== 'number' || turn.endedAt < seenAt) return [];
   const end = { ...session, id: `${key} ${turn.endEvent}`, since: turn.endedAt, turn };
-  // An agent in a script ends its session right after it fails.
+  // An agent in a script ends its session right after it fails, so a failure counts in any state.
   if (turn.outcome === 'failed') return [{ ...end, reason: 'failed' }];
   return turn.outcome === 'finished' && state === 'your-turn' ? [{ ...end, reason: 'your-turn' }] : [];
 }

@@ -6,6 +6,7 @@ type NotifyKey = Extract<keyof CollectorValues, `notify-${string}`>;
 /** Settings of notifications. They take effect while the collector runs. */
 export const NOTIFY_KEYS: readonly NotifyKey[] = Object.keys(collectorSettings).filter((key): key is NotifyKey => key.startsWith('notify-'));
 
+const REASONS = ['asks-you', 'your-turn', 'failed'];
 const QUIET_HOURS = /^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/;
 /** ntfy allows 64 characters, and the topic for answers has eight more. */
 const TOPIC_URL = /^https?:\/\/[^?#]+\/([\w-]{1,56})$/;
@@ -14,12 +15,12 @@ const MIN_SECRET_CHARS = 16;
 /** Checks the settings of notifications. Messages never have a value, since most are secret. Throws ConfigError `invalid-value`. */
 export function checkNotifySettings(values: CollectorValues): void {
   const { 'notify-ntfy': ntfy, 'notify-ntfy-token': token, 'notify-webhook': webhook, 'notify-buttons': buttons, 'notify-quiet': quiet } = values;
-  const reasons: readonly string[] = collectorSettings['notify-on'].default;
   const hasButtons = buttons !== 'off';
-  check('notify-on', values['notify-on'].every((reason) => reasons.includes(reason)), `can list only ${reasons.join(', ')}`);
+  check('notify-on', values['notify-on'].every((reason) => REASONS.includes(reason)), `can list only ${REASONS.join(', ')}`);
   check('notify-quiet', quiet === undefined || QUIET_HOURS.test(quiet), 'must be two times of day, such as 22:00-07:00');
   check('notify-buttons', buttons !== 'ntfy' || ntfy !== undefined, 'needs a topic: set notify-ntfy');
   check('notify-buttons', buttons !== 'public-url' || values['public-url'].length > 0, 'needs an address that your phone reaches: set public-url, and restart aepkit');
+  // This checks only that the token fits into a header. The server checks the rest.
   check('notify-ntfy-token', token === undefined || /^[\w.~+/=-]+$/.test(token), 'must be an access token of ntfy, which begins with tk_');
   if (ntfy !== undefined) {
     const topic = TOPIC_URL.exec(ntfy)?.[1] ?? '';
@@ -40,7 +41,8 @@ function checkUrl(key: NotifyKey, text: string, { getsSecrets }: { getsSecrets: 
 }
 
 function check(key: NotifyKey, isValid: boolean, remedy: string): asserts isValid {
-  if (!isValid) throw new ConfigError('invalid-value', key, 'file', `${key} ${remedy}`);
+  // Flags, variables and the file are merged by now, so the origin of the value is unknown.
+  if (!isValid) throw new ConfigError('invalid-value', key, undefined, `${key} ${remedy}`);
 }
 
 /** Returns the key that signs webhooks. Receivers that follow Standard Webhooks write it in base64, after `whsec_`. */

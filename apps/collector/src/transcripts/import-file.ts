@@ -43,7 +43,7 @@ export interface FileOptions {
 }
 
 /**
- * - `done`: the history has all of it.
+ * - `done`: the history has all of it, or it is not wanted.
  * - `open`: hooks report a turn that has not ended yet. The next import looks at it again.
  * - `stopped`: the signal came.
  * - `orphan`: the history does not know the session. The transcript of a helper can come before the one of its session.
@@ -66,12 +66,14 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
       if (signal.aborted) return 'stopped';
       await slices.next();
       const steps = reader.read(line);
+      // A session of another project is skipped.
       if (steps?.some(({ payload }) => payload.hook_event_name === 'SessionStart' && typeof payload.cwd === 'string' && !isWanted(payload.cwd)) === true) return 'done';
       const events = steps && eventsOf(adapter, steps);
       if (events === undefined) countUnknown(totals, file.agent, reader.version);
       else await writer.add(events);
     }
   }
+  // `end` returns the steps that the reader has left open. In a recent file, more lines may still follow.
   if (isQuiet(file)) await writer.add(eventsOf(adapter, reader.end()) ?? []);
   return await writer.flush();
 }

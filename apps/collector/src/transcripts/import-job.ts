@@ -60,7 +60,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
           log.warn({ path: file.path, code: errorCode(error) }, 'cannot read a transcript');
         });
         if (result === 'done') imported.add(entry);
-        // The session of a helper can come later, so the helper gets a second try at the end.
+        // The session of a helper can come later, so the helper gets a second try at the end. The loop reaches the files that it adds.
         const isPutOff = result === 'orphan' && index < progress.files;
         if (isPutOff) files.push(file);
         else progress.filesDone += 1;
@@ -122,7 +122,7 @@ async function describe(agent: string, files: readonly Transcript[], imported: I
   return { agent, files: files.length, bytes: sizeOf(files), since, newFiles: fresh.length, newBytes: sizeOf(fresh), recentFiles };
 }
 
-/** Returns the entry in {@link ImportedFiles} for a file that was read before it was quiet. */
+/** Returns the entry in {@link ImportedFiles} for a file that was read before it was quiet. It no longer counts as new, but is read again. */
 function whileRecent(file: Transcript): Transcript {
   return { ...file, path: `recent ${file.path}` };
 }

@@ -49,6 +49,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     if (path.endsWith('.jsonl')) cursors.set(path, cursor);
     let hasCall = false;
     for await (const steps of newSteps(path, cursor)) {
+      // Agents have different names for the member with the id of a turn, so any member counts.
       hasCall ||= steps.some(({ payload }) => payload.hook_event_name === record.hook && (record.run === undefined || Object.values(payload).includes(record.run)));
       await store(record, steps, endedRun);
       if (closing.signal.aborted) break;
@@ -101,7 +102,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     reads.set(record.session, now);
   };
 
-  /** The latest hook call of each session that works. Codex calls no hook if its turn fails. */
+  /** The latest hook call of each session that works. A timer reads their transcripts, because Codex calls no hook if its turn fails. */
   const working = new BoundedMap<{ readonly record: HookRecord; readonly path: string; readonly until: number }>(MAX_READERS);
   const timer = setInterval(() => {
     for (const { record, path, until } of working.values()) if (Date.now() < until && !reads.has(record.session)) enqueue(record, path, undefined);

@@ -3,7 +3,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import { own, timeMs } from '@aepkit/envelope/internal';
 import type { History, StoredEvent } from '@aepkit/history';
 
-/** Keys of Events from transcripts have no time; see `callKey` in `@aepkit/emitter/hooks`. */
+/** The first ten characters of an id are its time. Events from transcripts have zeros there: see `callKey` in `@aepkit/emitter/hooks`. */
 const IMPORTED = /^0{10}/;
 /** Longest time between a hook call and the line in the transcript that tells of the same. */
 const SAME_MS = 5000;
@@ -50,8 +50,8 @@ export class StoredSession {
     const found: AepEvent[] = [];
     for (const event of events) {
       const linked = this.#withStoredLinks(event);
-      // Of a copy in another session, the original counts.
-      if (!this.#isReported(linked) && !(await this.#history.has(undefined, event.id))) found.push(linked);
+      // A transcript can repeat lines of another session, so the id is looked up in all sources.
+      if (!this.#isLeftOut(linked) && !(await this.#history.has(undefined, event.id))) found.push(linked);
     }
     return found;
   }
@@ -94,14 +94,14 @@ export class StoredSession {
     if (same !== undefined) this.#runs.set(run, same.run);
   }
 
-  #isReported(event: AepEvent): boolean {
+  #isLeftOut(event: AepEvent): boolean {
     const { id, type, run } = event;
     if (type.endsWith('.run.error')) return false;
     // A plugin reports the tokens of its turns itself.
     if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
     const meaning = meaningOf(event);
     const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
-    // Only hooks leave open whether a call has failed.
+    // A status completes a result from a hook, which may not say whether the call has failed. Without such a result it adds nothing.
     if (type.endsWith('.tool.status')) return reported === undefined;
     if (reported !== undefined) this.#same.set(id, reported);
     if (reported !== undefined || run === undefined) return reported !== undefined;

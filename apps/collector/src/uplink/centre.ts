@@ -76,6 +76,7 @@ export function centreClient({ url, token }: UplinkSettings, id: string, closing
       const answer = await responseObject(response);
       if (status === expected) return answer;
       const reason = typeof answer.detail === 'string' ? answer.detail : response.statusText;
+      // The reason is logged, and a server may quote the request.
       const detail = (token === undefined ? reason : reason.replaceAll(token, '[token]')).slice(0, MAX_DETAIL_CHARS);
       // The centre names an invalid Event by its index. Any other 400 is about the request, so the same Events are tried again.
       const code = status === 413 || (status === 400 && answer.index !== undefined) ? 'events-rejected' : 'request-rejected';

@@ -10,8 +10,10 @@ import { isAnswerable } from '../hooks/approvals.js';
 import type { UplinkSettings } from './centre.js';
 
 const RESPOND = 'control.attention.respond';
+/** Beyond this many open questions, the centre can no longer answer the oldest. */
 const MAX_OPEN = 100;
 const CENTRE: Principal = { name: 'uplink', scopes: new Set(['control']), authenticated: true };
+/** The hub accepts commands only from a connection. This one receives none, so `send` returns false. */
 const PEER: PeerConnection = { id: 'uplink', principal: CENTRE, role: 'consumer', send: () => false };
 
 /**

@@ -157,6 +157,7 @@ export class UplinkSender {
       this.#parts.onSent?.(events);
     } catch (error) {
       if (!(error instanceof CentreError && error.code === 'events-rejected')) throw error;
+      // Halves the batch until the rejected Event is alone.
       if (batch.length > 1) {
         const half = batch.slice(0, Math.floor(batch.length / 2));
         await this.#send(half, (half.at(-1) ?? first).offset);
@@ -164,6 +165,7 @@ export class UplinkSender {
         return;
       }
       const wire = [gate(first.wire, 'metadata'), gate(first.wire, 'none')].find(({ json }) => json !== first.wire.json);
+      // Nothing is left to remove. The uplink reports the error and tries again, and later Events wait.
       if (wire === undefined) throw error;
       this.#parts.log.warn({ id: wire.event.id, reason: error.message }, 'the centre rejects an Event, so the uplink sends it with less content');
       await this.#send([{ ...first, wire }], through);

@@ -6,7 +6,7 @@ export const CHAIN_MEMBER = 'aepkit.chain';
 /** Maximum length of a chain that is read or stated. */
 export const MAX_CHAIN = 1000;
 
-/** An endpoint and all endpoints that it reads from, directly or not. */
+/** An endpoint and all endpoints that it reads from, directly or not. An endpoint that finds its own id in the chain of an upstream has found a loop. */
 export interface Chain {
   readonly id: string;
   readonly from: readonly string[];

@@ -107,7 +107,7 @@ export class Link {
       checkedAt = performance.now();
       const before = upstreams.get(this.url);
       await check();
-      // After one chain has changed, the endpoints that read it change theirs.
+      // After one chain has changed, the endpoints that read it change theirs. So the next check comes soon.
       pauseMs = isDeepStrictEqual(before, upstreams.get(this.url)) ? Math.min(2 * pauseMs + RECHECK_SOON_MS, RECHECK_MS) : 0;
     }
   }
@@ -171,7 +171,7 @@ const MAX_BATCH_CHARS = 256 * 1024;
 /** Pause if the hub is overloaded, in milliseconds. */
 const OVERLOAD_WAIT_MS = 50;
 
-/** The upstream has authorised these Events. Commands among them are history. */
+/** The upstream has authorised these Events. Commands among them are stored, but not sent to agents. */
 const LINK: Principal = { name: 'upstream', scopes: new Set(['emit'] as const), authenticated: true };
 
 /** Passes Events of an upstream to the hub in their order. Events that arrive during a commit form the next batch. */
@@ -206,7 +206,7 @@ export class LinkIngest {
     while (!(await this.#attempt(events))) await sleep(OVERLOAD_WAIT_MS);
   }
 
-  /** Returns false if the Events have to be tried again. A hub that is closing will never take them. */
+  /** Returns false if the Events have to be tried again. A hub that is closing will never take them, so they are dropped. */
   async #attempt(events: readonly WireEvent[]): Promise<boolean> {
     try {
       await this.#hub.ingest(events, { principal: LINK, via: 'link' });

@@ -55,7 +55,7 @@ export async function loadUpstreams(values: UpstreamValues): Promise<readonly Up
 export async function withOwnerToken(upstream: Upstream): Promise<Upstream> {
   if (upstream.token !== undefined) return upstream;
   const { data } = loadSettings(collectorSettings, { env: process.env, userConfig: settingsFile() }).values;
-  const owner = await readOwnerToken(ownerTokenFile(data), { url: upstream.url });
+  const owner = await readOwnerToken(ownerTokenFile(data));
   return owner !== undefined && new URL(owner.url).origin === new URL(upstream.url).origin ? { ...upstream, token: owner.token } : upstream;
 }
 

@@ -66,6 +66,7 @@ export interface OpenUpstreamOptions {
  */
 export function openUpstream({ endpoints }: Discovery, { token, id, positions, maxSessions }: OpenUpstreamOptions): UpstreamStream {
   const common = defined({ ...RETRY_MS, maxSessions, token });
+  // Nothing is saved here: `Link` asks the stream for its positions when it ends.
   const store: PositionStore = { load: () => positions, save: () => undefined };
   const wanted = { from: 'all', redeliveries: true, ...(positions.length === 0 ? {} : { positions: store }) } as const;
   if (endpoints.socket !== undefined) {
