@@ -120,14 +120,10 @@ export function encodeFrame(frame: Frame): string {
  */
 export function exactJson(value: unknown): string {
   if (typeof value === 'function' || typeof value === 'symbol') throw new TypeError(`a ${typeof value} cannot be written as JSON`);
-  if (typeof value === 'bigint') return exactInteger(value);
+  // Many trailing zeros become an exponent. Otherwise, a number like 1e300 would become much longer.
+  if (typeof value === 'bigint') return String(value).replace(/0{24,}$/, (zeros) => `e${zeros.length}`);
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : JSON.stringify(value ?? null);
   if (Array.isArray(value)) return `[${value.map(exactJson).join(',')}]`;
   const members = Object.entries(defined(value)).map(([name, member]) => `${JSON.stringify(name)}:${exactJson(member)}`);
   return `{${members.join(',')}}`;
-}
-
-/** Writes 24 or more trailing zeros as an exponent, so that ordinary ids keep their form. Otherwise, a number like 1e300 would become much longer. */
-function exactInteger(value: bigint): string {
-  return String(value).replace(/0{24,}$/, (zeros) => `e${zeros.length}`);
 }
