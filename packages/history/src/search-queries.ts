@@ -1,3 +1,5 @@
+// Searches Events from the newest to the oldest, by `events.recency`: the hour of an Event times 2^32, plus its offset. The index of words, `texts`,
+// has groups of three characters (trigrams) but not their order. So it only names candidates, and each is read to see whether it matches.
 import { textOfEvent, type TextPlace } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { checkLimit, own } from '@aepkit/envelope/internal';
@@ -6,6 +8,7 @@ import { conditions, type Database } from './database.js';
 import { LogEvent, type StoredEvent } from './event-queries.js';
 import { NEWEST } from './positions.js';
 import type { Read } from './reader.js';
+import { stateOf } from './schema.js';
 import { type Excerpt, SearchWords } from './search-words.js';
 import { IN_FOLDER, type StoredRow } from './session-queries.js';
 
@@ -59,11 +62,13 @@ const PAGE_STEPS = 40;
 const STEP_ENTRIES = 50_000;
 const STEP_EVENTS = 512;
 const STEP_CHARS = 1024 ** 2;
-/** Turns of a session that can overlap. */
+/** Turns can overlap. The turn of an Event is sought among this many that started last before it. */
 const RECENT_TURNS = 20;
 const HOUR_MS = 3_600_000;
-/** Distance between two hours in `events.recency`. The rest of that number is the offset. */
+/** Distance between two hours in `events.recency`. */
 const RECENCY_PER_HOUR = 2 ** 32;
+/** An hour in 2089. Later times count as this one, so that a recency fits into the 53 bits of a JavaScript number. */
+const LAST_HOUR = 2 ** 20 - 1;
 
 type Candidate = readonly [recency: number, offset: number, session: number | null, time: number, json: string | null];
 
@@ -71,31 +76,40 @@ type Candidate = readonly [recency: number, offset: number, session: number | nu
 const newestBetween = (column: string): string => `${column} < CAST(? AS INTEGER) AND ${column} >= CAST(? AS INTEGER) ORDER BY ${column} DESC`;
 
 const ALL = `FROM events WHERE ${newestBetween('recency')}`;
-const MATCHING = `FROM texts CROSS JOIN events ON offset = texts.rowid % ${RECENCY_PER_HOUR} WHERE texts MATCH ? AND ${newestBetween('texts.rowid')}`;
-/** With the plus, SQLite does not read all calls of the session. */
+/** `CROSS JOIN` makes SQLite start with the index of words. */
+const MATCHING = `FROM texts CROSS JOIN events ON recency = texts.rowid WHERE texts MATCH ? AND ${newestBetween('texts.rowid')}`;
+/** `+` keeps SQLite from searching by session, which reads all its calls. It uses the indexes of the two ids instead. */
 const CALL = 'SELECT * FROM calls WHERE +session = ? AND (startEvent = ? OR endEvent = ?)';
-const TURN = `SELECT * FROM (SELECT * FROM turns WHERE session = ? AND startedAt <= ? ORDER BY startedAt DESC LIMIT ${RECENT_TURNS}) WHERE ifnull(run = ?, 1)`;
+/** Finds the latest turn with the `run` of an Event. If the Event or a turn has no `run`, the time alone decides. */
+const TURN = `SELECT * FROM (SELECT * FROM turns WHERE session = :session AND startedAt <= :time ORDER BY startedAt DESC LIMIT ${RECENT_TURNS})
+  WHERE run = :run OR run IS NULL OR :run IS NULL`;
 
-/** Checks a query. Returns its words, and the range of `events.recency` to read: from below `top` down to `floor`. Throws RangeError. */
-export function planSearch(query: SearchQuery): { words: SearchWords | undefined; limit: number; floor: number; top: number } {
+/**
+ * Checks a query. Returns its words, and the range of `events.recency` to read: from below `top` down to `floor`. `maxOffset` is the most that an
+ * offset adds to a recency. Throws RangeError.
+ */
+export function planSearch(query: SearchQuery, maxOffset: number = RECENCY_PER_HOUR - 1): { words: SearchWords | undefined; limit: number; floor: number; top: number } {
   const { text, since = 0, until = NEWEST, before = NEWEST, limit = DEFAULT_LIMIT } = query;
   const words = text === undefined ? undefined : new SearchWords(text);
-  return { words, limit: checkLimit('limit', limit), floor: recencyOf(since), top: Math.min(before, recencyOf(until) + RECENCY_PER_HOUR) };
+  return { words, limit: checkLimit('limit', limit), floor: recencyOf(since), top: Math.min(before, recencyOf(until) + maxOffset + 1) };
 }
 
 /** See {@link History.search}. */
 export function* search(db: Database, query: SearchQuery): Read<never, SearchPage> {
   const { session, folder, since, until } = query;
-  const { words, limit, floor, top } = planSearch(query);
+  const { words, limit, floor, top } = planSearch(query, stateOf(db).offset);
+  // A word of one or two characters has no trigram. It is sought as any trigram of the index that begins with it.
   const match = words?.match((from) => db.value('SELECT term FROM trigrams WHERE term >= ? LIMIT 1', from));
   const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
   const where = conditions({ 'session = ?': session, 'time >= ?': since, 'time < ?': until, [inFolder]: folder });
+  // In WHERE, conditions that few Events meet could make one statement read the whole log. With `iif`, the others count for the LIMIT too.
   const sql = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL) ${match === undefined ? ALL : MATCHING} LIMIT ${STEP_EVENTS}`;
   const values = match === undefined ? where.values : [...where.values, match];
   let before = top;
   const hits: SearchHit[] = [];
   let looked = 0;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
+    // The index of words may work long between two candidates, so a step gives it a limited range.
     const end = match === undefined ? floor : (db.value(`SELECT recency ${ALL} LIMIT 1 OFFSET ${STEP_ENTRIES}`, before, floor) ?? floor);
     const lookedBefore = looked;
     let chars = 0;
@@ -123,7 +137,7 @@ function hitOf(db: Database, stored: StoredEvent, session: number | null, time: 
   const match = matchOf(event, query, words);
   if (match === undefined) return undefined;
   const call = db.get<StoredRow<'calls'>>(CALL, session, event.id, event.id);
-  const turn = db.get<StoredRow<'turns'>>(TURN, session, time, event.run ?? null);
+  const turn = db.get<StoredRow<'turns'>>(TURN, { session, time, run: event.run ?? null });
   if (query.outcomes?.includes(call?.outcome ?? turn?.outcome ?? '') === false) return undefined;
   return { event: stored, session: session ?? undefined, turn, call, ...match };
 }
@@ -138,7 +152,10 @@ export function matchOf(event: AepEvent, { agent, tool, matches }: SearchQuery, 
   return matches?.(event) === false ? undefined : { found: text && excerpt && { ...excerpt, place: text.place } };
 }
 
-/** Returns `events.recency` of an Event, see `schema.ts`. Without an offset: the lowest one in the hour of this time. */
+/**
+ * Returns the lowest recency in the hour of a time. `@aepkit/history-postgres` also passes the offset of an Event. It wraps at 2^32, which only
+ * changes the order within that hour.
+ */
 export function recencyOf(time: number, offset = 0): number {
-  return Math.min(Math.max(Math.trunc(time / HOUR_MS), 0), 2 ** 20 - 1) * RECENCY_PER_HOUR + (offset % RECENCY_PER_HOUR);
+  return Math.min(Math.max(Math.trunc(time / HOUR_MS), 0), LAST_HOUR) * RECENCY_PER_HOUR + (offset % RECENCY_PER_HOUR);
 }

@@ -1,6 +1,7 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
+import { withDatabase } from '../src/database.js';
 import type { History, SearchQuery } from '../src/index.js';
 import { at, itWithFile, testStore } from './support.js';
 
@@ -116,6 +117,16 @@ describe('search', () => {
     expect(next).toBeGreaterThan(0);
     expect(await found(store.history, { text: 'да' })).toHaveLength(1);
   }, 60_000);
+
+  itWithFile('search finds Events whose offsets need more than 32 bits', async () => {
+    await using store = await testStore();
+    await store.history.close();
+    withDatabase(store.path, (db) => db.run('UPDATE state SET lastOffset = :last, activities = :last, texts = :last', { last: 2 ** 32 - 2 }));
+    const history = await store.reopen();
+    await history.append(['a', 'b', 'c'].map((id, seq) => prompt(seq, 'word', { id, time: time(0) })));
+    expect(await found(history, { text: 'word', limit: 1 })).toEqual(['c', 'b', 'a']);
+    expect(await found(history, { since: START, until: START + 1 })).toEqual(['c', 'b', 'a']);
+  });
 
   it.each([[{ text: '' }], [{ text: '" ' }], [{ text: 'x'.repeat(1001) }], [{ limit: 0 }]])('search rejects %j', async (query) => {
     await using store = await testStore();
