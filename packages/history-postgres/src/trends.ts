@@ -9,13 +9,17 @@ const IN_STEP = 'session = ANY ($1) AND time >= $2 AND time < $3';
 /** Returns SQL that reads a number from a row of `facts`. */
 const number = (member: string): string => `(data ->> '${member}')::float8`;
 
-/** Groups as in `@aepkit/history`: by 15 minutes, so that each belongs to one day in any time zone, and by size, since long requests cost more. */
+/**
+ * Groups as in `@aepkit/history`: by 15 minutes, so that each belongs to one day in any time zone, and by size, since long requests cost more. Usages
+ * without a cost or a number of requests stay apart, since the sums would not fit their tokens. The second part adds turns without tokens.
+ */
 const USAGE = `
   SELECT used.*, coalesce((SELECT ${number('calls')} FROM facts WHERE session = used.session AND kind = 'turns' AND number = turn), 0) AS calls FROM (
     SELECT session, (data ->> 'turn')::bigint AS turn, data ->> 'model' AS model, data ->> 'currency' AS currency, min(time) AS time,
       ${['requests', 'cost', ...TOKENS].map((name) => `sum(${number(name)}) AS "${name}"`).join(', ')}
     FROM facts WHERE kind = 'usages' AND ${IN_STEP}
-    GROUP BY 1, 2, 3, 4, floor(time / ${QUARTER_MS}), data ->> 'cost' IS NULL, greatest(1, floor(${number('inputTokens')} / greatest(${number('requests')}, 1) / ${LONG_REQUEST_STEP}))
+    GROUP BY session, turn, model, currency, floor(time / ${QUARTER_MS}), data ->> 'cost' IS NULL, data ->> 'requests' IS NULL,
+      greatest(1, floor(${number('inputTokens')} / greatest(${number('requests')}, 1) / ${LONG_REQUEST_STEP}))
     UNION ALL
     SELECT session, number, NULL, NULL, time, NULL, NULL, ${TOKENS.map(() => 0).join(', ')}
     FROM facts WHERE kind = 'turns' AND ${IN_STEP} AND ${number('inputTokens')} = 0 AND ${number('outputTokens')} = 0

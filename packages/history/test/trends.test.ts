@@ -71,3 +71,11 @@ it('the history adds up calls by tool, and finds the questions of a period', asy
   expect(await all(store.history.waits(ALL_TIME))).toEqual([{ session: 2, agent: 'codex', folder: '~/blog', askedAt: START + 120_000, settledAt: null, expiresAt: null, outcome: 'open' }]);
   expect(await all(store.history.waits({ ...ALL_TIME, until: START }))).toEqual([]);
 });
+
+it('tokens of an unknown number of requests do not make a short request look long', async () => {
+  await using store = await testStore();
+  const unknown = { models: [{ model: 'big', input: 150_000, output: 0 }] };
+  await store.history.append(session('shop', '~/shop', [['run.started', 'r'], ['x.a.run.usage', 'r', answer('big', 150_000)], ['x.a.run.usage', 'r', unknown]]));
+  await store.history.caughtUp();
+  expect((await all(store.history.usage(ALL_TIME))).map(({ inputTokens }) => inputTokens)).toEqual([150_000, 150_000]);
+});
