@@ -76,6 +76,7 @@ export class SharedClaims {
     });
     await this.#query(WRITE, this.replica, rows.map(({ id }) => id), rows.map(({ version }) => version), rows.map(({ json }) => json));
     for (const { id, version, json } of rows) {
+      // A row that changed during the write has to be written again.
       if (this.#changed.get(id) === version) this.#changed.delete(id);
       if (json === null) this.#known.delete(id);
       else this.#known.set(id, version);
@@ -93,6 +94,7 @@ export class SharedClaims {
         this.#known.delete(id);
       } else {
         const peer = decodePeer(json) as PeerConnection & Claims;
+        // The row has both the connection and its claims.
         this.#router.mirror(peer, peer);
         this.#known.set(id, version);
       }
@@ -118,7 +120,7 @@ export function encodePeer(peer: PeerConnection): string {
   return JSON.stringify({ ...peer, principal }, (_name, member: unknown) => (typeof member === 'bigint' ? rawJSON(String(member)) : member));
 }
 
-/** Returns the connection that {@link encodePeer} has written. Its `send` does nothing. */
+/** Returns the connection that {@link encodePeer} has written. Its `send` only reports success: `SharedRouter` forwards the command. */
 export function decodePeer(json: string): PeerConnection {
   // Not `parseJson`: one row above its limits would stop the commands of all.
   const peer = JSON.parse(json, (_name, member: unknown, { source = '' }: { source?: string } = {}) => {

@@ -28,6 +28,7 @@ export function connect(url: URL, password: string | undefined): Database {
   const address = new URL(url);
   if (password !== undefined) address.searchParams.set('password', password);
   const types = new pg.TypeOverrides();
+  // `pg` returns `bigint` as a string. Our offsets, times and revisions fit into a number.
   types.setTypeParser(pg.types.builtins.INT8, Number);
   const config = {
     connectionString: address.href,
@@ -92,7 +93,7 @@ export function unescaped(stored: string): string {
   return JSON.parse(`"${stored}"`) as string;
 }
 
-/** Returns the key of a name in indexes, which cannot have long strings. */
+/** Returns the key of a name in indexes, which cannot have long strings. Its 128 bits fit a column of the type `uuid`. */
 export function digestOf(name: string | undefined): string | null {
   return name === undefined ? null : hash('sha256', JSON.stringify(name)).slice(0, 32);
 }
@@ -102,14 +103,14 @@ export function jsonb(value: unknown): string {
   return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'string' ? member.replace(/[\0\p{Surrogate}]/gu, '\ufffd') : member));
 }
 
-/** Limits the size of the answer to an ordered query with a column `json`. */
+/** Limits the size of the answer to an ordered query with a column `json`. Only the rows before a row count, so the first one always comes. */
 export function limitBytes(sql: string): string {
   return `SELECT * FROM (
     SELECT *, coalesce(sum(octet_length(json)) OVER (ROWS UNBOUNDED PRECEDING), 0) - coalesce(octet_length(json), 0) AS earlier FROM (${sql}) AS found
   ) AS sized WHERE earlier < ${PAGE_BYTES}`;
 }
 
-/** Returns a number that fits into `bigint`, also for `Infinity`. */
+/** Returns a number that fits into `bigint`, also for `Infinity`. Rounding up keeps the meaning of `>=` and `<`. */
 export function sqlInteger(value: number): number {
   if (Number.isNaN(value)) throw new RangeError('times and limits must be numbers');
   return Math.ceil(Math.min(Math.max(value, Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER));

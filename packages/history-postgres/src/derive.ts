@@ -24,7 +24,11 @@ interface StoredActivity {
   behind: boolean;
 }
 
-/** Stores a step. It writes nothing if the revision has changed since the step began, or if a failover has lost the Events that it has read. */
+/**
+ * Stores a step. It writes nothing if the revision has changed since the step began, or if a failover has lost the Events that it has read. `won` has
+ * no row then, and all other parts depend on it. Each activity gets its own revision, so that `changes` can continue after any. $1 is the revision at
+ * the start, $2 the tag of the last commit, and $3 the offset reached. `Step.changes` returns the rest.
+ */
 const SAVE = `
   WITH won AS (
     UPDATE state SET derived = $3, revision = aep_after(revision) + jsonb_array_length($4)
@@ -103,6 +107,7 @@ class Step {
       // Two Events at one position break the rules. Their ids order them.
       events.sort((a, b) => a.epoch - b.epoch || a.seq - b.seq || (a.event.id < b.event.id ? -1 : 1));
       for (const { event } of events) await this.#add(session, stored.activity, event);
+      // A short page may have been cut by its size. Only an empty one is the end.
       stored.behind = rows.length > 0;
     }
   }
@@ -111,7 +116,7 @@ class Step {
   changes(): unknown[] {
     const activities = Array.from(this.#sessions, ([session, { activity, behind }]) => ({ session, json: JSON.stringify(activity), folder: activity.folder, behind }));
     const facts = [...this.#facts.values()].filter(({ session }) => !this.#cleared.has(session));
-    // The first one gets the highest revision.
+    // SAVE counts revisions down, so the list is reversed to keep its order.
     return [jsonb(activities.reverse()), [...this.#cleared], jsonb(facts), jsonb(this.#search)];
   }
 

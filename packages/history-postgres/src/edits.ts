@@ -10,7 +10,7 @@ const STEP_SESSIONS = 20;
 /** Deletes sessions. With `keepAfter` it is for a retention: pinned sessions stay, and those with Events after that offset. */
 export async function deleteSessions(query: Query, keys: readonly number[], keepAfter?: number): Promise<Deleted> {
   const deleted = { sessions: 0, events: 0 };
-  // A retention must not reject later Events of a session that are still in flight.
+  // Events up to this time are not stored again. `null`: up to the last Event, since a retention must not reject those that are in flight.
   const time = keepAfter === undefined ? Date.now() : null;
   for (let from = 0; from < keys.length; from += STEP_SESSIONS) {
     const sql = 'SELECT total AS sessions, total_events AS events FROM aep_delete($1, $2, $3)';
@@ -24,20 +24,22 @@ export async function deleteSessions(query: Query, keys: readonly number[], keep
 
 /** Deletes old sessions. The size is that of the Events' text. `offset` is the end of the log. */
 export async function prune(query: Query, { before = -Infinity, maxBytes = Infinity, keepAfter = Infinity }: Retention, offset: number): Promise<Deleted> {
+  // `size` is the space for a session, all newer ones and all pinned ones. To save space, only sessions that are quiet are deleted.
   const sql = `SELECT session FROM (SELECT session, last_time, pinned, sum(bytes) OVER (ORDER BY pinned DESC, last_time DESC) AS size FROM sessions) AS sized
     WHERE NOT pinned AND (last_time < $1 OR size > $2 AND last_time < $3) ORDER BY last_time`;
   const old = await query<{ session: number }>(sql, sqlInteger(before), sqlInteger(checkLimit('maxBytes', maxBytes)), Date.now() - QUIET_MS);
+  // With `offset`, a session stays if it gets an Event meanwhile.
   return await deleteSessions(query, old.map(({ session }) => session), Math.min(keepAfter, offset));
 }
 
-/** Removes the Events of deleted sessions, also if another process began it, empty partitions, and what killed processes have left. */
+/** Removes the Events of deleted sessions, whichever process deleted them. Also removes empty partitions, and old heartbeats and mail. */
 export async function tidy(query: Query): Promise<void> {
   while ((await query<{ more: boolean }>('SELECT aep_erase() AS more'))[0]?.more === true);
   await query('SELECT aep_tidy()');
   for (const table of ['replicas', 'mail']) await query(`DELETE FROM ${table} WHERE at < now() - interval '1 minute'`);
 }
 
-/** Changes marks of a session. It locks `state` first, as the other statements do, so that they cannot deadlock. */
+/** Changes marks of a session. `FROM changed` locks `state` first, as the other statements do, so that they cannot deadlock. */
 export async function mark(query: Query, session: number, { name, pinned, seenAt }: Partial<SessionMarks>): Promise<void> {
   const sql = `WITH changed AS (UPDATE state SET revision = aep_after(revision) RETURNING revision),
       reported AS (UPDATE activities SET revision = changed.revision FROM changed WHERE session = $1)

@@ -45,6 +45,7 @@ const TIDY_MS = 600_000;
 /** While commits keep coming, deriving gets one part of the time, and commits get this many. */
 const COMMIT_SHARE = 3;
 
+/** `head` and `state` have one row each. `count(last_time)` leaves out rows that have only commands for an unknown session. */
 const STATS = `SELECT events - erased AS events, (SELECT count(last_time) FROM sessions) AS sessions, pg_database_size(current_database()) AS "databaseBytes"
   FROM (SELECT events FROM head LIMIT 1) AS head, (SELECT erased FROM state LIMIT 1) AS state`;
 
@@ -85,6 +86,7 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
   let router: SharedRouter | undefined;
   const onNotice = (payload: string | undefined): void => {
     if (payload === 'commands') router?.wake();
+    // `follow` polls as well, and reports errors.
     else log.sync().catch(() => undefined);
   };
   const following = follow(db, log, closing.signal, onNotice, options);
@@ -136,6 +138,7 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     async caughtUp() {
       await log.sync();
       const { pos } = log.head;
+      // `pos` is the last offset, and a failover can lower it. Rows and the search are derived together here, so there is no part to choose.
       while (log.head.derived < Math.min(pos, log.head.pos) && !closing.signal.aborted) {
         await waitFor(log, 'change', closing.signal);
         await log.sync();
@@ -179,6 +182,7 @@ async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotic
       await delay(systemTimers, POLL_MS, signal);
     }
   }
+  // Another process can derive now. If this fails, the lease expires.
   await db.log("UPDATE state SET lease = '-infinity' WHERE worker = $1", worker).catch(() => undefined);
 }
 

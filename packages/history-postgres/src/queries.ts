@@ -1,3 +1,4 @@
+// `pos` is the offset of an Event. Columns that end in `_key` are digests of names. `schema.ts` describes the tables.
 import { checkLimit } from '@aepkit/envelope/internal';
 import type { Changes, EventGap, EventQuery, RowQuery, Rows, SessionQuery, SessionSummary, StoredEvent } from '@aepkit/history';
 import { LogEvent, SEQUENCED, summaryOf, type SummaryRow, UNANCHORED } from '@aepkit/history/internal';
@@ -22,7 +23,9 @@ export async function sessions(query: Query, { before, limit = 100, ...wanted }:
     'starts_with(name, ?)': escaped(wanted.prefix),
     'session = ?': wanted.key,
     'first_time >= ?': wanted.since,
+    // Always set, to leave out rows without a time. They have only commands for an unknown session.
     'last_time < ?': wanted.until ?? Infinity,
+    // A condition has one value, so the pair is an array.
     '(last_time, session) < ((?::bigint[])[1], (?)[2])': before && [before.lastTime, before.key],
     [IN_FOLDER]: wanted.folder,
   });
@@ -67,6 +70,8 @@ export async function* events(query: Query, { session, after, order, limit = Inf
   if (session !== undefined && after !== undefined) [last] = await query<typeof last>('SELECT epoch, seq, pos FROM events WHERE pos = $1', after);
   if (last === undefined) throw new RangeError('after must be the offset of a stored Event');
   while (last !== undefined && left > 0) {
+    // Only numbers and a hexadecimal digest are put into the SQL. The index is sorted within each source and kind, so `inSession` reads a page of each
+    // and merges them.
     const inLog = `${select} WHERE pos ${sign} ${last.pos} ORDER BY pos ${direction} LIMIT ${PAGE_EVENTS}`;
     const inSession = `SELECT e.* FROM sessions AS s, generate_series(${SEQUENCED}, ${UNANCHORED}) AS each, LATERAL (
       ${select} WHERE session = s.session AND kind = each AND (epoch, seq, pos) ${sign} (${last.epoch}, ${last.seq}, ${last.pos}) ${byPosition}
@@ -84,7 +89,7 @@ export async function event(query: Query, source: string | undefined, id: string
   return row && new LogEvent(row.json, row.pos);
 }
 
-/** Returns where Events of a session are missing. */
+/** Returns the first 100 places where Events of a session are missing, within each epoch. */
 export function gaps(query: Query, session: number): Promise<EventGap[]> {
   const steps = `SELECT lag(time) OVER positions AS since, time AS until, seq - lag(seq) OVER positions - 1 AS events
     FROM events WHERE session = $1 AND kind = ${SEQUENCED} WINDOW positions AS (PARTITION BY epoch ORDER BY seq, pos)`;

@@ -1,3 +1,5 @@
+// `pos` is the offset of an Event. The replay depth, `buffer`, is the number of Events that a session replays. A run is the sorted list of the Events
+// of one source and kind. The rules are in `replay-rules.ts` of `@aepkit/history`.
 import { lowestPositions, type SeqPosition } from '@aepkit/envelope/internal';
 import { ANCHORED, endOfUnknown, evictedError, highest, isExhausted, LogEvent, type ReplayBounds, type ReplayWindow, type RowPosition, runsOf, SEQUENCED } from '@aepkit/history/internal';
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
@@ -45,6 +47,7 @@ export async function deletedPosition(query: Query, name: string): Promise<SeqPo
 }
 
 async function* replayLog(query: Query, from: number, { upTo, wanted }: ReplayBounds): AsyncGenerator<readonly Replayed[]> {
+  // Unwanted Events come without `json` and count for the LIMIT. With the conditions in WHERE, one statement could read the whole log.
   const sql = limitBytes(`SELECT pos, CASE WHEN admission = 'admitted' AND ($3::uuid[] IS NULL OR session IN (SELECT session FROM sessions WHERE name_key = ANY ($3)))
     THEN json END AS json FROM events WHERE pos > $1 AND pos <= $2 ORDER BY pos LIMIT ${PAGE_EVENTS}`);
   const names = wanted === undefined ? null : Array.from(wanted, digestOf);
@@ -61,6 +64,7 @@ async function* replaySession(query: Query, session: string, after: SeqPosition 
   const windows = isWanted ? await query<ReplayWindow>(WINDOWS, digestOf(session), upTo, buffer) : [];
   let runs = windows.flatMap((window) => runsOf(window, after));
   if (after !== undefined && windows.some((window) => isExhausted(window, after))) {
+    // The gap marker names the first position that follows. Anchored Events have none of their own.
     const earliest = await query<RowPosition>(MERGE, JSON.stringify(runs.filter(({ kind }) => kind === SEQUENCED)), upTo, 1);
     yield earliest.map(({ epoch, seq }) => ({ type: 'exhausted', session, epoch, seq }));
   }

@@ -5,9 +5,10 @@ import type { Query } from './database.js';
 /**
  * `head` has one row. A commit locks it, so offsets (`pos`) have the order of commits. `commits` has a random tag for each recent commit: a process
  * that no longer finds the last one it saw knows that a failover has lost it. `repeats` has duplicates for an hour, since all collectors forward
- * them live (AEP-0003 §5). Columns that end in `_key` are digests of names.
+ * them live (AEP-0003 §5). Columns that end in `_key` are digests of names. `head.room` is the highest offset that has a partition.
  *
- * `events.kind` is 0 with a position, 1 with the position of an anchor, and 2 without an anchor. Those have a session without `source`.
+ * `events.kind` is 0 for an Event with a position, and NULL for one without a session. Others, such as commands, have 1 and the position of their
+ * anchor: the highest Event of the session at their arrival. If there is none, they have 2 and a session without `source`.
  *
  * `activities`, `facts` and `search` are derived up to `state.derived`. `facts` has the turns, calls, requests and usages of `@aepkit/activity`.
  */
@@ -66,6 +67,7 @@ const INSERT_PENDING = 'INSERT INTO events SELECT * FROM unnest(pending); pendin
  * Commits a group, by the rules of `Writer` in `@aepkit/history`. Returns the tags of this commit and of the one before it.
  *
  * One INSERT for all Events is much faster than one for each. So rows wait in `pending`, until the end or until a decision has to read them.
+ * `h` is the head, `e` the current Event, and `s` its session. `checked` is the name for which `deleted_at` was read.
  */
 const COMMIT = `
   CREATE FUNCTION aep_commit(
@@ -93,6 +95,7 @@ const COMMIT = `
       IF e.name_key IS DISTINCT FROM checked THEN
         SELECT max(time), e.name_key INTO deleted_at, checked FROM deleted WHERE name_key = e.name_key;
       END IF;
+      -- Events of deleted sessions are neither stored nor forwarded.
       CONTINUE WHEN e.time <= deleted_at;
       IF e.is_duplicate THEN
         INSERT INTO repeats VALUES (e.pos, e.name_key, jsons[e.n]);
@@ -120,6 +123,7 @@ const COMMIT = `
         e.session := s.session;
       END IF;
       admissions[e.n] := CASE WHEN e.kind < 2 THEN 'admitted' ELSE 'unbuffered' END;
+      -- An Event is late if a replay is full of higher ones. The sum may be too high: it only saves the query for short sessions.
       IF e.kind = 0 AND s.events + stored >= buffer THEN
         ${INSERT_PENDING}
         PERFORM FROM events WHERE session = e.session AND kind = 0 AND (epoch, seq) > (e.epoch, e.seq) OFFSET buffer - 1 LIMIT 1;
@@ -144,7 +148,10 @@ const COMMIT = `
   END $$;
 `;
 
-/** `aep_delete` removes sessions from all lists, `aep_erase` some of their Events, and `aep_tidy` what is no longer needed. */
+/**
+ * `aep_delete` removes sessions from all lists, `aep_erase` some of their Events, and `aep_tidy` what is no longer needed. `pos + 0` makes PostgreSQL
+ * search by session and not by offset.
+ */
 const DELETE = `
   -- Revisions follow the clock, so that they also grow after a failover that lost some.
   CREATE FUNCTION aep_after(revision bigint) RETURNS bigint LANGUAGE sql AS 'SELECT greatest(revision, extract(epoch FROM now()) * 1e6)::bigint + 1';

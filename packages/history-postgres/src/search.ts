@@ -1,3 +1,5 @@
+// Searches Events from the newest to the oldest. `recency` orders them by hour, and then by offset (`pos`). LIKE finds candidates with the index, and
+// `matchOf` decides.
 import type { SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 import { LogEvent, matchOf, planSearch } from '@aepkit/history/internal';
 
@@ -11,7 +13,10 @@ const STEP_EVENTS = 500;
 
 const OF_FOLDER = `session IN (SELECT session FROM activities WHERE ${IN_FOLDER})`;
 
-/** Finds the call and the turn of each hit. `+ 0` keeps PostgreSQL from using the index of that column. */
+/**
+ * Finds the call and the turn of each hit, and adds `session` to both. Calls are indexed by the `md5` of ids, which can be long. `+ 0` keeps
+ * PostgreSQL from searching calls by session, and turns by time. If the Event or a turn has no `run`, the time alone decides.
+ */
 const CONTEXT = `SELECT
   (SELECT data FROM facts WHERE kind = 'calls' AND session + 0 = hit.session
      AND (md5(data ->> 'startEvent') = md5(hit.id) OR md5(data ->> 'endEvent') = md5(hit.id)) LIMIT 1) || owner AS call,

@@ -31,7 +31,10 @@ interface Commit {
 /** The head, and the Event at the offset `at` if there is a new one. `intact`: the database still has the commits that were named. */
 type FeedRow = Head & { readonly intact: boolean; readonly at: number; readonly admission: Admission; readonly json: string | null };
 
-/** Types of the lists of {@link columnsOf}. Each is sent as one string, which is faster than an array. Character 30 separates the values, and an empty one is NULL. */
+/**
+ * Types of the lists of {@link columnsOf}. Each is sent as one string, which is faster than an array. Character 30 separates the values: JSON text and
+ * escaped names cannot contain it. An empty value is NULL.
+ */
 const COLUMN_TYPES = ['uuid', 'uuid', 'uuid', 'text', 'text', 'text', 'bigint', 'bigint', 'bigint', 'text', 'text'];
 const COMMIT = `SELECT to_json(admissions) AS admissions, commit_tag, previous_tag
   FROM aep_commit($1, ${COLUMN_TYPES.map((type, index) => `string_to_array($${index + 2}, chr(30), '')::${type}[]`).join(', ')})`;
@@ -92,6 +95,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
 
   async #commit(): Promise<void> {
     const group = this.#waiting.takeGroup();
+    // Each append asks for a commit, but an earlier one may have taken its batch.
     if (group.length === 0) return;
     const events = group.flatMap((batch) => batch.events);
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
@@ -141,6 +145,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
         this.emit('commit', { events, admissions: rows.map(({ admission }) => admission), offset: this.offset });
       }
       if (hasChanged) this.emit('change');
+      // It stops at the first head that it saw. Otherwise steady commits could keep it here forever.
       target ??= pos;
     } while (this.offset < target);
   }

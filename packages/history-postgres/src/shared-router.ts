@@ -115,6 +115,7 @@ export class SharedRouter implements Commands {
     // Mail comes first, so that a command is decided with claims that are newer than it.
     const mail = await this.#query<{ json: string }>(TAKE_MAIL, this.#claims.replica);
     await this.#claims.sync();
+    // After an error no answer is sent. `#forward` handles that, and lost mail, with its timeout.
     for (const { json } of mail) this.#receive(JSON.parse(json) as Mail).catch(() => undefined);
   }
 
@@ -125,6 +126,7 @@ export class SharedRouter implements Commands {
       if (connection !== undefined) this.#options.probe?.(connection);
     }
     if (mail.type === 'command') {
+      // The first process has checked the size. A command is forwarded only once, so that it cannot go round in a loop.
       const answer = await this.#decide(parseEvent(mail.command, { maxBytes: Infinity }), decodePeer(mail.from), () => MOVED);
       this.#post(mail.replyTo, { type: 'answer', id: mail.id, answer });
     }

@@ -30,6 +30,7 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
     const db = openStored(path);
     await backup(db, draft, { rate: ALL_PAGES }).finally(() => db.close());
     withDatabase(draft, (copied) => {
+      // Without a write-ahead log, reading the copy creates no files beside it.
       copied.exec('PRAGMA journal_mode = DELETE');
       checkHistory(copied, path);
     });
@@ -98,6 +99,7 @@ export interface Rescued {
   readonly damaged: string | undefined;
 }
 
+/** Rows that a rescue tries to copy with one statement. */
 const STEP_ROWS = 1000;
 /** Other places that know an offset of the log. No new Event may get an old offset, or a reader would skip it. */
 const LAST_OFFSETS = [
@@ -130,6 +132,7 @@ export function rescueHistory(path: string): Rescued {
 function copyReadable(db: Database, path: string): { readonly events: number; readonly lost: number } {
   const version = withDatabase(path, (damaged) => schemaVersionOf(damaged, path), { readOnly: true });
   if (version !== SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by another version. Use that one to rescue it`);
+  // A query that meets damage counts as 0.
   const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
   // If the end of a table is damaged, `+` makes SQLite read an index instead.
   const lastKey = (table: string): number => ask(`SELECT max(rowid) FROM damaged.${table}`) || ask(`SELECT max(+rowid) FROM damaged.${table}`);
@@ -139,11 +142,13 @@ function copyReadable(db: Database, path: string): { readonly events: number; re
   for (const table of ['sources', 'sessions', 'deleted']) copyRows(db, table, lastKey(table));
   const events = ask('SELECT count(*) FROM events');
   if (events === 0) throw new HistoryError('corrupt', `${path}: nothing can be read. Restore a backup, or try ".recover" in the SQLite shell`);
+  // Each offset up to the last one was given to an Event.
   const lost = Math.max(0, last - events - ask('SELECT deletedEvents FROM damaged.state'));
   tryCopy(db, 'UPDATE main.state SET revision = old.revision + 1, erase = old.erase FROM damaged.state AS old');
   // Without these notes, senders start again and bring the lost Events back.
   if (lost > 0) db.exec("DELETE FROM main.notes WHERE name GLOB 'received from *'");
   // Lost rows of sources and sessions are made from their Events. Then all summaries are counted again.
+  // Lost Events count as deleted from now on, since `stats` subtracts that number from the last offset.
   db.exec(`
     INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;
     INSERT OR IGNORE INTO sessions (session, name, source, agent, first_offset, start_known)

@@ -34,7 +34,7 @@ interface Prepared {
   };
 }
 
-/** A connection that prepares each statement once. So pass values as arguments, and never inside of the SQL. */
+/** A connection that prepares each statement once. It keeps them all, so pass changing values as arguments and not inside the SQL. */
 export class Database extends DatabaseSync {
   readonly #statements = new Map<string, Prepared>();
 
@@ -110,7 +110,7 @@ export function conditions(parts: Readonly<Record<string, string | number | read
 /** End of a condition whose value is a list. */
 export const IN_LIST = 'IN (SELECT value FROM json_each(?))';
 
-/** Returns the value for `LIMIT`. Throws RangeError. */
+/** Returns the value for `LIMIT`, where -1 means none. Throws RangeError. */
 export function sqlLimit(limit: number, least = 0): number {
   return checkLimit('limit', limit, least) === Infinity ? -1 : limit;
 }
@@ -118,6 +118,7 @@ export function sqlLimit(limit: number, least = 0): number {
 /** Opens a connection that writes. */
 export function openWriter({ path, synchronous = 'NORMAL', maxBytes = Infinity }: HistoryOptions): Database {
   const db = new Database(path, { timeout: BUSY_TIMEOUT_MS });
+  // A negative cache size is in KiB. The automatic checkpoint delays a commit, so its limit is above that of `createCheckpoint`.
   db.exec(`
     PRAGMA synchronous = ${synchronous};
     PRAGMA cache_size = ${-WRITER_CACHE_KIB};
@@ -173,11 +174,12 @@ export function createCheckpoint(db: Database, path: string): () => void {
   let syncAt = SYNC_WORK_MS;
   return () => {
     if (workedMs() > syncAt) {
+      // No second sync starts until this one has ended.
       syncAt = Infinity;
       // It may fail: the checkpoint syncs anyway, and then has more to do.
       fdatasync(file, () => (syncAt = workedMs() + SYNC_WORK_MS));
     }
-    // SQLite cuts the file back to this size when the log starts over.
+    // SQLite cuts the file back to CHECKPOINT_BYTES when the log starts over. So a larger file is full.
     const { size } = fstatSync(file);
     if (size <= CHECKPOINT_BYTES) return;
     const pages = db.get<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(PASSIVE)');

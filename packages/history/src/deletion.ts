@@ -38,7 +38,8 @@ export const QUIET_MS = 3_600_000;
 export function expiredSessions(db: Database, { before = -NEWEST, maxBytes = Infinity, keepAfter = NEWEST }: Retention): readonly number[] {
   // Space of deleted Events is free for new ones.
   const bytes = db.value('SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size') ?? 0;
-  // Each `+` keeps SQLite from using the index of that column.
+  // `last_offset` leaves out anchored Events, such as commands, so they are checked separately.
+  // Each `+` keeps SQLite from searching by offset. The indexes by time and by session fit better.
   const sql = `SELECT session FROM sessions WHERE last_time < :before AND pinned = 0 AND +last_offset <= :keepAfter
       AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND +offset > :keepAfter)
     ORDER BY last_time LIMIT ${STEP_SESSIONS}`;
@@ -55,15 +56,16 @@ export function startDeletion(db: Database, sessions: readonly number[], reason:
   // No later Event may get the offset of a deleted one.
   db.run('UPDATE state SET lastOffset = ?, revision = revision + 1, erase = max(erase, ?)', stateOf(db).offset, Number(reason === 'request'));
   for (const session of sessions) {
+    // The name is read as bytes, because Node 22 ends a string at U+0000.
     const [row] = db.arrays<[Uint8Array, number, number]>('SELECT CAST(name AS BLOB), events, last_time FROM sessions WHERE session = ?', session);
     if (row === undefined) continue;
     const [name, events, lastTime] = row;
     deleted.sessions += 1;
     deleted.events += events;
-    // An old session may have continued, with Events that are still in flight. A retention must not reject those.
+    // Events up to this time are not stored again. After a retention, the session may continue with Events that are in flight now.
     const time = Math.max(lastTime, reason === 'request' ? Date.now() : 0);
     const { epoch = 0, seq = 0 } = nthHighest(db, session, SEQUENCED, 1) ?? {};
-    // Foreign-emitter Events without an anchor have a row of their own.
+    // Commands that came before the first Event of the session have a row without a source.
     const rows = `sessions WHERE session = ? OR (name = CAST(? AS TEXT) AND source = ${NO_SOURCE})`;
     const lastOffset = 'SELECT ifnull(max(offset), 0) FROM events WHERE session = sessions.session';
     db.run(`INSERT INTO deleted SELECT session, ?, ?, ?, ?, (${lastOffset}), revision, 0 FROM state, ${rows}`, hashOf(name), time, epoch, seq, session, name);
@@ -77,7 +79,7 @@ export function startDeletion(db: Database, sessions: readonly number[], reason:
 export function* finishDeletion(db: Database, path: string): Generator<void, void, void> {
   for (const { session } of db.all<{ session: number }>('SELECT session FROM deleted WHERE erased = 0')) {
     while (db.transaction('write', () => deleteEvents(db, session)) > 0) yield;
-    // An earlier version may have derived rows during its deletion.
+    // `startDeletion` has done this. But an earlier version that was killed during a deletion may have left rows.
     clearDerived(db, session);
     db.run('UPDATE deleted SET erased = 1 WHERE session = ?', session);
   }
@@ -113,14 +115,16 @@ function rewriteFile(db: Database, path: string): void {
   db.exec('DELETE FROM sources WHERE source NOT IN (SELECT source FROM events)');
   for (const copy of copiesOf(path)) rmSync(copy, { force: true });
   try {
-    // In memory, the copy could be larger than the memory.
+    // VACUUM makes a temporary copy of the database, which may not fit into memory.
     db.exec('PRAGMA temp_store = FILE; VACUUM; PRAGMA temp_store = MEMORY');
   } catch (error) {
-    const { code } = historyError(error, path);
+    const { code, message } = historyError(error, path);
     const space = Math.ceil((2 * statSync(path).size) / 1024 ** 2);
-    throw new HistoryError(code, `${path}: the sessions are deleted, but their text is still in the file. Free ${space} MB on the disk. The next start removes it`, { cause: error });
+    const remedy = `The next start removes it, and needs ${space} MB of free space for that`;
+    throw new HistoryError(code, `${message}. The sessions are deleted, but their text is still in the file. ${remedy}`, { cause: error });
   }
   if (db.get<{ busy: number }>('PRAGMA wal_checkpoint(TRUNCATE)')?.busy !== 0) {
-    throw new HistoryError('unavailable', `${path}: the sessions are deleted, but their text is still in ${path}-wal, because another program reads it. Close that program. The next start removes the text`);
+    const problem = `the sessions are deleted, but their text is still in ${path}-wal, because another program reads it`;
+    throw new HistoryError('unavailable', `${path}: ${problem}. Close that program. The next start removes the text`);
   }
 }

@@ -80,6 +80,7 @@ class Step {
 
   /** Reads a session again that had a late Event, in the order of its positions. */
   readAgain(): boolean {
+    // The query has to see the sessions that `readLog` has just marked. No session has the key 0.
     this.save();
     const session = this.#db.value(NEXT_BEHIND) ?? 0;
     const stored = this.#load(session);
@@ -89,12 +90,13 @@ class Step {
       stored.activity = emptyActivity(stored.activity.source, stored.activity.session);
     }
     // The `+` keeps SQLite from searching by offset instead of by position.
+    // Events after `state.activities` are left to `readLog`.
     const sql = `SELECT json FROM events WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq, id) > (?, ?, ?) AND +offset <= ?
       ORDER BY epoch, seq, id LIMIT ${PAGE_EVENTS}`;
     const rows = this.#db.all<{ json: string }>(sql, session, ...(stored.activity.last ?? [0, 0, '']), this.#state.activities);
     for (const { json } of rows) {
       const event = JSON.parse(json) as AepEvent;
-      // SQLite and JavaScript order some ids differently. Only Events at one position are ordered by id.
+      // SQLite and JavaScript order some ids differently. That matters only for two Events at one position. Skip the second, so that reading advances.
       if (isNext(stored.activity, event)) this.#add(session, stored.activity, event);
       else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
     }
@@ -117,7 +119,8 @@ class Step {
       end = offset;
       break;
     }
-    // FTS5 writes a part of the index to the disk at each number that is lower than the one before.
+    // FTS5 writes a part of the index to the disk at each number that is lower than the one before, so they are sorted.
+    // The CAST is there because numbers of JavaScript are bound as REAL.
     for (const text of texts.sort(([a], [b]) => a - b)) this.#db.run('INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)', ...text);
     this.#state.texts = end;
     return true;
@@ -156,6 +159,7 @@ export function clearDerived(db: Database, session: number): void {
   for (const table of DERIVED_TABLES) db.run(`DELETE FROM ${table} WHERE session = ?`, session);
 }
 
+/** Stores a row. Names of columns come from `@aepkit/activity`, never from an Event. A `failure` only changes the outcome of an earlier call. */
 function writeChange(db: Database, session: number, { kind, row }: Change): void {
   if (kind === 'failure') {
     db.run("UPDATE calls SET outcome = 'failed' WHERE session = ? AND number = ?", session, row.number);

@@ -3,7 +3,7 @@ import { CodedError } from '@aepkit/envelope/internal';
 /**
  * Why a {@link HistoryError} was thrown. The README explains each code.
  *
- * `locked`, `newer-schema`, `not-a-history` and `migration-failed` come only from opening a file.
+ * `locked`, `newer-schema`, `not-a-history` and `migration-failed` come only from opening, copying or replacing a file.
  */
 export type HistoryErrorCode =
   | 'locked'
@@ -28,7 +28,7 @@ export const NOT_WRITABLE = 'the file cannot be written. Check the permissions o
 export const NO_SHARED_MEMORY = 'the file system has no shared memory, which SQLite needs. Use a folder on a local disk, or a named volume of a container';
 export const DAMAGED = 'the file is damaged. Stop the program that uses it. Then save what is readable with "aep rescue", or restore a backup with "aep restore"';
 
-/** Problems by the result codes of SQLite (sqlite.org/rescode.html). SQLite itself calls most of these a "disk I/O error". */
+/** Problems by the result codes of SQLite (sqlite.org/rescode.html). SQLite itself calls each IOERR only a "disk I/O error". */
 const PROBLEMS: Readonly<Record<number, string>> = {
   5: BUSY,
   8: NOT_WRITABLE, // READONLY

@@ -13,6 +13,7 @@ export interface HistoryStats {
   /** Counted per `(source, session)`. */
   readonly sessions: number;
   readonly databaseBytes: number;
+  /** Size of SQLite's write-ahead log, a file beside the database. */
   readonly walBytes: number;
   readonly commits: number;
   /** Events in all commits, including duplicates. */
@@ -48,7 +49,7 @@ export interface HistoryReader {
   waits(query: PeriodQuery): AsyncIterable<Wait>;
   /** Adds up the calls of a period by tool. The tool with the most time comes first. */
   tools(query: PeriodQuery): Promise<readonly ToolTotals[]>;
-  /** Returns where Events of a session are missing, by its {@link SessionSummary.key}. It reads all positions of the session, up to 100 gaps. */
+  /** Returns where Events of a session are missing, by its {@link SessionSummary.key}. Only the first 100 gaps are returned. */
   gaps(session: number): Promise<readonly EventGap[]>;
   /** Returns the Event with this `(source, id)`. */
   event(source: string, id: string): Promise<StoredEvent | undefined>;
@@ -69,7 +70,7 @@ export interface History extends EventLog, HistoryReader {
   /**
    * Deletes sessions, by their {@link SessionSummary.key}, and resolves when their text is in no part of the file. That takes about a second per GB,
    * and appends wait for the last step. It also deletes copies that upgrades made of the file. Events of these sessions from before the deletion
-   * are not stored again.
+   * are not stored again if a client sends them once more.
    *
    * Rejects with HistoryError `unavailable` if the disk is too full, or if another program reads the file. The sessions are deleted then, but
    * their text may remain in the file.

@@ -65,12 +65,16 @@ export function prepareFile(path: string, migrations: readonly Migration[] = MIG
   try {
     withDatabase(path, (db) => migrate(db, found, migrations));
   } catch (error) {
-    throw new HistoryError('migration-failed', `${path} could not be upgraded and is unchanged (schema ${found}): ${(error as Error).message}. Use the earlier version, and report this`, { cause: error });
+    const problem = `${path} could not be upgraded and is unchanged (schema ${found}): ${(error as Error).message}`;
+    throw new HistoryError('migration-failed', `${problem}. Use the earlier version, and report this`, { cause: error });
   }
   return backup;
 }
 
-/** Opens a file, and returns whether it has content. Throws `not-a-history` if it is not a database, and `corrupt` if its beginning was erased. */
+/**
+ * Returns whether a file has content. It opens the file without SQLite, so this process must not be using it. Throws `not-a-history` if it is not a
+ * database, and `corrupt` if its beginning was erased.
+ */
 export function hasContent(path: string): boolean {
   const head = readHead(path);
   if (head === '\0'.repeat(MAGIC.length)) throw new HistoryError('corrupt', `${path}: ${DAMAGED}`);
@@ -101,7 +105,7 @@ function notAHistory(path: string): HistoryError {
   return new HistoryError('not-a-history', `${path} belongs to another program. Choose another path`);
 }
 
-/** Returns the copies that are left of earlier states: from upgrades, and from {@link replaceHistory}. */
+/** Returns the copies that are left of earlier states: from upgrades, and from a restore or rescue. */
 export function copiesOf(path: string): readonly string[] {
   const folder = dirname(path);
   const start = `${basename(path)}.`;

@@ -102,6 +102,7 @@ function openReadable(path: string): Database {
     // `hasContent` throws a better error than SQLite. But it releases the locks of this process, so it must not come first.
     if (problemOf(error) !== BUSY) hasContent(path);
     if (problemOf(error) !== NOT_WRITABLE || sizeOf(`${path}-wal`) > 0) throw error;
+    // `immutable` makes SQLite read without those files and without locks, as on a read-only disk.
     return openReader(new URL('?immutable=1', pathToFileURL(path)));
   }
 }

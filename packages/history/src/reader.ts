@@ -61,7 +61,7 @@ export class Reader {
     for await (const chunk of this.chunks(read, charsOf)) yield* chunk;
   }
 
-  /** Returns the result of a read without items. */
+  /** Returns the result of a read without items. It has no chunks, so the first `next` runs it to its end. */
   async result<Result>(read: Read<never, Result>): Promise<Result> {
     return (await this.chunks(read).next()).value as Result;
   }

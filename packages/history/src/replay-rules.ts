@@ -1,4 +1,6 @@
 // Which Events a replay of a session returns (AEP-0003 §5). `@aepkit/history-postgres` follows the same rules.
+// A foreign-emitter Event, such as a command, has no position. It is stored at that of its anchor: the highest Event of the session at its arrival.
+// An evicted Event is still stored, but too far back to be replayed.
 import { comparePositions } from '@aepkit/envelope';
 import type { SeqPosition } from '@aepkit/envelope/internal';
 import type { Replayed } from '@aepkit/hub';
@@ -41,6 +43,7 @@ export interface ReplayRun extends RowPosition {
 
 /** Returns where a replay begins. Foreign-emitter Events leave with their anchor. If the anchor is the position that was asked for, they come after it. */
 export function runsOf({ session, first, evicted, evictedForeign }: ReplayWindow, after: SeqPosition = START): readonly [sequenced: ReplayRun, anchored: ReplayRun] {
+  // A run begins after a row. The offset NEWEST skips all rows at that position, and -1 includes them.
   return [
     { session, kind: SEQUENCED, ...highest({ ...after, offset: NEWEST }, evicted) },
     { session, kind: ANCHORED, ...highest({ ...after, offset: -1 }, evictedForeign, first && { ...first, offset: -1 }) },
@@ -61,6 +64,7 @@ export function highest(...rows: readonly Landmark[]): RowPosition {
 /** Ends a session of which nothing is stored. There is no earliest position to name, so the hub reports the gap with its next Event. */
 export function endOfUnknown(session: string, { epoch, seq }: SeqPosition, deleted: SeqPosition | undefined): Replayed {
   const after = { epoch, seq };
+  // If later Events were deleted, there is a gap. Otherwise the hub compares the next Event with `after`.
   const isCertain = comparePositions(after, deleted ?? after) < 0;
   return isCertain ? { type: 'session-end', session, gap: true } : { type: 'session-end', session, gap: true, after };
 }

@@ -30,8 +30,10 @@ export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Re
 /** Returns all admitted Events after an offset, however deep. Late and unanchored Events, and those without a session, are not admitted. */
 function* replayLog(db: Database, after: LogOffset, { upTo, wanted }: ReplayBounds): Read<Replayed> {
   const where = conditions({ [`session ${IN_LIST}`]: wanted && [...wanted].flatMap((name) => keysOf(db, name)) });
-  const sql = `SELECT offset, iif(late = 0 AND kind <= ${ANCHORED} AND ${where.sql}, json, NULL) FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
+  // Unwanted Events come without `json`. With the conditions in WHERE, one statement could read the whole log before it finds a row.
+  const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL) FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
   const rows = sortedRun({ ...START, offset: after }, 1, ({ offset }) => {
+    // Any deleted session counts, since `wanted` is not compared with the hashed names. The consumer then resumes by position.
     if (db.value('SELECT 1 FROM deleted WHERE last_offset > ?', offset) !== undefined) throw evictedError();
     return db.arrays(sql, ...where.values, offset, upTo);
   });
@@ -48,6 +50,7 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
     const merge = yield* openSession(db, session, owners, after, bounds);
     for (let next = merge.take(); next !== undefined; next = merge.take()) {
       const { row: { json, offset, type, epoch, seq }, source } = next;
+      // With a head, the hub need not parse the Event. Anchored Events get none, since the position in their row is not their own.
       const head = source === undefined ? undefined : { type, source, session, epoch, seq };
       if (json !== null) yield { type: 'event', event: new LogEvent(json, offset, head) };
     }
@@ -78,7 +81,7 @@ function* openSession(db: Database, session: string, owners: readonly Owner[], a
   return merge;
 }
 
-/** Landmarks below the position change nothing, and are left out. So a consumer that missed little costs little. */
+/** Finds where the last `buffer` Events of a session begin. It searches only down to `after`, so a consumer that missed little costs little. */
 function windowOf(db: Database, { session, events, startKnown }: Owner, after: SeqPosition | undefined, { buffer, upTo }: ReplayBounds): ReplayWindow {
   const hasForeign = nthHighest(db, session, ANCHORED, 1, after, upTo) !== undefined;
   return {

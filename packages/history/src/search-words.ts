@@ -11,6 +11,7 @@ const MAX_TRIGRAMS = 40;
 const MAX_SHORT_WORDS = 3;
 /** A short word that begins more groups than this is common, so reading all Events soon finds it. */
 const MAX_ENDINGS = 100;
+/** A phrase without a closing quote lasts to the end. */
 const PHRASE_OR_WORD = /"([^"]+)"?|[^\s"]+/g;
 /** Length of an excerpt, and of its part before the first word. */
 const EXCERPT_CHARS = 200;
@@ -31,6 +32,7 @@ export class SearchWords {
     this.words = words;
     const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
     this.#patterns = sources.map((source) => new RegExp(source, 'iu'));
+    // The longest word comes first, so that a word that begins with another one is marked whole.
     this.#any = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'giu');
   }
 
@@ -70,6 +72,7 @@ function startsWith(word: string, firstFrom: (from: string) => string | undefine
   const start = word.toLowerCase();
   // A condition must not be empty, even if no text has the word.
   const groups = [`${start}${' '.repeat(3 - Array.from(start).length)}`];
+  // With a space added, the string sorts after this group and before the next one.
   for (let group = firstFrom(start); group?.startsWith(start) === true; group = firstFrom(`${group} `)) {
     if (groups.push(group) > MAX_ENDINGS) return undefined;
   }

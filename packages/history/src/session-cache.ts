@@ -15,7 +15,7 @@ export interface Session {
   /** Number of its sequenced Events, and their highest position. */
   events: number;
   highest: SeqPosition | undefined;
-  /** Below this position an Event is late for certain. It only rises. */
+  /** An Event below this position is too far back to be replayed. The writer remembers it to save a query. It only rises. */
   lateBelow: SeqPosition | undefined;
 }
 
@@ -26,7 +26,7 @@ interface Named {
   readonly deletedAt: number | undefined;
 }
 
-/** Keys of deleted sessions are not used again. */
+/** Keys of deleted sessions are not used again: their Events are removed later, by that key. */
 const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known)
   VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?) RETURNING session`;
 
@@ -74,6 +74,7 @@ export class SessionCache {
   /** Adds a session for its first Event. `isStart`: nothing can have come before that Event (AEP-0003 §5). */
   open(name: string, source: number, first: { readonly agent: string; readonly offset: number; readonly isStart: boolean }): Session {
     const { bySource, deletedAt } = this.named(name);
+    // After a deletion, earlier Events have existed, whatever this one says.
     const key = Number(this.#db.value(OPEN, name, source, first.agent, first.offset, Number(first.isStart && deletedAt === undefined)));
     const session = { key, events: 0, highest: undefined, lateBelow: undefined };
     bySource.set(source, session);

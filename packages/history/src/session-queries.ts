@@ -44,7 +44,7 @@ export interface SessionMarks {
 export interface Changes {
   /** Sessions whose activity changed, each once and in its latest state. */
   readonly sessions: readonly SessionSummary[];
-  /** Keys of deleted sessions. */
+  /** Keys of deleted sessions. The limit does not apply to them, so the next page may repeat some. */
   readonly deleted: readonly number[];
   /** Where the next changes start. */
   readonly revision: number;
@@ -72,7 +72,10 @@ export interface SessionQuery {
 
 const DEFAULT_LIMIT = 100;
 
-/** Condition for a row of `activities`: its agent works in a folder, or below it. */
+/**
+ * Condition for a row of `activities`: its agent works in a folder, or below it. Each `?` is that folder, without a separator at its end. `/` or, for
+ * Windows, `\` has to follow it, so that `/app` does not match `/apple`.
+ */
 export const IN_FOLDER = `substr((activities.json ->> '$.folder') || '/', 1, length(?) + 1) IN (? || '/', ? || '\\')`;
 
 /** Names are JSON, because Node 22 ends a string at U+0000. */
@@ -108,6 +111,7 @@ export function sessions(db: Database, { before, limit = DEFAULT_LIMIT, ...wante
     'last_time < ?': wanted.until,
     [IN_FOLDER]: wanted.folder,
   });
+  // `CROSS JOIN` makes SQLite read the tables in this order.
   const sql = `SELECT ${SUMMARY} FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)
     WHERE (last_time, session) < (?, ?) AND ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ?`;
   return db.all<SummaryRow>(sql, before?.lastTime ?? NEWEST, before?.key ?? NEWEST, ...where.values, sqlLimit(limit)).map((row) => summaryOf(row, JSON.parse));
@@ -119,6 +123,7 @@ export function changes(db: Database, after: number, limit: number = DEFAULT_LIM
     WHERE activities.revision > ? ORDER BY activities.revision LIMIT ?`;
   const found = db.all<SummaryRow>(sql, after, sqlLimit(limit, 1));
   const deleted = Array.from(db.arrays<[number]>('SELECT session FROM deleted WHERE revision > ?', after), ([key]) => key);
+  // After a full page more may follow, so the next one starts at its last session.
   return { sessions: found.map((row) => summaryOf(row, JSON.parse)), deleted, revision: found[limit - 1]?.revision ?? stateOf(db).revision };
 }
 
@@ -135,7 +140,7 @@ export type StoredRow<Table extends keyof Rows> = Rows[Table] & { readonly sessi
 
 /** Conditions of {@link History.rows}. A row has to meet all of them. */
 export interface RowQuery<Column = string> {
-  /** Columns to read. Default: all. */
+  /** Columns to read. They become part of the SQL, so never take them from a request. Default: all. */
   readonly columns?: readonly Column[] | undefined;
   /** Rows of one session, by `number`. Default: all sessions, by time. */
   readonly session?: number | undefined;

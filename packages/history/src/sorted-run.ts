@@ -13,10 +13,10 @@ export interface SortedRow extends RowPosition {
 type Columns = readonly [offset: number, json: string | null, epoch?: number, seq?: number, type?: string];
 
 /**
- * Returns the rows after one. It reads a bounded number of them ahead, and leaves no statement open.
+ * Returns the rows that follow `after`. It reads a bounded number of them ahead, and leaves no statement open.
  *
  * @param runs number of runs that are merged. Together they read ahead as much as one step returns
- * @param read returns the rows after one, in order
+ * @param read returns the rows that follow a given row, in order
  */
 export function* sortedRun(after: RowPosition, runs: number, read: (after: RowPosition) => Iterable<Columns>): Generator<SortedRow, void, void> {
   let rows: SortedRow[] = [];
@@ -45,7 +45,7 @@ interface Head {
 
 /** Merges sorted runs into one order. */
 export class Merge {
-  /** The first row comes last. */
+  /** One for each run, in reverse order, so that `pop` takes the first row. */
   readonly #heads: Head[] = [];
   readonly #direction: number;
 

@@ -60,6 +60,10 @@ const BUCKETS = 40;
 /** Counts of tokens that a usage has. */
 export const TOKENS: readonly string[] = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens', 'cacheWrite1hTokens'];
 
+/**
+ * Adds up only usages that can be priced together. Those with a reported cost stay apart from those that need an estimate. The last term is the size
+ * of a request: 1 below 200,000 tokens, and NULL if the number of requests is unknown.
+ */
 const USAGE = `SELECT turn, min(time) AS time, model, currency, ${['requests', 'cost', ...TOKENS].map((name) => `sum(${name}) AS ${name}`).join(', ')},
     ifnull((SELECT calls FROM turns WHERE session = :session AND number = turn), 0) AS calls
   FROM usages WHERE session = :session AND number > :after AND number <= :after + ${STEP_ROWS} AND time >= :since AND time < :until

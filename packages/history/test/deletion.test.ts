@@ -145,3 +145,13 @@ it('prune during appends and a replay loses nothing of the sessions that stay', 
   expect(replayed).toEqual(Array.from({ length: 599 }, (_, index) => index + 1));
   expect(await history.stats()).toMatchObject({ sessions: 1, events: next });
 });
+
+itWithFile('a deletion that cannot rewrite the file names the cause', async () => {
+  await using store = await testStore();
+  await store.history.close();
+  withDatabase(store.path, (db) => {
+    db.exec('BEGIN');
+    startDeletion(db, [], 'request');
+    expect(() => Array.from(finishDeletion(db, store.path))).toThrow(/cannot VACUUM.+text is still in the file/);
+  });
+});

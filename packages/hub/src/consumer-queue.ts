@@ -36,6 +36,7 @@ const KEEP_UP_DIVISOR = 4;
  */
 export abstract class ConsumerQueue implements Consumer {
   // Fields that an ordinary delivery reads come first. With thousands of connections, each cache line counts.
+  // Fan-out maintains the first three: see `Consumer`.
   slice = 0;
   sole: LiveSubscription | undefined;
   readonly live: LiveSubscription[] = [];
@@ -121,6 +122,7 @@ export abstract class ConsumerQueue implements Consumer {
   /** A subscription without a replay joins: a later catch-up must not send it anything from before this offset. */
   protected addLive(): void {
     const isUnused = this.#last.from === this.hub.offset && this.#last.isEmpty && !this.#last.needsCatchUp;
+    // The first segment never drops Events for a catch-up, so a single one can continue.
     if (this.segments.length > 1 && !isUnused) this.#startLiveSegment();
   }
 
@@ -212,6 +214,7 @@ export abstract class ConsumerQueue implements Consumer {
         if (stopped()) break;
         if (step.type === 'events' && step.batch.deliveries.length > 0) this.#send([step]);
         if (step.type === 'exhausted' && asked !== undefined) this.#sendGap({ session: step.session, epoch: step.epoch, seq: step.seq }, asked);
+        // `readReplay` passes on the end of a session only if it may have a gap.
         if (step.type === 'session-end' && asked?.live === true) this.addGap(step.session, asked, step.after && { after: step.after });
         while (this.#isFull && !this.isClosed) await this.#drain();
         if (stopped()) break;
@@ -299,7 +302,7 @@ export abstract class ConsumerQueue implements Consumer {
     this.#stopStallTimer();
   }
 
-  /** A replay drops nothing. So a consumer that accepts nothing is closed after a while (AEP-0003 §8.4). */
+  /** A replay drops nothing. So a consumer that accepts nothing is closed after a while (AEP-0003 §8.4). One segment means no replay. */
   #startStallTimer(): void {
     const { replayStallMs } = this.hub.options;
     if (this.segments.length === 1 || this.isClosed) return;

@@ -50,7 +50,10 @@ export interface Sink {
 /** Sender of a batch. */
 export interface Ingress {
   readonly principal: Principal;
-  /** `post`: without a connection, so it cannot claim sessions or send commands (AEP-0004 §4.1). `link`: from an upstream endpoint. */
+  /**
+   * Only a `connection` can claim sessions and send commands (AEP-0004 §4.1). `post`: an HTTP request. `link`: from an upstream endpoint, whose
+   * commands are only stored. `adapter`: made in this process, for example from a hook call.
+   */
   readonly via: 'post' | 'connection' | 'link' | 'adapter';
   /** Required if `via` is `connection`. */
   readonly connection?: PeerConnection;
@@ -85,7 +88,7 @@ export interface PeerConnection {
   canSend?(): boolean;
 }
 
-/** The command was passed to its target. */
+/** The command was passed to its target, the connection with this id. The hub then stores it. */
 export interface Handed {
   readonly type: 'handed';
   readonly connection: string;

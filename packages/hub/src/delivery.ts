@@ -17,7 +17,7 @@ export class SharedDelivery implements Delivery {
   readonly event: WireEvent;
   /** The log can deliver the Event again, so a queue may drop it. */
   readonly isInLog: boolean;
-  /** Unique among the deliveries of a committed batch. */
+  /** Unique among the deliveries of a committed batch, so that fan-out can recognise equal batches. 0 in a replay. */
   readonly number: number;
   /** Number of batches that contain it. Its frame is cached only if there is more than one. */
   shares = 0;
@@ -39,6 +39,7 @@ export class SharedDelivery implements Delivery {
   get isDroppable(): boolean {
     const { event } = this.event;
     const severity = severityOf(event);
+    // `control.` covers acks. `isCommand` adds the commands of vendors, which begin with `x.`.
     return (severity === 'info' || severity === 'debug') && !event.type.startsWith('control.') && !isCommand(event.type);
   }
 

@@ -14,7 +14,7 @@ const STATUS = {
   'invalid-filter': 400,
   /** A limit of the endpoint was reached. The detail names it (AEP-0003 §6.5). */
   'limit-exceeded': 400,
-  /** The log could not store the batch. Try again later. */
+  /** The log did not confirm the batch. A shared log may have stored it anyway. Sending it again is harmless. */
   unavailable: 503,
   /** Too many bytes wait for their commit. Try again later. */
   overloaded: 503,
@@ -22,7 +22,7 @@ const STATUS = {
   closing: 503,
 } as const;
 
-/** Code of a {@link HubError}. The set is closed, so callers can match on it. No Event of a rejected batch is stored or sent. */
+/** Code of a {@link HubError}. The set is closed, so callers can match on it. A batch is rejected as a whole. */
 export type HubErrorCode = keyof typeof STATUS;
 
 /** Details of a {@link HubError}. */

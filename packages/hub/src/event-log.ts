@@ -23,8 +23,8 @@ export type Exhausted = Position;
 /**
  * The history of an endpoint: `memoryLog` in memory, or `@aepkit/history` on disk.
  *
- * Order: `append` calls are committed in the order of the calls, several of them in one group. For each group the log first calls its
- * commit listeners synchronously. In the same tick it then settles the promises of the group's `append` calls. If a group fails, all its
+ * Order: `append` calls are committed in the order of the calls, several of them in one group. For each group the log calls its
+ * commit listeners synchronously. The callers of `append` continue after that, in the same tick. If a group fails, all its
  * `append` calls reject, no listener is called, and other groups are not affected. A batch is never split. An `append` by a listener
  * belongs to a later group.
  */

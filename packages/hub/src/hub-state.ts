@@ -46,7 +46,7 @@ export interface HubOptions {
   readonly maxSubscriptions?: number;
   /** Maximum number of positions in one `from`. Default 10,000. */
   readonly maxPositions?: number;
-  /** Maximum size of the Events that wait for their commit, in bytes. Default 64 MiB. */
+  /** Maximum size of the Events that wait for their commit, in bytes. Each character counts as one. Default 64 MiB. */
   readonly maxUncommittedBytes?: number;
   /** Maximum size of the Events that wait for one connection, in bytes. Default 4 MiB. */
   readonly maxQueueBytes?: number;
@@ -54,7 +54,7 @@ export interface HubOptions {
   readonly maxDeliveredPositions?: number;
   /** Time after which a replay that makes no progress is closed, in milliseconds. Default 30,000. */
   readonly replayStallMs?: number;
-  /** Size of one write of a replay, in bytes. A binding with small messages needs less. Default 64 KiB. */
+  /** Approximate size of one write of a replay or of queued Events, in bytes. A binding with small messages needs less. Default 64 KiB. */
   readonly replayWriteBytes?: number;
   /** Longest time that `Hub.close` waits for commits and queues, in milliseconds. Default 2,000. */
   readonly closeTimeoutMs?: number;

@@ -41,7 +41,8 @@ export class Hub {
    *
    * @throws HubError synchronously, if it rejects the batch: `unauthorized`, `command-refused`, `invalid-event`, `overloaded` or
    * `closing`. `index` names the invalid Event. The promise rejects with `unavailable` if the log could not store the batch, and with
-   * `command-refused` if `commands` rejects a command later. In all cases no Event of the batch was sent to consumers.
+   * `command-refused` if `commands` rejects a command later. No Event of the batch is sent to consumers, unless a shared log has
+   * stored it and lost the answer.
    */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     // Everything up to the append happens synchronously, so batches keep their order.
@@ -49,7 +50,7 @@ export class Hub {
       const peer = from.via === 'connection' ? from.connection : undefined;
       const bytes = this.#checkBatch(events, from, peer);
       const routing = peer && this.#claimAndRoute(events, peer);
-      // Do not call `accepted` here, so that the next command of the sender cannot overtake this one.
+      // Do not call `accepted` here, since the command is not in the log yet. The next one of the sender could overtake it.
       if (routing !== undefined) return this.#routed(routing, bytes);
       const append = async (): Promise<IngestReceipt> => ({ admissions: await this.#state.options.log.append(events) });
       const receipt = events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
@@ -144,6 +145,7 @@ export class Hub {
         if (!principal.scopes.has('emit')) throw new HubError('unauthorized', 'the scope emit is needed. Use a token that has it', { index });
         if (!mayAccess(principal, wire.event)) throw new HubError('unauthorized', 'the token is restricted to other agents or sessions. Use another token', { index });
       }
+      // An estimate: each character counts as one byte.
       bytes += wire.json.length;
     }
     // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always be rejected.

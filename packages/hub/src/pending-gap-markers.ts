@@ -44,7 +44,7 @@ export class PendingGapMarkers {
     const isUncertain = condition.after !== undefined;
     if (isUncertain && (known !== undefined || this.#uncertain >= this.#maxUncertain)) return true;
     // The earlier loss comes first, and its marker covers the later one as well.
-    if (known !== undefined && known.after === undefined && isEarlier(known.from, condition.from)) return true;
+    if (known !== undefined && known.after === undefined && isDueFirst(known.from, condition.from)) return true;
     // Without room, only an uncertain marker may be left out.
     if (!this.#bySession.set(session, waiting, session.length)) return isUncertain;
     if (isUncertain) this.#uncertain++;
@@ -80,12 +80,14 @@ export class PendingGapMarkers {
   }
 }
 
-function isEarlier(known: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
+/** Whether a marker is due no later than another one. Without a position it is due at the next Event. */
+function isDueFirst(known: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
   return known === undefined || (other !== undefined && comparePositions(known, other) <= 0);
 }
 
 /** Whether Events are missing between a position and the first known Event after it. */
 function isMissing({ type }: AepEvent, { epoch, seq }: SeqPosition, after: SeqPosition): boolean {
+  // Nothing can precede the start of a session.
   if (type === 'session.started' || (epoch === 0 && seq === 0)) return false;
   if (comparePositions({ epoch, seq }, after) <= 0) return false;
   return !isNextPosition({ epoch, seq }, after);

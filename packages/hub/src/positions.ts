@@ -4,7 +4,7 @@ import { BoundedMap } from '@aepkit/envelope/internal';
 import type { DeliveredPosition } from './contracts.js';
 import type { SourcePosition } from './delivery.js';
 
-/** Maximum number of further sources for one session name. */
+/** Maximum number of further sources for one session name. Above it, the oldest is forgotten. */
 const MAX_SOURCES = 64;
 /** Sessions above `maxSessions` that are tolerated until the silent ones are removed together. An LRU cache would slow each delivery. */
 const SLACK = 64;
@@ -26,7 +26,8 @@ interface SessionEntry {
 }
 
 /**
- * The last position written per subscription and session, for `closing.delivered` (AEP-0003 §3.5). If there are more sessions than `maxSessions`,
+ * The last position written per subscription and session, which a consumer gets when it is closed (AEP-0003 §3.5).
+ * If there are more sessions than `maxSessions`,
  * those that were silent for longest are removed.
  */
 export class DeliveredPositions {

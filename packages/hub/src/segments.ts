@@ -27,7 +27,7 @@ export class LiveSegment {
   from: LogOffset;
   /** `undefined` for the last segment, to which live Events are added. */
   to: LogOffset | undefined;
-  /** Its admitted Events were dropped: a catch-up reads them from the log, `from` to `to`. */
+  /** The Events that the log can replay (admitted ones) were dropped. A catch-up reads them between `from` and `to`. */
   needsCatchUp = false;
   /** The oldest batches, from which `thin` has removed all droppable Events. */
   readonly #thinned = new Fifo<QueuedBatch>();
@@ -83,6 +83,7 @@ export class LiveSegment {
   /** Drops the Events that the log can deliver again later, now and from now on. */
   dropAdmitted(): void {
     this.needsCatchUp = true;
+    // `push` now leaves them out.
     for (const queued of this.take(Infinity)) this.push(queued);
   }
 
@@ -142,6 +143,7 @@ export async function* readReplay(options: ResolvedOptions, { from, upTo, wanted
         deliveries.push(new SharedDelivery(lower(step.event, widest(matching)), 'admitted'));
         if (sole === undefined) matched.push(matching);
       }
+      // Events that no filter wants count as well, so a batch can be empty. Characters stand in for bytes.
       scannedChars += step.event.json.length;
       if (scannedChars < options.replayWriteBytes) continue;
       scannedChars = 0;

@@ -28,6 +28,7 @@ const FROM_DEPTH = 8;
 export function checkRequest(request: SubscribeRequest, options: ResolvedOptions, principal: Principal): CheckedRequest {
   const id = checkId(request.id);
   const filter = restrict(request.filter === undefined ? MATCH_ALL : checkFilter(request.filter), principal.only);
+  // A ceiling is the highest capture level to send. CEILINGS ascends, so the lower of the request's and the token's counts.
   const rank = Math.min(CEILINGS.indexOf(checkCapture(request.capture)), CEILINGS.indexOf(principal.ceiling));
   // With an unknown ceiling, the consumer would get the Events as they are stored.
   if (rank < 0) throw new HubError('unauthorized', `principal.ceiling is unknown. Set it to one of ${CAPTURES.join(', ')}`);
@@ -84,7 +85,7 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
   return { type: 'positions', positions: [...lowestPositions(value.map(checkPosition)).values()] };
 }
 
-/** In a URL, `all` has no quotes. The JSON string `"all"` is not a list of positions. */
+/** In a URL, `all` has no quotes. For the JSON string `"all"` this returns undefined, which `checkFrom` rejects. */
 function parsePositions(text: string): unknown {
   try {
     const value = parseJson(text, { maxDepth: FROM_DEPTH });

@@ -56,6 +56,13 @@ describe('depth and size', () => {
     const connection = testEndpoint().hub.connect({ sink: new TestSink(), principal: EVERYTHING });
     expect(() => connection.subscribe({ id: 's', ...request })).toThrow(/^(invalid-filter|limit-exceeded)/);
   });
+
+  it('hub asks a consumer to read if its ended replays fill the queue', () => {
+    const connection = testEndpoint().hub.connect({ sink: new TestSink(), principal: EVERYTHING });
+    expect(() => {
+      for (let count = 0; count < 1000; count++) connection.unsubscribe(connection.subscribe({ id: 's', from: 'all' }).id);
+    }).toThrow('limit-exceeded: too many replays');
+  });
 });
 
 describe('many', () => {

@@ -65,9 +65,21 @@ const LOOKS = size(2000, 10);
 const position = (seq) => ({ type: 'positions', positions: [{ session: 's', epoch: 0, seq }] });
 
 compare('parse', ['JSON.parse', () => ascii.map((text) => JSON.parse(text))], ['parseEvent', () => ascii.map((text) => parseEvent(text))]);
-compare('append in order', ['plain array', () => plain(events)], ['admit', () => fill(events)], ['admit, copy: false', () => fill(events, { ...OFF, copy: false })], ['admit, at depth 1000', () => fill(events, { ...OFF, perSession: 1000 })], ['admit, wide characters', () => fill(wide)]);
+compare(
+  'append in order',
+  ['plain array', () => plain(events)],
+  ['admit', () => fill(events)],
+  ['admit, copy: false', () => fill(events, { ...OFF, copy: false })],
+  ['admit, at depth 1000', () => fill(events, { ...OFF, perSession: 1000 })],
+  ['admit, wide characters', () => fill(wide)],
+);
 compare('backfill', ['admit in order', () => fill(events)], ['admit in reverse', () => fill(reversed)], ['admit shuffled', () => fill(shuffled)]);
-compare('replay all', ['JSON.parse of the texts', () => ascii.map((text) => JSON.parse(text))], ['replay', () => drain(full, { type: 'all' })], ['replay in order of admission', () => drain(full, { type: 'offset', offset: 0 })]);
+compare(
+  'replay all',
+  ['JSON.parse of the texts', () => ascii.map((text) => JSON.parse(text))],
+  ['replay', () => drain(full, { type: 'all' })],
+  ['replay in order of admission', () => drain(full, { type: 'offset', offset: 0 })],
+);
 
 // Finding the place takes the same time however many Events are stored.
 for (const [name, buffer, last] of [['200 held', small, 198], ['20,000 held', full, COUNT - 2]]) {

@@ -15,7 +15,7 @@ export interface ReplayBufferOptions {
   readonly chunk?: number;
   /**
    * Maximum number of completely evicted sessions whose last position is remembered. Default 10,000. With 0, a consumer that asks for an
-   * evicted session gets no gap marker.
+   * evicted session is answered as if the session were unknown: see `after` of {@link Replayed}.
    */
   readonly evictedSessions?: number;
   /**
@@ -66,7 +66,7 @@ export interface ReplayHint {
  *   session.
  * - `session-end`: comes after the last Event of a session, also if it has none.
  *   `gap`: Events are missing, and there is no later one to name. Send the marker before the next live Event of the session, with its position.
- *   `after`: the requested position, if the buffer has never had an Event of the session. Then Events are missing unless the next one starts
+ *   `after`: the requested position, if the buffer knows nothing about the session. Then Events are missing unless the next one starts
  *   the session, directly follows that position, or is not after it.
  */
 export type Replayed =

@@ -17,6 +17,7 @@ export class SeenIds {
 
   add(source: string, id: string): void {
     if (this.#idsOf(source) === undefined) {
+      // A copy, since the string may be a part of a whole batch and would keep that in memory.
       this.#bySource.set(detached(source), new SourceIds());
       this.bytes += costOf(source);
     }
@@ -39,6 +40,7 @@ export class SeenIds {
   }
 }
 
+/** Returns the memory for a source. A character may need two bytes. */
 function costOf(source: string): number {
   return SOURCE_OVERHEAD_BYTES + 2 * source.length;
 }

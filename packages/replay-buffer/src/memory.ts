@@ -22,6 +22,7 @@ const WIDE = /[\u0100-\uffff]/;
 const SCRATCH_CHARS = 16 * 1024;
 
 const encoder = new TextEncoder();
+/** `ignoreBOM` keeps a U+FEFF at the start, so that a copy equals its original. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 /** Reused for copies of short strings. A UTF-16 unit needs at most three bytes of UTF-8. */
 const scratch = new Uint8Array(3 * SCRATCH_CHARS);
@@ -55,7 +56,7 @@ export function restoreText(text: StoredText): string {
 const MAX_TYPES = 1000;
 const MAX_TYPE_CHARS = 256;
 
-/** Types of the stored Events, each string once. */
+/** Types of the stored Events, each string once. They are never removed, which is why their number is limited. */
 export class TypeNames {
   readonly #names = new Map<string, string>();
 

@@ -104,7 +104,7 @@ export class ReplayBuffer {
     const buffers = [...(this.#groups.get(session)?.buffers.values() ?? [])];
     // Otherwise a replay would return the stored Events, and skip the missing ones silently.
     for (const buffer of buffers) this.#evictBefore(buffer, position, evictedTo);
-    // The source is unknown until the next Event of the session.
+    // The report names no source. Replays check the evicted positions of all sources, so they find this one.
     if (buffers.length === 0) this.#evicted.remember(session, NO_SOURCE, evictedTo);
   }
 
@@ -143,6 +143,7 @@ export class ReplayBuffer {
     this.#bytes += event.bytes;
     if (buffer.events.size > this.perSession) this.#evictLowest(buffer);
     this.#makeRoom(buffer);
+    // Making room may have evicted the new Event itself.
     return event.isStored ? this.#recordAdmitted(event) : 'late';
   }
 
@@ -151,6 +152,7 @@ export class ReplayBuffer {
     const group = this.#groups.get(session);
     if (group === undefined) return 'unbuffered';
     const { source } = wire.event;
+    // The position is a placeholder. Only those of its anchors are used.
     const event = new ForeignEvent({ session: group.name, source: detached(source) }, { epoch: 0, seq: 0 }, this.#offset + 1, wire, this.#options.copy);
     const owners = [...group.buffers.values()];
     const cost = event.bytes + owners.length * ANCHOR_OVERHEAD_BYTES;

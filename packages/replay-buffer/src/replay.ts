@@ -1,3 +1,4 @@
+// An anchor is the place of an Event without a position, such as a command. A gap marker (`exhausted`) says that Events are missing.
 import { comparePositions } from '@aepkit/envelope';
 import type { SeqPosition } from '@aepkit/envelope/internal';
 
@@ -80,6 +81,7 @@ export class Replay {
     if (first !== undefined) this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
     // An anchor at the requested position comes after it.
     yield* this.#merge([...events(this.#upTo), ...buffers.map(({ anchors }) => startRun(anchors, (anchor) => compare(anchor) < 0, this.#upTo))]);
+    // Read again, since the buffer may have changed between the chunks. `Replayed` explains the three ends.
     const isKnown = this.#contents.groups.has(session) || this.#contents.evicted.positions(session).length > 0;
     const end = { type: 'session-end', session } as const;
     if (hasGap && first === undefined) this.#steps.push({ ...end, gap: true });
@@ -96,6 +98,7 @@ export class Replay {
       yield this.#take();
       // Checking the next item is enough: the lowest is evicted first, and new Events are not part of this replay.
       if (runs.some(({ next }) => next?.isStored === false)) throw new ReplayEvictedError();
+      // The lists may have changed during the pause, so each iterator starts again after its next item.
       runs = runs.flatMap(({ list, next }) => (next === undefined ? [] : { list, next, items: list.from((item) => compareOrdered(item, next) <= 0) }));
     }
   }

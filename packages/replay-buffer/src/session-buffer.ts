@@ -71,6 +71,7 @@ interface EvictedSession {
 export class EvictedSessions {
   readonly #maxSessions: number;
   readonly #maxBytes: number;
+  /** Used for its order only. `remember` applies the limits, since they count positions and not names. */
   readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
   /** Number of positions, one for each `(source, session)`. */
   #size = 0;
@@ -93,7 +94,7 @@ export class EvictedSessions {
     return [...(this.#sessions.get(session)?.bySource.values() ?? [])];
   }
 
-  /** Returns an offset that no evicted Event of the session exceeds. */
+  /** Returns an offset that no evicted Event of the session exceeds. Any session may be among the forgotten ones, so they count too. */
   offset(session: string): number {
     return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
   }

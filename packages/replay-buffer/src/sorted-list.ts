@@ -2,7 +2,7 @@ const CHUNK_ITEMS = 512;
 
 /**
  * Items in ascending order, in chunks. Appending and removing the first are O(1). Everything else is a binary search and a move within one
- * chunk. No two items may be equal.
+ * chunk. No two items may compare as equal. `has` and `remove` need the very item that was added.
  */
 export class SortedList<T> {
   readonly #compare: (a: T, b: T) => number;

@@ -48,7 +48,7 @@ export class StoredEvent implements Ordered {
     this.epoch = position.epoch;
     this.seq = position.seq;
     this.offset = offset;
-    // An id that is a part of the stored text needs no memory of its own.
+    // An id that is a part of the stored text needs no memory of its own: a slice refers to its string. Any place with the same characters will do.
     const { id } = wire.event;
     const at = copy && typeof text === 'string' && id.length <= ID_CHARS_TO_SEEK ? text.indexOf(id) : -1;
     if (at >= 0) this.id = restoreText(text).slice(at, at + id.length);
@@ -103,7 +103,7 @@ export class ForeignEvent extends StoredEvent {
   /** In ascending order. */
   #anchors: Anchor[] = [];
 
-  /** Creates one anchor per position. */
+  /** Creates one anchor per position, and returns them in the order of the argument. */
   anchorAt(positions: readonly SeqPosition[]): readonly Anchor[] {
     const anchors = positions.map(({ epoch, seq }) => ({ epoch, seq, offset: this.offset, isStored: true, event: this }));
     this.#anchors = anchors.toSorted(compareOrdered);
