@@ -96,6 +96,7 @@ async function* checkCollector(values: CollectorValues): AsyncGenerator<Finding>
   yield await checkAnswer(own.url, `If it hangs, run: kill -9 ${own.pid}. Then run: aep collector`);
   const { port } = new URL(own.url);
   if (port !== '' && Number(port) !== values.port) yield warning(`your settings name another port, ${values.port}`, `To keep this one, put port = ${port} into ${SETTINGS_FILE}.`);
+  // A new collector replaces an outdated one, so you need not stop it first.
   if (own.isOutdated) yield warning('it runs the code from before your last upgrade', 'Run: aep collector');
   if (process.platform !== 'win32' && !(await isListening(hookSocket()))) {
     yield warning('hooks cannot use its socket, so agents wait longer', 'Restart the collector. If that does not help, choose a data folder with a shorter path.');
@@ -182,9 +183,9 @@ async function* checkAgents(): AsyncGenerator<Finding> {
   if (!isConnected) yield problem('no agent is connected', 'Run: aep setup');
 }
 
-function* checkHooks({ title, file, hooks, outdated, problems, notes }: HookStatus, command: string): Generator<Finding> {
-  // Installing without --hold would turn off the wait that the user has chosen. `--hold 3600` is the default, not a choice.
-  const install = command + (/ --hold (?!3600)\d+/.exec(hooks.map((hook) => hook.command).join('\n'))?.[0] ?? '');
+function* checkHooks({ title, file, hooks, holdS, outdated, problems, notes }: HookStatus, command: string): Generator<Finding> {
+  // Installing without --hold would turn off the wait that the user has chosen.
+  const install = holdS === undefined ? command : `${command} --hold ${holdS}`;
   for (const text of problems) {
     // Some problems end with their remedy.
     const [, fact = text, remedy = remedyFor(text, file, install)] = /^(.*)\. ((?:Run|Install it): .*)$/.exec(text) ?? [];
@@ -195,6 +196,7 @@ function* checkHooks({ title, file, hooks, outdated, problems, notes }: HookStat
   if (hooks.length > 0 && problems.length === 0) yield ok(`${title} is connected in ${file}`);
 }
 
+/** Problems have no codes, so this recognises the sentences that `hookStatus` returns. */
 function remedyFor(text: string, file: string, install: string): string {
   if (text.startsWith('your organization')) return 'Ask your administrator to allow the hooks of aepkit.';
   if (text.includes('/hooks there') || text.endsWith('enter /hooks')) return 'In that list, trust the hooks of aepkit and turn them on.';

@@ -40,6 +40,18 @@ it.runIf(process.platform === 'linux')('aep setup connects agents, saves the ans
   }
 });
 
+it('aep setup keeps the chosen --hold when it renews hooks, and aep doctor names it', { timeout: 60_000 }, async () => {
+  await using home = await tempDir();
+  const aep = aepIn(home.path);
+  const env = { PATH: '', AEP_PORT: String(await freePort()) };
+  await aep.run(['hooks', 'install', 'codex', '--hold', '45', '--events', 'PermissionRequest'], { env });
+  expect((await aep.run(['doctor'], { env })).stdout).toContain('aep hooks install codex --hold 45');
+  await aep.run(['setup'], { input: 'y\n', env });
+  const hooks = await readFile(home.file('.codex/hooks.json'), 'utf8');
+  expect(hooks).toContain('SessionStart');
+  expect(hooks).toContain('codex --hold 45');
+});
+
 it('aep setup says what is in force if the input ends early', async () => {
   await using home = await tempDir();
   expect(await aepIn(home.path).run(['setup'], { input: '' })).toMatchObject({ code: 1, stderr: expect.stringContaining('before the last question') as string });

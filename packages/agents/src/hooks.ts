@@ -74,6 +74,8 @@ export interface HookStatus {
   readonly missing: readonly string[];
   /** Whether {@link installHooks} would add hooks, or replace those of an earlier version. */
   readonly outdated: boolean;
+  /** The `holdS` that the hooks were installed with. Pass it to {@link installHooks} to keep it. */
+  readonly holdS?: number | undefined;
   /** Reasons why hooks do not work, for people. */
   readonly problems: readonly string[];
   /** Other information for people. */
@@ -150,7 +152,10 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
     const neverWaits = hooks.some(({ event, command }) => agent.adapter.questions[event] === 'meanwhile' && parseHookCommand(command, name)?.holdS === undefined);
     if (neverWaits && !lacksLauncher) notes.push(`to answer permission prompts in aepkit as well, run: aep hooks install ${name}`);
     if (strictVersions !== undefined && version === undefined) notes.push(`cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings because of hooks that they do not know`);
-    return { title, file, found, hooks, missing, outdated: lacksLauncher || neverWaits || missing.length > 0, problems, notes };
+    const waiting = hooks.find(({ event }) => agent.adapter.questions[event] === 'afterwards');
+    const writtenS = waiting && parseHookCommand(waiting.command, name)?.holdS;
+    const holdS = writtenS === undefined ? undefined : Math.min(writtenS, MAX_HOLD_S);
+    return { title, file, found, hooks, missing, holdS, outdated: lacksLauncher || neverWaits || missing.length > 0, problems, notes };
   } catch (error) {
     if (error instanceof HookError) return { ...none, problems: [`the file ${error.message}`] };
     throw error;

@@ -32,7 +32,7 @@ async function setup(): Promise<void> {
   const wasReadable = origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
   const levels = { 1: 'Readable prompts, commands and answers (recommended)', 2: 'Names and numbers only' };
   const isReadable = (await choose('What should aepkit store? It removes the keys, tokens and passwords that it recognises.', levels, wasReadable ? '1' : '2')) === '1';
-  // A stricter level, such as `none`, stays as it is.
+  // A stricter level, such as `none`, stays as it is. `full` becomes `redacted`, since the question promises to remove secrets.
   if (isReadable || wasReadable) await saveSettings(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
 
   const autostart = (await choose('Should your agents start aepkit in the background if it does not run?', YES_OR_NO, values.autostart ? 'y' : 'n')) === 'y';
@@ -63,7 +63,7 @@ async function connectAgents(data: string): Promise<void> {
 async function offerHooks(agent: string, question: string, data: string): Promise<void> {
   const answer = await choose(question, { ...YES_OR_NO, s: 'Show the change first' }, 'y');
   if (answer === 'n') return;
-  const change = await installHooks(agent, { program: HOOK_PROGRAM, data, dryRun: answer === 's' });
+  const change = await installHooks(agent, { program: HOOK_PROGRAM, data, holdS: (await hookStatus(agent)).holdS, dryRun: answer === 's' });
   if (answer === 's') {
     await print(paintedDiff(change));
     return offerHooks(agent, question, data);

@@ -16,7 +16,7 @@ export function setupRoutes({ api, settings, hookCommand }: CollectorContext): u
     if (!AGENTS.has(agent)) throw new RouteError(404, 'unknown-agent', `the agents are ${[...AGENTS.keys()].join(', ')}`);
     if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
     if (hookCommand === undefined) throw new RouteError(409, 'no-hook-command', 'this collector has no hook command to install. Run: aep hooks install');
-    return await installHooks(agent, { program: hookCommand, data: settings.current().data, dryRun });
+    return await installHooks(agent, { program: hookCommand, data: settings.current().data, holdS: (await hookStatus(agent)).holdS, dryRun });
   };
 
   api('GET /api/setup', { summary: 'agents with their hooks and problems, and the settings that set-up asks for', scope: 'owner', answer: SETUP }, async () => {
