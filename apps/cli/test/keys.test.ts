@@ -16,5 +16,8 @@ it('aep console lets a browser in, and aep keys lists it and takes its rights aw
   expect(await run('keys', 'remove')).toMatchObject({ code: 2, stderr: expect.stringContaining('--all') as string });
   expect((await run('keys', 'remove', '--all')).stderr).toBe(`removed ${id}\n`);
   expect(await run('keys')).toMatchObject({ code: 0, stdout: '', stderr: expect.stringContaining('aep console') as string });
+  await using stranger = await tempDir();
+  const phone = await aepIn(stranger.path).run(['console', '--phone', '--url', url]);
+  expect(phone).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('--phone needs a token') as string });
   await process.stop();
 });

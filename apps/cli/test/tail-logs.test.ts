@@ -124,6 +124,7 @@ describe('aep tail FILE', () => {
     await last.output(shown(events[5]));
     const stream = await aep.run(['tail', '-', '--json'], { input: `x\n${events[0]?.json ?? ''}` });
     expect([ids(stream.stdout), stream.stderr]).toEqual([idsOf(events.slice(0, 1)), expect.stringContaining('-:1: invalid Event')]);
+    expect(ids((await aep.run(['tail', '-', '--json', '-n', '2'], { input: text(events) })).stdout)).toEqual(idsOf(events.slice(4)));
     const fresh = buildSession(1, { first: 6 });
     // The other command does not report when it is ready. It cannot miss all of these.
     await expect.poll(() => {

@@ -89,11 +89,15 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
   }
 
   try {
-    if (root === '-') return yield* eventsOf(root, readLines([root], MAX_LINE_BYTES, signal));
+    if (root === '-') {
+      const events = eventsOf(root, readLines([root], MAX_LINE_BYTES, signal));
+      return yield* lines === undefined ? events : await lastOf(events, lines, { byTime: false });
+    }
     const stats = await stat(root).catch(() => undefined);
     if (stats === undefined && !follow) throw new CliError(`${root} does not exist. To wait for it, leave out --no-follow`, EXIT.usage);
     const isFolder = stats?.isDirectory() === true;
-    if (lines !== undefined && stats !== undefined) yield* await lastOf(isFolder ? readChangedLogs() : readLog(root, { once: true }), lines, isFolder);
+    // This moves the positions to the end, so the next line repeats nothing.
+    if (lines !== undefined && stats !== undefined) yield* await lastOf(isFolder ? readChangedLogs() : readLog(root, { once: true }), lines, { byTime: isFolder });
     yield* isFolder ? followFolder() : readLog(root, { once: !follow });
   } catch (error) {
     throw error instanceof JsonlFollowError ? new CliError(`cannot follow ${root}: ${error.message}. Name a log file that you can read`, EXIT.usage) : error;
@@ -104,7 +108,7 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
 }
 
 /** Returns the last Events, and never has many more in memory. Several logs are sorted by time. A single log keeps its order. */
-async function lastOf(events: AsyncIterable<WireEvent>, count: number, byTime: boolean): Promise<WireEvent[]> {
+async function lastOf(events: AsyncIterable<WireEvent>, count: number, { byTime }: { readonly byTime: boolean }): Promise<WireEvent[]> {
   let kept: WireEvent[] = [];
   const last = (): WireEvent[] => {
     if (byTime) kept.sort((a, b) => Date.parse(a.event.time) - Date.parse(b.event.time));
