@@ -53,6 +53,7 @@ async function fill(url, data) {
   }
   const stored = openData(data);
   const lastPrompt = `"part ${TURNS - 1} of feature ${SESSIONS - 1},"`;
+  // The search index is filled after the commits. Wait until it has the last turn.
   while ((await stored.search({ text: lastPrompt })).hits.length === 0) await sleep(100);
   stored.close();
 }

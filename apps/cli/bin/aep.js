@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 const [, , command, ...rest] = process.argv;
+// `hook --help` is for people, so the full program answers it.
 const isHook = command === 'hook' && !rest.includes('--help') && !rest.includes('-h');
 const [major, minor] = process.versions.node.split('.').map(Number);
 // A hook runs under whatever Node an agent finds, and needs nothing that Node 20 lacks.

@@ -37,12 +37,12 @@ async function bundleHook() {
   // The list of agents names their transcripts, which the hook command never reads.
   const withoutTranscripts = replacing(/^@aepkit\/adapter-.+\/transcript$/, '');
   const slowPart = await build({ ...OPTIONS, entryPoints: ['src/hook-record.ts'], plugins: [withoutTranscripts], minify: true, metafile: true, write: false });
-  // That is nine tenths of the code, and most calls do not need it. As a string, it is parsed only when it is imported. A second file could not be
-  // replaced in the same step as the first.
+  // That is nine tenths of the code, and most calls do not need it. As a string, it is parsed only when it is imported. It is not a second file,
+  // because an upgrade could not replace both in one step.
   const compile = `require('node:vm').compileFunction(${JSON.stringify(slowPart.outputFiles[0].text)}, ['module', 'require'])(module, require);`;
   await build({ ...OPTIONS, entryPoints: ['src/run-hook.ts'], outdir: 'dist', banner: { js: REQUIRE }, plugins: [replacing(/^\.\/hook-record\.js$/, compile)] });
   await writeFile(join(ROOT, 'dist/run-hook.licenses.txt'), licences(Object.keys(slowPart.metafile.inputs)));
-  // It would lead into the sources of the entry alone.
+  // This source map describes the compiled entry, which the bundle has just replaced.
   await rm(join(ROOT, 'dist/run-hook.js.map'), { force: true });
 }
 

@@ -44,4 +44,5 @@ const { metafile } = await build({
   metafile: true,
 });
 await writeFile(new URL('licenses.txt', OUTPUT), licences(Object.keys(metafile.inputs)));
+// Without this file, Node would read the bundle as ES modules, like the rest of this package.
 await writeFile(new URL('package.json', OUTPUT), JSON.stringify({ type: 'commonjs' }));

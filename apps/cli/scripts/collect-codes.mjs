@@ -19,6 +19,7 @@ function* tableRows(page) {
   for (const [, rows] of page.matchAll(/^\| `?(?:[Cc]ode|[Rr]eason)`? \|.*\n.*\n((?:\|.*\n)+)/gm)) {
     for (const row of rows.trim().split('\n')) {
       const [codes, ...cells] = row.split(/ *(?<!\\)\| */).slice(1, -1);
+      // Cells without words, such as an HTTP status, are left out.
       yield [codes, cells.filter((cell) => /[a-z]/.test(cell)).join('. ')];
     }
   }
@@ -30,6 +31,7 @@ for (const [files, read] of [['src/**/*.ts', listItems], ['{README.md,docs/*.md}
   for (const file of globSync(`${PACKAGES}/${files}`, { cwd: ROOT }).sort()) {
     const [, name] = file.split(/[\\/]/);
     for (const [codes, text] of read(readFileSync(join(ROOT, file), 'utf8').replaceAll('\r', ''))) {
+      // Replace each link with its text, and end with a full stop.
       const plain = text.replace(/\{@link (\S+)\}|\[([^\]]+)\]\(\S+\)/g, '$1$2').replace(/\.?$/, '.');
       for (const [, code] of codes.matchAll(/`([a-z][a-z\d-]*)`/g)) entries.set(`${name} ${code}`, [code, `Code of ${name}: ${plain}`]);
     }

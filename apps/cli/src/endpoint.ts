@@ -75,6 +75,7 @@ async function readToken(path: string): Promise<string> {
 function tokenOf(line: string): string | undefined {
   if (line.startsWith('#')) return undefined;
   if (line.startsWith('{')) return ignoreErrors(() => ownString(JSON.parse(line), 'token'));
+  // A line of a token file is NAME SCOPES TOKEN. If it has only the hash of the token, it is of no use here.
   const [first, scopes, token = ''] = line.split(/[ \t]+/);
   if (scopes === undefined) return first;
   return !token.startsWith('sha256:') && (scopes === 'all' || scopes.split(',').includes('control')) ? token : undefined;
@@ -118,6 +119,7 @@ export function causeOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const cause = error.cause instanceof Error ? error.cause : error;
   const code = errorCode(cause) ?? '';
+  // `tlsHint` recognises codes, so those are passed on instead of their message.
   return tlsHint(code) !== undefined || cause.message === '' ? code : cause.message;
 }
 

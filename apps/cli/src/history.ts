@@ -118,7 +118,7 @@ export function folderNames(path: string): readonly [string, ...string[]] {
   return folder === home || folder.startsWith(home + sep) ? [`~${folder.slice(home.length)}`, folder] : [folder];
 }
 
-/** Returns the name of a folder under which the history has sessions. */
+/** Returns the name of a folder under which the history has sessions. A query takes one name: if both have sessions, that with `~` wins. */
 export async function storedFolder(history: HistoryClient, path: string | undefined): Promise<string | undefined> {
   if (path === undefined) return undefined;
   const [short, whole] = folderNames(path);

@@ -23,11 +23,12 @@ export async function passLines(pass: (body: Buffer, onPending: () => void) => P
     waiting += line.length;
     if (waiting > MAX_WAITING_CHARS) process.stdin.pause();
     passed = passed.then(async () => {
+      // The next call starts when this one is done, or as soon as its question waits.
       await new Promise<void>((next) => void pass(Buffer.from(line), next).then(next));
       waiting -= line.length;
       if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();
     });
   });
-  // Only questions can be left then.
+  // After the last call, only questions that wait for an answer keep this process running. They must not outlive the agent.
   lines.on('close', () => void passed.then(exitWithParent));
 }

@@ -1,4 +1,4 @@
-// The HTTP client of `aep hook`. Other commands use `request.ts`.
+// The HTTP client of `aep hook`. Other commands use `endpoint.ts`.
 import { connect, isIP, type Socket } from 'node:net';
 
 import { createProofNonce, hookProof, isSameProof, PROOF_HEADER } from '@aepkit/collector/hook-proof';
@@ -43,6 +43,7 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
     report(error);
     const { status = 0 } = error as { readonly status?: number };
     if (status === 413) return 'too-large';
+    // These can pass later: a wrong token (401, 403), a timeout (408), too early (425), too many requests (429).
     return status >= 400 && status < 500 && ![401, 403, 408, 425, 429].includes(status) ? 'rejected' : 'failed';
   }
 }
@@ -140,7 +141,7 @@ function requestHead({ token, url, capture }: HookTarget, { type, key, body, hol
     'content-type': type,
     'content-length': String(body.length),
     ...(key === undefined ? {} : { 'idempotency-key': key }),
-    // For a call that is sent unread. A record already has its level.
+    // Limits what the collector stores of a call that is sent unread. For stricter levels in its environment, the hook command sends a record.
     ...(capture.capture === 'redacted' ? { 'aep-capture': 'redacted' } : {}),
     ...(holdMs === 0 ? {} : { 'aep-hold': String(holdMs) }),
     ...(authorization === undefined ? {} : { authorization }),

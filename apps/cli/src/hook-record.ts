@@ -62,6 +62,7 @@ async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapt
     // A collector that does not let the question wait rejects it, and then gets it as an ordinary call.
     if (result !== 'rejected') return result === 'taken';
   }
+  // A record that is rejected or too large is dropped, since another attempt would end the same way.
   return (await send(record, 0)) !== 'failed';
 }
 

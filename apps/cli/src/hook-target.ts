@@ -69,6 +69,7 @@ export async function hookTarget(agent: string, variables: Environment): Promise
   const { AEP_URL: url, AEP_TOKEN: token } = env;
   // Without a URL, the collector is the one of the data folder.
   const folder = url === undefined ? hookFolder(env.AEP_DATA) : undefined;
+  // With a socket, this default only supplies path and Host header, so the collector can have any port.
   const base = new URL(url ?? 'http://127.0.0.1:8787');
   if (!base.pathname.endsWith('/')) base.pathname += '/';
   const local = isLoopback(base.hostname);
@@ -129,5 +130,6 @@ const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 export function createCallKey(): string {
   let time = '';
   for (let left = Date.now(), at = 0; at < 10; at += 1, left = Math.floor(left / 32)) time = (DIGITS[left % 32] ?? '0') + time;
+  // The key only tells duplicates apart and is not a secret, so `Math.random` is enough.
   return time + Array.from({ length: 16 }, () => DIGITS[Math.floor(Math.random() * 32)]).join('');
 }

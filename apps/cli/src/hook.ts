@@ -23,7 +23,7 @@ const slowPart = () => import('./hook-record.js');
 /**
  * Runs `aep hook AGENT [--hold SECONDS [--hold-helpers SECONDS]]`: sends a hook call from standard input to the collector, or puts it into the spool.
  *
- * It always ends soon, with exit code 0. For an agent, exit code 2 means "block this call", and output is an answer. So it prints nothing but
+ * It ends soon, with exit code 0 unless it hangs and kills itself. For an agent, exit code 2 means "block this call", and output is an answer. So it prints nothing but
  * the answer to a question of the agent. With `--hold` it waits for that answer, if the collector allows it.
  *
  * Plugins run `aep hook AGENT --lines`, which takes a call from each line until the input ends.
@@ -43,8 +43,9 @@ async function takeCall(agent: string, options: readonly string[], line?: Buffer
     const holdMs = options.length === 0 ? 0 : await holdTimeMs(agent, payload, options);
     const target = await hookTarget(agent, process.env);
     // A disk that hangs must not hang the agent, and `process.exit` waits for the threads that wait for it.
+    // The timeout counts twice: a call that is too large is sent again as a record.
     const giveUp = setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2 * target.timeoutMs + MAX_DISK_MS + (holdMs === 0 ? 0 : holdMs + HOLD_SLACK_MS));
-    // The launcher has sent this call already, and the collector may have taken it. By the key it stores the call once.
+    // If this is set, the launcher has sent the call already, and the collector may have taken it. By the key it stores the call once.
     const sentKey = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
     const printReply = async (answer: string): Promise<void> => (await slowPart()).printReply(call, answer);
     const call: HookCall = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending, printReply };
@@ -63,6 +64,7 @@ async function holdTimeMs(agent: string, payload: HookCall['payload'], options: 
     // Without a person at its terminal, the agent continues without an answer, and must not wait for one.
     if (hookSettings.isAttended?.(process.env) === false) return 0;
     const terminal = adapter.question(await payload());
+    // `either`: the call does not say whether the terminal asks meanwhile, as for a helper.
     return terminal === undefined ? 0 : 1000 * Number(terminal === 'either' ? helperSeconds : seconds);
   } catch (error) {
     report(error);

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { collectorSettings, type CollectorValues, configPath, loadSettings } from '@aepkit/config';
 import { hookFolder, settingsFile } from '@aepkit/config/folders';
 
-/** Loads a JSON file or a library, without waiting. */
+/** Loads a JSON file or a library synchronously. Paths are relative to this file, not to the caller. */
 export const load = createRequire(import.meta.url);
 
 /** Version of this package. */

@@ -22,7 +22,7 @@ if (proxyVariable() !== undefined) {
   globalThis.fetch = async (input, init) => {
     const { hostname } = new URL(input instanceof Request ? input.url : input);
     const direct = process.env.no_proxy ?? process.env.NO_PROXY ?? '';
-    // In a list, `*` no longer means all hosts.
+    // `*` means all hosts only if it stands alone, so nothing is added to it.
     if (isLoopback(hostname) && direct !== '*' && !direct.split(',').includes(hostname)) process.env.no_proxy = `${hostname},${direct}`;
     return await fetch(input, init);
   };

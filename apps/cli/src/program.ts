@@ -99,6 +99,7 @@ async function createProgram(names: readonly string[]): Promise<CommandUnknownOp
     program.commandsGroup(heading);
     for (const [each, load] of Object.entries(group)) if (!isKnown || names.includes(each)) program.addCommand(await load());
   }
+  // `aep help` is our own command, which also explains words.
   program.helpCommand(false);
   configure(program);
   return program;
@@ -111,7 +112,7 @@ const HELP_ORDER = { sortOptions: true, compareOptions: (a: Option, b: Option) =
 /** Sets up help and errors of a command and its subcommands. `words` is what you type to run it. */
 function configure(command: CommandUnknownOpts, words = 'aep'): void {
   command.configureHelp(HELP_ORDER).helpOption('-h, --help', 'Print help').exitOverride().showHelpAfterError(`For help, run: ${words} --help`);
-  // `list` is a default command, so it also gets the misspelt names of the others.
+  // `list` is a default command, so it also gets the misspelt names of the others. Its errors point to the help of its parent.
   for (const inner of command.commands) configure(inner, inner.name() === 'list' ? words : `${words} ${inner.name()}`);
 }
 
@@ -123,6 +124,7 @@ function report(error: unknown): number {
   const advice = FILE_ERROR.test(message) ? '. Check the path, your rights there, and the free space' : '';
   say(`aep: ${hint ?? message}${advice}`);
   if (error instanceof CliError) return error.exitCode;
+  // Errors are recognised by name, since importing their classes would load their packages for every command.
   const isUsage = USAGE_ERRORS.has(name) || UNUSABLE_SETTINGS.has(code) || (name === 'HookError' && code !== 'unwritable' && code !== 'changed');
   return isUsage ? EXIT.usage : EXIT.failure;
 }

@@ -5,7 +5,7 @@ import * as clack from '@clack/prompts';
 import { CliError, EXIT } from './command.js';
 import { escapeText, print } from './terminal.js';
 
-/** Answers of a script. */
+/** Answers of a script. All questions share one reader, because it reads ahead. */
 let lines: AsyncIterator<string, undefined> | undefined;
 
 /** Asks before a step that cannot be taken back. The default is no. Throws CliError without a terminal, and at Ctrl-C. */

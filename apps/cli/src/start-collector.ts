@@ -52,7 +52,8 @@ async function claimStart(marker: string): Promise<boolean> {
   const { mtimeMs } = await stat(marker).catch(() => ({ mtimeMs: undefined }));
   if (mtimeMs !== undefined) {
     if (Math.abs(Date.now() - mtimeMs) < MIN_INTERVAL_MS) return false;
-    // If several hook commands get here together, only one can rename the old marker, and only one can create the new one.
+    // If several hook commands get here together, usually only one renames the old marker and creates the new one.
+    // A slow one can still rename the new marker. Its collector then ends, because the data folder is in use.
     const old = `${marker}.${process.pid}`;
     if (!(await rename(marker, old).then(() => true, () => false))) return false;
     await rm(old, { force: true });

@@ -64,7 +64,15 @@ describe('an incomplete export', () => {
     ['has an invalid offset', [page({ 'aep-next': '1e9' })]],
     ['is an error', [page({}, '{"error":"unavailable"}', 503)]],
     ['is a redirect', [page({ location: 'http://127.0.0.1:9/' }, '', 302)]],
-    ['does not end', [(response) => { response.writeHead(200, HEADERS); const more = (): void => { if (response.destroyed) return; if (response.write('x'.repeat(1_048_576))) setImmediate(more); else response.once('drain', more); }; more(); }]],
+    ['does not end', [(response) => {
+      response.writeHead(200, HEADERS);
+      const more = (): void => {
+        if (response.destroyed) return;
+        if (response.write('x'.repeat(1_048_576))) setImmediate(more);
+        else response.once('drain', more);
+      };
+      more();
+    }]],
   ])('export fails and leaves no files if the answer %s', async (_, answers) => {
     await using home = await tempDir();
     await using fake = await fakeCollector(...answers);
@@ -205,7 +213,8 @@ describe(`${TOTAL.toLocaleString('en')} Events`, () => {
     for (let at = 0; at < total; at += 1000) {
       const part = Array.from({ length: 1000 }, (_, n) => {
         const session = `s${(at + n) % 300}`;
-        return `{"aep":"0.1","id":"m-${at + n}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/${session}","agent":"a","session":"${session}","seq":${at + n},"data":{"tool":{"name":"shell"},"pad":"${'p'.repeat(17_800)}"}}\n`;
+        return `{"aep":"0.1","id":"m-${at + n}","type":"tool.requested","time":"2026-01-01T00:00:00Z",` +
+          `"source":"aep://h/agent/a/session/${session}","agent":"a","session":"${session}","seq":${at + n},"data":{"tool":{"name":"shell"},"pad":"${'p'.repeat(17_800)}"}}\n`;
       });
       if (!file.write(part.join(''))) await once(file, 'drain');
     }

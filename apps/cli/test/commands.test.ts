@@ -149,7 +149,10 @@ describe('emit --dry-run', () => {
     await using home = await tempDir();
     const { code, stdout } = await aepIn(home.path).run(['emit', '--type', 'progress.status', '--session', 's 1', '--data', '{"phase":"build"}', '--dry-run']);
     const event = JSON.parse(stdout) as Record<string, unknown>;
-    expect([code, event]).toEqual([0, expect.objectContaining({ aep: '0.1', type: 'progress.status', session: 's 1', seq: 0, source: 'aep://localhost/agent/aep-cli/session/s%201', data: { phase: 'build' } })]);
+    expect([code, event]).toEqual([
+      0,
+      expect.objectContaining({ aep: '0.1', type: 'progress.status', session: 's 1', seq: 0, source: 'aep://localhost/agent/aep-cli/session/s%201', data: { phase: 'build' } }),
+    ]);
     expect(event.epoch).toBeGreaterThan(1_700_000_000_000);
   });
 
@@ -220,7 +223,10 @@ describe('config', () => {
     await writeFile(home.file('c.toml'), 'prot = 9000\n');
     const { code, stderr } = await aepIn(home.path).run(['config', 'check', '--config', home.file('c.toml')]);
     expect([code, stderr]).toEqual([2, expect.stringContaining('did you mean port?')]);
-    expect(await aepIn(home.path).run(['config', 'check'], { env: { AEP_PROT: '9' } })).toMatchObject({ code: 0, stderr: expect.stringMatching(/^settings file: .*\(does not exist\)\naep: warning: AEP_PROT is not a setting; did you mean AEP_PORT\?\n$/) as string });
+    expect(await aepIn(home.path).run(['config', 'check'], { env: { AEP_PROT: '9' } })).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/^settings file: .*\(does not exist\)\naep: warning: AEP_PROT is not a setting; did you mean AEP_PORT\?\n$/) as string,
+    });
   });
 
   it('config reference prints all settings', async () => {

@@ -35,7 +35,11 @@ const MISTAKES: readonly (readonly [mistake: string, check: string, Mistake])[] 
   ['ignores from: all on its WebSocket', 'replay-all', { read: (text) => text.replace(',"from":"all"', '') }],
   ['evicts Events silently', 'exhaustion', { line: (line) => line.replace(/^: replay-exhausted.*/, ':') }],
   ['accepts any version in hello', 'hello', { read: (text) => text.replace(/"versions":\[.*?\]/, '"versions":["0.1"]') }],
-  ['confirms unsubscribe and goes on sending', 'subscriptions', { read: (text) => text.replace('"unsubscribe","id"', '"ping","t"'), write: (text) => text.replace('"pong","t":"', '"unsubscribed","id":"') }],
+  [
+    'confirms unsubscribe and goes on sending',
+    'subscriptions',
+    { read: (text) => text.replace('"unsubscribe","id"', '"ping","t"'), write: (text) => text.replace('"pong","t":"', '"unsubscribed","id":"') },
+  ],
   ['has an empty roster', 'roster', { write: (text) => text.replace(/"entries":\[.*\]/, '"entries":[]') }],
   ['gives commands a new id', 'control', { write: (text) => (text.includes('"type":"control.cancel"') ? text.replace('"id":"', '"id":"new-') : text) }],
 ];

@@ -9,7 +9,10 @@ import { aepIn, lines, startCollector } from './support.js';
 describe('emit', () => {
   it('flags and the emitter library create the same envelope [E-108]', async () => {
     await using home = await tempDir();
-    const args = ['emit', '--type', 'progress.status', '--session', 's', '--agent', 'a', '--subject', 'build', '--run', 'r', '--severity', 'notice', '--seq', '7', '--epoch', '2', '--data', '{"percent":50}', '--dry-run'];
+    const args = [
+      'emit', '--type', 'progress.status', '--session', 's', '--agent', 'a', '--subject', 'build', '--run', 'r',
+      '--severity', 'notice', '--seq', '7', '--epoch', '2', '--data', '{"percent":50}', '--dry-run',
+    ];
     const made = parseEvent((await aepIn(home.path).run(args)).stdout).event;
     const { event } = wireEvent({
       aep: '0.1',

@@ -263,7 +263,10 @@ describe('the answer to a waiting hook', { timeout: 60_000 }, () => {
       socket.end(body.subarray(0, body.length - dropped));
     };
     await using collector = await fakeCollector(home.path, answer);
-    const { code, stdout, stderr } = await aepIn(home.path).run(['hook', 'claude-code', '--hold', '60'], { input: JSON.stringify(asks('s')), env: { AEP_URL: collector.url, AEP_HOOK_TIMEOUT_MS: '20000' } });
+    const { code, stdout, stderr } = await aepIn(home.path).run(['hook', 'claude-code', '--hold', '60'], {
+      input: JSON.stringify(asks('s')),
+      env: { AEP_URL: collector.url, AEP_HOOK_TIMEOUT_MS: '20000' },
+    });
     expect([code, stdout, stderr]).toEqual([0, printed, '']);
   });
 });

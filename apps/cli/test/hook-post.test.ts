@@ -9,7 +9,17 @@ import { createCallKey, hookTarget } from '../src/hook-target.js';
 describe('an answer', () => {
   const inPieces = (text: string, cut = text.length): AsyncIterable<Buffer> => ReadableStream.from([Buffer.from(text.slice(0, cut)), Buffer.from(text.slice(cut))]);
 
-  it.each(['', 'HTTP/1.1 202', 'HTTP/1.1 202 OK\r\nx: y\r\n', 'HTTP/2 202 OK\r\n\r\n', 'HTTP/1.1 999 What\r\n\r\n', 'HTTP/1.1 2020\r\n\r\n', 'HTTP/1.1  202 OK\r\n\r\n', ' HTTP/1.1 202 OK\r\n\r\n', 'x'.repeat(70_000)])(
+  it.each([
+    '',
+    'HTTP/1.1 202',
+    'HTTP/1.1 202 OK\r\nx: y\r\n',
+    'HTTP/2 202 OK\r\n\r\n',
+    'HTTP/1.1 999 What\r\n\r\n',
+    'HTTP/1.1 2020\r\n\r\n',
+    'HTTP/1.1  202 OK\r\n\r\n',
+    ' HTTP/1.1 202 OK\r\n\r\n',
+    'x'.repeat(70_000),
+  ])(
     'a response that starts with %j is not HTTP',
     async (text) => {
       await expect(readAnswers(inPieces(text)).head()).rejects.toThrow('not HTTP');
@@ -38,7 +48,18 @@ it('createCallKey returns a ULID', () => {
 
 describe('the target', () => {
   it.each([
-    [{}, { url: 'http://127.0.0.1:8787/hooks/claude-code', timeoutMs: 250, own: false, collector: undefined, capture: { capture: 'default', 'capture-category': [], 'redact-env': [], 'redact-file': undefined, 'redact-prefix': [], 'redact-pii': true }, mustReduce: false, spoolBytes: 268_435_456 }],
+    [
+      {},
+      {
+        url: 'http://127.0.0.1:8787/hooks/claude-code',
+        timeoutMs: 250,
+        own: false,
+        collector: undefined,
+        capture: { capture: 'default', 'capture-category': [], 'redact-env': [], 'redact-file': undefined, 'redact-prefix': [], 'redact-pii': true },
+        mustReduce: false,
+        spoolBytes: 268_435_456,
+      },
+    ],
     [{ AEP_URL: 'https://events.example/aep', AEP_TOKEN: 't' }, { url: 'https://events.example/aep/hooks/claude-code', timeoutMs: 2000, own: false, token: 't' }],
     [{ AEP_URL: 'http://[::1]:1/', AEP_HOOK_TIMEOUT_MS: '7', AEP_SPOOL_BYTES: '8192' }, { timeoutMs: 7, spoolBytes: 8192 }],
     [{ AEP_HOOK_TIMEOUT_MS: '99999999', AEP_SPOOL_BYTES: '1', AEP_CAPTURE: 'full' }, { timeoutMs: 250, spoolBytes: 268_435_456, capture: { capture: 'full' }, mustReduce: false }],

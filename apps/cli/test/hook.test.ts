@@ -9,7 +9,14 @@ import { SILENT, spoolFor, storedEvents, waitingIn } from './hook-support.js';
 import { aepIn, cleanEnv, fakeCollector, freePort, lines, startCollector } from './support.js';
 
 const payload = JSON.stringify({ session_id: 's', hook_event_name: 'UserPromptSubmit', prompt: 'the content of a prompt', prompt_id: 'p' });
-const result = (text: string, tool_use_id = 'toolu_1', session_id = 's'): string => JSON.stringify({ session_id, hook_event_name: 'PostToolUse', tool_name: 'Bash', tool_input: {}, tool_response: text, tool_use_id });
+const result = (text: string, tool_use_id = 'toolu_1', session_id = 's'): string => JSON.stringify({
+  session_id,
+  hook_event_name: 'PostToolUse',
+  tool_name: 'Bash',
+  tool_input: {},
+  tool_response: text,
+  tool_use_id,
+});
 
 describe('aep hook', () => {
   it.each([
@@ -26,7 +33,8 @@ describe('aep hook', () => {
 
   it('the hook command ends even if the disk hangs', { timeout: 60_000 }, async () => {
     await using home = await tempDir();
-    const hang = "import fs from 'node:fs'; import { syncBuiltinESMExports } from 'node:module'; fs.promises.readdir = () => new Promise(() => setInterval(() => undefined, 1000)); syncBuiltinESMExports();";
+    const hang = "import fs from 'node:fs'; import { syncBuiltinESMExports } from 'node:module'; " +
+      'fs.promises.readdir = () => new Promise(() => setInterval(() => undefined, 1000)); syncBuiltinESMExports();';
     const shorterWait = 'const real = setTimeout; globalThis.setTimeout = (run, ms) => real(run, ms > 5000 && ms < 6000 ? 500 : ms);';
     const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(hang + shorterWait)}`, AEP_URL: 'http://127.0.0.1:9' };
     const { code, signal, stdout } = await aepIn(home.path).run(['hook', 'claude-code'], { input: payload, env });

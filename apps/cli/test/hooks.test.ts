@@ -78,7 +78,14 @@ describe('aep hooks', () => {
     expect([await readFile(home.file('code'), 'utf8'), await readdir(home.path)]).toEqual(['0\n', ['.gemini', '.local', 'code']]);
   });
 
-  it.each([[['install', 'bogus']], [['install']], [['install', 'codex', '--all']], [['install', 'claude-code', '--hold', '0']], [['install', 'gemini-cli', '--hold', '5']], [['status', 'bogus']]])('aep hooks rejects %j as wrong usage', async (args) => {
+  it.each([
+    [['install', 'bogus']],
+    [['install']],
+    [['install', 'codex', '--all']],
+    [['install', 'claude-code', '--hold', '0']],
+    [['install', 'gemini-cli', '--hold', '5']],
+    [['status', 'bogus']],
+  ])('aep hooks rejects %j as wrong usage', async (args) => {
     await using home = await tempDir();
     expect(await aepIn(home.path).run(['hooks', ...args])).toMatchObject({ code: 2, stdout: '' });
     expect(await readdir(home.path)).toEqual([]);
@@ -111,6 +118,9 @@ describe('aep hooks', () => {
     await writeFile(home.file('.claude/settings.json'), (await readFile(home.file('.claude/settings.json'), 'utf8')).replace('{', '{ "disableAllHooks": true,'));
     expect(await aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({ code: 1, stdout: expect.stringContaining('  problem: hooks are turned off') as string });
     const { scopes } = JSON.parse((await aep.run(['hooks', 'status', '--json'])).stdout) as { scopes: { agent: string; scope: string; hooks: object[] }[] };
-    expect(scopes.map(({ agent, scope, hooks }) => [agent, scope, hooks.length])).toEqual([...AGENTS.keys()].flatMap((agent) => [[agent, 'user', agent === 'claude-code' ? 20 : 0], [agent, 'project', 0]]));
+    expect(scopes.map(({ agent, scope, hooks }) => [agent, scope, hooks.length])).toEqual([...AGENTS.keys()].flatMap((agent) => [
+      [agent, 'user', agent === 'claude-code' ? 20 : 0],
+      [agent, 'project', 0],
+    ]));
   });
 });

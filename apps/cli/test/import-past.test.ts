@@ -36,7 +36,26 @@ it('import --from says what it will store, imports past sessions once, and shows
 });
 
 it('import --from says what was left out', () => {
-  const result = { state: 'stopped', startedAt: 0, endedAt: 1, files: 3, filesDone: 1, bytes: 9, bytesDone: 3, unreadable: 1, error: null, sessions: 1, turns: 1, calls: 0, answers: 1, inputTokens: 1, outputTokens: 1, events: 3, unknownLines: 0, unknownVersions: [] } as const;
+  const result = {
+    state: 'stopped',
+    startedAt: 0,
+    endedAt: 1,
+    files: 3,
+    filesDone: 1,
+    bytes: 9,
+    bytesDone: 3,
+    unreadable: 1,
+    error: null,
+    sessions: 1,
+    turns: 1,
+    calls: 0,
+    answers: 1,
+    inputTokens: 1,
+    outputTokens: 1,
+    events: 3,
+    unknownLines: 0,
+    unknownVersions: [],
+  } as const;
   expect(resultLines(result)).toEqual([
     'Imported 1 session with 1 turn, 0 calls and 2 tokens.',
     'Stopped before the end. Run it again to continue.',

@@ -6,7 +6,16 @@ import { expect, it } from 'vitest';
 import { usageLines } from '../src/commands/usage.js';
 import { aepIn, lines, startCollector } from './support.js';
 
-const sums = { inputTokens: 5_700_000, outputTokens: 10_000, cacheReadTokens: 5_300_000, cacheWriteTokens: 0, turns: 12, turnsWithoutTokens: 0, calls: 1410, cost: { usd: 8.1, estimatedUsd: 8.1, unpricedTokens: 0 } };
+const sums = {
+  inputTokens: 5_700_000,
+  outputTokens: 10_000,
+  cacheReadTokens: 5_300_000,
+  cacheWriteTokens: 0,
+  turns: 12,
+  turnsWithoutTokens: 0,
+  calls: 1410,
+  cost: { usd: 8.1, estimatedUsd: 8.1, unpricedTokens: 0 },
+};
 
 it('usage keeps columns in line for Chinese names, emoji and combining accents', () => {
   const folders = ['~/shop', '代码审查', 'レビュー担当のとても長い名前のフォルダーです', 'cafe\u0301 👩‍👩‍👧', '\u001b[2J', null];
@@ -25,7 +34,15 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
   expect((await aep.run(['usage'], { env })).stdout).toBe('No turns in this period.\n');
   const models = [{ model: 'gpt-5', requests: 1, input: 100_000, output: 1000 }, { model: 'unheard-of', requests: 1, input: 5, output: 1 }];
   const data = [{ cwd: '~/shop' }, {}, { models }];
-  const events = ['session.started', 'run.started', 'x.codex.run.usage'].map((type, seq) => buildWire({ seq, session: 's1', type, run: 'r1', data: data[seq], capture: 'redacted', time: new Date().toISOString() }).json);
+  const events = ['session.started', 'run.started', 'x.codex.run.usage'].map((type, seq) => buildWire({
+    seq,
+    session: 's1',
+    type,
+    run: 'r1',
+    data: data[seq],
+    capture: 'redacted',
+    time: new Date().toISOString(),
+  }).json);
   const headers = { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' };
   expect((await fetch(`${collector.url}/events`, { method: 'POST', body: `${events.join('\n')}\n`, headers })).status).toBe(202);
   const { code, stdout } = await aep.run(['usage', '--by', 'model', '--since', '1d'], { env });

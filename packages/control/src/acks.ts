@@ -86,6 +86,7 @@ export function createCorrelation(): Correlation {
       if (isCommand(type)) remember(commands, id, 'command');
       if (isCommand(type) || cause === undefined) return undefined;
       const key = keyInSession(session, cause);
+      // An ack has to name the command itself.
       const found = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
       // An answer leads only to the end of its request.
       if (found === undefined || (found.via === 'answered' && type !== 'attention.resolved')) return undefined;

@@ -48,6 +48,7 @@ export function checkAnswer(request: Pick<AepEvent, 'data'>, answer: unknown, { 
   const kind = own(request.data, 'kind');
   const offered = elementsOf(own(request.data, 'options'));
   const isOffered = (id: string): boolean => offered.some((each) => own(each, 'id') === id);
+  // An option decides alone, also for a form. `values` beside it are left out.
   if (option !== undefined) return isOffered(option) ? valid(defined({ option, text })) : invalid('answer.option: not one of the options');
   if (values !== undefined) {
     if (kind !== 'form') return invalid('answer.values: allowed only for a form');

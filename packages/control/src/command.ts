@@ -62,6 +62,7 @@ export function draftCommand(type: string, request: CommandRequest, author: Comm
 
 function captureFor(type: string, request: CommandRequest, { redact, agent }: CommandAuthor): Capture {
   const { data, subject, fields } = request;
+  // `gateData` returns the same object if it has nothing to remove.
   const hasContent = data !== undefined && gateData(type, data, 'metadata', { agent, subject, fields }) !== data;
   if (!hasContent) return request.capture ?? 'metadata';
   const capture = request.capture ?? (redact === undefined ? 'full' : 'redacted');
@@ -70,7 +71,7 @@ function captureFor(type: string, request: CommandRequest, { redact, agent }: Co
   return capture;
 }
 
-/** Returns the payload at a capture level. At `redacted`, all strings are redacted, except ids of options, fields and choices. */
+/** Returns the payload at a capture level. At `redacted`, it redacts the reason of a cancel, and text and values of an answer. Ids and vendor payloads stay. */
 function dataAt(capture: Capture, type: string, { data, fields = [] }: CommandRequest, { redact }: CommandAuthor): JsonObject | undefined {
   if (data === undefined || capture === 'none') return undefined;
   if (capture !== 'redacted' || redact === undefined) return data;

@@ -138,7 +138,7 @@ export class Inbox {
     this.#entries = new BoundedMap(MAX_DECISIONS, { maxSize: MAX_DECISION_LENGTH, canEvict });
   }
 
-  /** Receives a command. Do not pass copies from a subscription. */
+  /** Receives a command. Pass only those that the endpoint has routed to this target: a subscription also replays old ones, which would run again. */
   receive({ event }: WireEvent): Received {
     const { session, type } = event;
     if (this.#closed) return 'closed';

@@ -104,7 +104,7 @@ export class Router implements Commands {
     this.closed(connection);
     const peer = this.#add(connection);
     for (const session of sessions) this.#claim(peer, session);
-    // If a local connection also got the command, it gets the retry. Otherwise two processes could point at each other.
+    // The highest order sorts last: if a local connection also got the command, that one gets the retry. Otherwise two processes could point at each other.
     for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
   }
 
@@ -233,8 +233,8 @@ export class Router implements Commands {
       handed.set(key, this.#handOvers++, key.length);
       this.#options.onChange?.(connection);
     }
-    // After an error it is unknown whether the command was written. If it were rejected, it could be executed without being stored. So its
-    // sender waits for the ack.
+    // Only `false` means that nothing was written. If `send` throws, the target may have the command, so it counts as sent.
+    // Otherwise the target could execute a command that the hub has not stored.
     if (ignoreErrors(() => connection.send(command)) !== false) return { type: 'handed', connection: connection.id };
     if (!known) handed.delete(key);
     return rejection('no-route', 'the connection of the owner no longer accepts commands');

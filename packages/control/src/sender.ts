@@ -173,6 +173,7 @@ export class Sender {
   #settle(command: TrackedCommand, outcome: CommandOutcome): void {
     command.cancelTimeout?.();
     command.state = outcome;
+    // After a timeout the promise is settled already. A late ack then shows only in `outcome` and `observe`.
     command.result.resolve(outcome);
   }
 

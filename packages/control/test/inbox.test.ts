@@ -131,7 +131,11 @@ describe('a command', () => {
     expect([target.sent, target.asked]).toEqual([[], []]);
   });
 
-  it.each([{ type: 'control.accepted', data: undefined }, { type: 'tool.requested' }, { type: 'agent.idle', session: undefined, seq: undefined, data: undefined }])('inbox ignores an Event that is not a command: %j', (overrides) => {
+  it.each([
+    { type: 'control.accepted', data: undefined },
+    { type: 'tool.requested' },
+    { type: 'agent.idle', session: undefined, seq: undefined, data: undefined },
+  ])('inbox ignores an Event that is not a command: %j', (overrides) => {
     const target = testTarget();
     expect(target.inbox.receive(buildWire(overrides))).toBe('not-a-command');
     expect(target.sent).toEqual([]);

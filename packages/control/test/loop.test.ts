@@ -34,7 +34,16 @@ async function startRelay() {
   const target = (decide: (command: AepEvent, emit: (draft: Record<string, unknown>) => WireEvent) => Decision) => {
     let seq = 0;
     const createAck = (draft: AckDraft | Record<string, unknown>): WireEvent =>
-      wireEvent({ aep: '0.1', id: `t${String(count)}-${String(seq)}`, time: '2026-01-01T00:00:00Z', source: 'aep://test/agent/a1/session/s1', agent: 'a1', session: 's1', seq: seq++, ...draft } as AepEvent);
+      wireEvent({
+        aep: '0.1',
+        id: `t${String(count)}-${String(seq)}`,
+        time: '2026-01-01T00:00:00Z',
+        source: 'aep://test/agent/a1/session/s1',
+        agent: 'a1',
+        session: 's1',
+        seq: seq++,
+        ...draft,
+      } as AepEvent);
     const inbox: Inbox = createInbox({
       accepts: CORE,
       owns: (session) => session === 's1',

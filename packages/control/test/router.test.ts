@@ -117,7 +117,8 @@ describe('a command', () => {
     const router = await routerWith({}, a, b);
     claim(router, a);
     claim(router, b, 's2');
-    const text = `{ "aep":"0.1",\n "id":"c-1", "type":"control.cancel", "time":"2026-01-01T00:00:00Z", "source":"aep://d/agent/d", "agent":"d",\r\n "session":"s1", "data":{"scope":"session","n":10000000000000000001} }`;
+    const text = `{ "aep":"0.1",\n "id":"c-1", "type":"control.cancel", "time":"2026-01-01T00:00:00Z", ` +
+      `"source":"aep://d/agent/d", "agent":"d",\r\n "session":"s1", "data":{"scope":"session","n":10000000000000000001} }`;
     const command = parseEvent(text);
     expect(await router.route(command, sender)).toEqual({ type: 'handed', connection: a.id });
     expect(a.got).toEqual([command]);

@@ -103,7 +103,10 @@ describe('an answer to a request', () => {
     expect(() => sender.respond(buildEvent(), { option: 'a' })).toThrow(expect.objectContaining({ code: 'invalid-command' }));
   });
 
-  const form = requestOf({ kind: 'form', fields: [{ id: 'env', type: 'select', label: 'Where', choices: [{ id: 'prod', label: 'Production' }], other: true }, { id: 'n', type: 'number', label: 'How many' }] }).event;
+  const form = requestOf({
+    kind: 'form',
+    fields: [{ id: 'env', type: 'select', label: 'Where', choices: [{ id: 'prod', label: 'Production' }], other: true }, { id: 'n', type: 'number', label: 'How many' }],
+  }).event;
 
   it.each([
     ['an option', { option: 'allow' }, undefined],

@@ -10,7 +10,7 @@ const dataCommand = (name: string) => new Command(name).option(...DATA_FLAG).opt
 /** The history is slow to load, and `aep --help` does not need it. */
 const loadHistory = () => import('@aepkit/collector/stored-events');
 
-/** A deletion removes the old file, which contains the deleted text too. A backup or a damaged history can have an unfinished deletion. */
+/** Warns that the old file may not last: `aep delete` removes it, because it would still contain the deleted text. */
 function reportOldFile(kind: 'replaced' | 'damaged', path: string): void {
   say(`The ${kind} history is in ${path}.`);
   say('To keep it, move it to another folder now, with its -wal file if it has one.');
@@ -50,7 +50,7 @@ export const rescueCommand = dataCommand('rescue')
     say('When you are ready, start the collector again.');
   });
 
-/** With a database, the data folder has an old history at most. */
+/** Returns the data folder of your collector. Throws if that uses PostgreSQL: a history in the folder would be an outdated one. */
 function ownData(): string {
   const { data, store } = userSettings();
   if (store !== undefined) throw new CliError('the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data', EXIT.usage);

@@ -56,6 +56,7 @@ Add one line to the profile of your shell.
   ~/.config/fish/config.fish  aep completion fish | source
   $PROFILE                    aep completion powershell | Out-String | Invoke-Expression`,
   )
+  // The first word before the cursor is `aep` itself.
   .action(async (shell, [, ...before], { word }, self): Promise<void> => {
     if (word === undefined) return print(SCRIPTS[shell]);
     for (const [value, about] of await suggest(self.parent ?? self, before, word)) {
@@ -104,5 +105,6 @@ function commandsOf({ commands }: CommandUnknownOpts): readonly Suggestion[] {
 async function suggestSessions(url: string | undefined): Promise<readonly Suggestion[]> {
   const endpoint = await findEndpoint({ url });
   const page = await fetchJson<SessionList>(endpoint, 'api/sessions?limit=100', { timeoutMs: TIMEOUT_MS });
+  // An id that starts with a dash would be read as a flag.
   return page.sessions.filter(({ session }) => !session.startsWith('-')).map(({ session, name, agent, state }) => [session, `${name}, ${agent}, ${STATE_NAMES[state]}`]);
 }

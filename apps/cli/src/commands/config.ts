@@ -17,8 +17,10 @@ configCommand
   .option('--config <file>', 'Settings file (TOML)')
   .action(async (program, { config }) => {
     const settings: Settings = program === 'collector' ? collectorSettings : relaySettings;
+    // The settings file of the user is for the collector. A relay reads a file only if you name one.
     const sources = { config, userConfig: program === 'collector' ? settingsFile() : undefined, env: process.env };
     const resolved = loadSettings(settings, sources);
+    // Loaded again only for the types: `resolved` can be of either program.
     if (program === 'collector') checkNotifySettings(loadSettings(collectorSettings, sources).values);
     const file = configPath(sources);
     if (file !== undefined) say(`settings file: ${file}${existsSync(file) ? '' : ' (does not exist)'}`);

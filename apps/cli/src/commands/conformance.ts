@@ -20,7 +20,7 @@ export const conformanceCommand = new Command('conformance')
   .option('--token <token>', 'Token for a test server. Other users can see command lines, so prefer AEP_TOKEN')
   .option(...TOKEN_FLAG)
   .option('--exhaust', 'Also overfill the replay buffer. This can evict other Events')
-  .option('--timeout <seconds>', 'Longest wait for each answer', positive, 10)
+  .option('--timeout <seconds>', 'Longest wait for each answer, at most 3600', positive, 10)
   .option('--json', 'Print the report as a JSON object')
   .addHelpText('after', AFTER_HELP);
 conformanceCommand.action(checkEndpoint);
@@ -67,6 +67,7 @@ export async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
 
 /** Returns the discovery document, in which the endpoint lists its routes. An empty POST tests the token. */
 async function discover(target: Target): Promise<Message | undefined> {
+  // A probe takes its routes from the document, so this one gets a stand-in with the only route that it needs.
   const probe = new Probe(target, { endpoints: { events: 'events' } });
   const [document, post] = await Promise.all([probe.request(probe.url('events')), probe.post([])])
     .catch((error: unknown) => {

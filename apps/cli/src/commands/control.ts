@@ -63,6 +63,7 @@ export const resumeCommand = sessionCommand('resume')
 
 /** Answers a question of an agent. */
 async function respond(targets: readonly string[], flags: FlagsOf<typeof respondCommand>): Promise<void> {
+  // The question is always the last argument.
   const [request = '', sessionId] = targets.toReversed();
   if (targets.length > 2) throw new CliError('give the id of the question, or the id of its session and the id of the question', EXIT.usage);
   const { option, text, values } = flags;
@@ -79,6 +80,7 @@ async function respond(targets: readonly string[], flags: FlagsOf<typeof respond
   }
   const create: CreateCommand = (sender, window) => {
     if (question !== undefined) return sender.respond(question, answer, window);
+    // The endpoint may not have stored the question. Then only the agent can check the answer.
     return sender.command('control.attention.respond', { session, subject: request, cause: request, data: { answer }, ...window });
   };
   return send(session, flags, create, ({ type, subject }) => subject === request && (type === 'attention.resolved' || type === 'attention.timeout'));
@@ -127,6 +129,7 @@ export const rosterCommand = clientCommand('roster')
   .option(...TOKEN_FLAG)
   .addHelpText('after', '\nExample: aep roster')
   .action(async (flags) => {
+    // A link always subscribes. The roster needs no Events, so this filter matches few.
     await using link = await openLink(await findEndpoint(flags), { filter: { type: 'control.accepted' } });
     const entries = await link.client.roster();
     if (entries.length === 0) say('no agent with a session is connected');

@@ -39,7 +39,8 @@ async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promi
   const { folder, agent, since, before, yes = false } = flags;
   const hasIds = ids.length > 0;
   const hasFilter = (folder ?? agent ?? since ?? before) !== undefined;
-  if (hasIds === hasFilter) throw new CliError('name the sessions to delete, or use --folder, --agent, --since or --before', EXIT.usage);
+  if (hasIds === hasFilter) throw new CliError('name the sessions to delete, or use --folder, --agent, --since or --before, but not both', EXIT.usage);
+  // An unset variable in a script would otherwise mean the current folder.
   if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
   const endpoint = await findEndpoint(flags);
   // With a URL, the client never falls back to the data folder. Hook calls of these sessions may wait in the spool, and only a collector takes them from there.
@@ -58,6 +59,7 @@ async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promi
   if (sessions.length > 0) say(TRANSCRIPTS_STAY);
 }
 
+/** Posts each body of `requests`, and prints the numbers of deleted sessions and Events. */
 async function sendDeletions(endpoint: Endpoint, path: string, requests: readonly object[], { json }: DeleteFlags): Promise<void> {
   const deleted = { sessions: 0, events: 0 };
   for (const body of requests) {

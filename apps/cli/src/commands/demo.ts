@@ -96,6 +96,7 @@ async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
 
   function cancel(session: Session, by: 'control' | 'user'): void {
     if (asked === undefined) return;
+    // After a command, the emitter names that as the cause. After Ctrl-C there is none.
     session.emit('attention.resolved', { subject: asked, run, ...(by === 'user' && { cause: asked }), data: { resolution: 'dismissed' } });
     session.emit('run.cancelled', { run, data: { by } });
     end(session, 'killed');
@@ -110,6 +111,7 @@ async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
   const onCommand: CommandHandler = ({ type, id }, session, respond) => {
     say(`${type} ${id}`);
     if (type === 'control.cancel') return { type: 'accepted', execute: (result) => cancel(result, 'control') };
+    // Pause and resume only report a phase: this agent has no work to interrupt.
     const phase = type === 'control.pause' ? 'paused' : 'working';
     if (type !== 'control.attention.respond') return { type: 'accepted', execute: (result) => void result.emit('progress.status', { run, data: { phase } }) };
     if (respond === undefined || respond.request.id !== asked) return { type: 'rejected', reason: 'invalid', detail: 'this question is not open' };

@@ -64,6 +64,7 @@ async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
 function eventOf({ type = '', session, agent, subject, run, severity, ...flags }: EmitFlags): WireEvent {
   const source = sourceUri(defined({ host: 'localhost', agent, session: isAgentScoped(type) ? undefined : session }));
   // No counter survives the end of this command, so each run starts a new epoch (AEP-0001 §7.1).
+  // Events about the agent itself, and those that others add to its session, have no position.
   const position = isAgentScoped(type) || isForeignEmitter(type) ? {} : { seq: flags.seq ?? 0, epoch: flags.epoch ?? Date.now() };
   const data = flags.data === undefined ? undefined : jsonObjectFlag('data', flags.data);
   const members = { aep: AEP_VERSION, id: createId(), type, subject, time: new Date().toISOString(), source, agent, session, run, ...position, severity, data };
@@ -98,6 +99,7 @@ async function* readEvents(file: string, { strict }: EmitFlags): AsyncGenerator<
     if (line.type === 'bad' || (problem !== undefined && strict === true)) throw new CliError(`${problem}. Lines from ${firstUnsent} on were not sent`);
     if (problem !== undefined && ++invalid <= MAX_WARNED) say(`aep: warning: ${problem}`);
     yield line.event;
+    // A full batch is sent before the next line is read. An error drops the unfinished batch.
     if (++events % BATCH_EVENTS === 0) firstUnsent = line.line + 1;
   }
   if (invalid > MAX_WARNED) say(`aep: warning: ${invalid - MAX_WARNED} more invalid Events. To list them, run: aep validate`);

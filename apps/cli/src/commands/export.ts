@@ -79,6 +79,7 @@ async function* collectorEvents(endpoint: Endpoint, selection: Selection, signal
     through ??= numberOf(headers['aep-through']);
     if (numberOf(headers['aep-through']) !== through) throw invalid('aep-through changes or is missing');
     let count = 0;
+    // Lines need no limit here, since `request` limits the whole page.
     for await (const item of readJsonl([body], { maxLineBytes: Infinity })) {
       if (item.type !== 'event') throw invalid(`the answer has an invalid Event (${item.type === 'bad' ? item.message : item.type})`);
       count += 1;

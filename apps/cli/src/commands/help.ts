@@ -41,6 +41,7 @@ async function explain(words: readonly string[]): Promise<void> {
   for (const [word, texts] of Map.groupBy(found, ([name]) => name)) await print(`${word}\n${texts.map(([, text]) => `  ${text}\n`).join('')}`);
 
   // A word can also be a command, as `spool` is.
+  // Without words, this stays `aep` itself, and prints its help.
   let command: CommandUnknownOpts | null | undefined = helpCommand.parent;
   for (const word of words) command = command?.commands.find((each) => each.name() === word);
   command?.outputHelp();

@@ -111,12 +111,13 @@ async function uninstall(agent: string, { project, dryRun }: HookFlags): Promise
   else say(change.after === undefined ? `removed ${change.file}, which had nothing but hooks of aep` : `removed the hooks of aep from ${change.file}`);
 }
 
-/** `aep hooks status`. The exit code is 1 if calls of the named agent, or of any agent with hooks, do not arrive. */
+/** `aep hooks status`. Fails without hooks, if an agent has only broken ones, or if they go to a relay. A stopped collector is fine: calls wait for it. */
 async function status(name: string | undefined, { json }: { readonly json?: boolean }): Promise<void> {
   const scopes: ScopeStatus[] = [];
   for (const agent of name === undefined ? AGENTS.keys() : [name]) {
     const [user, project] = await bothStatuses(agent);
     scopes.push({ agent, scope: 'user', ...user });
+    // In the home folder, both can be the same file.
     if (project.file !== user.file) scopes.push({ agent, scope: 'project', ...project });
   }
   const collector = await collectorStatus();

@@ -70,12 +70,14 @@ async function sendLogs(groups: readonly LogFiles[][], { url, keepGoing, maxLine
   const endpoint = await findEndpoint({ url });
   const counts = { logs: 0, accepted: 0, duplicates: 0, bad: 0 };
   const soFar = (): string => `${formatCount(counts.accepted, 'Event')} accepted`;
+  // The number of duplicates is in a header that only our collector sends, and the emitter does not return it.
   const countingFetch: FetchLike = async (input, init) => {
     const response = await fetch(input, init);
     const duplicates = response.headers.get('aep-duplicates') ?? '';
     if (response.status === 202 && /^\d{1,9}$/.test(duplicates)) counts.duplicates += Number(duplicates);
     return response;
   };
+  // Only one batch is in flight, so the queue needs no limit.
   const emitter = new HttpEmitter({ ...routeOf(endpoint, 'api/import/events'), maxAttempts: 4, maxQueuedBytes: Infinity, fetch: countingFetch });
 
   async function* readAll(): AsyncGenerator<Line> {
@@ -107,6 +109,7 @@ async function sendLogs(groups: readonly LogFiles[][], { url, keepGoing, maxLine
       if (status === 404 || status === 405) throw new CliError(`${endpoint.url} does not accept imports: it is not a collector, or an older version. Check --url`);
       const rejected = events[index];
       if (rejected === undefined || !isAboutOneEvent(error)) throw new CliError(`${sendErrorText(endpoint, error)}. ${soFar()} before the error. Run the command again to continue`);
+      // The collector rejects a request as a whole, so the valid Events before the rejected one are sent again.
       await sendEvents(events.slice(accepted, index));
       reportInvalid(rejected, error.message);
       await sendEvents(events.slice(index + 1));

@@ -15,7 +15,7 @@ export const inboxCommand = clientCommand('inbox')
   .option('--session <session...>', 'Only these sessions: their ids, or at least four first characters')
   .option('--list', 'Only list the questions, also in a terminal')
   .option('-i, --interactive', 'Take answers from standard input, also in a script')
-  .option('--watch', 'Wait for more questions after the last answer')
+  .option('--watch', 'Wait for more questions after the last answer. Has no effect on a list')
   .option(...TOKEN_FLAG)
   .addHelpText('after', '\nExamples: aep inbox --watch\n          aep inbox --json --session s1');
 inboxCommand.action(async (flags) => inbox(await withWholeIds(flags)));
@@ -89,6 +89,7 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
     } else {
       seen.add(dedupeKey(event));
       await show(event, requests);
+      // If a question does not say whether it takes commands, try it.
       if (isAnswerable(event) !== false && !requests.isDisputed(event) && !(await answerOne(event))) return;
     }
   }

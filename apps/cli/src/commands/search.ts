@@ -22,6 +22,7 @@ searchCommand.action(search);
 
 /** Maximum number of results that one request returns. */
 const MAX_PAGE = 200;
+/** Outcomes of calls and of turns. */
 const OUTCOMES = ['running', 'completed', 'failed', 'denied', 'working', 'finished', 'cancelled', 'unfinished'];
 
 function checkOutcomes(text: string): string {
@@ -33,6 +34,7 @@ function checkOutcomes(text: string): string {
 async function search(words: readonly string[], flags: FlagsOf<typeof searchCommand>): Promise<void> {
   const { tool, outcome, place, since, until } = flags;
   const history = new HistoryClient(flags);
+  // `find` throws for an unknown id, which would otherwise look like a search without results.
   const session = flags.session && (await Promise.all(flags.session.map(async (id) => (await history.find(id))[0].session)));
   const query = {
     // The shell has removed the quotes around words that belong together.

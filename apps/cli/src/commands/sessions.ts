@@ -67,11 +67,12 @@ function isCurrent({ state, lastAt, turns }: Session, now: number, { seenAt }: S
   return now - lastAt < RECENT_MS && (state !== 'ended' || (turns > 0 && lastAt > seenAt));
 }
 
-/** Sorts by state. Within a state the latest session comes first, but the oldest question does. */
+/** Sorts by state. Among those that ask you, the one that has waited longest comes first. In other states, the latest one does. */
 function byUrgency(a: Session, b: Session): number {
   return ORDER.indexOf(shownState(a)) - ORDER.indexOf(shownState(b)) || (a.state === 'asks-you' ? a.since - b.since : b.since - a.since);
 }
 
+/** An agent in a script ends right after its turn, and `ended` would hide that the turn failed. */
 function shownState({ state, turn }: Session): Session['state'] {
   return state === 'ended' && turn?.outcome === 'failed' ? 'failed' : state;
 }

@@ -19,6 +19,7 @@ const MAX_TEXT_COLUMNS = 300;
 
 async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<void> {
   const history = new HistoryClient(flags);
+  // If several sources report this session, show the one with the latest Event.
   const [session] = await history.find(id);
   const route = `sessions/${session.key}`;
   const all = await allRows<Turn>(history, `${route}/turns`);
@@ -28,6 +29,7 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   if (latest === undefined && flags.turn !== undefined) throw new CliError(`the session has ${formatCount(all.length, 'turn')}. Leave out --turn to list them`, EXIT.usage);
   const calls = await allRows<Call>(history, `${route}/calls`, { turn: latest?.number });
   const failures = await allRows<Call>(history, `${route}/calls`, { turn: flags.turn, outcome: 'failed' });
+  // The route returns at most 1,000 rows. Turns beyond that are shown without a cost.
   const { rows: usage } = await history.get<UsageReport>('usage', { by: 'turn', session: session.key, limit: 1000 });
   if (flags.json === true) return print(JSON.stringify({ session, turns, calls, failures, usage }));
   const about = [session.session, session.folder, session.branch, session.model].filter((part) => part !== null);
@@ -56,6 +58,7 @@ async function allRows<Row extends Turn | Call>(history: HistoryClient, route: s
 
 function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, session: Session, usd: number | null): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
+  // Less than a cent is printed as `<$0.01`, which needs no "about".
   const cost = usd === null ? '' : `, ${usd < 0.01 ? '' : 'about '}${formatCost(usd)}`;
   const state = session.state === 'quiet' && outcome === 'working' ? 'no end reported' : outcome;
   return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${cost}`;
@@ -64,6 +67,7 @@ function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, sess
 function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string {
   const length = ms === null ? '' : formatCallDuration(ms);
   const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
+  // The Swedish format is 08:00:00.
   const line = `  ${new Date(startedAt).toLocaleTimeString('sv-SE')}  ${mark}  ${column(length, 10)}  ${oneLine(tool)}  ${clip(oneLine(text ?? ''), 80)}`.trimEnd();
   const reason = error ?? (exitCode === null ? null : `Exit code ${exitCode}`);
   return reason === null ? line : `${line}\n            ${paint.red(clip(oneLine(reason), MAX_TEXT_COLUMNS))}`;

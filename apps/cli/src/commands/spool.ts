@@ -72,6 +72,7 @@ export async function statsOf(path: string): Promise<SpoolStats> {
 /** Delivers the calls that wait for one collector. */
 async function flushSpool(options: { readonly url?: string }): Promise<void> {
   const { url } = endpointOf(options.url);
+  // Set AEP_URL only for --url: without it, hooks use the socket and the spool of the data folder.
   const target = await hookTarget(ANY_AGENT, options.url === undefined ? process.env : { ...process.env, AEP_URL: url });
   if (target.spool === undefined) throw new CliError('the spool is turned off: AEP_SPOOL=off. Unset that variable', EXIT.usage);
   if (!hasLines(target.spool)) {

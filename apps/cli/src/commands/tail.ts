@@ -63,6 +63,7 @@ export async function tail(logOrUrl: string | undefined, flags: FlagsOf<typeof t
     shown += 1;
     if (shown === flags.count) break;
   }
+  // Tell a person why the command has ended without any output.
   if (shown > 0 || flags.follow || lines === 0 || options.signal.aborted || !process.stderr.isTTY) return;
   if (isResumed || live === true) say(filter === undefined ? 'no new Events' : 'no new Event matches');
   else say(filter === undefined ? 'there are no Events' : 'no Event matches');
@@ -90,7 +91,7 @@ async function* followCollector(endpoint: Endpoint, capture: Capture | undefined
   }
 }
 
-/** Another attempt does not help if the history is damaged. The health check says what does. */
+/** Another attempt does not help if the history is damaged. Only then does the error of the health check name `aep rescue`. */
 async function throwIfDamaged(endpoint: Endpoint): Promise<void> {
   await request(endpoint, 'healthz').catch((error: unknown) => {
     if (error instanceof CliError && error.message.includes('aep rescue')) throw error;

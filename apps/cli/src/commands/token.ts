@@ -116,10 +116,12 @@ async function readTokens(file: string): Promise<{ readonly text: string; readon
 /** Replaces the text of the token file. Returns its path and the new number of tokens. */
 async function changeTokens(flags: FileFlags, change: (text: string, names: readonly string[]) => string): Promise<{ readonly file: string; readonly count: number }> {
   const found = findFiles(flags);
+  // If the file is a link, replace its target and keep the link.
   const file = await realpath(found.file).catch(() => found.file);
   makeFolder(dirname(file));
   const { uid } = await stat(file).catch(() => stat(dirname(file)));
-  // The collector could not read the new file, and would keep its old tokens.
+  // The new file is private to this user. A collector of another user could not read it, and would keep its old tokens.
+  // Owner 0 passes: root can read any file, and Windows reports 0 for all.
   if (uid !== 0 && uid !== process.getuid?.()) throw new CliError(`${file} is for another user. Run this command as the user of the collector`, EXIT.usage);
   const count = await withLock(`${file}.lock`, async () => {
     const before = await readTokens(file);

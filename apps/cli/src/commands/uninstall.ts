@@ -42,6 +42,7 @@ async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>):
   const places = await dataPlaces(data);
   const isDeleting = places.length > 0 && (deleteData === true || (yes !== true && (await confirmDeletion(places))));
   if (isDeleting) {
+    // The default folder is deleted too. If `data` is another one, a second collector may use it.
     await stopCollector(dataFolder());
     for (const place of places) if (existsSync(place)) await deletePlace(place, data);
     say('Deleted history and settings.');
@@ -81,6 +82,7 @@ async function dataPlaces(data: string): Promise<readonly string[]> {
   return [...new Set([data, ...defaultFolders(), log])].filter((path) => isAbsolute(path) && existsSync(path));
 }
 
+/** Returns the folders that only aepkit uses. A folder in AEP_STATE can be any, so that variable is ignored. */
 function defaultFolders(): readonly string[] {
   return [dataFolder(), dirname(hookFolder()), dirname(settingsFile()), stateFolder({ home: homedir(), env: { ...process.env, AEP_STATE: '' } })];
 }

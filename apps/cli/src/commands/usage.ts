@@ -14,7 +14,7 @@ export const usageCommand = clientCommand('usage')
   .option(...UNTIL_FLAG)
   .option('--agent <name>', 'Only this agent, such as claude-code')
   .option('--folder <path>', 'Only sessions in exactly this folder')
-  .option('--limit <n>', 'Maximum number of lines', positive, 20)
+  .option('--limit <n>', 'Maximum number of lines, except by day', positive, 20)
   .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
   .addHelpText('after', '\nExamples: aep usage --by model --since 30d\n          aep usage --by turn --limit 5');
 usageCommand.action(usage);
@@ -50,6 +50,7 @@ function firstDay(text: string): number {
 export function usageLines(usage: UsageReport, notesOf = summary): string[] {
   const { by, total, groups } = usage;
   if (isEmpty(total)) return ['No turns in this period.'];
+  // By day, the collector returns every day of the period, also empty ones, and ignores the limit.
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;
   const names = rows.map((row) => oneLine(nameOf(row, usage)));
   const width = Math.min(MAX_NAME_COLUMNS, Math.max('Total'.length, ...names.map((name) => stringWidth(name))));
@@ -81,7 +82,8 @@ function nameOf({ key, since, name, session, turn, prompt }: UsageRow, { by, zon
 function cellsOf({ inputTokens, outputTokens, cacheReadTokens, turns, calls, cost }: UsageSums): string[] {
   const tokens = inputTokens + outputTokens;
   const cached = inputTokens === 0 ? '–' : `${Math.round((100 * cacheReadTokens) / inputTokens)} %`;
-  return [tokens === 0 ? '–' : formatTokens(tokens), cached, turns.toLocaleString('en'), calls.toLocaleString('en'), `${formatCost(cost.usd)}${cost.usd !== null && cost.unpricedTokens > 0 ? '+' : ' '}`];
+  const unpricedMark = cost.usd !== null && cost.unpricedTokens > 0 ? '+' : ' ';
+  return [tokens === 0 ? '–' : formatTokens(tokens), cached, turns.toLocaleString('en'), calls.toLocaleString('en'), formatCost(cost.usd) + unpricedMark];
 }
 
 /** Returns a number of tokens with three digits: `5.71M`. */

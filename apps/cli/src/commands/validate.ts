@@ -38,6 +38,7 @@ async function validate(file: string, flags: FlagsOf<typeof validateCommand>): P
     if (item.type === 'blank') await report({ severity: 'warning', code: 'blank-line', message: 'a log must not have blank lines' });
     if (item.type === 'note' && item.code === 'byte-order-mark') await report({ ...item, severity: 'warning', message: 'the file begins with a byte-order mark' });
     if (item.type === 'bad') await report({ ...item, severity: 'error' });
+    // Further lines of an unknown protocol version. Only the first one was printed.
     if (item.type === 'skipped') counts.error += item.count;
     if (item.type !== 'event') continue;
     counts.event += 1;

@@ -101,7 +101,7 @@ async function* readInput(input: string): AsyncGenerator<Buffer> {
   /** First digit of a byte whose second digit is in the next chunk. */
   let odd = '';
   for await (const chunk of source) {
-    // No stream starts with a hex digit, so a file that starts with one contains hex digits.
+    // A stream starts with MAGIC, the letter W. So a first chunk of only hex digits and white space cannot be raw bytes.
     isHex ??= /^[0-9a-f\s]*$/i.test(chunk.toString('latin1'));
     if (!isHex) {
       yield chunk;

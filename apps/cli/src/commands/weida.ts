@@ -116,6 +116,7 @@ function push(address: string, path: string, data: string | undefined, flags: Se
 }
 
 async function subscribe(address: string, path: string, filter: string | undefined, flags: FlagsOf<typeof subCommand>): Promise<void> {
+  // Starting with `connected` keeps a first attempt silent if it works.
   let last: Status['type'] = 'connected';
   const onStatus = (status: Status): void => {
     if (status.type !== last) say(status.type === 'connected' ? 'connected' : `not connected: ${status.error.message}`);
@@ -123,6 +124,7 @@ async function subscribe(address: string, path: string, filter: string | undefin
   };
   const signal = interruptSignal();
   await using peer = connect(address, { onStatus, onError: warn });
+  // Take one message at a time from a queue, so that the others stay available to other consumers.
   const messages = flags.queue ? consume(peer, path, { filter, signal, credit: 1 }) : peer.subscribe(path, filter, { signal });
   // If subscribing fails, `printMessages` throws the same error.
   messages.ready.then(() => say(`subscribed to ${path}`)).catch(() => undefined);

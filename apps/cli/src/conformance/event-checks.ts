@@ -57,6 +57,7 @@ async function checkAuthentication(probe: Probe): Promise<void> {
   if (probe.target.token === undefined) throw new Skipped('this check needs a token in AEP_TOKEN');
   const headers = { authorization: `Bearer wrong-${probe.session}` };
   const answers = { POST: await probe.post([probe.event()], headers), stream: await probe.request(probe.url('stream'), undefined, { ...headers, accept: 'text/event-stream' }) };
+  // 401 and 403 both pass.
   for (const [subject, { status }] of Object.entries(answers)) if (status !== 403) expectEqual(`status of a ${subject} with a wrong token`, status, 401);
 }
 
@@ -115,6 +116,7 @@ async function checkFilters(probe: Probe): Promise<void> {
   await expectSeqs(probe, 'the Events that match session, type and severity', readers, [0, 1, 2]);
   for (const filter of [{ type: '*' }, { seq: 1 }, { severity: { gt: 'info' } }]) {
     const { status } = await probe.request(probe.url('stream', { filter }), undefined, { accept: 'text/event-stream' });
+    // These filters are invalid. Any 4xx passes, and the error names the usual one.
     if (status < 400 || status >= 500) expectEqual(`status for the filter ${JSON.stringify(filter)}`, status, 400);
   }
 }
@@ -134,7 +136,7 @@ async function checkCeilings(probe: Probe): Promise<void> {
   }
 }
 
-/** Stores the Events with seq 0, 1 and 2. */
+/** Stores the Events with seq 0, 1 and 2. The buffer needs room for a fourth, which `collect` sends. */
 async function fillBuffer(probe: Probe): Promise<void> {
   if (Number(probe.need('capabilities', 'replay', 'buffer')) < 4) throw new Skipped('this check needs a replay buffer of at least 4 Events');
   await probe.emit(probe.event(), probe.event(), probe.event());
@@ -161,6 +163,7 @@ async function checkExhaustion(probe: Probe): Promise<void> {
   const buffer = Number(probe.need('capabilities', 'replay', 'buffer'));
   if (!probe.target.exhaust) throw new Skipped('to overfill the replay buffer, add --exhaust');
   if (buffer > MAX_BUFFER) throw new Skipped(`the replay buffer has room for ${buffer} Events. Start the endpoint with at most ${MAX_BUFFER}`);
+  // This evicts seq 0 to 2, so a consumer that continues after seq 0 misses some.
   for (let left = buffer + 3; left > 0; left -= BATCH_EVENTS) await probe.emit(...Array.from({ length: Math.min(left, BATCH_EVENTS) }, () => probe.event()));
   const from = [{ session, epoch: 0, seq: 0 }];
   const stream = await probe.stream({ from });

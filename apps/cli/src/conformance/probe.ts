@@ -8,7 +8,7 @@ import { WebSocket } from 'ws';
 
 import type { Endpoint } from '../endpoint.js';
 
-// The clients of our bindings retry, remove duplicates and forgive mistakes. They would hide what the checks look for.
+// This file has its own clients. Those of our bindings retry, remove duplicates and forgive mistakes, which would hide what the checks look for.
 
 /** `agent` of the Events that the checks send. */
 export const AGENT = 'aep-conformance';
@@ -243,6 +243,7 @@ export class Probe {
   }
 
   async #wait<T>(subject: string, result: Promise<T>): Promise<T> {
+    // `within` returns undefined for a timeout, and the result itself can be undefined too.
     const inTime = await within(systemTimers, this.target.timeoutMs, result.then(() => true));
     if (inTime === undefined) throw new Error(`waited ${this.target.timeoutMs / 1000} s for ${subject}`);
     return result;

@@ -82,6 +82,7 @@ async function checkControl(probe: Probe): Promise<void> {
   const lost = createCommand(`${probe.session}-other`);
   expectMembers('answer to a command for an unknown session', await sender.ask(lost), { type: 'error', cause: lost.id, code: 'no-route' });
   sender.send(command);
+  // Through JSON, the command loses its `seq: undefined`, as it does on the wire.
   expectEqual('command at the emitter', await emitter.next('the command at the emitter'), JSON.parse(JSON.stringify(command)));
   emitter.send(probe.event({ type: 'control.accepted', cause: command.id }));
   let ack = await consumer.next('control.accepted');

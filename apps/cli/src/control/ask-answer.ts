@@ -67,6 +67,7 @@ function readOption(options: readonly Choice[], line: string, dialogue: Dialogue
 async function askForm(fields: unknown, dialogue: Dialogue): Promise<Reply> {
   const values = new Map<string, JsonValue>();
   for (const [id, field] of formOf(fields)) {
+    // `formOf` has the rules of a field, but not its labels.
     const spec = elementsOf(fields).findLast((each) => own(each, 'id') === id);
     const label = ownString(spec, 'label') ?? '';
     dialogue.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);

@@ -50,6 +50,7 @@ export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWin
     // A repeated command may have its answer already.
     const earlier = id === undefined ? [] : await Array.fromAsync(storedEvents(endpoint, { session }));
     let sent = create(sender, defined({ ackWindowMs: ackWindow ?? (await windowOf(client, session)) }));
+    // Only now, because the sender ignores Events of a command that it has not created yet.
     earlier.forEach(observe);
     for (let left = retries; ; left -= 1) {
       const receipt = await client.command(sent.wire);

@@ -13,7 +13,8 @@ export const REQUEST_TYPES: readonly string[] = ['attention.requested', 'attenti
 const MAX_REQUESTS = 10_000;
 
 /**
- * Finds the open questions in a stream of Events, in any order. Only the source of a question can close it. Otherwise any emitter could hide it.
+ * Finds the open questions in a stream of Events. An answer may come before its question, but `session.ended` closes only known questions.
+ * Only the source of a question can close it. Otherwise any emitter could hide it.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);

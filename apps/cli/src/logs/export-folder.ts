@@ -53,7 +53,7 @@ async function reportLeftovers(target: string): Promise<void> {
   }
 }
 
-/** If you mistype a folder, you must not lose it. */
+/** Throws unless the target is missing, empty, or with `force` looks like an export: AGENT/SESSION.jsonl. A mistyped name must not cost you a folder. */
 async function checkTarget(target: string, force: boolean): Promise<void> {
   const unusable = (reason: string): CliError => new CliError(`cannot replace ${target}: ${reason}. Name a new folder`, EXIT.usage);
   const stats = await lstat(target).catch(() => undefined);
@@ -74,6 +74,7 @@ async function syncTree(root: string): Promise<number> {
   let files = 0;
   for (const agent of await readdir(root)) {
     const syncFile = async ({ name }: { readonly name: string }): Promise<void> => {
+      // Windows flushes only files that are open for writing.
       const file = await open(join(root, agent, name), 'r+');
       await file.sync().finally(() => file.close());
       files += 1;

@@ -71,6 +71,7 @@ function oldestFirst(current: string, files: readonly string[]): LogFiles {
   const rotated = files.filter((file) => file !== current);
   const suffix = (file: string): string => file.slice(current.length + 1);
   const changedAt = (file: string): number => ignoreErrors(() => statSync(file).mtimeMs) ?? 0;
+  // `log.2` is older than `log.1`. Eight digits are a date, and those names are in order already.
   if (rotated.every((file) => /^\d{1,7}$/.test(suffix(file)))) rotated.sort((a, b) => Number(suffix(b)) - Number(suffix(a)));
   else if (!rotated.every((file) => /^\d{8}/.test(suffix(file)))) rotated.sort((a, b) => changedAt(a) - changedAt(b));
   return files.includes(current) ? [...rotated, current] : rotated;

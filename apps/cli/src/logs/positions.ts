@@ -85,7 +85,7 @@ export async function logPositions(file: PositionFile | undefined) {
   return { positions, track, save };
 }
 
-/** `followJsonl` throws if a position is invalid. */
+/** `followJsonl` throws if a position is invalid. It opens nothing until it is iterated, so any path will do. */
 function areLogPositions(logs: Record<string, JsonlPosition>): boolean {
   for (const from of Object.values(logs)) followJsonl('.', { from });
   return isObject(logs);

@@ -32,7 +32,7 @@ export async function* readLines(files: readonly string[], maxLineBytes = DEFAUL
       if (signal.aborted) return;
       throw unreadable(file, error);
     }
-    // Nobody writes to this file any more. So the text after the last line feed is a complete line, or broken for good.
+    // This function does not wait for more input, so the text after the last line feed counts as a line.
     if (reader.tail() !== undefined) yield* reader.push(Buffer.from('\n')).map(lineOf);
     const count = reader.stats().skipped - reported;
     if (count > 0) yield { file, type: 'skipped', line: reader.line, count };

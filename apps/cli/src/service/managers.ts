@@ -53,6 +53,7 @@ function systemd(user: UserEnvironment): ServiceManager {
   // In a unit, `%` starts a placeholder, and in a command `$` starts a variable. Each is escaped by writing it twice.
   const escapePercent = (text: string): string => text.replaceAll('%', '%%');
   const literal = (text: string): string => JSON.stringify(escapePercent(text));
+  // In a replacement, `$$$$` stands for two dollar signs.
   const quote = (path: string): string => literal(path).replaceAll('$', '$$$$');
   return {
     title: 'systemd',
@@ -129,7 +130,7 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
   const log = join(stateFolder(user), 'service.log');
   // PowerShell also ends a string at typographic quotes. Each is escaped by writing it twice.
   const literal = (text: string): string => `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
-  // The scheduler does not start a task again because of its exit code, so a loop does.
+  // The scheduler does not start a task again because of its exit code, so a loop does. It ends after a normal stop (0) or wrong settings (2).
   const script = ({ node, main, env }: ServiceProgram): string =>
     [
       ...Object.entries(env).filter(([variable]) => variable !== 'PATH').map(([variable, value]) => `$env:${variable} = ${literal(value)}`),
@@ -143,6 +144,7 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
     encoding: 'utf16le',
     log,
     quote: (path) => escapeXml(literal(path)),
+    // PT0S means no time limit. Priority 5 is normal: by default, tasks run below that.
     describe: (program) => `\ufeff<?xml version="1.0" encoding="UTF-16"?>
 <Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">
   <RegistrationInfo><Description>${DESCRIPTION}</Description></RegistrationInfo>

@@ -44,7 +44,9 @@ export async function serviceStatus(): Promise<ServiceStatus> {
 /** Returns the variables of this process that the service gets. */
 export async function serviceEnvironment(): Promise<Readonly<Record<string, string>>> {
   const { PATH = '', AEP_PORT = '' } = process.env;
+  // npm adds folders in node_modules while it runs a script. Like relative ones, they belong to one project.
   const folders = PATH.split(delimiter).filter((folder) => isAbsolute(folder) && !folder.includes('node_modules'));
+  // AEPKIT_SERVICE marks the file as ours, and keeps the collector of the service from restarting itself.
   const env: Record<string, string> = { AEPKIT_SERVICE: '1', PATH: [...new Set(folders)].join(delimiter), ...(AEP_PORT === '' ? {} : { AEP_PORT }) };
   const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
   for (const name of [...PATH_VARIABLES, ...agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? [])]) {

@@ -18,7 +18,10 @@ beforeAll(async () => {
   const at = (more: Readonly<Record<string, string>>): Aep => {
     const plain = aepIn(home.path);
     const all = { AEP_URL: collector.url, ...more };
-    return { start: (args, extra) => plain.start(args, { ...all, ...extra }), run: (args, { input, env: extra } = {}) => plain.run(args, { ...(input === undefined ? {} : { input }), env: { ...all, ...extra } }) };
+    return {
+      start: (args, extra) => plain.start(args, { ...all, ...extra }),
+      run: (args, { input, env: extra } = {}) => plain.run(args, { ...(input === undefined ? {} : { input }), env: { ...all, ...extra } }),
+    };
   };
   aep = at(env);
   stranger = at({ AEP_DATA: home.file('nothing') });
@@ -49,7 +52,14 @@ async function startDemo(): Promise<Demo> {
 /** Connects an agent that claims a session and never answers. */
 async function claim(session: string, accepts: readonly string[], name: string): Promise<SocketClient> {
   const owner = await readOwnerToken(home.file('data/owner-token'));
-  const client = connectSocket({ url: new URL('/socket', collector.url), token: owner?.token ?? '', role: 'emitter', identity: { agent: name }, capabilities: { control: { accepts, ack_window_ms: 200 } }, onCommand: () => undefined });
+  const client = connectSocket({
+    url: new URL('/socket', collector.url),
+    token: owner?.token ?? '',
+    role: 'emitter',
+    identity: { agent: name },
+    capabilities: { control: { accepts, ack_window_ms: 200 } },
+    onCommand: () => undefined,
+  });
   await client.send([buildWire({ session, source: `aep://h/agent/${name}/session/${session}`, agent: name, type: 'session.started', seq: 0, data: {} })]);
   return client;
 }

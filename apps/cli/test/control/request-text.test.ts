@@ -10,7 +10,11 @@ const text = (event: AepEvent): string => requestLines(event, Date.parse('2026-0
 
 describe('requestLines', () => {
   it('the lines of a question show agent, age, expiry, subject, text and options', () => {
-    const event = ask({ prompt: 'Permission requested: Bash\nrm -r build', options: [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'deny' }], expires_at: '2026-01-01T00:05:50Z' }, { subject: 'Bash', agent: 'claude-code' });
+    const event = ask({
+      prompt: 'Permission requested: Bash\nrm -r build',
+      options: [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'deny' }],
+      expires_at: '2026-01-01T00:05:50Z',
+    }, { subject: 'Bash', agent: 'claude-code' });
     expect(text(event)).toBe('r1  claude-code  session s1  5 min ago, expires in 50 s\n  permission Bash\n  | Permission requested: Bash\n  | rm -r build\n  options: allow (Allow), deny');
   });
 
@@ -24,7 +28,12 @@ describe('requestLines', () => {
 
   it('the lines of a question escape control characters, and shorten a long prompt', () => {
     const hostile = '\u001b]0;x\u0007\u001b[2J\u202eevil';
-    const event = ask({ prompt: `${hostile}\n`.repeat(500), options: [{ id: hostile, label: hostile }], fields: [{ id: hostile, type: hostile }], context: { [hostile]: 'y'.repeat(5000) } }, { subject: hostile, agent: hostile });
+    const event = ask({
+      prompt: `${hostile}\n`.repeat(500),
+      options: [{ id: hostile, label: hostile }],
+      fields: [{ id: hostile, type: hostile }],
+      context: { [hostile]: 'y'.repeat(5000) },
+    }, { subject: hostile, agent: hostile });
     const shown = text(event);
      
     expect(shown).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f\u202e]/);
