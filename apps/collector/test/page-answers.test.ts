@@ -165,7 +165,7 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     expect(await agent).toContain('Not today');
   });
 
-  it('a card ignores clicks after a new row pushes it down, and after another window uncovers an unused page', async () => {
+  it('a card ignores clicks after a new row or a notice pushes it down, and after another window uncovers an unused page', async () => {
     const expectDisabledBy = async (cause: () => Promise<unknown>): Promise<void> => {
       await button('Allow').click({ trial: true });
       await page.evaluate(`globalThis.wasDisabled = false;
@@ -176,6 +176,7 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     await test.tell('first', 'attention.requested', { kind: 'permission', prompt: 'make', options: [{ id: 'allow', label: 'Allow' }], respond_via: ['control'] }, 1, { id: 'moved' });
     await test.visit(`/s/${await test.keyOf('first')}`);
     await expectDisabledBy(() => test.tell('first', 'tool.requested', { tool: { name: 'Read' } }, 2));
+    await expectDisabledBy(() => page.evaluate(`document.querySelector('#notices').append('The page was updated.')`));
     await expectDisabledBy(() => page.evaluate(`Object.defineProperty(navigator, 'userActivation', { value: { hasBeenActive: false } }); dispatchEvent(new Event('focus'))`));
     await test.tell('first', 'attention.answered', { answer: {}, via: 'oob' }, 3, { subject: 'moved' });
   });

@@ -42,7 +42,7 @@ export function Header() {
 /** Says why the page shows less than it could. */
 export function Notices() {
   return (
-    <>
+    <div id="notices">
       {codeError.value !== undefined && !hasKey() && <p class="notice" role="alert">{codeError.value}</p>}
       {connection.value.live && !hasKey() && (
         <p class="notice">Names and numbers only. To read prompts and to answer, open the address that <code>npx --no aep console</code> prints.</p>
@@ -50,7 +50,7 @@ export function Notices() {
       {listError.value !== undefined && !needsKey.value && <p class="notice" role="status">{sentence(listError.value.message)}</p>}
       {isOutdated.value && <p class="notice">The page was updated. <button class="text-btn" onClick={() => location.reload()}>Reload</button></p>}
       <p class="sr-only" aria-live="polite">{spoken.value}</p>
-    </>
+    </div>
   );
 }
 

@@ -60,7 +60,7 @@ function ignoreIfDisabled(click: TargetedEvent<HTMLElement>): void {
   click.stopPropagation();
 }
 
-/** Disables a list for a moment: now, and whenever a card grows or shrinks. Returns a function that ends this. */
+/** Disables a list for a moment: now, and whenever a card grows or shrinks, or a notice comes or goes. Returns a function that ends this. */
 function disableAfterMoves(list: HTMLElement): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const disable = (): void => {
@@ -69,7 +69,7 @@ function disableAfterMoves(list: HTMLElement): () => void {
     timer = setTimeout(() => (list.ariaDisabled = null), SETTLE_MS);
   };
   const observer = new ResizeObserver(disable);
-  observer.observe(list);
+  for (const element of [list, ...document.querySelectorAll('#notices')]) observer.observe(element);
   disable();
   return () => {
     observer.disconnect();
