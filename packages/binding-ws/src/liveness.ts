@@ -89,7 +89,8 @@ export class Liveness {
 
   #scheduleCheck(): void {
     const { idleTimeoutMs, messageTimeoutMs } = this.#host.options;
-    const { unfinished } = this.#host.wire;
+    // A message cannot be late while we do not read. Its past deadline would cause a check in each millisecond.
+    const unfinished = this.#host.paused() ? undefined : this.#host.wire.unfinished;
     const due = Math.min(this.#pingAt, this.#aliveAt + idleTimeoutMs, (unfinished?.since ?? performance.now()) + messageTimeoutMs);
     this.#stopTimer = after(backgroundTimers, Math.max(1, due - performance.now()), () => this.#check());
   }
