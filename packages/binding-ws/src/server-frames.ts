@@ -84,7 +84,8 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
   'idle-timeout': CLOSE_CODES.policy,
   'message-timeout': CLOSE_CODES.policy,
   'too-many-faults': CLOSE_CODES.policy,
-  'limit-exceeded': CLOSE_CODES.tooLarge,
+  // All peers together have sent too much. After `tooLarge`, a client would drop a valid Event.
+  'limit-exceeded': CLOSE_CODES.overload,
   'binary-unsupported': CLOSE_CODES.binary,
 };
 

@@ -226,8 +226,9 @@ describe('a message in parts', () => {
     }
     const frame = clientFrame('x'.repeat(150_000));
     small.write(frame.subarray(0, 100_000));
-    large.write(clientFrame('x'.repeat(1_000_000)).subarray(0, 600_000));
-    await large.closed();
+    large.write(clientFrame('x'.repeat(1_000_000)).subarray(0, 201_000));
+    // Close code 1013, so that a client sends its Event again.
+    expect(await large.closed()).toContain('\x03\xf5limit-exceeded');
     expect(server.binding.connections).toBe(1);
     small.write(frame.subarray(100_000));
     await small.until(/invalid-message/);
