@@ -1,5 +1,5 @@
 import { BoundedMap } from '@aepkit/envelope/internal';
-import type { ModelPrice } from '@pydantic/genai-prices';
+import type { ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
 /** Tokens that were used with one model. `Usage` of `@aepkit/activity` is one. */
 export interface TokenUsage {
@@ -24,30 +24,39 @@ export interface TokenUsage {
 export type EstimateCost = (usage: TokenUsage) => number | undefined;
 
 const DAY_MS = 86_400_000;
-/** Maximum number of cached prices. Each is for one model on one day. */
+/** Some models cost less at certain times of day. These times start and end on the hour or half hour. */
+const HALF_HOUR_MS = 1_800_000;
+/** Maximum number of cached prices. Each is for one model in one period. */
 const MAX_REMEMBERED = 10_000;
-/** Price lists in the order of the search. Without a provider, the library chooses one by the name of the model. */
+/** Price lists in the order of the search. Without a provider, the library chooses one by the name of the model. That misses `codex-mini-latest` and `us.anthropic.…`. */
 const PROVIDERS = [{}, { providerId: 'openai' }, { providerId: 'aws' }];
 
 /** Loads the price list, which takes about 0.1 seconds. The list is part of a package: nothing is fetched from the network. */
 export async function loadPrices(): Promise<EstimateCost> {
   const { calcPrice } = await import('@pydantic/genai-prices');
-  const remembered = new BoundedMap<ModelPrice | null>(MAX_REMEMBERED);
-  const pricesOf = (model: string, day: number): ModelPrice | null => {
-    const key = `${day} ${model}`;
-    let prices = remembered.get(key);
-    if (prices === undefined) {
-      const timestamp = new Date(day * DAY_MS);
-      prices = null;
-      for (const provider of PROVIDERS) prices ??= calcPrice({}, model, { timestamp, ...provider })?.model_price ?? null;
-      remembered.set(key, prices);
+  const remembered = new BoundedMap<PriceCalculation | null>(MAX_REMEMBERED);
+  /** Returns the prices at the start of the period that contains `time`. The library is slow, so it gets no tokens and `costOf` does the sums. */
+  const lookUp = (model: string, time: number, periodMs: number): PriceCalculation | null => {
+    const period = Math.floor(time / periodMs);
+    const key = `${periodMs} ${period} ${model}`;
+    let found = remembered.get(key);
+    if (found === undefined) {
+      found = null;
+      for (const provider of PROVIDERS) found ??= calcPrice({}, model, { timestamp: new Date(period * periodMs), ...provider });
+      remembered.set(key, found);
     }
-    return prices;
+    return found;
   };
   return (usage) => {
-    const prices = usage.model === null ? null : pricesOf(usage.model, Math.floor(usage.time / DAY_MS));
-    return prices === null ? undefined : costOf(usage, prices);
+    if (usage.model === null) return undefined;
+    let found = lookUp(usage.model, usage.time, DAY_MS);
+    if (found !== null && dependsOnTimeOfDay(found.model)) found = lookUp(usage.model, usage.time, HALF_HOUR_MS);
+    return found === null ? undefined : costOf(usage, found.model_price);
   };
+}
+
+function dependsOnTimeOfDay({ prices }: ModelInfo): boolean {
+  return Array.isArray(prices) && prices.some(({ constraint }) => constraint?.type === 'time_of_date');
 }
 
 function costOf(usage: TokenUsage, prices: ModelPrice): number {
@@ -57,6 +66,7 @@ function costOf(usage: TokenUsage, prices: ModelPrice): number {
   const cost = (tokens: number, ...kinds: readonly string[]): number => {
     const price = kinds.map((kind) => prices[kind]).find((each) => each !== undefined) ?? 0;
     const perMillion = typeof price === 'number' ? price : (price.tiers.findLast(({ start }) => requestTokens > start)?.price ?? price.base);
+    // The count is negative if an agent reports more cached tokens than input.
     return (Math.max(0, tokens) * perMillion) / 1e6;
   };
   return (

@@ -37,6 +37,12 @@ it('does not take many short requests for a long one', () => {
   expect(estimateCost({ ...usage, requests: 2 })).toBe(6);
 });
 
+it.each(['00:29', '00:30', '16:29', '16:30'])('a model that is cheaper at night has its list price at %s UTC', (clock) => {
+  const timestamp = new Date(`2025-06-01T${clock}Z`);
+  const expected = calcPrice({ input_tokens: 1_000_000 }, 'deepseek-chat', { timestamp });
+  expect(estimateCost({ model: 'deepseek-chat', time: timestamp.getTime(), inputTokens: 1_000_000, outputTokens: 0 })).toBeCloseTo(expected?.total_price ?? NaN, 9);
+});
+
 it.each([null, '', 'mock-model', '<synthetic>', '__proto__', 'x'.repeat(1000)])('has no price for the model %j', (model) => {
   expect(estimateCost({ model, time: TIME, inputTokens: 5, outputTokens: 5 })).toBeUndefined();
 });
