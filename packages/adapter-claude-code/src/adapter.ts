@@ -43,6 +43,7 @@ export const hookSettings: HookSettings = {
     CLAUDE_CODE_ENTRYPOINT === 'cli' && CLAUDE_CODE_SESSION_ATTENDED !== '0' && ['', '0', 'false'].includes(CI),
   // `PostCompact` reports the same compaction.
   optionalHooks: ['PreCompact'],
+  // These versions ignore the whole file if it has an unknown hook. Each hook is listed under the first version that knows it.
   strictVersions: {
     program: 'claude',
     before: '2.1.101',
@@ -91,11 +92,13 @@ export const adapter: AdapterDefinition = defineAdapter({
       tool: toolOf(call),
       data: { error: { type: call.flag('is_interrupt') ? 'interrupted' : undefined, message: call.text('error') }, duration_ms: call.count('duration_ms') },
     }),
+    // If a person denies a call in the terminal, only this hook shows that the call has ended.
     PostToolBatch: (call) => ({ endedCalls: objects(call.value('tool_calls')).flatMap((item) => ownString(item, 'tool_use_id') ?? []) }),
     PermissionRequest: permission,
     PermissionDenied: (call) => ({ type: 'tool.denied', tool: toolOf(call), data: { by: 'policy' } }),
     Notification: notification,
     Elicitation: elicitation,
+    // `oob` is out of band: the answer did not come through aepkit.
     ElicitationResult: (call) =>
       call.token('action') === 'accept'
         ? { type: 'attention.answered', subject: elicitationId(call), data: { answer: { values: formAnswers(call.object('content')) }, via: 'oob' } }
@@ -109,17 +112,19 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
   run: (call) => call.token('prompt_id'),
   helper: (call) => call.identifier('agent_id'),
+  // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from aepkit, or after that.
   questions: {
     // A helper can work in the background. Then the terminal asks after the hook, or in older versions never.
     PermissionRequest: { terminal: 'meanwhile', helperTerminal: 'either', reply: replyToPermission },
     Elicitation: {
       terminal: 'afterwards',
-      accepts: (call) => !isPage(call),
+      accepts: (call) => !isUrlElicitation(call),
       reply: (call, { values }) => (values === undefined ? undefined : hookOutput(call, { action: 'accept', content: values })),
     },
   },
 });
 
+/** The answers to questions go into the input of their tool. Returns undefined for an `allow` without answers. */
 function replyToPermission(call: HookCall, decision: Decision): string | undefined {
   const { behavior, values } = decision;
   if (call.required('tool_name') !== QUESTION_TOOL || behavior === 'deny') return permissionOutput(call, decision);
@@ -171,16 +176,17 @@ function notification(call: HookCall): HookEvent {
 function elicitation(call: HookCall): HookEvent {
   const subject = elicitationId(call);
   const prompt = call.text('message');
-  if (isPage(call)) return { type: 'attention.requested', subject, data: { kind: 'input', prompt } };
+  if (isUrlElicitation(call)) return { type: 'attention.requested', subject, data: { kind: 'input', prompt } };
   const fields = schemaFields(call.object('requested_schema'));
   return { type: 'attention.requested', subject, prompt: `${AGENT} requests input (${count(fields.length, 'field')})`, data: { kind: 'form', prompt, fields } };
 }
 
 /** An elicitation can be a page to visit, which has no fields. */
-function isPage(call: HookCall): boolean {
+function isUrlElicitation(call: HookCall): boolean {
   return call.token('mode') === 'url';
 }
 
+/** Links an elicitation to its result. If it has no id, the name of its server has to do. */
 function elicitationId(call: HookCall): string | undefined {
   return call.identifier('elicitation_id') ?? call.identifier('mcp_server_name');
 }

@@ -22,6 +22,7 @@ export class TranscriptSession {
   readonly #session: string;
   #isStarted = false;
   #branch: string | undefined;
+  /** Id of the latest turn. */
   #run: string | undefined;
   /** Whether the turn has no end yet. */
   #isTurnOpen = false;
@@ -33,7 +34,7 @@ export class TranscriptSession {
   #lastMessage: { readonly time: number; readonly text: string } | undefined;
   /** Names of the tools, by id of the call. */
   readonly #calls = new BoundedMap<string>(MAX_OPEN);
-  /** Answers that may continue in the next line. Each line repeats the tokens, and the last one is right. */
+  /** Answers that may continue in the next line. Each line repeats the tokens, and the highest count of output is the final one. */
   readonly #answers = new BoundedMap<{ readonly output: number; readonly step: TranscriptStep }>(MAX_OPEN);
   /** Id of the last answer whose tokens were reported. */
   #counted: string | undefined;
@@ -54,7 +55,9 @@ export class TranscriptSession {
     if (type === 'assistant') return this.#readAnswer(line, message, time);
     if (type !== 'user') return undefined;
     const results = objects(message.content).filter((block) => block.type === 'tool_result');
+    // The prompt of a helper starts no turn. Its lines name the turn that they belong to.
     if (line.isSidechain === true) this.#run = firstString(line, 'promptId') ?? this.#run;
+    // A line has only one `toolUseResult`. With several results, it is unclear to which one it belongs.
     if (results.length > 0) return results.flatMap((result) => this.#readResult(result, line, results.length === 1 ? line.toolUseResult : undefined, time));
     return line.isSidechain === true ? [] : this.#readUser(line, uuid, time);
   }
@@ -97,7 +100,7 @@ export class TranscriptSession {
     return [...start, this.#step(`prompt ${prompt.uuid}`, time, 'UserPromptSubmit', { prompt: prompt.prompt, cwd }), ...this.#changeBranch(prompt)];
   }
 
-  /** Outside of a repository, the agent writes `HEAD`. */
+  /** Reports the Git branch if it has changed. Outside of a repository, the agent writes `HEAD`. */
   #changeBranch({ branch, uuid, time }: Prompt): readonly TranscriptStep[] {
     if (branch === undefined || branch === 'HEAD' || branch === this.#branch) return [];
     this.#branch = branch;
@@ -124,6 +127,7 @@ export class TranscriptSession {
     const steps = [...start, ...this.#countAnswers(message.id), ...this.#readTokens(message, time), ...this.#useTools(blocks, line, time)];
     if (blocks.some(({ type }) => type === 'tool_use')) this.#lastMessage = undefined;
     else if (text !== undefined) this.#lastMessage = { time, text };
+    // An answer can take several lines. Wait for the one with the text, which becomes the summary.
     const isLast = typeof message.stop_reason === 'string' && message.stop_reason !== 'tool_use' && message.stop_reason !== 'pause_turn';
     return isLast && text !== undefined ? [...steps, ...this.#endTurn()] : steps;
   }
@@ -186,6 +190,7 @@ export class TranscriptSession {
     return [...steps, this.#step(`end ${String(this.#run)}`, last.time, 'Stop', { last_assistant_message: last.text })];
   }
 
+  /** Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a name of our own, such as `Answer`. */
   #step(id: string, time: number, hook: string, members: object, event?: HookEvent): TranscriptStep {
     return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, prompt_id: this.#run, ...members }, event);
   }
@@ -219,6 +224,7 @@ function parseUserLine(line: JsonObject): UserLine {
   if ([line.isMeta, line.isCompactSummary, line.isVisibleInTranscriptOnly, line.repeatsCompactSummary].includes(true)) return 'nothing';
   const content = own(line.message, 'content');
   const text = messageText(content);
+  // A prompt can have no text, for example if it is only an image.
   if (text === undefined) return content === '' || objects(content).length > 0 ? { kind: 'prompt', prompt: '' } : 'nothing';
   if (text.startsWith('[Request interrupted by user')) return 'interrupted';
   if (/^\s*<(?:local-command-|bash-|user-memory-)/.test(text)) return 'output';

@@ -13,7 +13,7 @@ const IGNORED = new Set([
   'worktree-state',
 ]);
 
-// The first `type` that is not inside of another member. Quotes in strings are escaped.
+/** Finds the `type` of a line without parsing it, if only short, plain members come before it. */
 const KIND = /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20}"type":"([\w-]{1,50})"/;
 
 /**
@@ -25,6 +25,7 @@ const KIND = /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20
  */
 export const transcript: TranscriptFormat = {
   folders: ['projects'],
+  // `{project}/{session}.jsonl`, and the files below `{project}/{session}/subagents/`.
   files: /^[^/]+\/(?:[^/]+\/subagents\/(?:.+\/)?)?[^/]+\.jsonl$/,
   createReader: () => new Reader(),
 };
@@ -36,16 +37,18 @@ class Reader implements TranscriptReader {
   read(text: string): readonly TranscriptStep[] | undefined {
     if (IGNORED.has(KIND.exec(text)?.[1] ?? '')) return [];
     const line = ignoreErrors(() => parsePayload(text));
+    // `KIND` misses a `type` that follows a long or nested member.
     if (IGNORED.has(ownString(line, 'type') ?? '')) return [];
     const id = firstString(line, 'sessionId');
     const time = timeOf(line);
-    if (!isObject(line) || id === undefined || !(time >= 0)) return undefined;
+    if (!isObject(line) || id === undefined || Number.isNaN(time) || time < 0) return undefined;
     this.version = ownString(line, 'version') ?? this.version;
     const session = this.#sessions.get(id) ?? new TranscriptSession(id);
     this.#sessions.set(id, session);
     return session.read(line, time);
   }
 
+  /** The files of helpers are in a folder that is named after the session. */
   helpers(): HelperFiles | undefined {
     const folder = [...this.#sessions.keys()].at(-1);
     return folder === undefined ? undefined : { folder };

@@ -23,6 +23,7 @@ export const hookSettings: HookSettings = {
   folder: '.cline',
   folderVariable: 'CLINE_DIR',
   file: '.cline/plugins/aepkit.js',
+  // JavaScript for a plugin that does nothing. The installed file exports it if aepkit was removed.
   emptyPlugin: "{ name: 'aepkit', manifest: { capabilities: ['hooks'] }, hooks: {} }",
   switchFiles: ({ folder }) => [`${folder}/data/settings/global-settings.json`],
   problems: ({ valuesOf, files }) =>
@@ -36,9 +37,11 @@ const common = commonSpec(AGENT);
 /** The calls of the plugin for Cline as Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
+  // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
   hooks: {
     ...common.hooks,
+    // Our plugin reports this for a call of the tool `ask_question`.
     Question: (call) => ({
       type: 'attention.requested',
       tool: commonTool(call),

@@ -19,6 +19,7 @@ export function readAnswer(calls: SessionCalls, message: unknown): void {
     cacheWrite: countOf(metrics, 'cacheWriteTokens'),
   });
   const parts = objects(own(message, 'content'));
+  // This only notes how the turn would end. A tool call below marks the turn as unfinished again.
   calls.answered(messageText(parts));
   for (const part of parts.filter(({ type }) => type === 'tool-call' || type === 'tool_use')) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'id');
@@ -37,6 +38,7 @@ export function readResults(calls: SessionCalls, message: unknown): void {
     const output = part.output ?? part.content;
     const error = (part.isError ?? part.is_error) === true ? (ownString(output, 'error') ?? messageText(output) ?? '') : failureIn(output);
     if (id === undefined) continue;
+    // A call with several commands or files has a list of results. Join them into one string.
     if (error === undefined) calls.endCall(id, 'completed', messageText(objects(output).map(({ result }) => ({ text: result }))) ?? output);
     else if (error === 'Command failed: Command was aborted') calls.endCall(id, 'unfinished');
     else calls.endCall(id, error.includes('tool call was rejected by the user') ? 'denied' : 'failed', error);

@@ -26,6 +26,7 @@ export function createPlugin(host: PluginHost): Plugin {
       session.isStarted = true;
       const snapshot = own(context, 'snapshot');
       const helper = ownString(snapshot, 'parentAgentId') === undefined ? undefined : ownString(snapshot, 'agentId');
+      // Without `afterTool`, results show only in the conversation. `calls` ignores those that it has already reported.
       for (const message of latestMessages(context)) readResults(calls.at(countOf(message, 'createdAt'), helper), message);
       calls.at(host.now(), helper);
       if (helper !== undefined && helperHook !== undefined) calls.report(helperHook);
@@ -58,6 +59,7 @@ function latestMessages(context: unknown): readonly unknown[] {
 
 function startRun(calls: SessionCalls, context: unknown): void {
   const message = latestMessages(context).findLast((each) => promptOf(each) !== undefined);
+  // The transcript also names a turn after its prompt, so an import does not add the turn again.
   const id = ownString(message, 'id') ?? ownString(own(context, 'snapshot'), 'runId');
   if (id !== undefined) calls.startTurn(id, promptOf(message));
 }
@@ -65,6 +67,7 @@ function startRun(calls: SessionCalls, context: unknown): void {
 function endRun(calls: SessionCalls, context: unknown): void {
   const result = own(context, 'result');
   const status = ownString(result, 'status');
+  // If `submit_and_exit` ended the turn, Cline puts this prefix before the summary.
   if (status === 'completed') calls.answered(ownString(result, 'outputText')?.replace(/^Submission recorded \(\w+\): /, ''));
   else if (status === 'failed') calls.failed(ownString(own(context, 'snapshot'), 'lastError'));
   else calls.unfinished();

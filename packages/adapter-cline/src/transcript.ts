@@ -18,6 +18,7 @@ import { promptOf, readAnswer, readResults } from './messages.js';
 /** The transcripts of Cline: a folder for each session. It has a description, the messages of the agent, and those of each helper. */
 export const transcript: TranscriptFormat = {
   folders: ['data/sessions'],
+  // `{session}/{session}.messages.json` stands for the whole folder.
   files: /^([^/]+)\/\1\.messages\.json$/,
   linesOfFolder,
   createReader: () => sessionReader(AGENT, headerOf, readMessage),
@@ -43,9 +44,11 @@ function headerOf(line: JsonValue): SessionHeader {
   };
 }
 
+/** Reports what a line means. Returns false if its form is unknown. */
 function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHeader): boolean {
   const id = ownString(message, 'id');
   const time = countOf(message, 'ts');
+  // The description has no `id`, and `headerOf` has read it.
   if (id === undefined) return ownString(message, 'session_id') !== undefined;
   // Messages from before the session are copies from another one.
   if (time < header.time) return true;

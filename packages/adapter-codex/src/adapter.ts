@@ -1,4 +1,5 @@
-import { type AdapterDefinition, commonHooks, type Coverage, defineAdapter, firstString, type HookCall, type HookEvent, type HookSettings, own, permissionOutput, permissionRequest, type ToolCall } from '@aepkit/emitter/hooks';
+import type { AdapterDefinition, Coverage, HookCall, HookEvent, HookSettings, ToolCall } from '@aepkit/emitter/hooks';
+import { commonHooks, defineAdapter, firstString, own, permissionOutput, permissionRequest } from '@aepkit/emitter/hooks';
 
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
 export const AGENT = 'codex';
@@ -39,7 +40,7 @@ export const hookSettings: HookSettings = {
     const policy = valuesOf('allow_managed_hooks_only').find(({ value }) => value === true);
     if (policy !== undefined) problems.push(`your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`);
 
-    // Codex remembers by its place whether a hook is trusted.
+    // Codex stores the state of a hook under its file, event and two list indexes. `files` has the path with and without symbolic links.
     const states = hooks.map(({ event, group, handler }) => {
       const places = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
       return valuesOf('hooks.state').flatMap(({ value }) => places.flatMap((place) => own(value, place) ?? [])).at(-1);
@@ -82,13 +83,16 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
   // The calls of a helper belong to the turn that waits for it. Only transcripts name that turn.
   run: (call) => call.token(helper(call) === undefined ? 'turn_id' : 'root_turn_id'),
+  // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
   helper,
+  // `afterwards`: the terminal asks only if the hook ends without an answer.
   questions: { PermissionRequest: { terminal: 'afterwards', reply: permissionOutput } },
 });
 
 /** Returns the id of the helper that called a hook. Its hooks have the session of the agent that started it, and a turn of their own. */
 function helper(call: HookCall): string | undefined {
+  // These two are about a helper, but belong to the agent that started it.
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop' ? undefined : call.identifier('agent_id');
 }
 
@@ -96,7 +100,7 @@ function toolOf(call: HookCall): ToolCall {
   return { name: call.required('tool_name'), call: call.identifier('tool_use_id'), input: call.value('tool_input') };
 }
 
-/** The dialog has no call id, and Codex adds a reason to the input. Without it the input is that of the call. */
+/** A permission prompt has no call id, so its call is found by equal input. For that, remove the reason that Codex adds to a command. */
 function permission(call: HookCall): HookEvent {
   const tool = toolOf(call);
   const { command, description, ...others } = call.object('tool_input') ?? {};

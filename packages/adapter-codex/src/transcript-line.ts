@@ -27,9 +27,10 @@ export function callIn(item: JsonValue | undefined): ToolUse | undefined {
   if (type === 'local_shell_call') return { name: 'Bash', input: { command: commandOf(own(own(item, 'action'), 'command')) } };
   const name = ownString(item, 'name');
   if (name === undefined || (type !== 'function_call' && type !== 'custom_tool_call')) return undefined;
-  const input = type === 'function_call' ? parseArguments(own(item, 'arguments')) : (own(item, 'input') ?? null);
+  const input = type === 'function_call' ? parseIfJson(own(item, 'arguments')) : (own(item, 'input') ?? null);
   if (SHELLS.has(name)) return { name: 'Bash', input: { command: commandOf(own(input, 'cmd') ?? own(input, 'command')) } };
   if (name === 'apply_patch') return { name, input: { command: own(input, 'input') ?? input } };
+  // Hooks name the tool of an MCP server `mcp__{server}__{tool}`. Transcripts can have the two parts separately.
   const server = ownString(item, 'namespace');
   return { name: server?.startsWith('mcp__') === true && !name.startsWith('mcp__') ? `${server.replace(/_+$/, '')}__${name}` : name, input };
 }
@@ -49,7 +50,7 @@ export function outcomeOfItem(item: JsonValue | undefined): CallOutcome {
   return { status: ownString(STATUSES, ownString(item, 'status') ?? ''), ms };
 }
 
-// The report comes before the output of the command.
+/** Codex puts the exit code before the output of a command, after at most three lines of the form `Name: value`. */
 const EXIT_REPORT = /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
 
 /** Returns how a call ended, from the output for the model. */
@@ -57,14 +58,14 @@ export function statusOfOutput(output: JsonValue): 'success' | 'error' | 'unknow
   const success = own(output, 'success');
   if (typeof success === 'boolean') return success ? 'success' : 'error';
   const text = typeof output === 'string' ? output : (ownString(output, 'content') ?? '');
-  const report = text.startsWith('{"output":') ? parseArguments(text) : undefined;
+  const report = text.startsWith('{"output":') ? parseIfJson(text) : undefined;
   const code = EXIT_REPORT.exec(text)?.[1] ?? own(own(report, 'metadata'), 'exit_code');
   if (code === undefined) return 'unknown';
   return Number(code) === 0 ? 'success' : 'error';
 }
 
-/** Arguments are JSON in a string. */
-function parseArguments(text: JsonValue | undefined): JsonValue {
+/** Arguments and some outputs are JSON in a string. Any other string stays as it is. */
+function parseIfJson(text: JsonValue | undefined): JsonValue {
   return typeof text === 'string' ? (ignoreErrors(() => JSON.parse(text) as JsonValue) ?? text) : (text ?? null);
 }
 
@@ -78,7 +79,7 @@ export function tokensIn(usage: unknown): Tokens | undefined {
   return tokens.input + tokens.output === 0 ? undefined : tokens;
 }
 
-/** Returns what was added between two totals. Undefined if the second one started anew. */
+/** Returns what was added between two totals. Undefined if there is no earlier total, or if a count has fallen because Codex started again from 0. */
 export function addedTokens(before: Tokens | undefined, total: Tokens): Tokens | undefined {
   if (before === undefined) return undefined;
   const added = { input: total.input - before.input, output: total.output - before.output, cacheRead: total.cacheRead - before.cacheRead, cacheWrite: total.cacheWrite - before.cacheWrite };

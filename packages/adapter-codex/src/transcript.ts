@@ -1,4 +1,5 @@
-import { branchEvent, type HelperFiles, type HookEvent, objects, own, ownString, parsePayload, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import type { HelperFiles, HookEvent, TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
+import { branchEvent, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/envelope/internal';
 
@@ -53,17 +54,19 @@ class Reader implements TranscriptReader {
   #prompts = 0;
   #lastMessage: { readonly time: number; readonly text: string } | undefined;
   readonly #calls = new BoundedMap<ToolUse & { ended?: CallOutcome }>(MAX_OPEN);
+  /** Tokens of the session so far, as Codex last reported them. */
   #total: Tokens | undefined;
 
   read(text: string): readonly TranscriptStep[] | undefined {
     const line = ignoreErrors(() => parsePayload(text));
     const [type, payload, time] = [ownString(line, 'type'), own(line, 'payload'), timeOf(line)];
-    if (type === undefined || !(time >= 0)) return undefined;
+    if (type === undefined || Number.isNaN(time) || time < 0) return undefined;
     if (type === 'session_meta') return this.#openSession(payload, time);
     if (this.#session === '') return undefined;
     if (time < this.#endOfCopy.time) this.#findEndOfCopy(ownString(payload, 'turn_id') ?? '');
     const ordinal = own(line, 'ordinal');
     const isCopy = time < this.#endOfCopy.time || (typeof ordinal === 'number' && ordinal < this.#endOfCopy.ordinal);
+    // Copies are read too, because they update the token totals.
     const steps = this.#steps(type, payload, time);
     return isCopy && steps !== undefined ? this.#skipCopy() : steps;
   }
@@ -73,7 +76,7 @@ class Reader implements TranscriptReader {
     return this.#lastMessage === undefined ? [] : this.#endTurn(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
   }
 
-  /** Each day has a folder, and a helper can start on a later day than its session. */
+  /** A helper can start on a later day than its session, so the search starts above `{year}/{month}/{day}`. */
   helpers(): HelperFiles | undefined {
     const ids = [...this.#helpers.keys()];
     return ids.length === 0 ? undefined : { folder: '../../..', ids };
@@ -82,6 +85,7 @@ class Reader implements TranscriptReader {
   /** A helper starts to work immediately, so time alone cannot tell its lines from the copy. Its own turns are younger than its id. */
   #findEndOfCopy(turn: string): void {
     const id = this.#helper ?? this.#session;
+    // After an older turn, every line is a copy (`Infinity`), until a younger turn ends the copy (0).
     if (TIMED_ID.test(turn) && TIMED_ID.test(id)) this.#endOfCopy.time = turn < id ? Infinity : 0;
   }
 
@@ -169,7 +173,7 @@ class Reader implements TranscriptReader {
   }
 
   #readPrompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
-    // People can add to a prompt while the agent works.
+    // Neither the prompt of a helper nor text that a person adds during a turn starts a turn.
     if (this.#helper !== undefined || (this.#isTurnOpen && this.#isNamed)) return [];
     const steps = [...this.end()];
     this.#prompts += 1;
@@ -190,7 +194,7 @@ class Reader implements TranscriptReader {
     const message = ownString(own(event, 'error'), 'message');
     const steps = this.#endTurn(time, 'Stop', endOf(ownString(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
     if (message === undefined || steps.length === 0) return steps;
-    // No hook reports that a turn has failed. By now, the turn may have another end.
+    // No hook reports that a turn has failed. If the stored turn already has another end, this extra step still adds the error.
     const failure: HookEvent = { type: `x.${AGENT}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
     return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, failure)];
   }
@@ -223,7 +227,7 @@ class Reader implements TranscriptReader {
     const members = { ...ids, tool_name: known.name, tool_input: known.input, tool_response: output };
     const result = this.#step(`result ${String(this.#run)} ${id}`, time, 'PostToolUse', members, event);
     if (status !== 'error') return [result];
-    // Hooks do not report that a call has failed.
+    // If hooks have reported this call, `result` is dropped as a duplicate. They miss failures, so the failure needs a step of its own.
     const failure: HookEvent = { type: `x.${AGENT}.tool.status`, subject: known.name, data: { tool: { name: known.name, call_id: id }, status } };
     return [result, this.#step(`status ${String(this.#run)} ${id}`, time, 'Status', {}, failure)];
   }
@@ -250,12 +254,13 @@ class Reader implements TranscriptReader {
     return this.#step(`answer ${answer}`, time, 'Answer', {}, usageEvent(AGENT, { ...tokens, model: this.#model }));
   }
 
+  /** Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a name of our own, such as `Answer`. */
   #step(id: string, time: number, hook: string, members: object = {}, event?: HookEvent): TranscriptStep {
     return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, turn_id: this.#run, ...members }, event);
   }
 }
 
-/** Returns the Event that ends a turn, with the answer or error that hooks do not report. */
+/** Returns the Event that ends a turn, with its answer or error. The mapping of the hook `Stop` has neither. */
 function endOf(summary: string | undefined, error?: string): HookEvent {
   return error === undefined ? { type: 'run.finished', data: { summary }, endsCalls: true } : { type: 'run.failed', data: { reason: 'error', error: { message: error } }, endsCalls: true };
 }

@@ -38,10 +38,12 @@ export const adapter: AdapterDefinition = defineAdapter({
     ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'UserPromptSubmit', 'Stop', 'PreToolUse', 'PostToolUseFailure', 'SubagentStart', 'SubagentStop'),
     PostToolUse: toolEnd,
     Notification: notification,
+    // The compaction is reported when it starts, with the Event that other agents send at its end.
     PreCompact: common.hooks.PostCompact,
   },
-  // A helper has a session of its own in most calls.
+  // Most calls of a helper have a session of its own, so its parent comes first. Some hooks write their members in camel case.
   session: (payload) => payload.parent_agent_id ?? payload.session_id ?? payload.sessionId,
+  // The call of `SubagentStart` does not name its hook.
   hook: (payload) => payload.hook_event_name ?? payload.hookName ?? ('agentName' in payload ? 'SubagentStart' : undefined),
   time: (call) => call.count('timestamp') ?? Date.parse(call.text('timestamp') ?? ''),
 });
@@ -53,7 +55,7 @@ function toolEnd(call: HookCall): HookEvent {
   return message === undefined ? { type: 'tool.completed', tool, data: { result } } : { type: 'tool.failed', tool, data: { error: { message } } };
 }
 
-/** A request without a subject is about the call that was reported last. */
+/** A notification names no tool. So its request has no `subject`, and is linked to the call that was reported last. */
 function notification(call: HookCall): HookEvent {
   const subject = call.token('notification_type');
   const message = call.text('message');

@@ -4,7 +4,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { AGENT, commandError } from './adapter.js';
 
 /** Names that tools have in hooks, by their names in transcripts. */
-const HOOK_NAMES = {
+const TOOL_NAMES = {
   bash: 'Bash',
   powershell: 'Bash',
   view: 'Read',
@@ -24,6 +24,7 @@ const HOOK_NAMES = {
 export const transcript: TranscriptFormat = {
   folders: ['session-state'],
   files: /^[^/]+\/events\.jsonl$/,
+  // No hook reports an interruption, an error or your answer to a prompt. So the collector reads this file during each turn.
   followedFile: (session) => `${session}/events.jsonl`,
   createReader: () => sessionReader(AGENT, headerOf, readLine),
 };
@@ -39,6 +40,7 @@ function headerOf(line: JsonValue): SessionHeader {
   };
 }
 
+/** Returns false if the form of the line is unknown. A type without a reader is skipped. */
 function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
   const id = ownString(line, 'id');
   const time = timeOf(line);
@@ -56,6 +58,7 @@ const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: 
   'assistant.message'(calls, data) {
     if (objects(own(data, 'toolRequests')).length === 0) calls.answered(ownString(data, 'content'));
   },
+  // The transcript also lists hook calls. `agentStop` ends the turn, unless it has the `agentId` of a helper.
   'hook.start'(calls, data) {
     if (ownString(data, 'hookType') === 'agentStop' && own(own(data, 'input'), 'agentId') === undefined) calls.endTurn();
   },
@@ -69,7 +72,7 @@ const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: 
   },
   'tool.execution_start'(calls, data) {
     const name = ownString(data, 'toolName');
-    calls.startCall(ownString(data, 'toolCallId'), ownString(HOOK_NAMES, name ?? '') ?? name, own(data, 'arguments'));
+    calls.startCall(ownString(data, 'toolCallId'), ownString(TOOL_NAMES, name ?? '') ?? name, own(data, 'arguments'));
   },
   'permission.completed'(calls, data) {
     const call = ownString(data, 'toolCallId');

@@ -1,4 +1,4 @@
-import { type AdapterDefinition, type Coverage, defineAdapter, firstString, type HookCall, type HookEvent, type HookSettings, isToken, own, permissionPrompt, type ToolCall } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, commonTool, type Coverage, defineAdapter, firstString, type HookCall, type HookEvent, type HookSettings, isToken, own, permissionPrompt } from '@aepkit/emitter/hooks';
 
 /** Name of the agent on every Event, and in its own Event types: `x.gemini-cli.…`. */
 export const AGENT = 'gemini-cli';
@@ -23,13 +23,14 @@ export const hookSettings: HookSettings = {
   // Gemini CLI calls them around each request to the model and for each piece of an answer, with the whole conversation.
   optionalHooks: ['PreCompress', 'BeforeModel', 'BeforeToolSelection', 'AfterModel'],
   entry: { name: 'aepkit' },
+  // Gemini CLI accepts comments in the file, and skips an invalid entry.
   isLenient: true,
   switchFiles: ({ folder, project, platform, env }) => {
     const system = { darwin: '/Library/Application Support/GeminiCli', win32: 'C:/ProgramData/gemini-cli' }[platform] ?? '/etc/gemini-cli';
     const ofProject = project === undefined ? [] : [`${project}/.gemini/settings.json`];
     return [env.GEMINI_CLI_SYSTEM_DEFAULTS_PATH ?? `${system}/system-defaults.json`, `${folder}/settings.json`, ...ofProject, env.GEMINI_CLI_SYSTEM_SETTINGS_PATH ?? `${system}/settings.json`];
   },
-  // `tools` and `hooks` are where older versions look.
+  // `tools.enableHooks`, and `hooks.disabled` below, are the names in older versions.
   offSwitches: { 'hooksConfig.enabled': false, 'tools.enableHooks': false },
   // `/hooks disable aepkit` turns off all our hooks, since they share the name. The lists of all files count.
   problems: ({ valuesOf }) =>
@@ -53,12 +54,13 @@ export const adapter: AdapterDefinition = defineAdapter({
     SessionEnd: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
     BeforeAgent: (call) => ({ type: 'run.started', data: { trigger: 'user', prompt: call.text('prompt') } }),
     AfterAgent: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
-    BeforeTool: (call) => ({ type: 'tool.requested', tool: toolOf(call) }),
+    // No hook has the id of a call, so an end finds its start by name and input.
+    BeforeTool: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
     AfterTool: toolEnded,
-    BeforeModel: model,
-    BeforeToolSelection: model,
+    BeforeModel: modelEvent,
+    BeforeToolSelection: modelEvent,
     // Called for every piece of an answer.
-    AfterModel: (call) => ({ ...model(call), severity: 'debug' }),
+    AfterModel: (call) => ({ ...modelEvent(call), severity: 'debug' }),
     PreCompress: compressed,
     Notification: (call) =>
       call.token('notification_type') === 'ToolPermission' ? permission(call) : { type: 'progress.status', subject: call.token('notification_type'), data: { message: call.text('message') } },
@@ -67,11 +69,6 @@ export const adapter: AdapterDefinition = defineAdapter({
   run: (call) => call.token('run'),
   time: (call) => parseTime(call.text('timestamp') ?? ''),
 });
-
-/** No hook names a call, so it is found by name and input. */
-function toolOf(call: HookCall): ToolCall {
-  return { name: call.required('tool_name'), input: call.value('tool_input') };
-}
 
 /** The agent asks in its terminal. The hook can neither grant nor deny. */
 function permission(call: HookCall): HookEvent {
@@ -85,7 +82,7 @@ function permission(call: HookCall): HookEvent {
  * says so: that is the `status`.
  */
 function toolEnded(call: HookCall): HookEvent {
-  const tool = toolOf(call);
+  const tool = commonTool(call);
   const { error, llmContent } = call.object('tool_response') ?? {};
   if (error === undefined || error === null || error === false || error === '') {
     return { type: 'tool.completed', tool, data: { result: call.value('tool_response'), status: shellStatus(tool.name, llmContent) } };
@@ -96,7 +93,7 @@ function toolEnded(call: HookCall): HookEvent {
 }
 
 /** Returns an Event without a type. It gets one from the name of its hook: `x.gemini-cli.session.before_model`. */
-function model(call: HookCall): HookEvent {
+function modelEvent(call: HookCall): HookEvent {
   const name = call.object('llm_request')?.model;
   return { data: { model: isToken(name) ? name : undefined } };
 }

@@ -1,4 +1,5 @@
-import { countOf, type HelperFiles, type HookEvent, messageText, objects, own, ownString, parsePayload, timeOf, type TranscriptFormat, type TranscriptReader, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import type { HelperFiles, HookEvent, TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
+import { countOf, messageText, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/envelope/internal';
 
@@ -32,6 +33,7 @@ const GENERATED_ID = /^[\da-f]{32}$/;
  * const steps = lines.flatMap((line) => reader.read(line) ?? []);
  */
 export const transcript: TranscriptFormat = {
+  // Despite its name, `~/.gemini/tmp` is where the agent stores its sessions.
   folders: ['tmp'],
   files: /^[^/]+\/chats\/(?:[^/]+\/)?[^/]+\.jsonl?$/,
   createReader: (path = '') => (path.endsWith('.json') ? documentReader(new Reader(undefined)) : new Reader(HELPER.exec(path)?.[1])),
@@ -49,6 +51,7 @@ class Reader implements TranscriptReader {
   #run: string | undefined;
   /** The latest text of the agent, unless it has used a tool since. */
   #lastMessage: { readonly time: number; readonly text: string } | undefined;
+  /** Records that were read, by id. `counted`: its tokens were reported, too. */
   readonly #records = new BoundedMap<'seen' | 'counted'>(MAX_RECORDS);
   readonly #calls = new BoundedMap<true>(MAX_RECORDS);
 
@@ -62,7 +65,7 @@ class Reader implements TranscriptReader {
     if (typeof line.sessionId === 'string') return this.#readHeader(line, line.sessionId);
     if (this.#session === undefined) return undefined;
     if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#readRecord(line);
-    // Other lines change the session. Resuming it writes all of it again.
+    // A line with an operator such as `$set` changes the session. Resuming writes all messages again in this way.
     return objects(own(line.$set, 'messages')).flatMap((message) => this.#readRecord(message) ?? []);
   }
 
@@ -70,7 +73,7 @@ class Reader implements TranscriptReader {
     const last = this.#lastMessage;
     this.#lastMessage = undefined;
     if (last === undefined || this.#run === undefined) return [];
-    // Hooks do not report what the agent answered.
+    // The mapping of the hook `AfterAgent` leaves out the answer, so this step brings its own Event.
     return [this.#step(`end ${this.#run}`, last.time, 'AfterAgent', {}, { type: 'run.finished', data: { summary: last.text }, endsCalls: true })];
   }
 
@@ -88,7 +91,7 @@ class Reader implements TranscriptReader {
   /** Returns undefined for a record of an unknown form. */
   #readRecord(record: JsonValue): readonly TranscriptStep[] | undefined {
     const [id, type, time] = [ownString(record, 'id'), ownString(record, 'type'), timeOf(record)];
-    if (id === undefined || !(time >= 0)) return undefined;
+    if (id === undefined || Number.isNaN(time) || time < 0) return undefined;
     if (type === 'gemini') return this.#readAnswer(record, id, time);
     if (type === 'user') return this.#readUser(record, id, time);
     if (!this.#records.has(id) && BROKE_OFF.test(messageText(own(record, 'content')) ?? '')) this.#lastMessage = undefined;
@@ -121,7 +124,7 @@ class Reader implements TranscriptReader {
       if (usage.input + usage.output > 0) steps.push(this.#step(`answer ${id}`, time, 'Answer', {}, usageEvent(AGENT, usage)));
       this.#records.set(id, 'counted');
     } else if (known === undefined) this.#records.set(id, 'seen');
-    // The calls of a helper are those of the tool that started it.
+    // Of a helper, only the tokens count. Its work appears as one call: that of the tool that started it.
     if (this.#isHelper) return steps;
     const calls = objects(own(record, 'toolCalls'));
     const text = messageText(own(record, 'content'));
@@ -146,6 +149,7 @@ class Reader implements TranscriptReader {
     return [start, this.#step(`result ${id}`, endedAt, 'AfterTool', { ...tool, tool_response: { llmContent: own(response, 'output') ?? null, ...error } })];
   }
 
+  /** Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a name of our own, such as `Answer`. */
   #step(id: string, time: number, hook: string, members: object, event?: HookEvent): TranscriptStep {
     return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, run: this.#run, ...members }, event);
   }
@@ -158,10 +162,11 @@ class Reader implements TranscriptReader {
 function announcesCall(text: string, outputTokens: number): boolean {
   // In any language, a token has at least one byte.
   if (outputTokens > utf8Length(text) + 2 * CALL_TOKENS) return true;
+  // The average is only a guess, so the message must also be a single line that announces an action.
   return outputTokens > text.length / TOKEN_CHARS + CALL_TOKENS && !text.trim().includes('\n') && ANNOUNCEMENT.test(text);
 }
 
-/** A longer message is left out. */
+/** A longer message is cut off. It is then invalid JSON, and counts as a line of an unknown form. */
 const MAX_MESSAGE_CHARS = 8_388_608;
 const SESSION = /^ {2}("sessionId": ".*"),$/;
 

@@ -33,6 +33,7 @@ export const hookSettings: HookSettings = {
   folder: '.config/opencode',
   file: '.config/opencode/plugin/aepkit.js',
   projectFile: '.opencode/plugin/aepkit.js',
+  // JavaScript for a plugin that does nothing. The installed file exports it if aepkit was removed.
   emptyPlugin: '(async () => ({}))',
 };
 
@@ -41,6 +42,7 @@ const common = commonSpec(AGENT);
 /** The calls of the plugin for OpenCode as Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
+  // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
   hooks: {
     ...common.hooks,
@@ -52,6 +54,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       data: { kind: 'form', prompt: ownString(questionsOf(call)[0], 'question'), fields: questionFields({ questions: questionsOf(call) }) },
     }),
   },
+  // `meanwhile`: the terminal asks at the same time as aepkit, and the first answer counts.
   questions: {
     PermissionRequest: {
       terminal: 'meanwhile',
@@ -61,11 +64,12 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
 });
 
+/** Returns the questions as `questionFields` takes them: it knows `multiple` as `multiSelect`. */
 function questionsOf(call: HookCall): readonly JsonObject[] {
   return objects(call.value('questions')).map((question) => ({ ...question, multiSelect: question.multiple === true }));
 }
 
-/** OpenCode takes a list of labels for each question. Fields and choices have their positions as ids. */
+/** OpenCode takes a list of labels for each question. Fields and choices have their positions from 1 as ids. Any other answer is free text. */
 function replyToQuestion(call: HookCall, { values }: Decision): string | undefined {
   if (values === undefined) return undefined;
   const answers = questionsOf(call).map(({ options }, index) => {

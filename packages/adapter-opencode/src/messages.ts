@@ -17,7 +17,7 @@ export function endTool(calls: SessionCalls, part: unknown): void {
   const status = ownString(state, 'status');
   if (status !== 'completed' && status !== 'error') return;
   const text = ownString(state, 'error') ?? ownString(state, 'output') ?? '';
-  // A command that has failed is `completed`. It has no exit code if it was stopped.
+  // OpenCode also calls a failed command `completed`. `exit` is null if the command was stopped, and missing for other tools.
   const exit = own(own(state, 'metadata'), 'exit');
   if (status === 'completed' && (exit === undefined || exit === 0)) calls.endCall(id, 'completed', text);
   else if (typeof exit === 'number') calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);
@@ -30,6 +30,7 @@ export function endAnswer(calls: SessionCalls, info: unknown, text: string | und
   const tokens = own(info, 'tokens');
   const cacheRead = countOf(own(tokens, 'cache'), 'read');
   const cacheWrite = countOf(own(tokens, 'cache'), 'write');
+  // OpenCode counts input without the cache, and output without reasoning. Our counts include them.
   const input = countOf(tokens, 'input') + cacheRead + cacheWrite;
   const output = countOf(tokens, 'output') + countOf(tokens, 'reasoning');
   calls.usage(ownString(info, 'id'), { model: ownString(info, 'modelID'), input, output, cacheRead, cacheWrite });

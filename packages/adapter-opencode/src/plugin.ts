@@ -6,13 +6,13 @@ import { endAnswer, endTool, noteError, textIn } from './messages.js';
 
 /** Maximum number of sessions, prompts, requests and answers that the plugin remembers, each. */
 const MAX_ITEMS = 1000;
-/** Events that repeat what others say. */
+/** Events that repeat what others say. Those without a handler are not reported as unknown. */
 const IGNORED = /^(?:message\.|todo\.|session\.(?:created|updated|status|diff)$)/;
 
 /** Object that OpenCode passes to a plugin. */
 export interface PluginInput {
   readonly directory: string;
-  /** The public methods of the client cannot answer questions, or say why a call is denied. */
+  /** We use the private `_client`, because the public methods cannot answer questions, or say why a call is denied. */
   readonly client: { readonly _client: { post(request: { readonly url: string; readonly body: unknown }): unknown } };
 }
 
@@ -86,7 +86,7 @@ class Project {
     const id = ownString(message, 'id');
     const name = ownString(message, 'sessionID');
     if (id === undefined || name === undefined) return;
-    // No event says that a session is resumed.
+    // A session starts with its first prompt in this process, because no event says that a session is resumed.
     const { calls, helper } = this.#session(name) ?? this.#start(name, ownString(own(message, 'model'), 'modelID'));
     if (helper !== undefined) calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
     else if (calls.isWorking) this.#queued.set(id, textIn(parts) ?? '');
@@ -151,13 +151,14 @@ class Project {
 
   #readPart(session: Session, part: unknown): void {
     if (ownString(part, 'type') === 'tool') endTool(session.calls, part);
-    // The parts of a prompt have no time.
+    // Only the parts of an answer have a time. Those of a prompt must not count as text of the model.
     else if (own(part, 'time') !== undefined) session.text = textIn([part]) ?? session.text;
   }
 
   #readMessage(session: Session, info: unknown): void {
     if (ownString(info, 'role') !== 'assistant') return;
     const turn = ownString(info, 'parentID') ?? '';
+    // The model now answers a queued prompt, so the turn of that prompt starts.
     if (this.#queued.has(turn)) {
       session.calls.steer(turn, this.#queued.get(turn));
       this.#queued.delete(turn);

@@ -4,6 +4,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { AGENT } from './adapter.js';
 import { endAnswer, endTool, textIn } from './messages.js';
 
+/** A row for each session. Sessions with a parent are helpers: `LINES` reads them with their parent. */
 const SESSIONS = `
   SELECT session.id, max(message.time_updated) AS modifiedAt, sum(octet_length(message.data)) AS bytes
   FROM session JOIN message ON message.session_id = session.id
@@ -43,12 +44,14 @@ function headerOf(line: JsonValue): SessionHeader {
   };
 }
 
+/** Reports what a line means. Returns false if its form is unknown. */
 function readMessage(calls: SessionCalls, line: JsonValue): boolean {
   const info = own(line, 'info');
   const id = ownString(info, 'id');
   if (id === undefined) return false;
   const parts = objects(own(line, 'parts'));
   const text = textIn(parts);
+  // Sets the time of the next report to `item.time[name]`.
   const at = (item: unknown, name: string): SessionCalls => calls.at(countOf(own(item, 'time'), name), ownString(line, 'helper'));
   if (ownString(info, 'role') === 'user') {
     if (text !== undefined) at(info, 'created').startTurn(id, text);

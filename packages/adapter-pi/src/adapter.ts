@@ -21,8 +21,9 @@ export const hookSettings: HookSettings = {
   folderVariable: 'PI_CODING_AGENT_DIR',
   file: '.pi/agent/extensions/aepkit.js',
   projectFile: '.pi/extensions/aepkit.js',
+  // JavaScript for a plugin that does nothing. The installed file exports it if aepkit was removed.
   emptyPlugin: '(() => {})',
 };
 
-/** The calls of the extension for pi as Events. */
+/** The calls of the extension for pi as Events. `namedRuns`: each call names its turn, and belongs to no other. */
 export const adapter: AdapterDefinition = defineAdapter({ ...commonSpec(AGENT), namedRuns: true });

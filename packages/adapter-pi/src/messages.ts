@@ -6,6 +6,7 @@ export function readMessage(calls: SessionCalls, message: unknown): void {
   const id = String(countOf(message, 'timestamp'));
   const text = messageText(own(message, 'content'));
   const role = ownString(message, 'role');
+  // `steer` starts a turn with a prompt that may have been typed while pi worked.
   if (role === 'user') calls.steer(id, text);
   if (role === 'assistant') readAnswer(calls, message, id, text);
   if (role === 'toolResult') {
@@ -20,6 +21,7 @@ function readAnswer(calls: SessionCalls, message: unknown, id: string, text: str
   const usage = own(message, 'usage');
   const cacheRead = countOf(usage, 'cacheRead');
   const cacheWrite = countOf(usage, 'cacheWrite');
+  // pi counts input without the cache. Our count includes it.
   const input = countOf(usage, 'input') + cacheRead + cacheWrite;
   calls.usage(id, { model: ownString(message, 'model'), input, output: countOf(usage, 'output'), cacheRead, cacheWrite });
 
@@ -30,6 +32,7 @@ function readAnswer(calls: SessionCalls, message: unknown, id: string, text: str
   else if (tools.length === 0) calls.answered(text);
   else {
     for (const tool of tools) calls.startCall(ownString(tool, 'id'), ownString(tool, 'name'), tool.arguments);
+    // Only an answer with tool calls leaves the turn open.
     return;
   }
   calls.endTurn();

@@ -33,7 +33,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     });
 
     on('agent_end', () => {
-      // The turn is still open if a tool has finished it, in place of an answer.
+      // The turn is still open if a tool has finished it, in place of an answer. Otherwise these two do nothing.
       current()?.answered();
       current()?.endTurn();
     });
@@ -41,6 +41,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     on('session_compact', () => current()?.report('PostCompact'));
 
     on('session_shutdown', (event) => {
+      // pi also sends this when it reloads its extensions. The session then continues.
       if (ownString(event, 'reason') !== 'reload') current()?.report('SessionEnd');
       return host.flush();
     });

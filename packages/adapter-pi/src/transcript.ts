@@ -15,6 +15,7 @@ function headerOf(line: JsonValue): SessionHeader {
   return { session: ownString(line, 'type') === 'session' ? ownString(line, 'id') : undefined, time: timeOf(line), cwd: ownString(line, 'cwd') };
 }
 
+/** Reports what a line means. Returns false if its form is unknown. */
 function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
   const type = ownString(line, 'type');
   const time = timeOf(line);
@@ -22,6 +23,7 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   // A fork starts with copies, which are older than it.
   if (time < header.time) return true;
   if (type === 'message') readMessage(calls.at(time), own(line, 'message'));
+  // The time serves as an id, so that two compactions after the same prompt both count.
   if (type === 'compaction') calls.at(time).report('PostCompact', {}, String(time));
   return true;
 }

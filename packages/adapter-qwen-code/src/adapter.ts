@@ -59,6 +59,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     UserPromptSubmit: startTurn,
     // The agent asks first, and reports the call only if it may run.
     PermissionRequest: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, request(call)],
+    // So this hook means "allowed". The answer is dropped if nobody was asked, and `tool.requested` if the call is already known.
     PreToolUse: (call) => [permissionAnswer(commonTool(call), 'allow'), { type: 'tool.requested', tool: commonTool(call) }],
     PostToolUseFailure: (call) => (call.flag('is_interrupt') ? common.hooks.Interrupt(call) : common.hooks.PostToolUseFailure(call)),
     PostToolBatch: deniedCalls,
@@ -67,6 +68,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   time: (call) => Date.parse(call.text('timestamp') ?? ''),
   questions: {
     PermissionRequest: {
+      // `afterwards`: the terminal asks only if the hook ends without an answer.
       terminal: 'afterwards',
       // These tools need more than a yes, so the agent shows their dialog in any case.
       accepts: (call) => ![QUESTION_TOOL, 'exit_plan_mode'].includes(call.required('tool_name')),
@@ -75,7 +77,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
 });
 
-/** Without a prompt, results of tools go back to the model, and the turn continues. */
+/** The agent also calls this hook, with an empty prompt, when it sends results of tools to the model. That starts no turn. */
 function startTurn(call: HookCall): HookEvent | undefined {
   const prompt = call.text('submitted_prompt') ?? call.text('prompt');
   return prompt === undefined ? undefined : { type: 'run.started', data: { trigger: 'user', prompt } };
@@ -92,6 +94,7 @@ function request(call: HookCall): HookEvent {
   return permissionRequest(tool, firstString(input, ...SUMMARY_MEMBERS), ownString(input, 'description'));
 }
 
+/** No hook reports a denial. A call that has not started by the end of its batch counts as denied. */
 function deniedCalls(call: HookCall): readonly HookEvent[] {
   return objects(call.value('tool_calls'))
     .filter((item) => ownString(item.tool_response, 'execution_status') === 'not_started')

@@ -25,9 +25,11 @@ function headerOf(line: JsonValue): SessionHeader {
   return { session: ownString(line, 'sessionId'), time: timeOf(line), cwd: ownString(line, 'cwd'), version: ownString(line, 'version') };
 }
 
+/** Reports what a line means. Returns false if its form is unknown. */
 function readLine(calls: SessionCalls, line: JsonValue): boolean {
   const id = ownString(line, 'uuid');
   if (id === undefined) return false;
+  // The line is a copy from another session, and counts there.
   if (own(line, 'forkedFrom') !== undefined) return true;
   const parts = objects(own(own(line, 'message'), 'parts'));
   calls.at(timeOf(line));
@@ -37,6 +39,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
       return true;
     case 'assistant':
       calls.answered(messageText(parts));
+      // `startCall` ignores parts without a call. A call marks the turn as unfinished again.
       for (const { functionCall: call } of parts) calls.startCall(ownString(call, 'id'), ownString(call, 'name'), own(call, 'args'));
       if (parts.every(({ functionCall }) => functionCall === undefined)) calls.endTurn();
       return true;
@@ -56,6 +59,7 @@ function readResult(calls: SessionCalls, result: unknown, status: string | undef
   const response = own(result, 'response');
   const error = ownString(response, 'error');
   if (status === 'cancelled') calls.endCall(id, 'unfinished');
+  // Hooks report the output as `llmContent`, too.
   else if (error === undefined) calls.endCall(id, 'completed', { llmContent: own(response, 'output') ?? null });
   else calls.endCall(id, 'failed', error);
 }
