@@ -24,6 +24,7 @@ export interface SessionActivity extends Tokens {
   folder: string | null;
   /** Git branch that the agent works on. Transcripts report it from the capture level `redacted` on. */
   branch: string | null;
+  /** Name for people that the agent gave to the session. */
   label: string | null;
   model: string | null;
   /** Session of the agent that started this one. */
@@ -31,6 +32,7 @@ export interface SessionActivity extends Tokens {
   turns: number;
   calls: number;
   failedCalls: number;
+  /** Number of questions to a person, not of requests to a model. */
   requests: number;
   /** Number of `Usage` rows. */
   usages: number;
@@ -38,7 +40,7 @@ export interface SessionActivity extends Tokens {
   toolMs: number;
   /** Time that the agent waited for an answer of a person. */
   waitedMs: number;
-  /** Open turns and the latest ones, oldest first. */
+  /** Latest turns by their start, oldest first. */
   recentTurns: Turn[];
   /** Calls without a reported end, oldest first. */
   openCalls: Call[];
@@ -114,7 +116,7 @@ export function memberAt(data: JsonValue | undefined, ...path: readonly string[]
   return path.reduce(own, data);
 }
 
-/** Returns the string at a path, or null if it is missing or empty. */
+/** Returns the string at a path, cut to the length for rows, or null if it is missing or empty. */
 export function stringAt(data: JsonValue | undefined, ...path: readonly string[]): string | null {
   const value = memberAt(data, ...path);
   if (typeof value !== 'string' || value === '') return null;

@@ -30,6 +30,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
   activity.agent = event.agent;
   activity.startedAt = activity.startedAt === 0 ? time : Math.min(activity.startedAt, time);
   activity.lastAt = Math.max(activity.lastAt, time);
+  // One Event can change a row several times. The map returns each row once.
   const changes = new Map<Change['row'], Change>();
   const read = READERS.get(VENDOR.exec(event.type)?.[1] ?? event.type);
   read?.({ activity, event, data: event.data ?? {}, time, changed: (change) => changes.set(change.row, change) });
@@ -44,6 +45,7 @@ export function activityOf(
   onChange: (change: Change) => void = () => undefined,
 ): SessionActivity {
   const activity = emptyActivity(source, session);
+  // The activity is still empty, so this only drops Events of other sessions, and those without a position.
   const ordered = [...events].filter((event) => isNext(activity, event)).sort((a, b) => compareOrder(orderOf(a), orderOf(b)));
   for (const event of ordered) {
     // The same Event can come twice.
@@ -63,7 +65,7 @@ function compareOrder(a: Order, b: Order): number {
   return a[0] - b[0] || a[1] - b[1] || Number(a[2] > b[2]) - Number(a[2] < b[2]);
 }
 
-/** Types that agents send under their own name, such as `x.codex.run.usage`. */
+/** Types that agents send under their own name. `READERS` has them without the prefix: `x.codex.run.usage` is `run.usage`. */
 const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|session\.ended|session\.branch)$/;
 
 /** Effect of each type of Event. Other types only show that the session is alive. */
@@ -97,7 +99,7 @@ function endSession(step: Step): void {
 
 function startRun(step: Step): void {
   resume(step);
-  // Stop waiting for the ends of earlier unfinished calls.
+  // Stop waiting for the ends of earlier unfinished calls. Calls can also be later than this Event, since an import adds the past.
   step.activity.openCalls = step.activity.openCalls.filter(({ outcome, startedAt }) => outcome === 'running' || startedAt > step.time);
   // An agent has one turn at a time. If an earlier turn does continue, its next call opens it again.
   endOpenTurns(step);
@@ -137,6 +139,7 @@ function endRun(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): void 
 function correctEnd(step: Step): void {
   const turn = turnOf(step);
   if (turn === undefined || turn.outcome === 'failed') return;
+  // `endTurn` ignores a turn that already has an end.
   turn.endEvent = null;
   endRun(step, 'failed');
 }

@@ -6,11 +6,14 @@ import { memberAt, numberAt, type RecentInput, type Step, stringAt } from './act
 import type { Call } from './rows.js';
 import { addToTotal, turnOf } from './turns.js';
 
+// These limits keep an activity from growing with its session. The README says what happens beyond each.
 const MAX_OPEN_CALLS = 100;
 const MAX_UNCLEAR_CALLS = 100;
 const MAX_RECENT_INPUTS = 40;
 /** Members of an input that tell people what a call does, the best first. */
-const DESCRIPTIVE_MEMBERS = ['command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url', 'prompt', 'task', 'question', 'questions', 'message', 'description', 'input'];
+const DESCRIPTIVE_MEMBERS = [
+  'command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url', 'prompt', 'task', 'question', 'questions', 'message', 'description', 'input',
+];
 
 /** Handles `tool.requested`. */
 export function startCall(step: Step): void {
@@ -33,6 +36,7 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
     activity.openCalls.findLast(({ startEvent }) => startEvent === event.cause) ??
     (id === null ? undefined : activity.openCalls.findLast(({ callId }) => callId === id));
   const duration = numberAt(data, 'duration_ms');
+  // If the start of a call is missing, its end creates the row.
   const call = known ?? addCall(step, time - (duration ?? 0));
   step.changed({ kind: 'call', row: call });
   const status = stringAt(data, 'status') ?? '';
@@ -49,8 +53,9 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
   if (call.outcome === 'failed') call.exitCode = exitCodeOf(result, call.error);
   if (call.linesAdded === null) Object.assign(call, changedLines(result));
   const input = activity.recentInputs.find(([digest]) => digest === call.inputDigest);
-  // Remember how long this input takes.
+  // Element 3 is how long this input took last time. A denied call has not run.
   if (input !== undefined && outcome !== 'denied') input[3] = call.ms;
+  // Hooks of Codex do not always say whether a call failed. Its transcript may do so later: see `failCall`.
   if (status === 'unknown' && id !== null) {
     activity.unclearCalls.push([id, call.number, call.turn]);
     if (activity.unclearCalls.length > MAX_UNCLEAR_CALLS) activity.unclearCalls.shift();
@@ -130,13 +135,13 @@ function describeInput(input: JsonValue | undefined): string | null {
 }
 
 /** Claude Code and Codex report it in the first lines of the output, Gemini CLI in the last ones. */
-const EXIT_CODE = /^(?:Exit code:?|Process exited with code) (\d{1,3})$/im;
+const EXIT_CODE = /^(?:Exit code:?|Process exited with code) (\d{1,3})$/gim;
 
 /** Returns the exit code of a command that failed, if the agent states it. */
 function exitCodeOf(result: JsonValue | undefined, error: string | null): number | null {
-  const text = error ?? stringAt(result) ?? stringAt(result, 'llmContent') ?? '';
-  const code = EXIT_CODE.exec(text)?.[1];
-  return code === undefined ? null : Number(code);
+  const codesIn = (text: unknown): number[] => (typeof text === 'string' ? Array.from(text.matchAll(EXIT_CODE), ([, code]) => Number(code)) : []);
+  // `llmContent` is the output of Gemini CLI. `stringAt` would cut off its end.
+  return codesIn(error ?? stringAt(result)).at(0) ?? codesIn(memberAt(result, 'llmContent')).at(-1) ?? null;
 }
 
 /** Returns how many lines a tool has added to files and removed from them. Null unless its input or its result says so. */

@@ -5,6 +5,7 @@ import { type Step, stringAt } from './activity.js';
 import type { Request } from './rows.js';
 import { addToTotal, turnOf } from './turns.js';
 
+/** Keeps an activity from growing with its session. Beyond it, the oldest request counts as dismissed. */
 const MAX_OPEN_REQUESTS = 50;
 
 /** Handles `attention.requested`. */
@@ -22,6 +23,7 @@ export function startRequest(step: Step): void {
     text: prompt === null ? null : readPermission(prompt).what,
     respondVia: elementsOf(data.respond_via).includes('control') ? 'control' : 'terminal',
     askedAt: time,
+    // An invalid time counts as none.
     expiresAt: expires === null ? null : timeMs(expires) || null,
     settledAt: null,
     outcome: 'open',
@@ -37,7 +39,8 @@ export function startRequest(step: Step): void {
 
 /**
  * Returns what an agent wants to do, and why, from the prompt of a request for a permission. Adapters begin it with
- * `Permission requested: {tool} — {why}`, and write the rest on lines of its own. Any other prompt is returned as it is.
+ * `Permission requested: {tool} — {why}`, and write the rest on lines of its own. Without such lines, the part after the dash is `what`.
+ * Any other prompt is returned as it is.
  */
 export function readPermission(prompt: string): { readonly what: string; readonly why: string | null } {
   const [first = '', ...lines] = prompt.split('\n');

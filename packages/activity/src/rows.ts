@@ -1,4 +1,5 @@
 // The rows that a session produces, one kind per table of a history. Times are in milliseconds since 1970.
+// `number` counts the rows of one kind in a session, from 1.
 
 /** Numbers of tokens. */
 export interface Tokens {
@@ -44,19 +45,22 @@ export interface Call {
   readonly text: string | null;
   /** Id of the helper (subagent) that made the call. Null: the agent itself. */
   readonly helper: string | null;
+  /** The agent's own id of the call. */
   readonly callId: string | null;
   startedAt: number;
   /** Null if no end was reported. */
   endedAt: number | null;
+  /** Duration as the agent states it, or else from start to end. Null if neither is known. */
   ms: number | null;
   /** `unfinished`: no end was reported, and the turn has ended. */
   outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
   error: string | null;
   /** Exit code of a command that failed. Null unless the stored output says it. */
   exitCode: number | null;
-  /** Changes to files. Null unless the stored input or result says them. */
+  /** Changes to files. Null unless the stored input or result says them. A patch in the input counts even if the call fails. */
   linesAdded: number | null;
   linesRemoved: number | null;
+  /** Hashes of input and result. They show equal content even if it is not stored. */
   readonly inputDigest: string | null;
   resultDigest: string | null;
   /** Number of the first recent call with the same input, which may be this one. Null without a digest. */
@@ -90,7 +94,7 @@ export interface Request {
   /** Id of the option that was chosen, or the text that was given. */
   answer: string | null;
   answeredBy: string | null;
-  /** `control`: over AEP. `oob`: in the agent's own terminal. */
+  /** `control`: over AEP. `oob` (out of band): in the agent's own terminal. */
   answeredVia: string | null;
 }
 

@@ -14,7 +14,7 @@ export interface SessionStatus {
   readonly state: 'ended' | 'asks-you' | 'working' | 'failed' | 'quiet' | 'your-turn';
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
-  /** The agent did not report this state. It follows from silence. */
+  /** The agent did not report this state. It follows from silence, or from a turn without a reported end. */
   readonly inferred: boolean;
 }
 
@@ -33,11 +33,13 @@ export function statusOf(activity: SessionActivity, now: number, seenAt = 0): Se
   const open = waitingRequest(activity, now);
   if (open !== undefined) return { state: 'asks-you', since: open.askedAt, inferred: false };
   const isSilent = now - lastAt >= QUIET_AFTER_MS;
+  // A running call outside of any turn is work, too.
   const work = recentTurns.findLast(({ outcome }) => outcome === 'working') ?? openCalls.findLast((call) => call.turn === null && call.outcome === 'running');
   if (work !== undefined) return isSilent ? { state: 'quiet', since: lastAt, inferred: true } : { state: 'working', since: work.startedAt, inferred: false };
   const turn = recentTurns.at(-1);
   const since = turn?.endedAt ?? lastAt;
   if (turn?.outcome === 'failed') return { state: 'failed', since, inferred: false };
+  // A result stays "your turn" until you have seen it, however old it is.
   if (isSilent && seenAt >= since) return { state: 'quiet', since: lastAt, inferred: false };
   return { state: 'your-turn', since, inferred: turn?.outcome === 'unfinished' };
 }

@@ -32,23 +32,23 @@ const FILE_MEMBERS = ['file_path', 'filePath', 'notebook_path', 'absolute_path']
 
 /** Returns the text of an Event that people search for. Undefined if it has none, as below the capture level `redacted`. */
 export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
-  if (!Object.hasOwn(MEMBERS, type)) return undefined;
-  const [place, ...paths] = MEMBERS[type] ?? [];
+  const members = Object.hasOwn(MEMBERS, type) ? MEMBERS[type] : undefined;
+  if (members === undefined) return undefined;
+  const [place, ...paths] = members;
   for (const path of paths) {
     const parts: string[] = [];
     collectStrings(memberAt(data, ...path), parts);
-    if (place === undefined || parts.length === 0) continue;
+    if (parts.length === 0) continue;
     const isFile = place === 'command' && FILE_MEMBERS.some((name) => memberAt(data, ...path, name) !== undefined);
-    // macOS writes accents in file names as separate characters.
+    // macOS writes accents in file names as separate characters. `normalize` joins them, so that a typed name matches.
     return { place: isFile ? 'path' : place, text: shorten(parts.join(' ')).replace(/[\s\0]+/g, ' ').normalize() };
   }
   return undefined;
 }
 
 function collectStrings(value: JsonValue | undefined, parts: string[]): void {
-  if (typeof value === 'string') {
-    if (value !== '') parts.push(value);
-  } else if (typeof value === 'object' && value !== null) {
+  if (typeof value === 'string' && value !== '') parts.push(value);
+  if (typeof value === 'object' && value !== null) {
     for (const member of Object.values(value)) collectStrings(member, parts);
   }
 }

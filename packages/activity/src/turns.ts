@@ -2,6 +2,7 @@
 import { numberAt, type Step, stringAt } from './activity.js';
 import { NO_TOKENS, type Turn } from './rows.js';
 
+/** Number of turns that a late Event can still change. For an older turn, it still counts in the totals of the session. */
 const MAX_RECENT_TURNS = 4;
 
 /** A number that both a session and each of its turns add up. */
@@ -23,6 +24,7 @@ export function addToTotal({ activity, changed }: Step, turnNumber: number | nul
 
 /** Handles `run.started`. */
 export function startTurn(step: Step): void {
+  // Without a run, `turnOf` would return the previous turn.
   const known = step.event.run === undefined ? undefined : turnOf(step);
   const turn = known ?? addTurn(step, step.time);
   turn.prompt = stringAt(step.data, 'prompt') ?? turn.prompt;
@@ -88,6 +90,7 @@ function addTurn({ activity, event }: Step, startedAt: number): Turn {
     ...NO_TOKENS,
   };
   const { recentTurns } = activity;
+  // An imported turn can be older than those in the list.
   const at = recentTurns.findLastIndex((other) => other.startedAt <= startedAt) + 1;
   recentTurns.splice(at, 0, turn);
   // Drop the oldest turn, but not the new one: its calls and its end are still to come.

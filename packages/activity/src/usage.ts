@@ -4,7 +4,7 @@ import { memberAt, numberAt, type Step, stringAt } from './activity.js';
 import type { Tokens, Usage } from './rows.js';
 import { turnOf } from './turns.js';
 
-/** Maximum number of models in one Event. */
+/** Maximum number of models in one Event. Further ones are ignored. */
 const MAX_MODELS = 100;
 
 /** Handles `run.finished` with usage, and `x.*.run.usage`, which brings what the agent reports later. */
@@ -16,7 +16,8 @@ export function addUsage(step: Step): void {
   const cost = numberAt(data, 'cost', 'total');
   for (const [index, part] of parts.entries()) {
     // The first row has the cost of all models. The others have 0, so that readers do not add an estimate for them.
-    const stated = index === 0 || cost === null ? cost : 0;
+    const stated = index > 0 && cost !== null ? 0 : cost;
+    // Most hooks report neither tokens nor cost. `inputTokens` includes those of the cache.
     if (part.inputTokens + part.outputTokens === 0 && !stated) continue;
     activity.usages += 1;
     const usage: Usage = {

@@ -10,7 +10,7 @@ export const STATE_NAMES: Readonly<Record<SessionStatus['state'], string>> = {
   ended: 'Ended',
 };
 
-/** Returns a length of time for people, with its two largest units: `6 min 40 s`. */
+/** Returns a length of time for people. A longer one is less exact: `6 min 40 s`, `12 min`, `2 h 5 min`, `3 days`. */
 export function formatDuration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 60) return `${seconds} s`;
@@ -24,6 +24,7 @@ export function formatDuration(ms: number): string {
 
 /** Returns the duration of a call, with tenths below ten seconds: `0.4 s`, `39 s`. */
 export function formatCallDuration(ms: number): string {
+  // From 9950 ms on, the tenths would round to `10.0 s`.
   return ms < 9950 ? `${(ms / 1000).toFixed(1)} s` : formatDuration(ms);
 }
 

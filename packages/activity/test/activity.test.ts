@@ -232,6 +232,12 @@ it('calls have the exit code and the changed lines that the agents report', () =
   expect(calls.map(({ exitCode, linesAdded, linesRemoved }) => [exitCode, linesAdded, linesRemoved])).toEqual([[2, null, null], [1, null, null], [null, 2, 1], [null, 4, 0], [null, 0, 1]]);
 });
 
+it('a call of Gemini CLI has the exit code at the end of a long output', () => {
+  const llmContent = `Output: make\nexit code 7\n${'oops\n'.repeat(500)}Exit Code: 2\nProcess Group PGID: 7`;
+  const { calls } = read([writer()('tool.completed', tool('Bash', { status: 'error', result: { llmContent } }))]);
+  expect(calls).toMatchObject([{ exitCode: 2 }]);
+});
+
 it('the overview has the branch, and how long the running call took last time', () => {
   const event = writer();
   const { activity } = read([
