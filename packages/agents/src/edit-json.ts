@@ -1,3 +1,4 @@
+// Edits JSON text without changing its comments or layout. Callers put the path of the file before each error message.
 import { applyEdits, createScanner, type Edit, findNodeAtLocation, type JSONPath, type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 
 import { HookError } from './errors.js';
@@ -10,6 +11,7 @@ export function parseJson(text: string): Node {
     // The parser does not know byte order marks. The space keeps the offsets.
     root = parseTree(text.replace(/^\ufeff/, ' '), errors, { allowTrailingComma: true });
   } catch {
+    // The parser collects syntax errors in `errors`. It throws only if the stack overflows.
     throw new HookError('invalid-settings', 'is nested too deeply');
   }
   const [first] = errors;
@@ -38,8 +40,10 @@ export function appendChild(text: string, container: Node, value: unknown, name?
   const closingBreak = eol + indentAt(text, container.offset);
   const childBreak = isBlock && first !== undefined ? eol + indentAt(text, first.offset) : closingBreak + indent;
 
+  // On one line, the indented form is joined again. That leaves a space after each colon and comma.
   const json = isBlock ? JSON.stringify(value, null, indent).replaceAll('\n', childBreak) : JSON.stringify(value, null, 1).replace(/\n */g, ' ');
   const space = last === undefined ? '' : ' ';
+  // After a line comment, the child needs a new line.
   const before = isBlock || rest.includes('//') ? childBreak : space;
   const after = (hasTrailingComma ? ',' : '') + (isBlock && first === undefined && !rest.includes('\n') ? closingBreak : '');
   const key = name === undefined ? '' : `${JSON.stringify(name)}: `;
@@ -54,6 +58,7 @@ export function removeAt(text: string, root: Node, path: JSONPath): string {
   const container = child?.parent;
   if (child === undefined || container?.children === undefined) return text;
   const [open, close] = [container.offset + 1, endOf(container) - 1];
+  // An only child without comments leaves `[]` or `{}`.
   if (text.slice(open, close).trim() === text.slice(child.offset, endOf(child))) return text.slice(0, open) + text.slice(close);
 
   const previous = container.children[container.children.indexOf(child) - 1];

@@ -9,8 +9,8 @@ import { HookError } from './errors.js';
 import { nodePath, PROGRAM_NAME } from './hook-folder.js';
 
 /**
- * End of a command line. If the launcher is broken, dash ends with 2. For agents that means "block this call". `cat` reads the call, since an
- * agent that cannot write it reports a broken hook.
+ * End of a command line. If the launcher is broken, dash (the `sh` of Debian) ends with 2. For agents that means "block this call".
+ * `cat` ends with 0 instead. It also reads the call, since an agent that cannot write it reports a broken hook.
  */
 const FALLBACK = ' 2>/dev/null || cat >/dev/null';
 
@@ -31,6 +31,7 @@ interface HookCommandOptions {
 /** Returns the command line that an agent runs for each hook call. */
 export function hookCommand({ agent, folder, shared, holdS, helperHoldS }: HookCommandOptions, system: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
   const call = `${agent}${holdS === undefined ? '' : ` --hold ${holdS}`}${helperHoldS === undefined ? '' : ` --hold-helpers ${helperHoldS}`}`;
+  // The launcher needs `sh`, so Windows runs the hook command directly.
   if (system.platform === 'win32') {
     if (shared) return `aep hook ${call}`;
     // PowerShell does not run a line that starts with a quoted path.
@@ -54,6 +55,7 @@ export interface ParsedHookCommand {
 
 /** Parses a command line that runs our hook for this agent. It also accepts those of earlier versions, and handwritten ones. Undefined for all others. */
 export function parseHookCommand(command: string, agent: string): ParsedHookCommand | undefined {
+  // Remove the check before the call and the fallback after it. Earlier versions ended with `|| exit 0`.
   const end = [FALLBACK, ' || exit 0'].find((text) => command.endsWith(text)) ?? '';
   const call = command.slice(0, command.length - end.length).replace(/^test -s (.+) && (?=sh \1 )/s, '');
   const words = wordsOf(call.replace('"$HOME/', `"${homedir()}/`));
@@ -61,14 +63,17 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
   const hold = /^(?:--hold[ =](\d{1,6})(?: --hold-helpers \d+)?)?$/.exec(options);
   if (hold === null) return undefined;
   const holdS = hold[1] === undefined ? undefined : Number(hold[1]);
+  // The current form: `sh FOLDER/hook/launch`. Line feeds join the words, since a path may contain spaces.
   const folder = /^sh\n(.*\/hook)\/launch$/.exec(program.join('\n'))?.[1];
   if (folder !== undefined) return { files: [join(folder, 'launch'), join(folder, PROGRAM_NAME)], folder, holdS };
+  // The other forms: `aep hook`, with at most one word before it, such as `node`.
   const isProgram = program.length <= 3 && program.at(-1) === 'hook' && /(^|[\\/])aep(\.(m?js|cmd|exe|ps1))?$/i.test(program.at(-2) ?? '');
   return isProgram ? { files: program.slice(0, -1), holdS } : undefined;
 }
 
 /** Returns the words of a command line, or none if it does more than run one program. */
 function wordsOf(line: string): string[] {
+  // A word consists of quoted and plain parts. Any other character, such as `|` or an open quote, matches alone.
   const words = line.match(/(?:'[^']*'|"[^"$`]*"|\\'|[^\s'"|&;<>()$`])+|\S/g) ?? [];
   if (words.some((word) => /^['"|&;<>()$`]$/.test(word))) return [];
   return words.map((word) => word.replace(/'([^']*)'|"([^"]*)"|\\(')/g, '$1$2$3'));
@@ -86,7 +91,7 @@ const MARK = '// Reports to aepkit';
  * Returns the file that an agent loads as a plugin. It only loads the real one from the hook folder, which upgrades renew. A path in the home
  * folder is relative, so that the file of a project works on every machine.
  *
- * @param emptyPlugin see `HookSettings`
+ * @param emptyPlugin JavaScript of a plugin that does nothing, for the case that aepkit is gone
  */
 export function pluginText(agent: string, folder: string, emptyPlugin: string): string {
   const plugin = join(folder, `${agent}.mjs`);

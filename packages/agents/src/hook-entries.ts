@@ -1,3 +1,5 @@
+// Finds, adds and removes our hooks in settings of this form: { hooks: { EVENT: [{ matcher, hooks: [{ command, timeout }] }] } }.
+// `group` is an index in the outer list, and `handler` in the inner one. Callers put the path of the file before each error message.
 import type { HookSettings, InstalledHook } from '@aepkit/emitter/hooks';
 import { elementsOf, isObject } from '@aepkit/envelope/internal';
 import { findNodeAtLocation, getNodeValue, type JSONPath, type Node } from 'jsonc-parser';
@@ -67,6 +69,7 @@ export function addHooks(text: string, wanted: readonly WantedHook[], { entry }:
 /** Removes the hooks of aepkit. It also removes lists and objects that become empty, unless `original`, the file before the installation, had them. */
 export function removeHooks(text: string, agent: string, original = ''): string {
   const before = parseSettings(original);
+  // Start at the end, so that the indexes of the other hooks stay valid.
   return findHooks(text, agent).reduceRight((edited, hook) => {
     const root = parseSettings(edited);
     return removeAt(edited, root, removablePath(hook, root, before));

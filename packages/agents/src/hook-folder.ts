@@ -41,13 +41,14 @@ export async function writeHookFolder(folder: string, program: string): Promise<
  * not count, since they also protect the settings of the agents.
  */
 async function rejectShared(folder: string): Promise<void> {
+  // Root, this user, and the owner of the home folder, who may differ under sudo.
   const owners = [0, process.getuid?.(), (await stat(homedir()).catch(() => undefined))?.uid];
   const homes = [homedir(), await realpath(homedir()).catch(() => homedir())];
   const containsHome = (path: string): boolean => path === dirname(path) || homes.some((home) => `${home}/`.startsWith(`${path}/`));
   for (const start of [folder, await realpath(folder)]) {
     for (let path = start; !containsHome(path); path = dirname(path)) {
       const { uid, mode } = await stat(path);
-      // With the sticky bit, as in /tmp, users can only rename their own files.
+      // With the sticky bit, as in /tmp, users can only rename their own files. Write access for the group of a folder is accepted.
       const isWritableByAll = (mode & 0o1002) === 0o002;
       if (isWritableByAll || !owners.includes(uid)) throw new Error(`other users can change ${path}. Choose a data folder that only you can change`);
     }
@@ -63,6 +64,7 @@ async function replaceLink(path: string, target: string): Promise<void> {
 
 /** Returns the path of this Node, by its name on the search path if there is one: upgrades keep that name. */
 export function nodePath({ platform, env, execPath }: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
+  // Relative folders and those in `node_modules` belong to one project, but hooks run in all.
   const folders = (env.PATH ?? '').split(delimiter).filter((folder) => isAbsolute(folder) && !/[\\/]node_modules[\\/]/.test(folder));
   return folders.map((folder) => join(folder, platform === 'win32' ? 'node.exe' : 'node')).find((file) => realPath(file) === realPath(execPath)) ?? execPath;
 }

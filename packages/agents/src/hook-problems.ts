@@ -28,6 +28,7 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
   const ignored = isPlugin ? undefined : reasonToIgnore(checked);
   const problems = ignored === undefined ? [] : [`${settings.title} ignores this whole file, because ${ignored}`];
 
+  // Switches are settings that can turn hooks off. If several files have one, the last file counts.
   const switches = await readSwitches(settings.switchFiles?.(place) ?? (isPlugin ? [] : [file]));
   for (const [path, content] of switches) if (content === undefined) problems.push(`${path} is not valid`);
   const valuesOf: HookSituation['valuesOf'] = (...names) =>
@@ -49,12 +50,14 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
   }
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
     if ((await exists(join(folder, 'node'))) || (await exists('node'))) continue;
+    // The launcher reaches a running collector with Perl alone. A plugin always needs Node.
     problems.push(`hooks need Node.js, which is not on the search path. Without it, calls are lost${isPlugin ? '' : ' while the collector is not running'}`);
   }
   for (const { event, command, timeout } of hooks) {
     // Without a timeout, agents wait a minute. Less than a second or more than a day suggests the wrong unit.
     const seconds = timeout === undefined ? 60 : (timeout * (settings.timeoutUnitMs ?? 1000)) / 1000;
     const holdS = parseHookCommand(command, name)?.holdS ?? 0;
+    // The agent must also wait longer than the hook waits for an answer.
     if (seconds < 1 || seconds > 86_400 || seconds <= holdS) problems.push(`the timeout of ${event} is ${seconds} seconds. Run: aep hooks install ${name}`);
   }
   return problems;
@@ -63,13 +66,14 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
 /** Returns why the agent ignores its whole settings file, if it does. */
 function reasonToIgnore({ settings, text, version }: CheckedHooks): string | undefined {
   if (settings.isLenient === true) return undefined;
+  // Our own parser has accepted the text, and it allows only these two additions to JSON.
   if (ignoreErrors<unknown>(() => JSON.parse(text.replace(/^\ufeff/, ''))) === undefined) return 'it contains comments or trailing commas';
   for (const [event, groups] of Object.entries(membersOf(readSettingsText(text).hooks))) {
     // Some tools turn hooks off by a new name, such as "_Stop". No version knows it.
     const isName = /^[A-Z][A-Za-z]*$/.test(event);
     const invalid = isName ? invalidPart(groups, settings) : undefined;
     if (invalid !== undefined) return `hooks.${event}${invalid} is not valid`;
-    // If the version is unknown, check such a name against the oldest one.
+    // If the version is unknown, a real name passes, and one like "_Stop" is checked against the oldest version.
     if (acceptsHook(settings, event, version ?? (isName ? undefined : '0'))) continue;
     return `${version === undefined ? 'older versions do' : `version ${version} does`} not know the hook ${JSON.stringify(event)}`;
   }

@@ -12,7 +12,7 @@ import { writeHookFolder } from './hook-folder.js';
 import { hookProblems } from './hook-problems.js';
 import { acceptsHook, agentFolder, agentVersion, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
-import { type InstallRecord, readRecord, readSettings, RECORD_FILE, recordFolder, removeFolders, replaceSettings, saveIn, type SettingsChange } from './settings-file.js';
+import { type InstallRecord, makeRecordFolder, readRecord, readSettings, RECORD_FILE, recordFolder, removeFolders, replaceSettings, saveIn, type SettingsChange } from './settings-file.js';
 
 export { HookError } from './errors.js';
 export { countLostCalls, lostCalls, nodePath, writeHookFolder } from './hook-folder.js';
@@ -93,6 +93,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
   const agent = await loadAgent(name);
   const wanted = await wantedHooks(name, agent, options);
   const { title, emptyPlugin } = agent.hookSettings;
+  // Only agents that load a plugin instead of hook commands have an `emptyPlugin`.
   if (emptyPlugin !== undefined && options.events !== undefined) throw new HookError('unsupported', `${title} gets one plugin, so you cannot choose its hooks`);
   if (options.dryRun !== true) await writeHookFolder(folderOf(options), options.program);
   return changeSettings(agent, options, (current, original) => {
@@ -120,6 +121,7 @@ async function changeSettings(agent: Agent, { project, dryRun }: UninstallOption
     const original = withoutHooks(agent, before, record);
     const after = edit(before, original);
     if (dryRun === true || after === before) return { file, before, after };
+    await makeRecordFolder(saved);
     const backup = before === undefined ? undefined : await saveIn(saved, basename(file), before);
     const folder = (await replaceSettings(file, { before, after, mode: project === undefined ? 0o600 : 0o644 })) ?? record?.folder;
     if (after === undefined && folder !== undefined) await removeFolders(file, folder);
@@ -149,9 +151,12 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
     const problems = await hookProblems({ name, settings: agent.hookSettings, file, text, hooks, version, place });
     const lacksLauncher = !isPlugin && process.platform !== 'win32' && hooks.some(({ command }) => parseHookCommand(command, name)?.folder === undefined);
     const notes = lacksLauncher ? [`hooks of this version take less time. Run: aep hooks install ${name}`] : [];
+    // `questions` says when the terminal shows a prompt: while the hook waits (`meanwhile`), or when it has ended (`afterwards`).
     const neverWaits = hooks.some(({ event, command }) => agent.adapter.questions[event] === 'meanwhile' && parseHookCommand(command, name)?.holdS === undefined);
     if (neverWaits && !lacksLauncher) notes.push(`to answer permission prompts in aepkit as well, run: aep hooks install ${name}`);
-    if (strictVersions !== undefined && version === undefined) notes.push(`cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings because of hooks that they do not know`);
+    if (strictVersions !== undefined && version === undefined) {
+      notes.push(`cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings because of hooks that they do not know`);
+    }
     const waiting = hooks.find(({ event }) => agent.adapter.questions[event] === 'afterwards');
     const writtenS = waiting && parseHookCommand(waiting.command, name)?.holdS;
     const holdS = writtenS === undefined ? undefined : Math.min(writtenS, MAX_HOLD_S);
@@ -187,6 +192,7 @@ async function wantedHooks(name: string, agent: Agent, options: InstallOptions):
   return (events ?? defaultHooks(agent, version)).map((event) => {
     const waitS = waits[questions[event] ?? ''];
     const timeoutS = waitS === undefined ? Math.min(TIMEOUT_S, maxTimeoutsS?.[event] ?? TIMEOUT_S) : waitS + HOLD_MARGIN_S;
+    // The terminal may show the prompt of a helper only afterwards, so that gets the wait that the user chose.
     const helperHoldS = questions[event] === 'meanwhile' ? holdS : undefined;
     const command = hookCommand({ agent: name, folder: folderOf(options), shared: project !== undefined, holdS: waitS, helperHoldS });
     return { event, command, timeout: (timeoutS * 1000) / timeoutUnitMs };
@@ -194,7 +200,8 @@ async function wantedHooks(name: string, agent: Agent, options: InstallOptions):
 }
 
 function isInstalled(found: readonly InstalledHook[], wanted: readonly WantedHook[]): boolean {
-  const isThere = ({ event, command, timeout }: WantedHook): boolean => found.some((hook) => hook.event === event && hook.command === command && hook.timeout === timeout && hook.matcher === undefined);
+  const isThere = ({ event, command, timeout }: WantedHook): boolean =>
+    found.some((hook) => hook.event === event && hook.command === command && hook.timeout === timeout && hook.matcher === undefined);
   return found.length === wanted.length && wanted.every(isThere);
 }
 

@@ -16,6 +16,7 @@ export function agentFolder({ file, folder = dirname(file), folderVariable }: Ho
 /** Returns the file that gets our hooks: that of a project, or else that of the user. */
 export function settingsFile(settings: HookSettings, project: string | undefined): string {
   const { file, folder = dirname(file), projectFile = file } = settings;
+  // `file` starts with the default folder of the agent, which a variable may have moved.
   return project === undefined ? join(agentFolder(settings), relative(`/${folder}`, `/${file}`)) : join(project, projectFile);
 }
 
@@ -34,9 +35,10 @@ const MAX_WAIT_MS = 30_000;
 /** Returns the version of the installed agent, if it decides which hooks the agent accepts. Undefined if it does not, or cannot be found. */
 export async function agentVersion({ strictVersions }: HookSettings): Promise<string | undefined> {
   if (strictVersions === undefined) return undefined;
-  // Installers put agents there, but only the shells of people search it.
-  const path = [process.env.PATH, join(homedir(), '.local', 'bin')].join(delimiter);
+  // Installers put agents into ~/.local/bin, but only the shells of people search it. An empty entry would stand for the current folder.
+  const path = [process.env.PATH, join(homedir(), '.local', 'bin')].filter(Boolean).join(delimiter);
   try {
+    // On Windows, npm installs programs as `.cmd` files, which only a shell runs.
     const { stdout } = await promisify(execFile)(strictVersions.program, ['--version'], { env: { ...process.env, PATH: path }, timeout: MAX_WAIT_MS, shell: process.platform === 'win32' });
     return /\d+(\.\d+)+/.exec(stdout)?.[0];
   } catch {

@@ -8,10 +8,11 @@ node=$folder/node
 # Version managers put slow wrappers on the path.
 perl=/usr/bin/perl
 [ -x $perl ] || perl=$(command -v perl)
+# The locale and the Perl settings of the user must not change how Perl reads and writes bytes.
 export AEP_DATA="${folder%/hook}" LC_ALL=C
 unset AEP_HOOK_KEY PERL5OPT PERL_UNICODE PERLIO
 
-# Node takes ten times as long to start. It waits for answers, and obeys settings of the agent's environment.
+# Perl sends the usual call, since Node takes ten times as long to start. Only Node can wait for answers, and obey these settings.
 settings=$AEP_URL$AEP_CAPTURE_CATEGORY$AEP_REDACT_ENV$AEP_REDACT_FILE$AEP_REDACT_PREFIX$AEP_REDACT_HOME
 [ $# = 1 ] && [ -n "$perl" ] && [ -z "$settings" ] || exec "$node" "$folder/aep.mjs" hook "$@"
 
@@ -27,6 +28,7 @@ exec "$perl" -e '
     for (my $silent = 0; ++$silent <= 20;) {
       vec(my $ready = "", 0, 1) = 1;
       if (select $ready, undef, undef, .05) { sysread STDIN, $call, 65536, length $call or last; $silent = 0; next }
+      # Count the braces outside of strings.
       (my $braces = $call) =~ s/\\.//gs;
       $braces =~ s/"[^"]*"?//g;
       last if $braces =~ tr/{// && $braces =~ tr/{// == $braces =~ tr/}//;
@@ -42,6 +44,7 @@ exec "$perl" -e '
 
   eval {
     alarm 1 + length($call) / 8e6; # the collector has to read a large call first
+    # AF_UNIX and SOCK_STREAM are both 1. The address is a sockaddr_un of Linux, or of macOS and BSD. So no module has to load.
     socket my $socket, 1, 1, 0 or die;
     connect $socket, $^O eq "linux" ? pack "S a108", 1, "$folder/socket" : pack "C2 a104", 106, 1, "$folder/socket" or die;
     my ($capture) = ($ENV{AEP_CAPTURE} || "default") =~ /(\w*)/;
@@ -53,7 +56,7 @@ exec "$perl" -e '
     alarm 0;
   };
 
-  # Nobody took the call, or nobody says so. This process becomes the hook command, which keeps the call. A second one hands it over.
+  # No collector confirmed the call. This process becomes the hook command, which can spool it. A child writes the call to its input.
   alarm 0;
   $ENV{AEP_HOOK_KEY} = $key;
   pipe STDIN, my $rest;

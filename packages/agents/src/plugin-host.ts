@@ -12,8 +12,9 @@ import { systemTimers, within } from '@aepkit/envelope/internal';
 const IDLE_MS = 60_000;
 /** Maximum size of the calls that wait in the agent's memory, in characters. Further calls are dropped. */
 const MAX_WAITING_CHARS = 33_554_432;
+/** Longest time that `flush` delays the agent, in milliseconds. */
 const MAX_FLUSH_MS = 1000;
-/** Bun collects smaller writes until the next tick, and loses them if the agent exits before. */
+/** Some agents run on Bun instead of Node. It collects smaller writes until the next tick, and loses them if the agent exits before. */
 const BUN_BUFFER_BYTES = 16_384;
 
 /**
@@ -61,6 +62,7 @@ function startHookCommand(agent: string, url: string, listeners: Iterable<(line:
   const child = spawn(node, [pathOf('aep.mjs'), 'hook', agent, '--lines'], {
     // Windows would look for `node` in the project first.
     cwd: pathOf('.'),
+    // The data folder contains the hook folder. `slice` drops the final slash. The agent's options for Node are not meant for this process.
     env: { ...process.env, AEP_DATA: pathOf('..').slice(0, -1), NODE_OPTIONS: '' },
     stdio: ['pipe', 'pipe', 'ignore'],
     // Ctrl-C in the agent's terminal must not end it.
@@ -77,6 +79,7 @@ function startHookCommand(agent: string, url: string, listeners: Iterable<(line:
   return child.stdin;
 }
 
+/** Returns a handler that never throws or rejects. */
 function guard<Args extends unknown[]>(handler: (...args: Args) => unknown): (...args: Args) => Promise<void> {
   return async (...args) => {
     try {

@@ -20,6 +20,7 @@ export async function readSettings(path: string): Promise<string | undefined> {
     const stats = await stat(path);
     if (!stats.isFile()) throw new Error('it is not a file');
     if (stats.size > MAX_SETTINGS_BYTES) throw new Error(`it is larger than ${MAX_SETTINGS_BYTES} bytes`);
+    // The text is written back later, so no byte may get lost. `ignoreBOM` keeps a byte order mark.
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await readFile(path));
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return undefined;
@@ -49,6 +50,7 @@ export async function replaceSettings(path: string, { before, after, mode = 0o60
   try {
     const target = await targetOf(path);
     const stats = before === undefined ? undefined : await stat(target);
+    // A rename would also replace a file that is read-only.
     if (stats !== undefined) await access(target, constants.W_OK);
     if (after === undefined) {
       await check();
@@ -118,9 +120,18 @@ export function readRecord(folder: string): InstallRecord | undefined {
   return typeof record?.after === 'string' ? record : undefined;
 }
 
-/** Writes a private file into a {@link recordFolder}, and returns its path. */
+/** Creates a {@link recordFolder}. Call it before the settings change. Throws {@link HookError} `unwritable`. */
+export async function makeRecordFolder(folder: string): Promise<void> {
+  try {
+    makeFolder(folder);
+    await access(folder, constants.W_OK);
+  } catch (error) {
+    throw new HookError('unwritable', `cannot be backed up: ${(error as Error).message}. Set AEP_STATE to a folder that you can write to`);
+  }
+}
+
+/** Writes a private file into an existing {@link recordFolder}, and returns its path. */
 export async function saveIn(folder: string, name: string, text: string): Promise<string> {
-  makeFolder(folder);
   await replaceFile(join(folder, name), text);
   return join(folder, name);
 }

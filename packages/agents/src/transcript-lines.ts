@@ -19,7 +19,7 @@ export interface TranscriptLines {
  *
  * A file that ends in `.zst` is unpacked, from Node.js 22.15 on, and always read from its beginning. Rejects with the error of the file system or of zlib.
  *
- * @param from offset of the first line to read
+ * @param from offset of the first line to read. Pass 0 for a `.zst` file
  */
 export async function* readTranscript(path: string, from = 0): AsyncGenerator<TranscriptLines> {
   // A link would lead out of the folder that was searched, and a pipe would wait for its other end. On Windows the flags count as 0.
@@ -46,6 +46,7 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
   }
 }
 
+/** All chunks share one buffer: each is valid until the next one is read. */
 async function* chunksOf(file: FileHandle, from: number): AsyncGenerator<Buffer> {
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   for (let offset = from; ; ) {
@@ -65,7 +66,7 @@ function unpacked(file: FileHandle): AsyncIterable<Buffer> {
 const MAX_WHOLE_BYTES = 1_048_576;
 /** Strings are cut after this many bytes. It is more than an Event can have. */
 const MAX_STRING_BYTES = 300_000;
-/** Maximum size of a line after its strings were cut, in bytes. A longer line is left out. */
+/** Maximum size of a line after its strings were cut, in bytes. A longer line comes as an empty string. */
 const MAX_LINE_BYTES = 8_388_608;
 
 const QUOTE = 0x22;
@@ -88,6 +89,7 @@ export class PartialLine {
     const buffer = (this.#buffer ??= Buffer.allocUnsafe(MAX_LINE_BYTES));
     if (this.#scan === undefined) this.bytes += part.copy(buffer, this.bytes);
     else this.#shorten(part, buffer, this.bytes);
+    // The line has just become long: shorten what is there, in place. That sets `#scan`.
     if (this.#scan === undefined && this.bytes > MAX_WHOLE_BYTES) this.#shorten(buffer.subarray(0, this.bytes), buffer, 0);
   }
 
@@ -108,6 +110,7 @@ export class PartialLine {
     for (let at = 0, { length } = source; at < length; at += 1) {
       const byte = source[at] ?? 0;
       if (escapeRest > 0) {
+        // Only `\u` has more than one byte after the backslash.
         escapeRest = escapeRest === ESCAPE_BYTES && byte !== LETTER_U ? 0 : escapeRest - 1;
       } else {
         if (byte === QUOTE) limit = limit === Infinity ? end + MAX_STRING_BYTES : Infinity;

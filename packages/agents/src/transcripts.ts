@@ -36,7 +36,7 @@ export async function findTranscripts(agent: string): Promise<readonly Transcrip
   const { format, roots } = await storeOf(agent);
   const found: Transcript[] = [];
   for (const root of roots) {
-    // The folders beside a database have copies of whole projects.
+    // The folders beside a database have copies of whole projects, so they are not searched.
     const paths = await filesIn(root, { recursive: format?.database === undefined });
     const files = await Promise.all(paths.filter((path) => format?.files.test(nameIn(root, path))).map((path) => describe(agent, path)));
     for (const file of files) if (file !== undefined) found.push(...(await sessionsIn(file, format)));
@@ -55,12 +55,12 @@ export async function* transcriptLines({ agent, path, session, bytes }: Transcri
   } else yield* readTranscript(path);
 }
 
-/** An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none. */
+/** An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none, so they get -5, which is EIO. */
 function throwUnreadable(path: string, cause: unknown): never {
   throw Object.assign(new Error(`cannot read ${path}`, { cause }), { code: errorCode(cause) ?? 'EIO', errno: -5, path });
 }
 
-/** Returns the transcript of a session, if it exists and its format has a `followedFile`. */
+/** Returns the transcript of a session, for agents whose transcripts the collector reads during a turn. Undefined for others, or if it is missing. */
 export async function followedTranscript(agent: string, session: string): Promise<Transcript | undefined> {
   const { format, roots: [root] } = await storeOf(agent);
   return root === undefined || format?.followedFile === undefined ? undefined : await transcriptAt(agent, join(root, format.followedFile(session)));
@@ -81,6 +81,7 @@ export async function transcriptAt(agent: string, path: string): Promise<Transcr
 export async function helperTranscripts({ agent, path }: Transcript, { folder, ids = [''] }: HelperFiles): Promise<readonly Transcript[]> {
   const start = join(path, '..', folder);
   if (!(await storeOf(agent)).roots.some((root) => (start + sep).startsWith(root + sep))) return [];
+  // Without ids, all files count: each name includes the empty string.
   const named = (await filesIn(start, { recursive: true })).filter((file) => ids.some((id) => basename(file).includes(id)));
   return (await Promise.all(named.map((file) => transcriptAt(agent, file)))).filter((transcript) => transcript !== undefined);
 }
@@ -98,7 +99,7 @@ async function storeOf(agent: string): Promise<{ readonly format?: TranscriptFor
 async function sessionsIn(file: Transcript, format: TranscriptFormat | undefined): Promise<readonly Transcript[]> {
   if (format?.database === undefined) return [file];
   const rows = await Array.fromAsync(rowsOf(file.path, format.database.sessions)).catch(() => undefined);
-  // Without rows, the import counts the file as unreadable.
+  // If the query fails, return the file itself. The import then fails to read it, and counts it as unreadable.
   return rows?.map(({ id, bytes, modifiedAt }) => ({ ...file, session: String(id), bytes: Number(bytes), modifiedAt: Number(modifiedAt) })) ?? [file];
 }
 

@@ -173,6 +173,23 @@ describe('installHooks and uninstallHooks', () => {
 });
 
 describe('installHooks', () => {
+  it('leaves the settings alone if it cannot record the change', async () => {
+    await using dir = await home();
+    await writeFile(dir.file('state'), '');
+    vi.stubEnv('AEP_STATE', dir.file('state'));
+    await expect(installHooks('codex', { program })).rejects.toMatchObject({ code: 'unwritable', message: expect.stringContaining('AEP_STATE') });
+    expect(await read(dir.file('.codex/hooks.json'))).toBeUndefined();
+  });
+
+  it('does not search the current folder for the agent if PATH is not set', async () => {
+    await using dir = await home();
+    await installAgent(dir, 'claude', '');
+    await writeFile(dir.file('.local/bin/claude'), '#!/bin/sh\necho "$PATH" > "$HOME/searched"\n');
+    vi.stubEnv('PATH', undefined);
+    await installHooks('claude-code', { program });
+    expect(await read(dir.file('searched'))).toBe(`${dir.file('.local/bin')}\n`);
+  });
+
   it('installs only hooks that an old version of the agent knows, since it ignores all settings because of others', async () => {
     await using dir = await home();
     await installAgent(dir, 'claude', '2.0.50 (Claude Code)');
