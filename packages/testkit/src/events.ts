@@ -6,7 +6,7 @@ export type EventOverrides = Readonly<Record<string, unknown>>;
 
 let counter = 0;
 
-/** Creates a valid Event, by default `tool.requested` of session `s1`. Ids are unique within the process. */
+/** Creates a valid Event, by default `tool.requested` of session `s1`. Ids are unique within the process, and `seq` rises with each call. */
 export function buildEvent(overrides: EventOverrides = {}): AepEvent {
   counter += 1;
   return defined({

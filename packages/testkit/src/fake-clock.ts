@@ -8,6 +8,7 @@ export type FakeClock = ReturnType<typeof fakeClock>;
 /**
  * Replaces `setTimeout`, `Date` and `performance` until the end of the test. The date is 2026-01-01. All calls in one test share the clock.
  * `advance` moves the time and runs the timers that are due. `pending` returns the number of timers that wait.
+ * `now` is the time of `performance`, not the date. `setImmediate` and `setInterval` stay real.
  */
 export function fakeClock() {
   if (!vi.isFakeTimers()) vi.useFakeTimers({ now: Date.UTC(2026, 0, 1), toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });

@@ -9,7 +9,7 @@ export interface RecordedCall {
   readonly expiresAt?: number;
 }
 
-/** Methods of a `HookAdapter` that the tests use. */
+/** Methods of a `HookAdapter` that the tests use. This package cannot import `@aepkit/emitter`, whose tests depend on it. */
 interface TestedAdapter<Stored> {
   read(payload: unknown, options?: object): Stored;
   parse(record: unknown): Stored;
@@ -72,6 +72,7 @@ function eventsAt<Stored>(level: Level, create: (options: CreateOptions) => Test
     now: () => Date.UTC(2026, 0, 1) + call * 1000,
     createId: () => `${call}-${(ids += 1)}`,
   };
+  // Adapters have state, so each role gets its own. Both ways start at `ids = 0`, so that they create the same ids.
   const [direct, reader, placer] = [create(options), create(options), create(options)];
   return calls.map(({ payload, ...reading }) => {
     call += 1;

@@ -28,6 +28,7 @@ process.once('exit', killAll);
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
   process.once(signal, () => {
     killAll();
+    // This listener is gone now, so the signal has its usual effect.
     process.kill(process.pid, signal);
   });
 }
@@ -49,6 +50,7 @@ export function launch(command: string, { args = [], env, cwd, input }: LaunchOp
       watcher.wake();
     });
   }
+  // A program may end without reading its input.
   child.stdin.on('error', () => undefined);
   if (input !== undefined) child.stdin.end(input);
   const exit = once(child, 'close').then(() => {

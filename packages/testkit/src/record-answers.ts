@@ -12,7 +12,7 @@ const DATE: Varying = [/^(date: )\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT$/gim
 /**
  * Talks to a server over real sockets, one connection for each conversation, and returns its answers as text.
  *
- * The text shows every byte. A line ends with CRLF, or with LF alone if it ends in `\n`. A byte that is not printable ASCII is `\xNN`. The
+ * The text shows every byte. A line break stands for CRLF. LF alone is `\n` before the break. A byte that is not printable ASCII is `\xNN`. The
  * chunks of a body are joined. A WebSocket frame starts with its header in hex. `(closed)` means that the server ended the connection.
  *
  * If the last step is a pattern, the record ends where it matches. Otherwise it ends with the answer, or with the connection.
@@ -57,6 +57,7 @@ export function clientFrame(payload: string | Uint8Array, { opcode = 1, fin = tr
 /** Encodes the size of a frame: one byte, or 126 and two bytes, or 127 and eight bytes (RFC 6455 §5.2). */
 function frameSize(bytes: number): Buffer {
   if (bytes < 126) return Buffer.of(bytes);
+  // `Buffer.of` keeps the lowest byte of each number.
   return bytes < 65_536 ? Buffer.of(126, bytes >> 8, bytes) : Buffer.of(127, 0, 0, 0, 0, bytes >> 24, bytes >> 16, bytes >> 8, bytes);
 }
 
@@ -72,6 +73,7 @@ async function talk(port: number, steps: readonly Step[]): Promise<{ answer: str
       } else if (typeof step === 'function') await step();
       else client.write(step);
     }
+    // The wait rejects if the server closes the connection. The record then has all that came.
     answer ??= await client.until({ exec: wholeAnswer }).catch(() => undefined);
     return answer === undefined ? { answer: await client.closed(), closed: true } : { answer, closed: false };
   } finally {
@@ -147,6 +149,7 @@ export const ENDPOINT_REQUESTS: Readonly<Record<string, Step | readonly Step[]>>
   'a stream with an invalid filter': httpRequest('GET /stream?filter=x'),
   'a plain request where a WebSocket is served': httpRequest('GET /socket'),
   'another method where a WebSocket is served': httpRequest('POST /socket'),
+  // Opcode 8 closes the WebSocket, here with the code 1000.
   'a WebSocket': [upgradeRequest(), clientFrame('{"type":"hello","versions":["0.1"],"role":"consumer"}'), /"hello".*\}/, clientFrame(Buffer.from([0x03, 0xe8]), { opcode: 8 })],
   'a WebSocket from another Origin': upgradeRequest('/socket', ['Origin: http://evil.example']),
   'a WebSocket on another path': upgradeRequest('/healthz/socket'),

@@ -11,6 +11,7 @@ export interface RecordedLine {
   readonly payload: JsonObject;
   /** Milliseconds since 1970. */
   readonly time?: number;
+  /** Context that the agent passed to the plugin together with the payload. */
   readonly context?: JsonObject;
 }
 
@@ -19,7 +20,7 @@ export function readRecording(file: URL): RecordedLine[] {
   return readFileSync(file, 'utf8').trim().split('\n').map((line) => JSON.parse(line) as RecordedLine);
 }
 
-/** Copies recorded transcripts to where an agent has them, as old files. A file `NAME.sql` becomes the database `NAME`. */
+/** Copies recorded transcripts to where an agent has them, as old files, so that an import takes their sessions as quiet. A file `NAME.sql` becomes the database `NAME`. */
 export function copyTranscripts(from: URL, to: string): void {
   cpSync(from, to, { recursive: true });
   for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' })) {
@@ -31,7 +32,11 @@ export function copyTranscripts(from: URL, to: string): void {
   }
 }
 
-/** Creates a `PluginHost` that collects the calls of a plugin. Unlike the real one, it lets errors through. Pass it the class `SessionCalls`. */
+/**
+ * Creates a `PluginHost` that collects the calls of a plugin. Unlike the real one, it lets errors through.
+ *
+ * @param SessionCalls the class of `@aepkit/emitter`. This package cannot import it, since the tests of the emitter depend on this package
+ */
 export function testHost<Calls>(SessionCalls: new (id: string, send: (step: { readonly payload: JsonObject }) => void) => Calls) {
   const sent: RecordedLine[] = [];
   let current: RecordedLine | undefined;

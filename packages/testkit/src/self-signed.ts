@@ -11,6 +11,7 @@ const SET = 0x31;
 
 /** `ecdsa-with-SHA256`. */
 const ALGORITHM = der(SEQUENCE, Buffer.from('06082a8648ce3d040302', 'hex'));
+/** Object identifier 2.5.4.3, already encoded. */
 const COMMON_NAME = Buffer.from('0603550403', 'hex');
 
 /** Creates a private key and an X.509 certificate of version 1 (RFC 5280 §4.1), both as PEM. So the repository needs no key. */
@@ -18,6 +19,7 @@ export function selfSigned(name = 'localhost') {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const subject = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, der(UTF8_STRING, Buffer.from(name)))));
   const time = (text: string): Buffer => der(GENERALIZED_TIME, Buffer.from(text));
+  // Serial number, algorithm, issuer, validity, subject, key. The subject is its own issuer.
   const signed = der(
     SEQUENCE,
     der(INTEGER, Buffer.of(1)),
@@ -27,6 +29,7 @@ export function selfSigned(name = 'localhost') {
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
   );
+  // A bit string starts with its number of unused bits.
   const certificate = der(SEQUENCE, signed, ALGORITHM, der(BIT_STRING, Buffer.of(0), sign('sha256', signed, privateKey)));
   return { cert: new X509Certificate(certificate).toString(), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
 }
@@ -35,5 +38,6 @@ export function selfSigned(name = 'localhost') {
 function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(parts);
   const { length } = content;
+  // 0x82 announces a length of two bytes.
   return Buffer.concat([Buffer.from(length < 128 ? [tag, length] : [tag, 0x82, length >> 8, length & 255]), content]);
 }

@@ -8,6 +8,7 @@ export type RawClient = Awaited<ReturnType<typeof rawClient>>;
 
 /** Connects to a port on loopback. The client sends exactly the bytes that it is given. */
 export async function rawClient(port: number) {
+  // Each error is followed by `close`, which ends the waits.
   const socket = connect(port, '127.0.0.1').on('error', () => undefined);
   const watcher = new Watcher();
   let received = '';
@@ -53,6 +54,7 @@ export async function cuttingProxy(target: number, marker: string, times: number
       received += chunk.toString('latin1');
       const parts = received.split(marker);
       if (parts.length <= times) return void client.write(chunk);
+      // The client still gets the last marker, and nothing after it.
       const afterCut = parts.slice(times).join(marker);
       cuts += 1;
       client.write(chunk.subarray(0, chunk.length - afterCut.length));

@@ -6,7 +6,7 @@ import { Wakeup } from '@aepkit/envelope/internal';
 /** Lets everything run that is already queued: microtasks, I/O callbacks and immediates. */
 export const tick = (): Promise<void> => setImmediate();
 
-/** Lets tests wait for something in a growing output, without timers. Call `wake` after each addition. */
+/** Lets tests wait for something in a growing output, without timers. Call `wake` after each addition. The timeout of the test limits a wait. */
 export class Watcher extends Wakeup {
   #finalOutput: string | undefined;
 
