@@ -12,7 +12,8 @@ const MAX_UNCLEAR_CALLS = 100;
 const MAX_RECENT_INPUTS = 40;
 /** Members of an input that tell people what a call does, the best first. */
 const DESCRIPTIVE_MEMBERS = [
-  'command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url', 'prompt', 'task', 'question', 'questions', 'message', 'description', 'input',
+  'command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url',
+  'prompt', 'task', 'question', 'questions', 'message', 'description', 'input',
 ];
 
 /** Handles `tool.requested`. */
