@@ -184,7 +184,7 @@ describe('odd requests', () => {
     'PROPFIND /api/sessions HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n',
     'GET /stream HTTP/1.1\r\nHost: 127.0.0.1\r\nOrigin: http://127.attacker.example\r\n\r\n',
     'GET /stream HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Forwarded-For: 10.0.0.1\r\n\r\n',
-    `GET /stream?${'x'.repeat(20_000)} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n`,
+    `GET /stream?${'x'.repeat(70_000)} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n`,
     'NOT HTTP AT ALL\r\n\r\n',
     '\0\0\0\0\r\n\r\n',
   ];
