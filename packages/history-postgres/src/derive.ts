@@ -27,14 +27,15 @@ interface StoredActivity {
 /**
  * Stores a step. It writes nothing if the revision has changed since the step began, or if a failover has lost the Events that it has read. `won` has
  * no row then, and all other parts depend on it. Each activity gets its own revision, so that `changes` can continue after any. $1 is the revision at
- * the start, $2 the tag of the last commit, and $3 the offset reached. `Step.changes` returns the rest.
+ * the start, $2 the tag of the last commit, and $3 the offset reached. `Step.changes` returns the rest. `aep_after` returns a higher revision
+ * that follows the clock, so that none is used twice after a failover.
  */
 const SAVE = `
   WITH won AS (
     UPDATE state SET derived = $3, revision = aep_after(revision) + jsonb_array_length($4)
     WHERE revision = $1 AND EXISTS (SELECT FROM commits WHERE tag = $2) RETURNING revision
   ), saved AS (
-    INSERT INTO activities SELECT given.*, revision + 1 - row_number() OVER ()
+    INSERT INTO activities SELECT given.*, revision - jsonb_array_length($4) + row_number() OVER ()
     FROM won, jsonb_to_recordset($4) AS given (session bigint, json text, folder text, behind boolean)
     ON CONFLICT (session) DO UPDATE SET json = excluded.json, folder = excluded.folder, behind = excluded.behind, revision = excluded.revision
   ), cleared AS (
@@ -100,8 +101,9 @@ class Step {
     await this.#load('behind LIMIT 1');
     for (const [session, stored] of this.#sessions) {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
+      // WITH TIES keeps Events of one position on one page. If the limit on bytes separates them, the activity lacks the later ones.
       const sql = `SELECT epoch, seq, json FROM events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
-        ORDER BY epoch, seq LIMIT ${STEP_EVENTS}`;
+        ORDER BY epoch, seq FETCH FIRST ${STEP_EVENTS} ROWS WITH TIES`;
       const rows = await this.#query<{ epoch: number; seq: number; json: string }>(limitBytes(sql), session, epoch, seq, upTo);
       const events = rows.map(({ json, ...position }) => ({ ...position, event: JSON.parse(json) as AepEvent }));
       // Two Events at one position break the rules. Their ids order them.
@@ -116,8 +118,7 @@ class Step {
   changes(): unknown[] {
     const activities = Array.from(this.#sessions, ([session, { activity, behind }]) => ({ session, json: JSON.stringify(activity), folder: activity.folder, behind }));
     const facts = [...this.#facts.values()].filter(({ session }) => !this.#cleared.has(session));
-    // SAVE counts revisions down, so the list is reversed to keep its order.
-    return [jsonb(activities.reverse()), [...this.#cleared], jsonb(facts), jsonb(this.#search)];
+    return [jsonb(activities), [...this.#cleared], jsonb(facts), jsonb(this.#search)];
   }
 
   async #load(condition: string, ...values: readonly unknown[]): Promise<void> {

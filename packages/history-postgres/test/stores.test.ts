@@ -105,6 +105,14 @@ it('names and content that PostgreSQL cannot store or index stay apart, and are 
   expect((await store.history.search({ text: '%_\\' })).hits.map(({ event }) => event.json).reverse()).toEqual(events.map(({ json }) => json));
 });
 
+it('a session that is read again counts both Events of a position at the end of a page', async () => {
+  await using store = await testStore();
+  const call = (seq: number, id = `call-${seq}`) => at(seq, { id, type: 'tool.requested', data: { tool: { name: 'Read', call_id: id } } });
+  await store.history.append([call(499, 'twin'), ...Array.from({ length: 500 }, (_, seq) => call(seq))]);
+  await store.history.caughtUp();
+  expect(await store.history.sessions()).toMatchObject([{ activity: { calls: 501 } }]);
+});
+
 it('a process notices that the database has lost a commit, even if its offset was given again', async () => {
   await using store = await testStore();
   const onReset = vi.fn();
