@@ -19,6 +19,8 @@ export const coverage: Coverage = {
 export const hookSettings: HookSettings = {
   title: 'Gemini CLI',
   file: '.gemini/settings.json',
+  folderVariable: 'GEMINI_CLI_HOME',
+  subfolder: '.gemini',
   timeoutUnitMs: 1,
   // Gemini CLI calls them around each request to the model and for each piece of an answer, with the whole conversation.
   optionalHooks: ['PreCompress', 'BeforeModel', 'BeforeToolSelection', 'AfterModel'],

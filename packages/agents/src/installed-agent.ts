@@ -8,9 +8,9 @@ import type { HookSettings } from '@aepkit/emitter/hooks';
 const XDG_FOLDERS = { XDG_CONFIG_HOME: '.config/', XDG_DATA_HOME: '.local/share/' };
 
 /** Returns the folder in which an agent keeps the settings and sessions of this user. */
-export function agentFolder({ file, folder = dirname(file), folderVariable }: HookSettings): string {
+export function agentFolder({ file, folder = dirname(file), folderVariable, subfolder = '' }: HookSettings): string {
   const chosen = folderVariable === undefined ? undefined : process.env[folderVariable];
-  return chosen === undefined || chosen === '' ? inHome(folder) : chosen;
+  return chosen === undefined || chosen === '' ? inHome(folder) : join(chosen, subfolder);
 }
 
 /** Returns the file that gets our hooks: that of a project, or else that of the user. */

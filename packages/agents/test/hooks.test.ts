@@ -35,7 +35,7 @@ const FILES: Readonly<Record<string, string | undefined>> = {
 /** Creates a home folder in which this process looks for agents and settings. */
 async function home(): Promise<TempDir> {
   const dir = await tempDir();
-  for (const name of ['AEP_STATE', 'AEP_DATA', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'CLAUDE_CONFIG_DIR', 'CODEX_HOME']) vi.stubEnv(name, undefined);
+  for (const name of ['AEP_STATE', 'AEP_DATA', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'CLAUDE_CONFIG_DIR', 'CODEX_HOME', 'GEMINI_CLI_HOME']) vi.stubEnv(name, undefined);
   vi.stubEnv('HOME', dir.path);
   vi.stubEnv('PATH', '/usr/bin:/bin');
   return dir;
@@ -142,6 +142,12 @@ describe('installHooks and uninstallHooks', () => {
     expect((await installHooks('codex', { program })).file).toBe(dir.file('a/b/hooks.json'));
     await uninstallHooks('codex');
     expect(await readdir(dir.path)).toEqual(['.local']);
+  });
+
+  it('install finds the settings of Gemini CLI inside GEMINI_CLI_HOME', async () => {
+    await using dir = await home();
+    vi.stubEnv('GEMINI_CLI_HOME', dir.file('moved'));
+    expect((await installHooks('gemini-cli', { program })).file).toBe(dir.file('moved/.gemini/settings.json'));
   });
 
   it('do not write over the change of another program, and leave no draft', async () => {

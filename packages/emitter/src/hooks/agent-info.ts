@@ -20,6 +20,8 @@ export interface HookSettings {
   readonly emptyPlugin?: string;
   /** Environment variable that names another folder for the settings of the user. */
   readonly folderVariable?: string;
+  /** Path of the settings folder inside the folder that `folderVariable` names. Default: that folder itself. */
+  readonly subfolder?: string;
   /** Unit of timeouts, in milliseconds. Default 1000. */
   readonly timeoutUnitMs?: 1 | 1000;
   /** Hooks that may take less time than others, with their longest timeout in seconds. */
