@@ -72,6 +72,7 @@ export function parseFilter(text: string | Uint8Array, options: CompileOptions =
     source,
     fromCursor,
     mode,
+    // An estimate is enough here, so a string counts its UTF-16 units.
     bytes: text.length,
   });
 }

@@ -146,6 +146,7 @@ export class Publisher {
 
   /** Opens a stream if the subscriber has a free one, and space for this many bytes. */
   #open({ session: { link }, buffer }: Client, bytes: number): Stream | undefined {
+    // `canOpen` guarantees a stream, and the end of that stream releases the bytes.
     const stream = link.canOpen && buffer.tryTake(bytes) ? link.tryOpen?.() : undefined;
     stream?.onClose(() => {
       buffer.release(bytes);
@@ -188,7 +189,10 @@ export class Publisher {
   }
 }
 
-/** Returns whether a peer accepts the header of an encoded frame. Three bytes precede a header below 64 bytes, and four a longer one. */
+/**
+ * Returns whether a peer accepts the header of an encoded frame. Three bytes precede a header below 64 bytes, and four a longer one.
+ * From 16 KiB on there are six, so the result errs on the safe side by two bytes.
+ */
 function fitsPeer(head: Uint8Array, { agreed }: Session): boolean {
   return head.length - (head.length < 3 + 64 ? 3 : 4) <= (agreed?.sendMaxHeaderBytes ?? 0);
 }

@@ -28,7 +28,10 @@ export interface AdapterOptions extends CeilingOptions {
   readonly maxContentBytes?: number | undefined;
   /** Maximum number of sessions in memory. The one that was quiet for longest is forgotten, and restored for its next call. Default 1000. */
   readonly maxSessions?: number | undefined;
-  /** Whether a call belongs to the run that it names and to no other, as in a transcript. Default: as the agent's hooks do it. */
+  /**
+   * If true, a call belongs to the run that it names, as in a transcript. If false, it belongs to the open run first, whatever it names.
+   * Default: as the agent's hooks do it.
+   */
   readonly namedRuns?: boolean | undefined;
   /** Returns milliseconds since 1970. Default `Date.now`. */
   readonly now?: (() => number) | undefined;
