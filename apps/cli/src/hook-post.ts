@@ -17,7 +17,7 @@ const MAX_HEAD_BYTES = 65_536;
 const MAX_ERROR_BYTES = 500;
 /** Maximum size of the answer to a permission prompt in bytes. */
 const MAX_DECISION_BYTES = 262_144;
-/** How much longer than the hold its answer may take to arrive, in milliseconds. */
+/** A permission prompt waits `holdMs` for an answer. The response of the collector may take this many milliseconds longer. */
 export const HOLD_SLACK_MS = 3000;
 const PARENT = process.ppid;
 /** How often a hook command that waits for an answer checks that its parent runs, in milliseconds. */

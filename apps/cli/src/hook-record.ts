@@ -22,6 +22,7 @@ const LEAST_MS = 20;
  */
 export async function passRecord(call: HookCall, { maySend }: { readonly maySend: boolean }): Promise<void> {
   const { agent, target, key } = call;
+  // Any host will do: it is used only when the collector turns the record into Events, with its own adapter.
   const adapter = (await loadAgent(agent)).adapter.create({ host: 'localhost', ...optionsOf(target) });
   const deadline = Date.now() + target.timeoutMs;
   let record: HookRecord;
@@ -107,6 +108,7 @@ export async function deliverSpool(spool: Spool, target: HookTarget, deadline: n
   };
   // One line shows whether the collector answers, before the others are read from the disk.
   const first = await drain(1, () => true);
+  // `left`: more lines wait. `busy`: another process reads the spool.
   if (!first.left || first.busy || isLate()) return first;
   const rest = await drain(BATCH_LINES, isLate);
   return { ...rest, delivered: first.delivered + rest.delivered };

@@ -77,7 +77,7 @@ export async function hookTarget(agent: string, variables: Environment): Promise
   const spoolRoot = spoolFolder(here);
   const defaultSpool = folder !== undefined && env.AEP_SPOOL === undefined ? join(folder, 'spool') : undefined;
   const socket = folder !== undefined && existsSync(join(folder, 'socket')) ? { socket: join(folder, 'socket') } : undefined;
-  // Calls that wait have the same content as others. Another machine gets what the environment allows.
+  // Calls in the spool get the capture settings of the local collector, too. Another machine gets what the environment allows.
   const chosen: CommandSettings = local ? readCommandSettings(hookFolder(env.AEP_DATA)) : { env: {} };
   const own = socket ?? (local ? await readOwnerToken(hookKeyFile(base, here)) : undefined);
   return {

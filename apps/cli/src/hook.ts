@@ -80,7 +80,7 @@ async function pass(call: HookCall, body: Buffer, { wasSent }: { readonly wasSen
   if (maySend && target.own && !target.mustReduce) {
     const sent = await sendCall(call, { type: 'application/json', body });
     if (sent === 'taken' || sent === 'rejected') return;
-    // The record of a payload that is too large is small.
+    // A record is the call reduced to its capture level. It is small, even if the payload was too large.
     maySend = sent === 'too-large';
   }
   const { passRecord } = await slowPart();

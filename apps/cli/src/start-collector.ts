@@ -27,6 +27,7 @@ export async function startCollector({ folder, start, collector }: Pick<HookTarg
   if (collector !== undefined && (!('socket' in collector) || (await isListening(collector.socket)))) return false;
   if (!(await claimStart(join(folder, 'started')))) return false;
   const user = Object.fromEntries(Object.entries(env).filter(([name]) => USER_VARIABLE.test(name)));
+  // `folder` is the hook folder. Unless it is the default one, it is directly inside the data folder.
   await launchCollector(start, folder === hookFolder() ? user : { ...user, AEP_DATA: dirname(folder) });
   return true;
 }

@@ -1,3 +1,5 @@
+// A browser registers its public key once, with a code from an address (`createCode`, `add`).
+// From then on, it signs a nonce to get a token for its requests (`createNonce`, `signIn`, `find`).
 import { createPublicKey, verify } from 'node:crypto';
 
 import { EndpointError } from '@aepkit/endpoint';

@@ -45,6 +45,7 @@ export const consolePage: Plugin = ({ route }) => {
     url.hostname = own.hostname;
     return new Response(null, { status: 302, headers: { location: url.href } });
   };
+  // `open`: these routes need no token.
   for (const path of ['/', '/s/:key', '/find', '/trends', '/setup']) route(path, ['GET', 'HEAD'], 'open', page);
   route('/assets/:name', ['GET', 'HEAD'], 'open', (c) => file(c, `assets/${c.req.param('name') ?? ''}`));
   return {

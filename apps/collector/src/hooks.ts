@@ -33,6 +33,7 @@ import { createLiveTokens, followTurns } from './transcripts/live-transcripts.js
 export async function loadHooks(settings: LiveSettings, startCommand: CommandSettings['start']): Promise<ApiPlugin> {
   const values = settings.current();
   const capture = captureOf(values);
+  // How long a permission prompt of each agent may wait for an answer, in milliseconds.
   const times = approvalTimes(values.hold, [...AGENTS.keys()]);
   const definitions = await Promise.all([...AGENTS.values()].map(async (load) => (await load()).adapter));
   return (collector) => {
@@ -67,6 +68,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
     };
     const spools = new HookSpools({ hookIngest, log, onLost });
 
+    // `namedRuns`: in a transcript, a call belongs to the turn that it names, even if another one is open.
     const createAdapter = (agent: string): HookAdapter | undefined => definitions.find((definition) => definition.agent === agent)?.create({ ...options, namedRuns: true });
     const transcripts = { createAdapter, hookIngest, history, flushSpools: () => spools.flush() };
     const imports = createImports(values.data, transcripts, log);

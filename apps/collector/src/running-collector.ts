@@ -45,6 +45,7 @@ export async function findCollector(data: string, builtFile?: string): Promise<R
   if (!isRunning) return undefined;
   const { VERSION } = await loadEndpoint();
   const order = version?.localeCompare(VERSION, 'en', { numeric: true }) ?? 0;
+  // The collector writes its token file when it starts, so the time of that file is the time of the start.
   const isRebuilt = builtFile !== undefined && (await changedAt(builtFile)) > (await changedAt(ownerTokenFile(data)));
   return { ...owner, version, isOutdated: order === 0 ? isRebuilt : order < 0 };
 }

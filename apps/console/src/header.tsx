@@ -14,6 +14,7 @@ const SEARCH_LINK = <a class="search field quiet desktop" href="/find"><Icon sha
 /** Views, questions that wait, and whether the page is up to date. */
 export function Header() {
   const { pathname } = address.value;
+  // The drawer shows the waiting questions on all views except "Now".
   const hasDrawer = pathname !== '/' && questions.value.length > 0;
   return (
     <header class="top line">
@@ -65,6 +66,7 @@ function ConnectionState() {
   if (live) return <span class="line num"><i class="dot" data-tone="live" />Live</span>;
   if (needsKey.value) return <span>No key</span>;
   if (!hasLoaded.value) return <span>Connecting …</span>;
+  // `now` follows the clock of the collector. `clockOffsetMs` converts a time of this browser to that clock.
   const seconds = Math.ceil((retryAt + clockOffsetMs - now.value) / 1000);
   const countdown = <span class="desktop" aria-hidden="true">, trying again{seconds > 0 && ` in ${seconds} s`}</span>;
   return <span class="fail" role="status">Not connected since {formatTime(since, Date.now())}{countdown}</span>;

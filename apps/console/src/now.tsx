@@ -89,6 +89,7 @@ function Loading() {
 
 /** Times of the ribbons below it. The label "you looked" has room only in the middle. */
 function Axis() {
+  // Place of `seenAt` on the axis: 0 is an hour ago, and 1 is now.
   const looked = 1 - (now.value - (seen.value?.seenAt ?? 0)) / HOUR_MS;
   return (
     <span class="axis line push desktop" aria-hidden="true">

@@ -91,6 +91,7 @@ export function useHour(): void {
 /** The last hour of a session: calls as bars, failures as crosses below the line, waiting as a block. Bars that you have seen are grey. */
 function Ribbon({ session }: { session: Session }) {
   const { from, minutes } = hour.value;
+  // Each bucket is `[minute, calls, failures]`.
   const buckets = minutes[session.key] ?? [];
   const { state, since, lastAt, doing } = session;
   const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...buckets.map(([, calls]) => calls));

@@ -9,7 +9,8 @@ import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
 /**
  * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs. `scopes` is a comma-separated list
  * of `emit`, `observe`, `control` and `metrics`, or `all`. `token` is the token, or `sha256:` and 64 hex digits. Limits can follow:
- * `agent=a,b`, `session=a,b` (percent-encoded), `expires=TIME` and `rate=N`. Empty lines and lines that start with `#` are skipped.
+ * `agent=a,b`, `session=a,b` (percent-encoded), `expires=TIME` and `rate=N` (Events or requests per second).
+ * Empty lines and lines that start with `#` are skipped.
  *
  * Your program reads the file, and checks that only its owner can read it. The returned entries contain hashes instead of tokens.
  *

@@ -1,3 +1,4 @@
+// An activity is the summary of one session. Rows are its details, such as turns and calls. The protocol calls a turn a "run".
 import { type AepEvent, epochOf } from '@aepkit/envelope';
 import { timeMs } from '@aepkit/envelope/internal';
 

@@ -1,4 +1,5 @@
 // Keeps track of the uses of tools.
+// A `Step` has the Event that is being added, and the `activity` that it changes: the state of its session.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/envelope/internal';
 
@@ -122,6 +123,7 @@ function noteInput(inputs: RecentInput[], digest: string, call: number): RecentI
 
 /** Returns the member of an input that says most: a command, a file, a query. */
 function describeInput(input: JsonValue | undefined): string | null {
+  // Without a path, `stringAt` cuts the string itself to the length for rows.
   if (typeof input === 'string') return stringAt(input);
   for (const name of DESCRIPTIVE_MEMBERS) {
     const value = memberAt(input, name);

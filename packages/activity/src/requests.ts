@@ -1,4 +1,5 @@
 // Keeps track of the questions of an agent to a person.
+// A `Step` has the Event that is being added, and the `activity` that it changes: the state of its session.
 import { elementsOf, timeMs } from '@aepkit/envelope/internal';
 
 import { type Step, stringAt } from './activity.js';
@@ -66,7 +67,7 @@ export function endRequest(step: Step): void {
   }
 }
 
-/** Closes a request and counts the time that the agent waited. */
+/** Closes a request and counts the time that the agent waited. `auto`: it continued without an answer. */
 export function settleRequest(step: Step, request: Request, outcome: 'answered' | 'dismissed' | 'auto' | 'expired'): void {
   const { activity, time } = step;
   activity.openRequests = activity.openRequests.filter((open) => open !== request);

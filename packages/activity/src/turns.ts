@@ -1,4 +1,5 @@
 // Keeps track of turns.
+// A `Step` has the Event that is being added, and the `activity` that it changes: the state of its session.
 import { numberAt, type Step, stringAt } from './activity.js';
 import { NO_TOKENS, type Turn } from './rows.js';
 

@@ -54,6 +54,7 @@ export const hookSettings: HookSettings = {
       '2.1.70': ['Setup', 'TeammateIdle', 'TaskCompleted', 'Elicitation', 'ElicitationResult', 'ConfigChange', 'WorktreeCreate', 'WorktreeRemove', 'InstructionsLoaded'],
     },
   },
+  // Files that can turn hooks off with one of the `offSwitches`. The last file that has the setting counts.
   switchFiles: ({ folder, project, platform }) => {
     const managed = { darwin: '/Library/Application Support/ClaudeCode', win32: 'C:/Program Files/ClaudeCode' }[platform] ?? '/etc/claude-code';
     const ofProject = project === undefined ? [] : [`${project}/.claude/settings.json`, `${project}/.claude/settings.local.json`];

@@ -34,6 +34,7 @@ class Reader implements TranscriptReader {
   version: string | undefined;
   readonly #sessions = new BoundedMap<TranscriptSession>(MAX_SESSIONS);
 
+  /** Returns the hook calls that a line stands for, or undefined if its form is unknown. */
   read(text: string): readonly TranscriptStep[] | undefined {
     if (IGNORED.has(KIND.exec(text)?.[1] ?? '')) return [];
     const line = ignoreErrors(() => parsePayload(text));

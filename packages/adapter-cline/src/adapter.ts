@@ -25,6 +25,7 @@ export const hookSettings: HookSettings = {
   file: '.cline/plugins/aepkit.js',
   // JavaScript for a plugin that does nothing. The installed file exports it if aepkit was removed.
   emptyPlugin: "{ name: 'aepkit', manifest: { capabilities: ['hooks'] }, hooks: {} }",
+  // Files that can turn the plugin off. `problems` checks their values.
   switchFiles: ({ folder }) => [`${folder}/data/settings/global-settings.json`],
   problems: ({ valuesOf, files }) =>
     valuesOf('disabledPlugins')

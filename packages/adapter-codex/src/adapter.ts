@@ -22,7 +22,9 @@ export const hookSettings: HookSettings = {
   maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },
   // `PostCompact` reports the same compaction.
   optionalHooks: ['PreCompact'],
+  // In the settings file, a member with the value `null` counts as missing.
   acceptsNull: true,
+  // Files that can turn hooks off, in rising order of precedence.
   switchFiles: ({ folder, project }) => [
     '/etc/codex/config.toml',
     `${folder}/config.toml`,

@@ -1,3 +1,4 @@
+// Turns the lines of a transcript into steps: the hook calls that would have reported the same.
 import type { HelperFiles, HookEvent, TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
 import { branchEvent, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';

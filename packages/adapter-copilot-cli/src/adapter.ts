@@ -21,6 +21,7 @@ export const hookSettings: HookSettings = {
   folderVariable: 'COPILOT_HOME',
   file: '.copilot/hooks/aepkit.json',
   projectFile: '.github/hooks/aepkit.json',
+  // Copilot CLI accepts comments in the file, and skips an invalid entry.
   isLenient: true,
   switchFiles: ({ folder, project }) => {
     const ofProject = project === undefined ? [] : [`${project}/.github/copilot/settings.json`, `${project}/.github/copilot/settings.local.json`];

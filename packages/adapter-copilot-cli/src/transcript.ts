@@ -54,6 +54,7 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
 
 /** Reports what a line means, by its type. */
 const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: string) => void>> = {
+  // `steer` starts a turn with a prompt that may have been typed while the agent worked.
   'user.message': (calls, data, id) => calls.steer(id, ownString(data, 'content')),
   'assistant.message'(calls, data) {
     if (objects(own(data, 'toolRequests')).length === 0) calls.answered(ownString(data, 'content'));

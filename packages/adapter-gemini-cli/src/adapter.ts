@@ -27,6 +27,7 @@ export const hookSettings: HookSettings = {
   entry: { name: 'aepkit' },
   // Gemini CLI accepts comments in the file, and skips an invalid entry.
   isLenient: true,
+  // Files that can turn hooks off, in rising order of precedence.
   switchFiles: ({ folder, project, platform, env }) => {
     const system = { darwin: '/Library/Application Support/GeminiCli', win32: 'C:/ProgramData/gemini-cli' }[platform] ?? '/etc/gemini-cli';
     const ofProject = project === undefined ? [] : [`${project}/.gemini/settings.json`];

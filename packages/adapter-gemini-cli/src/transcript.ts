@@ -1,3 +1,4 @@
+// Turns the session files of Gemini CLI into steps: the calls that its hooks would have sent. A record is one message in such a file.
 import type { HelperFiles, HookEvent, TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
 import { countOf, messageText, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';

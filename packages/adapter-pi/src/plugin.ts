@@ -16,6 +16,7 @@ export interface ExtensionApi {
 
 /** Creates the extension that pi loads. */
 export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<void> {
+  // `guard` makes a handler that never fails and has no result, whatever our code does.
   return host.guard((pi: ExtensionApi) => {
     let session: { readonly id: string; readonly calls: SessionCalls } | undefined;
     const current = (): SessionCalls | undefined => session?.calls.at(host.now());

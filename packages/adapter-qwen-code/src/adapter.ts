@@ -39,6 +39,7 @@ export const hookSettings: HookSettings = {
   // Newer versions count in seconds, but still read numbers from 1000 on as milliseconds.
   timeoutUnitMs: 1,
   entry: { name: 'aepkit' },
+  // The agent accepts comments in its settings, and skips an invalid entry.
   isLenient: true,
   switchFiles: ({ folder, project }) => [`${folder}/settings.json`, ...(project === undefined ? [] : [`${project}/.qwen/settings.json`])],
   offSwitches: { disableAllHooks: true },
@@ -107,5 +108,6 @@ function notification(call: HookCall): HookEvent | undefined {
   // `PermissionRequest` has already reported the prompt. `auth_success` comes at each start, and is not news.
   if (subject === 'permission_prompt' || subject === 'auth_success') return undefined;
   if (subject !== 'idle_prompt') return { type: 'progress.status', subject, data: { message } };
+  // `unless` leaves this request out if another one of the kind `input` is open.
   return { type: 'attention.requested', subject, data: { kind: 'input', prompt: message }, unless: ['input'], outsideRun: true };
 }

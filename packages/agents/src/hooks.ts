@@ -123,6 +123,7 @@ async function changeSettings(agent: Agent, { project, dryRun }: UninstallOption
     if (dryRun === true || after === before) return { file, before, after };
     await makeRecordFolder(saved);
     const backup = before === undefined ? undefined : await saveIn(saved, basename(file), before);
+    // The outermost folder that was created for the file, now or by an earlier installation.
     const folder = (await replaceSettings(file, { before, after, mode: project === undefined ? 0o600 : 0o644 })) ?? record?.folder;
     if (after === undefined && folder !== undefined) await removeFolders(file, folder);
     if (after === original) await rm(join(saved, RECORD_FILE), { force: true });

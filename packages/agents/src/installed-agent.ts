@@ -48,6 +48,7 @@ export async function agentVersion({ strictVersions }: HookSettings): Promise<st
 
 /** Returns whether an agent reads a settings file with this hook. If its version is unknown, it counts as a new one. */
 export function acceptsHook({ strictVersions }: HookSettings, event: string, version: string | undefined): boolean {
+  // Versions older than `before` ignore the whole file if it has a hook that they do not know.
   if (strictVersions === undefined || version === undefined || !isOlder(version, strictVersions.before)) return true;
   return Object.entries(strictVersions.hooks).some(([since, hooks]) => hooks.includes(event) && !isOlder(version, since));
 }

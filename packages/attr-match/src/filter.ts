@@ -18,7 +18,7 @@ export interface Filter {
   toJSON(): unknown;
 }
 
-/** The clauses of each filter. They are not part of its public form, but the index needs them. */
+/** The clauses of each filter: its compiled members. They are not part of its public form, but the index needs them. */
 const compiled = new WeakMap<Filter, readonly Clause[]>();
 
 /** Creates a filter from checked clauses. */

@@ -106,7 +106,7 @@ export class Tail {
     this.offset = start + bytes.length;
     this.#window = bytes.subarray(-WINDOW_BYTES);
     for (const item of this.#reader.push(bytes.subarray(known))) {
-      // A note comes before the item of its line.
+      // A note, such as one about CR LF, comes before the item of its line. So it must not move the position past that line.
       if (item.type !== 'note') moveTo(item.end, item.line + 1);
       yield { ...item, file };
     }

@@ -63,6 +63,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
     );
   }
 
+  /** Returns how many of these positions fit into the URL of one request. */
   protected fit(positions: readonly Position[]): number {
     let length = streamUrl(this.#settings, this.filter, { resume: 'positions', positions: [] }).length;
     for (const [index, position] of positions.entries()) {

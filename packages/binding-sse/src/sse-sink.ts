@@ -18,6 +18,7 @@ export class SseSink implements Sink {
   #cancelTimer: (() => void) | undefined;
   #onClose: (() => void) | undefined;
 
+  /** @param outgoing the response of Node, for direct writes. Without it, all bytes go through the body that `start` returns */
   constructor(heartbeatMs: number, outgoing?: NodeResponse) {
     this.#heartbeatMs = heartbeatMs;
     const onClose = (): void => {
@@ -35,6 +36,7 @@ export class SseSink implements Sink {
     return this.#writer.body;
   }
 
+  /** Returns false if the stream is full or closed. A full stream still takes the batch, and the hub then waits for `drained`. */
   write(batch: DeliveryBatch): boolean {
     this.#send(batch.encoded(sseEncoder));
     return this.#writer.isOpen && !this.#writer.isFull;
@@ -44,6 +46,7 @@ export class SseSink implements Sink {
     return this.#writer.drained();
   }
 
+  /** Sends a gap marker: Events that the consumer asked for are no longer stored. */
   exhausted(marker: Exhausted): void {
     this.#send(comment(formatExhausted(marker)));
   }

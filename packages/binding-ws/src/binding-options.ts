@@ -25,7 +25,7 @@ const LIMITS = {
 /** Limits that are not options. */
 const FIXED_LIMITS = {
   helloTimeoutMs: 10_000,
-  /** Maximum silence of a client after `probe`. */
+  /** Maximum silence of a client after `probe`, an extra ping that checks whether it is still there. */
   probeTimeoutMs: 5_000,
   /** Time for one message to arrive. */
   messageTimeoutMs: 60_000,

@@ -38,7 +38,7 @@ export interface SubscribeFrame {
   readonly capture?: unknown;
 }
 
-/** Requests the claims of connected peers. With `entries`, it is the answer (AEP-0003 §4.1). */
+/** Requests the claims: the sessions for which a connected emitter receives commands. With `entries`, it is the answer (AEP-0003 §4.1). */
 interface RosterFrame {
   readonly type: 'roster';
   readonly id: string;

@@ -16,7 +16,7 @@ const MESSAGE_OVERHEAD_BYTES = 64;
 /** Delay before the next attempt if the hub is overloaded. */
 const OVERLOAD_RETRY_MS = 20;
 
-/** A {@link Message} after decoding. */
+/** A {@link Message} after decoding. `leaving`: the peer has started to close, or has violated the WebSocket protocol. */
 export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leaving' };
 
 /** Functions of the connection. They are called in the order of the messages. */

@@ -9,7 +9,7 @@ interface LivenessHost {
   readonly options: ResolvedBindingOptions;
   /** Whether the connection is not being read now. */
   paused(): boolean;
-  /** Sends a `ping` frame. */
+  /** Sends a `ping` frame of AEP. `t` is the time of `performance.now()`, in whole milliseconds. */
   ping(t: number): void;
   /** Ends the connection because the peer is silent or sends an endless message. */
   end(reason: 'idle-timeout' | 'message-timeout'): void;
@@ -48,7 +48,7 @@ export class Liveness {
     this.#stopProbe?.();
   }
 
-  /** Sends a ping immediately, and ends the connection if there is no sign of life. */
+  /** Sends a ping immediately, and ends the connection if there is no sign of life. A router uses this if two connections claim a session. */
   probe(): void {
     if (this.#stopProbe !== undefined) return;
     const { probeTimeoutMs, highWaterMarkBytes } = this.#host.options;
@@ -71,6 +71,7 @@ export class Liveness {
     const { idleTimeoutMs, messageTimeoutMs, pingMs, maxBufferedBytes } = options;
     // We stopped reading from this peer, so its silence proves nothing. But it does count if we stopped because the peer does not read.
     if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
+    // `unfinished` is an incoming message of which only a part has arrived.
     const { unfinished } = wire;
     const isIdle = performance.now() - this.#aliveAt >= idleTimeoutMs;
     const isLate = unfinished !== undefined && !this.#host.paused() && performance.now() - unfinished.since >= messageTimeoutMs;

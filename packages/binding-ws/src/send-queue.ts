@@ -147,6 +147,7 @@ export class SendQueue {
 
   /** Writes as many Events as may be in flight, and then a ping. */
   flush(): void {
+    // `endpoint` is the `hello` of the peer. It is set only while the connection is open.
     if (this.#connection.endpoint === undefined) return;
     const before = this.#written.length;
     for (const entry of this.#waiting) {

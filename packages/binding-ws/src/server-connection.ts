@@ -106,6 +106,7 @@ export class ServerConnection implements WireListener {
 
   #handleFirst(message: Message): void {
     const { maxHelloBytes } = this.#options;
+    // `leaving` means that the peer has started to close, or has violated the WebSocket protocol.
     if (message === 'leaving') this.#leave();
     else if (message === 'binary') this.#rejectOpening('hello-required', 'a binary message');
     else if (message.length > maxHelloBytes) this.#rejectOpening('limit-exceeded', `the first message has more than ${maxHelloBytes} bytes`);

@@ -109,7 +109,7 @@ export class SocketClient implements AsyncDisposable {
     }
   }
 
-  /** Returns the claims of connected peers (AEP-0003 §4.1). Rejects with `not-offered`, `rejected`, `timeout`, `disconnected` or `closed`. */
+  /** Returns the sessions that connected emitters own (AEP-0003 §4.1). Rejects with `not-offered`, `rejected`, `timeout`, `disconnected` or `closed`. */
   async roster(): Promise<readonly RosterEntry[]> {
     if (!this.#connection.connect()) throw this.#failure ?? new SocketClientError('disconnected', 'there is no connection. Try again later');
     const id = `r-${++this.#lastRoster}`;

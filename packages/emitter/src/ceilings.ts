@@ -6,7 +6,7 @@ import { defined, isCapture } from '@aepkit/envelope/internal';
 export interface CeilingOptions {
   /** Highest capture level of all Events. If you do not set it: `metadata`, but `redacted` for `attention`, so that people can read questions (AEP-0003 §9.1). */
   readonly ceiling?: Capture | undefined;
-  /** Levels of single categories, in place of `ceiling`: `{ tool: 'none' }`. The category of a vendor type is its third part. */
+  /** Levels of single categories, in place of `ceiling`: `{ tool: 'none' }`. The category is the first part of a type, or the part after `x.{vendor}`. */
   readonly ceilings?: Readonly<Partial<Record<string, Capture>>> | undefined;
 }
 

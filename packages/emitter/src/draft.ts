@@ -17,7 +17,7 @@ const MAX_PAYLOAD_LENGTH = 16_777_216;
 /** Arguments of `emit` for any type. */
 export type AnyEmission = { [Name in Exclude<keyof SessionEnd, 'data'>]?: SessionEnd[Name] | undefined } & { data?: object | undefined };
 
-/** A checked Event without id and position. `data` still has all its content, and includes `members`. */
+/** A checked Event without id and position. `data` still has all its content, and includes `members`: the caller's own additions to the payload. */
 export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & { type: string; time: string; data: JsonObject | undefined };
 
 /** Checks everything in the arguments of `emit` that does not depend on earlier Events. Throws {@link EmitterError}. */

@@ -95,6 +95,7 @@ export class Sender {
 
   /** Adds an Event to the queue. If that is full, this or other Events are lost. With `whenFull: 'throw'`, it may throw `queue-full` instead. */
   add(wire: WireEvent): void {
+    // `offer` returns the Events that it dropped to make room, or undefined if the new one does not fit.
     const dropped = this.#queue.offer(wire, utf8Length(wire.json));
     if (dropped === undefined && this.#settings.whenFull === 'throw' && !isDroppable(wire)) {
       throw new EmitterError('queue-full', 'the queue is full of Events that are never dropped. Wait for flush, and emit again');

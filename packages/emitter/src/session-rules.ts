@@ -42,6 +42,7 @@ export class SessionRules extends SessionState {
     const { type, subject = '', cause = '', late } = event;
     if (this.ended && type === 'session.ended') throw secondEnd('session', '$.type');
     if (this.ended && late !== true) throw new EmitterError('session-ended', 'the session has ended. Set late for Events after that', { path: '$.session' });
+    // `isFinal`: the Event ends a run or a tool call. `unitOf` returns the previous Event of that run or call.
     if (isFinal(event) && isFinal(this.unitOf(event))) throw RUN_ENDS.has(type) ? secondEnd('run', '$.run') : secondEnd('tool call', '$.data.tool.call_id');
     if (isAck(type) && this.#ackedCommands.has(cause)) throw new EmitterError('second-ack', 'a command can have only one ack', { path: '$.cause' });
     if (type === 'state.delta') this.#checkDelta(event);

@@ -58,6 +58,7 @@ export class OwnedSession implements Session {
     if (RUN_ENDS.has(type)) this.#closeBefore(draft, [], this.state.openCalls(draft.run));
     if (type === 'session.ended') this.#closeBefore(draft, this.openRequests, this.state.openCalls());
     const id = this.#send(draft);
+    // The oldest call is overdue if more calls are open than the session can remember.
     const overdue = this.state.overdueCall();
     if (overdue !== undefined && !this.ended) this.#markUnfinished(overdue, draft.time);
     return id;

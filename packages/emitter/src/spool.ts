@@ -140,6 +140,7 @@ class SpoolTransport implements Required<Transport> {
     try {
       const sending = this.#options.transport.send(batch, { signal: AbortSignal.any([signal, this.#closed.signal, timeout.signal]) });
       if (await this.#endsInTime(sending)) return batch.length;
+      // The call may still succeed. Its Events then arrive twice, because the spool sends them again.
       this.#hanging = Promise.allSettled([sending]).then(() => (this.#hanging = undefined));
       timeout.abort();
       throw tookTooLong();

@@ -19,6 +19,7 @@ interface Incoming {
 /** The access rules of an endpoint. All routes and bindings ask them, so rate limits and revocation need no code there. */
 export class EndpointAccess extends Access {
   readonly rates: RateLimits;
+  /** Watches disk and memory. Its `problem` says why the endpoint accepts no Events now. */
   readonly #watermarks: Watermarks;
 
   /**
@@ -71,6 +72,7 @@ export class EndpointAccess extends Access {
     const now = ignoreErrors(() => super.authenticate(request, options));
     if (now === undefined) return true;
     admitted.principal = now;
+    // `only` restricts a token to certain agents or sessions.
     return !isDeepStrictEqual([now.tokenId, now.scopes, now.only], [principal.tokenId, principal.scopes, principal.only]);
   }
 }

@@ -22,6 +22,7 @@ export interface EndpointParts {
   /** Settings in force. A reload changes this object. */
   readonly values: EndpointValues;
   readonly access: EndpointAccess;
+  /** Watches whether disk or memory are almost full. */
   readonly watermarks: Watermarks;
   readonly log: EndpointLog;
 }

@@ -20,6 +20,7 @@ const STORE_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5]
 /** No label has a value that a caller can choose, so the number of series is bounded. */
 async function readRows({ hub, watermarks, upstreams, storeBytes }: MetricSources): Promise<readonly Row[]> {
   const stats = hub.stats();
+  // `late` and `unbuffered` Events are new and delivered live, but never replayed.
   const outcomes = { stored: stats.admitted, duplicate: stats.duplicates, late: stats.late, unbuffered: stats.unbuffered, rejected: hub.rejectedEvents };
   const links = { connecting: 0, open: 0, rejected: 0 };
   for (const state of upstreams().values()) links[state] += 1;

@@ -62,7 +62,7 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
  */
 export async function readOwnerToken(file: string, { url }: { readonly url?: string | URL } = {}): Promise<OwnerToken | undefined> {
   const owner = parse(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
-  // The signal also fails for a process of another user. Then the endpoint has ended, too.
+  // Signal 0 only checks that the process exists. It also fails for a process of another user. Then the endpoint has ended, too.
   if (owner === undefined || !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
   return url === undefined || isSameEndpoint(url, owner.url) ? owner : undefined;
 }

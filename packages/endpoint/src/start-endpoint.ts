@@ -124,6 +124,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   const tokenFile = values['token-file'] ?? options.tokenFile;
   const tokenText = await readTokenFile(tokenFile, { mayBeMissing: values['token-file'] === undefined });
   const ownerKey = ownerTokenFile === undefined ? undefined : createOwnerToken();
+  // Watches disk and memory, so that the endpoint rejects Events before either is full.
   const watermarks = new Watermarks(values, log);
   const access = new EndpointAccess(values, parseTokens(tokenText, values.token), ownerKey, watermarks);
   const parts = { values, access, watermarks, log };

@@ -42,6 +42,7 @@ export function createUpkeep({ values, tokenFile, tokenText, tls, access, waterm
     log.info({}, 'loaded the new TLS files');
   }
 
+  // Rounds never overlap. Calls during one round share the next one.
   return coalesced(async () => {
     const found: string[] = [];
     const report = (subject: string) => (error: unknown) => found.push(`cannot load the new ${subject}, so the old ones stay in force: ${reason(error)}`);

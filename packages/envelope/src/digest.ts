@@ -14,6 +14,7 @@ const DIGEST_BYTES = 16;
  * Throws {@link EnvelopeError}: `not-json` for a value without a JSON form, such as a `bigint`, or `lone-surrogate`.
  */
 export function canonicalJson(value: JsonValue): string {
+  // `Infinity` is the maximum depth. `built` also checks for values that only code can create, such as `NaN`.
   const issue = jsonIssue(value, Infinity, 'built');
   if (issue !== undefined) throw new EnvelopeError(issue);
   return String(canonicalize(value));

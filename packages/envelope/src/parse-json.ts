@@ -55,6 +55,7 @@ export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions
   const limits = resolveParseLimits(options);
   const text = decodeInput(input, limits.maxBytes);
   const value = parseNatively(text, limits.maxDepth);
+  // A shortcut: the shortest text for a value has no room for a duplicate member.
   if (!isCompact(text, compactLength(value, walkDepth(limits.maxDepth)))) rejectHiddenProblems(text, value, limits.maxDepth);
   return options?.bigints === true && MAYBE_UNSAFE.test(text) ? withExactIntegers(value, text) : value;
 }
@@ -110,6 +111,7 @@ export function parseNatively(text: string, maxDepth: number): JsonValue {
 
 /** Throws for problems of a JSON text that `JSON.parse` accepts: `duplicate-member`, `too-deep`, `lone-surrogate`. */
 export function rejectHiddenProblems(text: string, value: JsonValue, maxDepth: number): void {
+  // A shortcut: if text and value have the same number of members, none is a duplicate. It also checks the depth and surrogates.
   const finding = isProvenByCount(text, value, maxDepth) ? undefined : inspectText(text, maxDepth);
   if (finding !== undefined) reject(finding.code, MESSAGES[finding.code], formatPath(finding.path));
 }

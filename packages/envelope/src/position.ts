@@ -49,7 +49,7 @@ export function lowestPositions(positions: readonly Position[]): Map<string, Pos
   return lowest;
 }
 
-/** Returns the head of an Event: the stored one if there is one, otherwise from its attributes. Reads own properties only. */
+/** Returns type, source and position of an Event. If a store has set `head`, the Event need not be parsed. Reads own properties only. */
 export function headOf(wire: WireEvent): EventHead {
   if (wire.head !== undefined) return wire.head;
   const { event } = wire;

@@ -1,4 +1,5 @@
 // A claim says which connection receives the commands for a session. A replica is one of the processes that share the database.
+// Mail is a message from one replica to another, through the table `mail`.
 import { randomUUID } from 'node:crypto';
 
 import type { Claims, Router } from '@aepkit/control';

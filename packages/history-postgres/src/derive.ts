@@ -1,3 +1,4 @@
+// Derives the search and the activities from the log. An activity is the state of one session after its Events, read in the order of epoch and seq.
 import { addEvent, emptyActivity, isNext, type SessionActivity, textOfEvent, type Turn, type Usage } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { recencyOf, SEQUENCED, TIME_COLUMNS } from '@aepkit/history/internal';
@@ -85,6 +86,7 @@ class Step {
       const event = JSON.parse(json) as AepEvent;
       const text = textOfEvent(event)?.text;
       this.#search.push({ pos, recency: recencyOf(time, pos), text: text && folded(text) });
+      // Events without a position of their own, such as commands, change no activity.
       if (kind !== SEQUENCED) continue;
       const empty = (): SessionActivity => emptyActivity(event.source, event.session ?? '');
       const stored = this.#sessions.get(session) ?? { activity: empty(), behind: false };

@@ -1,3 +1,4 @@
+// Changes to a history other than new Events. `schema.ts` defines the tables and the SQL functions `aep_…`.
 import { checkLimit } from '@aepkit/envelope/internal';
 import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@aepkit/history';
 import { QUIET_MS } from '@aepkit/history/internal';
@@ -32,8 +33,9 @@ export async function prune(query: Query, { before = -Infinity, maxBytes = Infin
   return await deleteSessions(query, old.map(({ session }) => session), Math.min(keepAfter, offset));
 }
 
-/** Removes the Events of deleted sessions, whichever process deleted them. Also removes empty partitions, and old heartbeats and mail. */
+/** Removes the Events of deleted sessions, whichever process deleted them. Also removes empty partitions, and old heartbeats and messages of processes. */
 export async function tidy(query: Query): Promise<void> {
+  // `aep_delete` leaves the Events in their table. Each `aep_erase` removes some of them, and returns false if none were left.
   while ((await query<{ more: boolean }>('SELECT aep_erase() AS more'))[0]?.more === true);
   await query('SELECT aep_tidy()');
   for (const table of ['replicas', 'mail']) await query(`DELETE FROM ${table} WHERE at < now() - interval '1 minute'`);
@@ -41,13 +43,14 @@ export async function tidy(query: Query): Promise<void> {
 
 /** Changes marks of a session. `FROM changed` locks `state` first, as the other statements do, so that they cannot deadlock. */
 export async function mark(query: Query, session: number, { name, pinned, seenAt }: Partial<SessionMarks>): Promise<void> {
+  // `aep_after` returns a higher revision. Readers find changed sessions by the revision of their activity.
   const sql = `WITH changed AS (UPDATE state SET revision = aep_after(revision) RETURNING revision),
       reported AS (UPDATE activities SET revision = changed.revision FROM changed WHERE session = $1)
     UPDATE sessions SET label = CASE WHEN $2 THEN $3 ELSE label END, pinned = coalesce($4, pinned), seen_at = coalesce($5, seen_at) FROM changed WHERE session = $1`;
   await query(sql, session, name !== undefined, escaped(name ?? undefined), pinned ?? null, seenAt ?? null);
 }
 
-/** A note can say that Events are stored. So it is rejected if a failover has lost the commit with this tag. */
+/** Stores a note: a number with a name. It can say that Events are stored. So it is rejected if a failover has lost the commit with this tag. */
 export async function setNote(query: Query, name: string, value: number, tag: string): Promise<void> {
   const sql = 'INSERT INTO notes SELECT $1, $2 FROM commits WHERE tag = $3 ON CONFLICT (name) DO UPDATE SET value = excluded.value RETURNING name';
   if ((await query(sql, escaped(name), value, tag)).length === 0) throw new HistoryError('unavailable', 'the database has lost its last commits. Try again');

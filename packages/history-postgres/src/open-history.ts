@@ -75,6 +75,7 @@ export async function openPostgresHistory(options: PostgresOptions): Promise<Pos
 export async function historyOn(db: Database, options: PostgresOptions): Promise<PostgresHistory> {
   const { buffer, sessions: replayedSessions } = resolveLimits(options, REPLAY_LIMITS);
   const limits = { buffer: sqlInteger(buffer), sessions: sqlInteger(replayedSessions) };
+  // `read` runs queries and also edits. `db.log` has its own connections, so slow queries cannot use them up.
   const { read } = db;
   await migrate(db.log);
   const [head] = await read<{ id: string }>('SELECT id FROM head');
@@ -166,6 +167,7 @@ async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotic
       db.listen(onNotice);
       await log.sync();
       const { head } = log;
+      // `derive` adds Events to the activities and the search. It returns false if another process has the lease for this work.
       if (head.derived >= head.pos) await waitFor(log, 'commit', signal);
       else if (await derive(db.log, worker, head)) {
         log.notify();

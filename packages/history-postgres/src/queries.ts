@@ -1,4 +1,5 @@
 // `pos` is the offset of an Event. Columns that end in `_key` are digests of names. `schema.ts` describes the tables.
+// `conditions` leaves out each condition without a value. In the others, every `?` stands for that one value.
 import { checkLimit } from '@aepkit/envelope/internal';
 import type { Changes, EventGap, EventQuery, RowQuery, Rows, SessionQuery, SessionSummary, StoredEvent } from '@aepkit/history';
 import { LogEvent, SEQUENCED, summaryOf, type SummaryRow, UNANCHORED } from '@aepkit/history/internal';
@@ -78,6 +79,7 @@ export async function* events(query: Query, { session, after, order, limit = Inf
     ) AS e WHERE name_key = '${digestOf(session)}' ${byPosition}`;
     const found: { epoch: number; seq: number; pos: number; json: string | null }[] = await query(limitBytes(session === undefined ? inLog : inSession), ...filter.values);
     for (const { json, pos } of found) if (json !== null && left-- > 0) yield new LogEvent(json, pos);
+    // `limitBytes` can shorten a page, so only an empty page means the end.
     last = found.at(-1);
   }
 }

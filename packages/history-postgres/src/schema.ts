@@ -67,6 +67,7 @@ const INSERT_PENDING = 'INSERT INTO events SELECT * FROM unnest(pending); pendin
  * Commits a group, by the rules of `Writer` in `@aepkit/history`. Returns the tags of this commit and of the one before it.
  *
  * One INSERT for all Events is much faster than one for each. So rows wait in `pending`, until the end or until a decision has to read them.
+ * `buffer` is the number of Events that a replay returns per session. Each array has one element per Event.
  * `h` is the head, `e` the current Event, and `s` its session. `checked` is the name for which `deleted_at` was read.
  */
 const COMMIT = `
@@ -151,6 +152,8 @@ const COMMIT = `
 /**
  * `aep_delete` removes sessions from all lists, `aep_erase` some of their Events, and `aep_tidy` what is no longer needed. `pos + 0` makes PostgreSQL
  * search by session and not by offset.
+ *
+ * With `keep_after`, `aep_delete` keeps pinned sessions and those with Events after that offset. `aep_erase` returns false if nothing was left to erase.
  */
 const DELETE = `
   -- Revisions follow the clock, so that they also grow after a failover that lost some.

@@ -31,6 +31,7 @@ export function folded(text: string): string {
 
 /** See `History.search` in `@aepkit/history`. */
 export async function search(query: Query, wanted: SearchQuery): Promise<SearchPage> {
+  // The query covers the values of `recency` from below `top` down to `floor`.
   const { words, limit, floor, top } = planSearch(wanted);
   const filter = { 'session = ?': wanted.session, 'time >= ?': wanted.since, 'time < ?': wanted.until, [OF_FOLDER]: wanted.folder };
   let before = top;
@@ -47,6 +48,7 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
     const sql = `SELECT recency, pos, session, time, json FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
     const rows = await query<{ recency: number; pos: number; session: number | null; time: number; json: string }>(limitBytes(sql), ...where.values);
     looked += rows.length;
+    // `limitBytes` can cut a step short, so only an empty step shows that the range has ended.
     const last = rows.at(-1);
     if (last === undefined) return { hits, looked, next: end === floor ? undefined : end };
     const matching = rows.flatMap((row) => {

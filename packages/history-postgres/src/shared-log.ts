@@ -17,6 +17,7 @@ export interface Head {
   readonly pos: number;
   /** Random id of that commit. After a failover another commit can have its offset, but not its tag. */
   readonly tag: string;
+  /** Number that grows when the summary of a session changes, or a session is deleted. */
   readonly revision: number;
   /** Offset up to which activities and the search are complete. -1 while a session is read again. */
   readonly derived: number;
@@ -36,6 +37,7 @@ type FeedRow = Head & { readonly intact: boolean; readonly at: number; readonly 
  * escaped names cannot contain it. An empty value is NULL.
  */
 const COLUMN_TYPES = ['uuid', 'uuid', 'uuid', 'text', 'text', 'text', 'bigint', 'bigint', 'bigint', 'text', 'text'];
+/** `aep_commit` in schema.ts stores a group of Events. It returns an admission for each, such as `admitted` or `duplicate`. */
 const COMMIT = `SELECT to_json(admissions) AS admissions, commit_tag, previous_tag
   FROM aep_commit($1, ${COLUMN_TYPES.map((type, index) => `string_to_array($${index + 2}, chr(30), '')::${type}[]`).join(', ')})`;
 
@@ -62,6 +64,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   /** Runs before each commit. If it rejects, the commit fails. */
   beforeCommit: () => Promise<void> = () => Promise.resolve();
   readonly #query: Query;
+  /** Number of Events that a session replays. */
   readonly #buffer: number;
   readonly #waiting = new BatchQueue();
   readonly #writes = serial();

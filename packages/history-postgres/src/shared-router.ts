@@ -1,3 +1,4 @@
+// A replica is one of the processes that share the database. A claim says which connection receives the commands for a session: their target.
 import { randomUUID } from 'node:crypto';
 
 import { createRouter, type Router, type RouterOptions } from '@aepkit/control';

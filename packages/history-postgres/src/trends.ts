@@ -1,8 +1,10 @@
+// The table `facts` has a row for each turn, call, question (kind `requests`) and token usage of a session. Its details are JSON in `data`.
 import type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from '@aepkit/history';
 import { LONG_REQUEST_STEP, QUARTER_MS, TOKENS } from '@aepkit/history/internal';
 
 import { conditions, escaped, type Query, sqlInteger, unescaped } from './database.js';
 
+/** Number of sessions that one statement reads. */
 const STEP_SESSIONS = 100;
 const IN_STEP = 'session = ANY ($1) AND time >= $2 AND time < $3';
 
@@ -47,6 +49,7 @@ export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> 
   return query(sql, ...where.values);
 }
 
+/** Returns the SQL conditions for the sessions of a period. `conditions` leaves out those without a value. */
 function sessionsOf({ since, until, agent, folder, session }: PeriodQuery): Record<string, unknown> {
   return { 'last_time >= ?': since, 'first_time < ?': until, 'agent = ?': escaped(agent), 'folder = ?': folder, 'session = ?': session };
 }

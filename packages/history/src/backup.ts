@@ -106,6 +106,7 @@ const LAST_OFFSETS = [
   'SELECT max(last_offset) FROM damaged.sessions',
   'SELECT max(last_offset) FROM damaged.deleted',
   'SELECT max(lastOffset, activities) FROM damaged.state',
+  // Such a note is the offset up to which Events were sent to another collector.
   "SELECT max(value) FROM main.notes WHERE name GLOB 'sent to *'",
 ];
 
@@ -148,6 +149,7 @@ function copyReadable(db: Database, path: string): { readonly events: number; re
   // Without these notes, senders start again and bring the lost Events back.
   if (lost > 0) db.exec("DELETE FROM main.notes WHERE name GLOB 'received from *'");
   // Lost rows of sources and sessions are made from their Events. Then all summaries are counted again.
+  // `SEQUENCED` Events have their own position. `UNANCHORED` ones came from another emitter before their session had Events.
   // Lost Events count as deleted from now on, since `stats` subtracts that number from the last offset.
   db.exec(`
     INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;

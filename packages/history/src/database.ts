@@ -60,7 +60,7 @@ export class Database extends DatabaseSync {
     return statement.all(...values).map((row) => objectOf(names, row) as Row);
   }
 
-  /** Returns rows one by one, as arrays. End the loop before the transaction. */
+  /** Returns rows one by one, as arrays. End the loop before the transaction ends. */
   arrays<Row extends readonly unknown[]>(sql: string, ...values: Values): Iterable<Row> {
     return this.#prepared(sql).statement.iterate(...values) as Iterable<Row>;
   }

@@ -83,6 +83,7 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
     clearDerived(db, session);
     db.run('UPDATE deleted SET erased = 1 WHERE session = ?', session);
   }
+  // `erase` is set by a deletion on request, and stays set until the text has left the file.
   if (stateOf(db).erase === 0) return;
   // The index keeps the words of deleted Events until its parts are merged. A negative number begins that with all parts.
   mergeIndex(db, -MERGE_PAGES);
@@ -94,6 +95,7 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
 /** Deletes some Events of a session, and returns their number. */
 function deleteEvents(db: Database, session: number): number {
   const some = `FROM events WHERE session = ? ORDER BY kind, epoch, seq, offset LIMIT ${STEP_EVENTS}`;
+  // `texts` is the index of words. Its row id is `events.recency`, which combines the hour and the offset of an Event.
   db.run(`DELETE FROM texts WHERE rowid IN (SELECT recency ${some})`, session);
   const count = db.run(`DELETE FROM events WHERE offset IN (SELECT offset ${some})`, session);
   db.run('UPDATE state SET deletedEvents = deletedEvents + ?', count);

@@ -1,5 +1,6 @@
 // Derives activities, their rows and the index of words from the log. Inside of each commit, that would more than halve the speed of ingest, so it
 // follows in steps. A step is one transaction that begins with what is stored. So any process can continue, also after a crash.
+// An activity is the state of one session after its Events, read in the order of their positions (epoch and seq). Only `SEQUENCED` Events count.
 import { addEvent, type Change, emptyActivity, isNext, type SessionActivity, textOfEvent, type Usage } from '@aepkit/activity';
 import { type AepEvent, epochOf } from '@aepkit/envelope';
 

@@ -1,3 +1,4 @@
+// An activity is the state of a session, derived from its Events. A rescue (`aep rescue`) saves the readable parts of a damaged file.
 import type { Position } from '@aepkit/envelope';
 import type { EventLog, LogOffset } from '@aepkit/hub';
 

@@ -45,7 +45,7 @@ export class Reader {
     return new Promise((resolve) => resolve(this.once(read)));
   }
 
-  /** Returns the items of a read in chunks, and then its result. */
+  /** Returns the items of a read in chunks, and then its result. `charsOf` measures an item. Without it, `STEP_CHARS` does not apply. */
   async *chunks<Item, Result>(read: Read<Item, Result>, charsOf?: (item: Item) => number): AsyncGenerator<readonly Item[], Result, void> {
     for (;;) {
       const { items, end } = this.once(() => step(read, charsOf));

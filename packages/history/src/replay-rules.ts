@@ -25,6 +25,7 @@ type Landmark = RowPosition | null | undefined;
 
 /** The part of one `(source, session)` that can be replayed. */
 export interface ReplayWindow {
+  /** Key of the session in the database. */
   readonly session: number;
   /** The earliest Event, unless it is known to be the start of the session. */
   readonly unknownBefore: Landmark;
@@ -38,6 +39,7 @@ export interface ReplayWindow {
 /** The Events of one kind in a session, after a row. */
 export interface ReplayRun extends RowPosition {
   readonly session: number;
+  /** `SEQUENCED` for Events with their own position, `ANCHORED` for foreign-emitter Events. */
   readonly kind: number;
 }
 

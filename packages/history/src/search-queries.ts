@@ -127,6 +127,7 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
       if (end === floor) return { hits, looked, next: undefined };
       before = end;
     }
+    // The caller can serve other requests between two steps. No statement may be open here.
     yield;
   }
   return { hits, looked, next: before };

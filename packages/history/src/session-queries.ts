@@ -78,7 +78,7 @@ const DEFAULT_LIMIT = 100;
  */
 export const IN_FOLDER = `substr((activities.json ->> '$.folder') || '/', 1, length(?) + 1) IN (? || '/', ? || '\\')`;
 
-/** Names are JSON, because Node 22 ends a string at U+0000. */
+/** In the tables, `session` is the key, and `name` is the `session` of the Events. Names are JSON, because Node 22 ends a string at U+0000. */
 const SUMMARY = `session AS key, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label,
   first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
   ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seenAt`;
@@ -101,6 +101,7 @@ export function summaryOf({ json, label, pinned, seenAt, ...row }: SummaryRow, d
 
 /** See {@link History.sessions}. */
 export function sessions(db: Database, { before, limit = DEFAULT_LIMIT, ...wanted }: SessionQuery = {}): readonly SessionSummary[] {
+  // `conditions` leaves out those without a value. All `?` of one condition get the same value.
   const where = conditions({
     'session = ?': wanted.key,
     'uri = ?': wanted.source,

@@ -39,7 +39,7 @@ export function* sortedRun(after: RowPosition, runs: number, read: (after: RowPo
 interface Head {
   readonly row: SortedRow;
   readonly rest: Iterator<SortedRow>;
-  /** Source of the Events, if they have positions of their own and not those of an anchor. */
+  /** Source of the Events, if they have positions of their own. Others, such as commands, use the highest position of the session at their arrival. */
   readonly source: string | undefined;
 }
 

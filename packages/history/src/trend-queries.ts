@@ -1,3 +1,4 @@
+// Reports over a period. A `yield` without a value lets the `Reader` pause a long query, so that other requests are served.
 import type { Request, Usage } from '@aepkit/activity';
 
 import { conditions, type Database } from './database.js';

@@ -15,6 +15,7 @@ const KEEP_UP_DIVISOR = 4;
 /**
  * Events that wait for one consumer, in order, with bounded memory. `HubConnection` adds the subscriptions.
  *
+ * Fan-out matches each commit against all subscriptions, and calls `deliver`. It splits a large commit into slices.
  * The sink is the connection to the consumer. An admitted Event is one that the log has stored and can replay.
  *
  * The queue is a list of segments that are sent from the front. An Event is written in the tick of its commit if nothing waits and the
@@ -287,6 +288,7 @@ export abstract class ConsumerQueue implements Consumer {
     }
     for (const segment of this.segments) {
       if (segment.type !== 'live' || segment.isEmpty) continue;
+      // This does lose Events: `thin` drops those of severity `debug` and `info`, oldest first, down to the given size.
       const dropped = segment.thin(segment.bytes - excess());
       this.dropped += dropped;
       this.#counters.dropped += dropped;

@@ -98,6 +98,7 @@ export class SharedBatch implements DeliveryBatch {
   #encode(encoder: Encoder): Uint8Array {
     const [first] = this.deliveries;
     if (first !== undefined && this.deliveries.length === 1) return first.frame(encoder);
+    // If no other batch needs these frames, it is cheaper to join them as strings and encode once.
     const { text } = encoder;
     if (text !== undefined && this.deliveries.every(({ shares }) => shares === 1)) {
       return Buffer.from(this.deliveries.map(({ event }) => text(event)).join(''));

@@ -11,7 +11,7 @@ export type LogOffset = number;
 export interface CommittedBatch {
   /** All Events of the commit, duplicates and late ones included, since live consumers get them as received. */
   readonly events: readonly WireEvent[];
-  /** One per Event, in the same order. */
+  /** The result of storing each Event, such as `admitted` or `duplicate`, in the same order. */
   readonly admissions: readonly Admission[];
   /** The offset after this batch. A replay up to it includes the batch. */
   readonly offset: LogOffset;

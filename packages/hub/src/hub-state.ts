@@ -72,7 +72,9 @@ export const INITIAL_COUNTERS = {
   /** This and the next three count committed Events by their `Admission`. */
   admitted: 0,
   duplicates: 0,
+  /** Events that are too old for the replay of their session. */
   late: 0,
+  /** Events that have no place in the replay of a session, such as those without a session. */
   unbuffered: 0,
   /** Batches that were rejected or could not be stored. */
   rejected: 0,

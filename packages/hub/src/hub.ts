@@ -133,6 +133,7 @@ export class Hub {
     let bytes = 0;
     for (const [index, wire] of events.entries()) {
       if (!isWire(wire)) throw new HubError('invalid-event', 'the batch contains something that is not an Event. Pass results of parseEvent', { index });
+      // `link` means that the batch comes from an upstream, an endpoint that this one reads.
       if (isCommand(wire.event.type) && via !== 'link') {
         // Commands need an authenticated duplex connection (AEP-0004 §4.1). Those from an upstream are only stored.
         if (peer === undefined) throw new HubError('command-refused', 'commands need a duplex connection. Use the WebSocket', { index });

@@ -1,3 +1,4 @@
+// A gap marker tells a consumer that Events of a session are missing. A position is the epoch and seq of an Event in its session.
 import { type AepEvent, comparePositions, positionOf } from '@aepkit/envelope';
 import { BoundedMap, isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
 

@@ -97,6 +97,7 @@ export class LiveSegment {
 function withBatch(queued: QueuedBatch, part: SharedBatch): QueuedBatch | undefined {
   if (part === queued.batch) return queued;
   if (part.deliveries.length === 0) return undefined;
+  // `sole` is the only subscription of a connection. Without it, `matched[i]` lists the subscriptions that want delivery `i`.
   if (queued.sole !== undefined) return { ...queued, batch: part };
   const kept = new Set(part.deliveries);
   const { deliveries } = queued.batch;

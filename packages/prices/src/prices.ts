@@ -65,6 +65,7 @@ function costOf(usage: TokenUsage, prices: ModelPrice): number {
   /** A kind of tokens without a price of its own costs as much as the next kind. */
   const cost = (tokens: number, ...kinds: readonly string[]): number => {
     const price = kinds.map((kind) => prices[kind]).find((each) => each !== undefined) ?? 0;
+    // With tiers, the average input of a request chooses one price for all tokens of this kind.
     const perMillion = typeof price === 'number' ? price : (price.tiers.findLast(({ start }) => requestTokens > start)?.price ?? price.base);
     // The count is negative if an agent reports more cached tokens than input.
     return (Math.max(0, tokens) * perMillion) / 1e6;

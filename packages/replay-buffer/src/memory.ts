@@ -3,7 +3,7 @@
 
 /** Per Event. */
 export const EVENT_OVERHEAD_BYTES = 260;
-/** Per anchor of a foreign-emitter Event. */
+/** Per anchor. An anchor places an Event without a position, such as a command, after an Event of its session. */
 export const ANCHOR_OVERHEAD_BYTES = 150;
 /** Per stored `(source, session)`. */
 export const SESSION_OVERHEAD_BYTES = 1100;

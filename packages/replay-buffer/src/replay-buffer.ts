@@ -42,7 +42,7 @@ export class ReplayBuffer {
   /** Number of Events that each session can replay. Announce it as `replay.buffer`. */
   readonly perSession: number;
   readonly #options: ResolvedOptions;
-  /** All buffers, by the name of their session. */
+  /** All buffers, by the name of their session. Several sources can use the same name, so a group has one buffer for each source. */
   readonly #groups = new Map<string, SessionGroup>();
   /** All buffers. The first one has had no new Event for longest. */
   readonly #recency = new BoundedMap<SessionBuffer>(Infinity);

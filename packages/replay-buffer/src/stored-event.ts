@@ -39,7 +39,7 @@ export class StoredEvent implements Ordered {
   readonly #type: string | undefined;
 
   /**
-   * @param copy see `ReplayBufferOptions.copy`
+   * @param copy whether to copy the text. Without a copy, a line of a batch keeps the whole batch in memory
    * @param type type of the Event. Without it, each replay has to parse the Event
    */
   constructor(owner: Owner, position: SeqPosition, offset: number, wire: WireEvent, copy: boolean, type?: string) {

@@ -89,6 +89,7 @@ export class Memory {
   readonly #seenWithoutPosition: BoundedMap<SeenEvent>;
   /** Positions from the caller. Their sources are unknown. */
   #given = new Map<string, Position>();
+  /** The replay that this connection asked for: none (`live`), the Events after given `positions`, or `all` stored Events. */
   #resume: ResumeMode = 'live';
   /** Start of this connection's replay, for each session that it named. */
   #asked: ReadonlyMap<string, SeqPosition> = new Map();

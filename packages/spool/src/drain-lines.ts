@@ -1,4 +1,5 @@
 // A drain delivers the lines of a spool, and removes them. An entry is one file of lines, and a draft is an entry that is being written.
+// The name of an entry states its numbers of lines and bytes. `skipped` counts its lines that were already delivered.
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';

@@ -1,3 +1,4 @@
+// A spool is a folder on disk in which lines wait until they can be delivered.
 import { errorCode } from './files.js';
 
 /**

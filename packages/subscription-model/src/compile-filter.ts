@@ -60,6 +60,7 @@ export function parseFilter(text: string | Uint8Array, options: CompileOptions =
   const fromCursor = optionalString(source, 'from_cursor');
   const mode = optionalString(source, 'delivery_mode') ?? 'best_effort';
   if (!isDeliveryMode(mode)) throw new FilterError('unknown-mode', '$.delivery_mode', 'delivery_mode must be best_effort, at_least_once or replayable');
+  // A filter needs `types`, `source`, `target` or `topic`. The id of a session, conversation or task is not enough (§2.2).
   if (!budget.lenient && !clauses.some(({ field }) => CRITERIA.includes(field))) {
     throw new FilterError('no-criterion', '$', 'subscription must include at least one filter criterion');
   }

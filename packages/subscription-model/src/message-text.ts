@@ -31,6 +31,7 @@ export class DeliveryEncoder {
 export function memberText(text: string, name: string): string | undefined {
   const editor = new JsonEditor(text);
   let value: string | undefined;
+  // `filter` visits each member of the object. `true` leaves the member in the text.
   editor.filter('{', (member) => {
     if (member === name) value = editor.read();
     return true;

@@ -46,6 +46,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   /** Its sessions. Ended ones stay, so that their ids cannot be used again. */
   readonly sessions: Map<string, ProducerSession> = new Map<string, ProducerSession>();
   closed = false;
+  /** Total size of the filters of its subscriptions and pending requests. */
   filterBytes = 0;
   readonly #core: ProducerCore;
   readonly #onClose: () => void;

@@ -20,7 +20,9 @@ type Request = Pick<Message, 'id' | 'source' | 'payload' | 'correlation_id'>;
 /** A session at its producer, with its state, subscriptions and undelivered events (§3, §6, C2). */
 export class ProducerSession implements Session {
   readonly id: string;
+  /** State that all sessions of the producer share. */
   readonly core: ProducerCore;
+  /** The connection to the consumer. */
   readonly link: Link;
   readonly subscriptions: Map<string, ActiveSubscription> = new Map<string, ActiveSubscription>();
   readonly delivery: SessionDelivery;

@@ -124,6 +124,7 @@ export class SubscriptionProducer<I = unknown> {
   #fanOut(entry: StreamEntry): void {
     const before = this.#position;
     this.#position = { order: entry.order, cursor: entry.cursor };
+    // `liveAfter` is the place in the stream after which a subscription gets new events.
     // An event that is not stored has the order of the one before it.
     const matching = this.#core.index.match(entry.message).filter(({ liveAfter }) => (entry.stored ? entry.order > liveAfter : entry.order >= liveAfter));
     for (const [session, subscriptions] of Map.groupBy(matching, ({ session }) => session)) session.offer(entry, before, subscriptions);

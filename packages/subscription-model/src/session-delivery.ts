@@ -112,6 +112,7 @@ export class SessionDelivery {
   /** Delivers an event that was read from the stream, if a subscription needs it. */
   #take(backlog: Backlog, entry: StreamEntry): void {
     const { replayOf } = backlog;
+    // `order` is the place of an event in the stream. A subscription gets events up to its `liveAfter` only in a replay.
     const candidates = replayOf === undefined ? this.#lossless().filter(({ liveAfter }) => entry.order > Math.max(liveAfter, this.#handledUpTo)) : [replayOf];
     const matching = candidates.filter(({ filter }) => filter.matches(entry.message));
     if (replayOf === undefined) this.#handledUpTo = Math.max(this.#handledUpTo, entry.order);

@@ -40,7 +40,7 @@ export function checkEmission(event: AepEvent, options?: IssueOptions): readonly
   return list.issues;
 }
 
-/** Reports each member that needs a higher capture level than `rank`. */
+/** Reports each member that needs a higher capture level than `rank`. `tree` has the levels of members. Unlisted ones are at `metadata`. */
 function reportAbove(list: IssueList, tree: GateTree, data: JsonValue, rank: number, path: string): void {
   for (const [name, node] of tree) {
     const value = own(data, name);

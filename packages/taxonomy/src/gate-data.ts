@@ -1,3 +1,4 @@
+// To gate means to remove the content above a capture level. A rank is a level as a number, in the order `none`, `metadata`, `redacted`, `full`.
 import type { Capture, JsonObject, JsonValue } from '@aepkit/envelope';
 import { isObject } from '@aepkit/envelope/internal';
 
@@ -61,6 +62,7 @@ function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning
 /** Returns the value at the level, or `undefined` if it is removed. */
 function pruneNode(node: GateNode, value: JsonValue, owner: JsonObject, index: number, pruning: Pruning): JsonValue | undefined {
   const { rank, context } = pruning;
+  // A number is the lowest rank at which the member may appear. A string names a member that is reduced or replaced instead of removed.
   if (typeof node === 'number') return node > rank ? undefined : value;
   if (typeof node === 'string') {
     if (node === 'values') return pruneValues(value, pruning);

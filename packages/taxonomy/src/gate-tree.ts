@@ -22,7 +22,7 @@ export function levelRank(level: Capture): number {
 /** Lowest level at which a member may appear, as a rank: 2 `redacted`, 3 `full`. */
 type GateRank = 2 | 3;
 
-/** Rule for one member: its level, its replacement below that, or rules for the members or elements in it. */
+/** Rule for one member: its level, the kind of text that replaces it below `redacted` (`Degraded`), or rules for the members or elements in it. */
 export type GateNode = GateRank | Degraded | { readonly members: GateTree } | { readonly elements: GateTree };
 
 /** Members of an object that have a rule. All others are at `metadata` (AEP-0002 §5.1.4). */

@@ -1,3 +1,4 @@
+// A gate tree says which capture level each member of a payload needs. A rank is a level as a number, from 0 for `none` to 3 for `full`.
 import { type AepEvent, type Capture, captureOf, type JsonObject, type JsonValue, type WireEvent } from '@aepkit/envelope';
 import { elementsOf, isObject, JsonEditor, own } from '@aepkit/envelope/internal';
 

@@ -1,3 +1,4 @@
+// The capture levels, from least to most content: `none` (no payload), `metadata` (names and numbers), `redacted` (text without secrets), `full`.
 import { type Capture, digest, type JsonObject } from '@aepkit/envelope';
 import { elementsOf, isObject, own } from '@aepkit/envelope/internal';
 
@@ -40,6 +41,7 @@ export function lowerData(type: string, original: JsonObject, level: Capture, co
   if (level === 'metadata' || (level === 'redacted' && redactor === undefined)) return fallback;
   const content = gateData(type, level === 'full' ? data : withRedactedCopies(type, data), level, context) ?? {};
   // Values that are missing or different at `metadata` are the content. If there is none, `metadata` shows everything.
+  // `gateData` returns the same object if it changes nothing.
   const atMetadata = gateData(type, content, 'metadata', context);
   if (atMetadata === undefined || atMetadata === content) return fallback;
   const pipeline = level === 'full' ? undefined : redactor;

@@ -1,4 +1,5 @@
 // A transfer is one message on a stream of its own. Its header names a path, and the receiver has registered a pattern there.
+// Marks such as weida §9.4 and OPEN-27 refer to spec/weida-wire-v0.md.
 import { APPLICATION_CODE, type ApplicationCode, ERROR_CODE } from './errors.js';
 import type { DataFrame, ErrorFrame } from './frames.js';
 import { LEVEL } from './reports.js';

@@ -1,3 +1,4 @@
+// Marks such as weida §9.4 and OPEN-27 refer to spec/weida-wire-v0.md.
 import { type Authorization, type CreditFrame, dispatch, type Registration, type SubscriptionFrame, SubscriptionTable } from '@aepkit/weida-codec';
 
 import { fromWire, toWeidaError, WeidaError } from './errors.js';

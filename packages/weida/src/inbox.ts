@@ -35,7 +35,7 @@ export class Inbox<M> implements Messages<M> {
     this.#onClose = onClose;
   }
 
-  /** Queues an incoming message as soon as there is space. */
+  /** Queues an incoming message as soon as there is space. Only its header has been read: the payload follows on its stream. */
   add(transfer: Transfer): void {
     const { stream, session } = transfer;
     if (this.#isClosed) {

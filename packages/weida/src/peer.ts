@@ -84,6 +84,7 @@ export class Peer implements AsyncDisposable {
       upload(encodeHead(header, session.agreed)).catch(ignoreError);
       if (await stream.hasAnswer()) return new Message(await session.readReply(stream));
       const silence = `the connection ended without a reply. Check that the server still runs and that ${path} takes requests`;
+      // "Indeterminate" means that the server may or may not have processed the request.
       throw asIndeterminate(errorOf(stream.failure ?? new WeidaError('connection-lost', silence)));
     });
   }

@@ -215,6 +215,7 @@ export class Session {
     this.#cancelHelloTimer();
     if (outcome.ok) {
       this.agreed = outcome;
+      // With `maxWaiting: 0`, the buffer only detects gaps. No message waits for an earlier one.
       if (outcome.guarantees.ordering === ORDERING.perProducerDetect) this.#reorder = new ReorderBuffer({ maxWaiting: 0 });
       this.#negotiated.resolve(outcome);
     } else {
@@ -233,6 +234,7 @@ export class Session {
     try {
       for (;;) {
         for (const event of events) {
+          // `cursor.record` returns false unless the level has progressed.
           if (event.type === 'record' && cursor.record(event.record)) this.#reports.get(reportId)?.onRecord(event.record);
         }
         // The work that is reported can take any time.

@@ -90,6 +90,7 @@ function parseWords(program: CommandUnknownOpts, words: readonly string[]): { co
   // bash makes three words of `--flag=value`.
   for (const word of words.filter((each) => each !== '=')) {
     const inner = command.commands.find((each) => each.name() === word);
+    // In Commander, `required` means that the flag needs a value.
     if (/^-./.test(word)) option = command.options.find(({ long, short, required }) => required && (word === long || word === short));
     else if (option !== undefined) option = option.variadic ? option : undefined;
     else if (inner === undefined) position += 1;

@@ -132,6 +132,7 @@ async function status(name: string | undefined, { json }: { readonly json?: bool
 
 /** Returns the hooks in the settings of the user, and in those of the project in this folder. */
 export async function bothStatuses(agent: string): Promise<readonly [HookStatus, HookStatus]> {
+  // `folder` still reads the user's hooks, but also checks whether this project turns them off.
   return [await hookStatus(agent, { folder: process.cwd() }), await hookStatus(agent, { project: process.cwd() })];
 }
 

@@ -37,6 +37,7 @@ keysCommand
   });
 
 async function loadKeys(flags: EndpointFlags): Promise<Browsers['keys']> {
+  // `missing` goes into the error message if the endpoint lacks this route.
   const { keys } = await fetchJson<Browsers>(await findEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' });
   return keys;
 }

@@ -63,6 +63,7 @@ async function connectAgents(data: string): Promise<void> {
 async function offerHooks(agent: string, question: string, data: string): Promise<void> {
   const answer = await choose(question, { ...YES_OR_NO, s: 'Show the change first' }, 'y');
   if (answer === 'n') return;
+  // `holdS` keeps the wait for answers that the installed hooks already have.
   const change = await installHooks(agent, { program: HOOK_PROGRAM, data, holdS: (await hookStatus(agent)).holdS, dryRun: answer === 's' });
   if (answer === 's') {
     await print(paintedDiff(change));

@@ -1,3 +1,4 @@
+// A spool is a queue on disk. The hook command puts its calls there if no collector answers.
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';

@@ -58,6 +58,7 @@ export async function tail(logOrUrl: string | undefined, flags: FlagsOf<typeof t
   const options = { ...flags, filter, positionFile: remembers ? { path, isResumed } : undefined, signal: interruptSignal() };
   let shown = 0;
   for await (const wire of isLog ? followLogs(source, options) : followCollector(source, capture, options)) {
+    // `gate` reduces an Event to a capture level.
     const { event, json } = capture === undefined ? wire : gate(wire, capture);
     await print(flags.json === true ? json : eventLine(event));
     shown += 1;

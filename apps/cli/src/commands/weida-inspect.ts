@@ -1,3 +1,4 @@
+// weida is a binary protocol for messages (spec/weida-wire-v0.md). Each stream starts with one frame. A payload or records of progress may follow.
 import { createReadStream, existsSync } from 'node:fs';
 
 import { formatCount } from '@aepkit/activity';

@@ -58,6 +58,7 @@ async function claimSession(probe: Probe): Promise<{ readonly emitter: Socket; r
 }
 
 async function checkRoster(probe: Probe): Promise<void> {
+  // `need` skips the check if the discovery document of the endpoint does not offer this.
   probe.need('capabilities', 'roster');
   const { emitter, consumer } = await claimSession(probe);
   const request = { type: 'roster', id: 'list' };

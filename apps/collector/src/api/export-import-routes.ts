@@ -1,3 +1,4 @@
+// An uplink sends the history of another collector to this one. A note, which is a named number in our history, stores the offset that it has reached.
 // Events as NDJSON, for `aep export`, `aep import FILE` and uplinks. For the past sessions of agents, see `setup-routes.ts`.
 import { AsyncLocalStorage } from 'node:async_hooks';
 

@@ -9,6 +9,7 @@ import type { AddRoute } from './api.js';
 import { filter, limit, type SessionCursor, text, texts, whole, withDefault } from './parameters.js';
 import { checkKey, eventFor, mayReadTexts, viewSessions, visibleTo } from './views.js';
 
+/** "Needs a key" means that the caller must have the right to read content. The `key` of a session is unrelated: its number in the history. */
 const CONDITIONS = {
   text: text('words in the Event; needs a key'),
   session: whole('`key` of a session'),

@@ -37,6 +37,7 @@ export function readingRoutes(api: AddRoute, history: HistoryReader): void {
  */
 export function afterCatchingUp(api: AddRoute, history: HistoryReader, maxWaitMs: number): AddRoute {
   return (name, declaration, handle) => api(name, declaration, async (parameters, caller, c) => {
+    // `text` has the words of a search. Other requests need only the rows of sessions, turns and calls.
     const caughtUp = history.caughtUp('text' in parameters ? 'search' : 'rows').catch((error: unknown) => {
       // If the history cannot catch up, the answer has older rows. With a full disk, people need the list of sessions to delete some.
       if (!(error instanceof HistoryError)) throw error;

@@ -41,6 +41,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     const now = Date.now();
     // First, so that `/api/changes` repeats what changes meanwhile.
     const revision = history.revision();
+    // Even a match would reveal content, so `checkKey` throws unless the caller may read it. `visibleTo`, below, sets content to null instead.
     if ((query.folder ?? text) !== undefined) checkKey(reader);
     const sessions = await history.sessions({ ...query, prefix: id });
     const last = sessions[query.limit - 1];
@@ -74,6 +75,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     });
   }
 
+  // A fold is one row that stands for several similar calls.
   const turnRows = {
     summary: 'rows of a turn as the page shows them: a window that begins `from` a row, or with the row of a `call` or `time`', scope: 'observe',
     parameters: {

@@ -45,6 +45,7 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
     answer: USAGE_REPORT,
   } as const;
   api('GET /api/usage', usage, async ({ by, limit, ...query }, reader) => {
+    // Folders are content, and `checkKey` throws unless the caller may read content.
     if (by === 'folder') checkKey(reader);
     const { period, calendar } = await periodOf(history, query, reader);
     const days = by === 'day' ? calendar.daysOf(period.since, period.until) : [];

@@ -44,6 +44,7 @@ export async function readOutline(history: HistoryReader, summary: SessionSummar
     calls.push(...page);
     isFull = page.length === PAGE_CALLS;
   }
+  // An unclear call has ended, but a transcript may still report that it failed.
   const { openCalls, unclearCalls, calls: count } = summary.activity;
   const open = [...openCalls, ...unclearCalls.map(([, number, inTurn]) => ({ number, turn: inTurn }))].filter((call) => call.turn === turn);
   return { calls, firsts, firstOpen: Math.min(count + 1, ...open.map(({ number }) => number)) };

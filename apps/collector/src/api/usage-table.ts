@@ -67,6 +67,7 @@ export class UsageAdder {
   add(usage: TurnUsage, cost: Cost | undefined): void {
     const { sums } = this;
     const tokens = tokensOf(usage);
+    // A turn can have several usages, for example one per model. Each has the number of calls in the whole turn.
     if (usage.turn !== null && (usage.turn !== this.#turn || usage.session !== this.#session)) {
       sums.turns += 1;
       sums.calls += usage.calls;

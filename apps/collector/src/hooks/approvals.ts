@@ -95,6 +95,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     if (pending?.agent !== agent || pending.request.session !== session || pending.isAnswered) return 'the agent does not wait for this answer. Answer in its terminal';
     // At the level `none` the request has no data.
     const request = pending.request.data === undefined ? { data: { kind: 'permission', options: OPTIONS } } : pending.request;
+    // `refusing`: text that matches no option counts as `deny`, with the text as its reason.
     const verdict = checkAnswer(request, data?.answer, { refusing: 'deny' });
     if (verdict.type === 'invalid') return verdict.detail;
     const { option, text, values } = verdict.answer;

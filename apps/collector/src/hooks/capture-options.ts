@@ -19,6 +19,7 @@ export function captureOptions(settings: CaptureSettings): Required<Pick<Adapter
   const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
   const secrets = [...settings['redact-env'].map((name) => process.env[name] ?? ''), ...inFile].filter((value) => value !== '');
   const homes = [homedir(), ...settings['redact-home']];
+  // `names` takes the secret values themselves, not the names of variables.
   const redactor = createRedactor({ names: secrets, homes, pii: settings['redact-pii'], tokenPrefixes: settings['redact-prefix'] });
   // By default the folder of a session is readable. Without it, people see an id that says nothing.
   const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};

@@ -6,7 +6,7 @@ import { errorCode } from '@aepkit/spool/files';
 
 import { captureOptions } from './capture-options.js';
 
-/** Longest wait that can be set, in seconds, and default. */
+/** Default and maximum of the setting `hold`: how long a permission prompt waits for an answer in aepkit, in seconds. */
 const MAX_WAIT_S = 3600;
 
 /** Returns the options of adapters. Throws EndpointError `config-unreadable`. */

@@ -37,6 +37,7 @@ export class Buttons {
     if (way === 'off') return [];
     const token = this.#actions.create(action);
     this.#lastExpiresAt = Date.now() + LIFETIME_MS;
+    // With `ntfy`, a push service, the phone posts to a second topic that the collector reads. With `public-url`, it posts to the collector.
     const url = way === 'ntfy' ? `${topicUrl}-answers` : new URL('/api/notifications/answer', publicUrl).href;
     if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
     // Proxies log addresses, and programs open them for previews. So the token is in the body of a POST.

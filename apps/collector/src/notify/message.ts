@@ -9,6 +9,7 @@ import type { Occasion } from './occasions.js';
 export interface Message {
   /** The same in every attempt to deliver it. */
   readonly id: string;
+  /** `too-late` reports that an answer from a button did not count. */
   readonly reason: Occasion['reason'] | 'test' | 'too-late';
   readonly title: string;
   /** One sentence without content, such as `Claude Code wants to use Bash.` */
@@ -72,6 +73,7 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
   // The request has only the beginning of the question.
   const { prompt, options } = (await history.event(occasion.activity.source, event))?.event.data ?? {};
   const isPermission = kind === 'permission';
+  // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
   const offered = isPermission && respondVia === 'control' && Array.isArray(options) ? options.map((option) => (option as { id?: unknown } | null)?.id) : [];
   return {
     titleEnd: ' asks you',

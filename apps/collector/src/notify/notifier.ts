@@ -1,3 +1,4 @@
+// An occasion is a reason to notify: a question that waits, or the end of a turn. A channel is a way to send, such as the push service ntfy.
 import { setMaxListeners } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 

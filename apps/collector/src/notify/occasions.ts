@@ -32,6 +32,7 @@ export function occasionsOf({ key, activity, marks: { name, seenAt } }: SessionS
     return waiting.map((request) => ({ ...session, id: `${key} ${request.event}`, reason: 'asks-you', since: request.askedAt, request }));
   }
   const turn = activity.recentTurns.at(-1);
+  // `seenAt` is when a person last looked at the session.
   if (typeof turn?.endedAt !== 'number' || turn.endedAt < seenAt) return [];
   const end = { ...session, id: `${key} ${turn.endEvent}`, since: turn.endedAt, turn };
   // An agent in a script ends its session right after it fails, so a failure counts in any state.

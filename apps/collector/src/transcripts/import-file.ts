@@ -1,3 +1,4 @@
+// A transcript is the file in which an agent stores a session. Its lines become steps: the hook calls that would have reported the same.
 import { type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@aepkit/agents/transcripts';
 import type { ImportProgress } from '@aepkit/console/schemas';
 import { AdapterError, callKey, type HookAdapter, type TranscriptStep } from '@aepkit/emitter/hooks';
@@ -64,6 +65,7 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
     onRead(Math.min(end, file.bytes));
     for (const line of lines) {
       if (signal.aborted) return 'stopped';
+      // Pauses every few milliseconds, so that the collector can serve hook calls and the page.
       await slices.next();
       const steps = reader.read(line);
       // A session of another project is skipped.

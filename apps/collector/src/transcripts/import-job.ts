@@ -12,6 +12,8 @@ import { errorCode, replaceFile } from '@aepkit/spool/files';
 import { importedFile } from '../data-folder.js';
 import { importFile, isQuiet, startOf, type TranscriptParts } from './import-file.js';
 
+// A transcript is quiet if it has had no new line for 5 minutes. We then assume that the agent no longer writes it.
+
 /** Sessions that an import covers. */
 export interface ImportQuery {
   /** Names of the agents. */

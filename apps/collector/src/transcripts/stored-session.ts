@@ -28,7 +28,7 @@ export class StoredSession {
   readonly #runsWithoutCallIds = new Set<string>();
   /** Runs from hooks that the agent did not name. They are matched by their start. */
   readonly #namelessRuns: { readonly run: string; readonly time: number }[] = [];
-  /** Whether Events of a turn were left out because hooks still report it. They may miss something. */
+  /** Whether Events of a turn were left out because hooks still report it. The file then does not count as imported, since hooks may miss something. */
   hasOpenTurn = false;
   /** Whether the session was deleted. It is then not imported again. */
   #isDeleted: boolean | undefined;
@@ -96,6 +96,7 @@ export class StoredSession {
 
   #isLeftOut(event: AepEvent): boolean {
     const { id, type, run } = event;
+    // No hook of Codex reports that a turn has failed, so this Event adds the error even to a turn that has ended.
     if (type.endsWith('.run.error')) return false;
     // A plugin reports the tokens of its turns itself.
     if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);

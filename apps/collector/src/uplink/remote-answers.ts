@@ -1,3 +1,4 @@
+// Implements the setting `uplink-answers`. The centre is the collector of the team. It sends commands to the connection that has claimed their session.
 import type { Principal } from '@aepkit/access';
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';

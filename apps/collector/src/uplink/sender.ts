@@ -1,3 +1,4 @@
+// The uplink copies the history of this collector to the collector of a team, the centre.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { object, orNull, UPLINK_STATE, type UplinkState } from '@aepkit/console/schemas';
@@ -45,7 +46,7 @@ export async function sentOffset(history: Pick<History, 'note'>, { url }: Uplink
   return (await history.note(noteOf(url))) ?? 0;
 }
 
-/** `rescueHistory` knows these notes by their first words. */
+/** Returns the name under which the history stores the offset. `rescueHistory` looks for `sent to `, so that new Events get higher offsets. */
 function noteOf(url: string): string {
   return `sent to ${url}`;
 }
@@ -137,6 +138,7 @@ export class UplinkSender {
       await slices.next();
       // To store a command, the token would need the right to send commands to all agents of the team.
       if (isCommand(stored.event.type)) continue;
+      // `gate` removes the content above a capture level.
       const wire = gate(stored, settings.capture);
       batch.push({ offset: stored.offset, wire });
       chars += wire.json.length;

@@ -34,6 +34,7 @@ function sessionName(sessions: Counts['sessions'], key: string): string {
 
 /** Adds up outcomes that mean the same, such as `completed` of a call and `finished` of a turn. */
 function endsOf(tally: Tally): Tally {
+  // A key of `ENDS` lists such outcomes, with commas between them.
   const sums = Object.keys(ENDS).map((key) => [key, key.split(',').reduce((sum, outcome) => sum + (tally[outcome] ?? 0), 0)] as const);
   return Object.fromEntries(sums.filter(([, count]) => count > 0));
 }

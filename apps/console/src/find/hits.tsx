@@ -72,6 +72,7 @@ function contentOf(hit: Hit) {
 function endingOf({ place, event, call }: Hit): VNode | string {
   if (questions.value.some((question) => question.event === event)) return <span class="line ask"><Icon shape="asks-you" />waits</span>;
   if (call === undefined || place === 'output' || place === 'error') return '';
+  // `timesSeen` counts the recent calls with the same input, including this one.
   if (call.outcome === 'failed') return <span class="line fail"><Icon shape="failed" />{call.timesSeen > 1 && `attempt ${call.timesSeen} `}failed</span>;
   if (call.outcome === 'running') return <span class="line"><Icon shape="working" />runs</span>;
   // `completed` alone is not a key of `ENDS`, so such a call shows its duration.

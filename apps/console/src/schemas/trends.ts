@@ -37,7 +37,7 @@ export const TOOLS = object({ ...PERIOD, total: object(TOOL_SUMS), groups: numbe
 /** Value of {@link TOOLS}. */
 export type Tools = TypeOf<typeof TOOLS>;
 
-/** Calls of the last hour, by the key of their session: minute, calls, failures. */
+/** Calls of the last hour, by the key of their session: minute, calls, failures. Minutes count from 0 at `from`, in milliseconds since 1970. */
 export const HOUR = object({ from: number, minutes: map(list(tuple(number, number, number))) });
 /** Value of {@link HOUR}. */
 export type Hour = TypeOf<typeof HOUR>;

@@ -24,6 +24,7 @@ interface CallDetailsProps {
 
 /** One call in full: its input and output as far as they were stored, and when the agent gave the same input. */
 export function CallDetails({ session, number, turn, cost, onClose }: CallDetailsProps) {
+  // `useLoad` loads nothing without a path. It loads again when its second argument changes.
   const calls = useLoad<{ rows: Call[] }>(`sessions/${session.key}/calls?after=${number - 1}&limit=1`, session);
   const call = calls.data?.rows.find((each) => each.number === number);
   const input = call?.inputDigest ?? undefined;

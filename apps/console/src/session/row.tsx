@@ -1,4 +1,5 @@
 // One row of a turn: a call, a fold, or a note. A fold stands for several quick calls of the same tool.
+// `data-row` marks a row for keyboard navigation. A link with `data-replace` adds no step for the back button.
 import type { Request } from '@aepkit/activity';
 import type { Signal } from '@preact/signals';
 

@@ -30,7 +30,8 @@ class RowCache {
 /**
  * Loads the rows that are in sight, and again when an argument changes. Meanwhile the old rows stay.
  *
- * @param folds numbers of the open folds, with commas between them. row.tsx explains folds
+ * @param folds numbers of the open folds, with commas between them. A fold is one row for several quick calls of the same tool
+ * @param revision any value. If it changes, the rows are loaded again
  */
 export function useRows(path: string, folds: string, revision: unknown) {
   const cache = useMemo(() => new RowCache(), [path]);

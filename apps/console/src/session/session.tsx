@@ -36,6 +36,7 @@ export function SessionPage({ id }: { id: number }) {
 
 /** The session at a glance, its turns (the latest first), the rows of one turn, and one call in full. The address says which turn and call. */
 function SessionView({ session, turns, reload }: SessionDetails & { reload: () => Promise<void> }) {
+  // The time span of the rows on the screen. `TurnFlow` sets it for `Overview`, and scrolls to `seekTime` when that changes.
   const sight = useSignal<Span | undefined>(undefined);
   const [seekTime, setSeekTime] = useState<number>();
   // If the address names none of these turns, the latest one is shown.

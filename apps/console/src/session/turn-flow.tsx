@@ -42,6 +42,7 @@ interface TurnFlowProps {
 export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
   const [filter, setFilter] = useState<Filter>();
   const [targetRow, setTargetRow] = useState<number>();
+  // A fold is one row for several similar calls. The number of its first call identifies it.
   const openFolds = useSignal<readonly number[]>([]);
   const path = withQuery(`sessions/${turn.session}/turns/${turn.number}/rows`, { only: filter });
   const rows = useRows(path, openFolds.value.join(), turn);

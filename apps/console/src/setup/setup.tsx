@@ -47,6 +47,7 @@ function SetupError({ error }: { error: unknown }) {
 
 /** Waits for the first session, and shows it. */
 function FirstSession() {
+  // Loads the activity of the last hour, which `Strip` shows.
   useHour();
   const latest = ordered.value[0];
   if (latest === undefined) {

@@ -113,7 +113,7 @@ export function ImportPast({ mayStart }: { mayStart: boolean }) {
   useEffect(() => {
     if (isRunning) void progress.reload();
   }, [job]);
-  // The transcripts are counted again after each import.
+  // `useLoad` loads again when its second argument changes. So the transcripts are counted again after each import.
   const all = useLoad<Transcripts>('transcripts', isRunning || job);
   const latest = useLoad<Transcripts>(`transcripts?since=${monthAgo}`, isRunning || job);
   const [allCount, latestCount] = [countNew(all.data), countNew(latest.data)];

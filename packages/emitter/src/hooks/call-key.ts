@@ -14,7 +14,7 @@ export function isCallKey(value: unknown): value is string {
 
 /**
  * Returns the key for a call that has a name: a ULID made of the digest of the name, without a time. The same name has the same key in every
- * session.
+ * session. A call from a transcript is named after its agent and its id there.
  */
 export function callKey(name: string): string {
   const hash = BigInt(`0x${digest(name)}`);

@@ -5,7 +5,7 @@ import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
 import { usageEvent } from './transcript.js';
 
-/** Hooks that `SessionCalls` reports. Many agents use the same names and members for their own hooks. */
+/** Hooks that plugins and readers of transcripts report with `SessionCalls`. Many agents use the same names and members for their own hooks. */
 export type CommonHook =
   | 'SessionStart' | 'SessionEnd' | 'PostCompact'
   | 'UserPromptSubmit' | 'Stop' | 'StopFailure' | 'Interrupt' | 'Usage'

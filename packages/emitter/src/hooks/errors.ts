@@ -11,7 +11,7 @@ import { CodedError } from '@aepkit/envelope/internal';
  */
 export type AdapterErrorCode = 'invalid-payload' | 'invalid-record' | 'invalid-key' | 'invalid-definition' | 'unknown-session';
 
-/** Error of an adapter. Messages name places, never values, because a payload has content. */
+/** Error of an adapter. Messages name JSON paths, never values, because a payload can contain private text. */
 export class AdapterError extends CodedError<AdapterErrorCode> {
   override readonly name = 'AdapterError';
   /** JSON path into the payload, the record or the definition, such as `$.session_id`. */

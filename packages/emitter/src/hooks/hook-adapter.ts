@@ -43,7 +43,7 @@ export interface AdapterOptions extends CeilingOptions {
 export interface ReadOptions {
   /** ULID of this call. Its Events have the same ids, however often they are made. */
   readonly key?: string | undefined;
-  /** Whether the agent waits for an answer, so that its request can be answered through control (AEP-0008). */
+  /** Whether the agent waits for an answer, so that a command can answer its request (AEP-0008). */
   readonly isWaiting?: boolean | undefined;
   /** Until when it waits, in milliseconds since 1970. The request says so only if the terminal does not ask meanwhile. */
   readonly expiresAt?: number | undefined;

@@ -57,7 +57,7 @@ export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' 
   readonly data?: JsonObject;
   /** The tool call: `input` is a digest. */
   readonly tool?: { readonly name: string; readonly call?: string; readonly input?: string };
-  /** See {@link answerMarks}. */
+  /** Short digests of the answers to a form. They identify a choice without revealing free text. See {@link answerMarks}. */
   readonly marks?: JsonObject;
 }
 

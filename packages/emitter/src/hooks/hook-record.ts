@@ -141,5 +141,6 @@ export function isExpendable({ events, endedCalls }: HookRecord): boolean {
 
 /** Returns whether a call may leave no Event although it was accepted, because another hook has reported the same. */
 export function mayBeSilent({ events }: HookRecord): boolean {
+  // `unless` lists kinds of requests. If one of them is open, the Event is left out.
   return events.length > 0 && events.every(({ unless }) => unless !== undefined);
 }

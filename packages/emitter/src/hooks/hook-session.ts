@@ -77,6 +77,7 @@ export class HookSession extends SessionState {
   /** Returns whether an earlier Event has reported the same start or end. `time` is in milliseconds since 1970. */
   isDuplicate(event: EventInfo, time: number): boolean {
     if (event.type === 'session.started') return this.#start?.digest === dataDigest(event) && Math.abs(time - this.#start.time) <= SAME_START_MS;
+    // A unit is something with a start and an end, such as a run or a call. `unitOf` returns its last Event.
     const unit = this.unitOf(event);
     return unit?.type === event.type || isFinal(unit);
   }

@@ -1,3 +1,4 @@
+// A transcript is an agent's own record of a session. Its reader turns lines into steps: the calls that hooks would have sent.
 import type { JsonValue } from '@aepkit/envelope';
 
 import { type CommonHook, commonSpec } from './common-hooks.js';

@@ -1,3 +1,4 @@
+// An upstream is another endpoint whose Events this one reads. A chain lists an endpoint and all that it reads from, directly or not.
 import { discover, DiscoverError, type Discovery } from '@aepkit/binding-http/client';
 import { type PositionStore, type SavedPosition, SseConsumer, type SseItem } from '@aepkit/binding-sse/client';
 import { connectSocket, type SocketItem } from '@aepkit/binding-ws/client';

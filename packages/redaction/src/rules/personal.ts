@@ -30,6 +30,7 @@ export const HOMES: readonly Rule[] = [
 
 /** Roughly the letters of Latin, Greek, Cyrillic, Japanese, Chinese and Korean. */
 const LETTER = 'a-zA-Z\u00c0-\u052f\u1e00-\u1fff\u3040-\ud7a3';
+/** The part of an e-mail address before the `@`. */
 const LOCAL = raw`[\w.%+${LETTER}-]+`;
 const GAP = '[ .\\-/\u00a0\u2009\u2011]';
 /** Formats of telephone numbers: international, North America, Britain, France, Germany, and any number after a word such as `tel`. */

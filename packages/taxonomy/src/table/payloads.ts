@@ -1,4 +1,5 @@
 // The payload of each type, as `payload(members, required)`. nodes.ts explains the building blocks. After a change, run `pnpm run generate`.
+// A `token` is an id or a name, which the capture level `metadata` may show. A `text` is free text, which needs `redacted` or `full`.
 import type { PayloadType } from '../generated/payloads.js';
 import { count, degraded, flag, list, noted, number, object, oneOf, open, openOrText, payload, type PayloadSchema, text, token } from './nodes.js';
 import { answer, citation, document, errorInfo, fields, guardrail, options, toolRef, usage, usageAndCost } from './objects.js';

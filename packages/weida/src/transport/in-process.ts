@@ -39,6 +39,7 @@ export function inProcessTransport(name: string, settings: Settings): Transport 
 
 /** One end of a connection. The end of the client creates the `other` one for the server. */
 class MemoryLink extends Link {
+  /** Unlike on a socket, the server can send progress reports. */
   readonly canServerReport = true;
   readonly other: MemoryLink;
   readonly #server: MemoryServer;
@@ -99,6 +100,7 @@ class MemoryStream extends Stream {
     return this.#other;
   }
 
+  /** `fin` marks the last write. If this returns false, the writer waits until `resume` of the other end calls `flushed`. */
   protected send(parts: readonly Uint8Array[], next: Next): boolean {
     // A copy, because the sender may reuse its memory.
     const bytes = Buffer.concat(parts);
