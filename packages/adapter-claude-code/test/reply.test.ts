@@ -50,8 +50,8 @@ describe('a question of Claude Code', () => {
   });
 
   it('reply gives the labels of the choices and free text by question', () => {
-    const answers = { 'Which region?': 'US', 'Which features?': 'Logs, Metrics', 'Which name?': 'my own' };
-    expect(JSON.parse(adapter.reply(questions, { behavior: 'allow', values: { 1: '2', 2: ['1', '3'], 3: 'my own' } }))).toEqual({
+    const answers = { 'Which region?': 'US', 'Which features?': 'Logs, Metrics', 'Which name?': '1.0' };
+    expect(JSON.parse(adapter.reply(questions, { behavior: 'allow', values: { 1: '2', 2: ['1', '3'], 3: '1.0' } }))).toEqual({
       hookSpecificOutput: { hookEventName: 'PermissionRequest', decision: { behavior: 'allow', updatedInput: { ...questions.tool_input, answers } } },
     });
   });

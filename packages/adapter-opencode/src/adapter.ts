@@ -74,7 +74,7 @@ function replyToQuestion(call: HookCall, { values }: Decision): string | undefin
   if (values === undefined) return undefined;
   const answers = questionsOf(call).map(({ options }, index) => {
     const chosen = [own(values, String(index + 1)) ?? []].flat();
-    return chosen.map((answer) => ownString(objects(options)[Number(answer) - 1], 'label') ?? answer);
+    return chosen.map((answer) => ownString(objects(options).find((_, position) => String(position + 1) === answer), 'label') ?? answer);
   });
   return reply(call, { answers });
 }

@@ -32,6 +32,7 @@ it.each<[string, Decision, object]>([
   ['permission', { behavior: 'allow' }, { reply: 'once' }],
   ['permission', { behavior: 'deny', message: 'not now' }, { reply: 'reject', message: 'not now' }],
   ['question', { behavior: 'allow', values: { 1: '2' } }, { answers: [['Blue']] }],
+  ['question', { behavior: 'allow', values: { 1: '2.0' } }, { answers: [['2.0']] }],
   ['question', { behavior: 'allow', values: { 1: ['1', 'Green'] } }, { answers: [['Red', 'Green']] }],
 ])('the plugin answers a %s of OpenCode with %j', async (kind, decision, body) => {
   const { host, posts } = await play(until(`${kind}.asked`));

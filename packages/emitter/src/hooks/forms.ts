@@ -53,7 +53,7 @@ export function questionReplies(input: JsonObject | undefined, values: JsonObjec
   return Object.fromEntries(
     objects(own(input, 'questions'), MAX_FORM_ITEMS).flatMap((question, index) => {
       const chosen = [own(values, String(index + 1)) ?? []].flat().filter((answer) => typeof answer === 'string');
-      const labels = chosen.map((answer) => ownString(optionsOf(question)[Number(answer) - 1], 'label') ?? answer);
+      const labels = chosen.map((answer) => ownString(optionsOf(question).find((_, position) => String(position + 1) === answer), 'label') ?? answer);
       return labels.length === 0 ? [] : [[ownString(question, 'question') ?? '', labels.join(', ')]];
     }),
   );
