@@ -129,10 +129,11 @@ export class LogFile {
       // After a short write, try once more.
       else reached = Math.max(reached, await this.#writeFrom(open, bytes, retryStart(bytes, reached)));
       if (reached < bytes.length) throw new JsonlWriteError('short-write', 'the system wrote only a part of the lines', { path: this.#path });
-      if (this.#settings.fsync === 'always') await this.sync();
     } catch (error) {
       failure = writeError(error, this.#path);
     }
+    // Also after a partial write, because its complete lines count as written.
+    if (this.#settings.fsync === 'always' && reached > 0) await this.sync().catch((error: unknown) => (failure = writeError(error, this.#path)));
     // Only lines that were not written completely have failed. After a failed sync, all have.
     let lineEnd = 1;
     for (const line of lines) {

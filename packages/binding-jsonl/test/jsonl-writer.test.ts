@@ -156,6 +156,14 @@ describe('writer and a full disk', () => {
     });
   });
 
+  it('writer syncs the complete lines of a partial write, with fsync always', async () => {
+    await withWriter({ fsync: 'always' }, async ({ writer, faults }) => {
+      faults.writes.push(sizes[0]! + 20, 'ENOSPC');
+      expect(await failureOf(writer.append([a!, b!]))).toMatchObject({ code: 'no-space', failed: [1] });
+      expect(faults.syncs).toBe(1);
+    });
+  });
+
   it('writer stores confirmed Events exactly once, wherever the disk gets full', async () => {
     const ends = [0, sizes[0]!, sizes[0]! + sizes[1]!, sizes[0]! + sizes[1]! + sizes[2]!];
     const cuts = ends.flatMap((end) => [end - 2, end - 1, end, end + 1, end + 50]).filter((cut) => cut >= 0 && cut < ends[3]!);
