@@ -39,7 +39,8 @@ export function callIn(item: JsonValue | undefined): ToolUse | undefined {
 function commandOf(command: JsonValue | undefined): string {
   if (!Array.isArray(command)) return typeof command === 'string' ? command : '';
   const words = command.filter((word) => typeof word === 'string');
-  return words.length === 3 && /^-\w*c$/.test(words[1] ?? '') ? (words[2] ?? '') : words.join(' ');
+  const [program = '', flag = '', script = ''] = words;
+  return words.length === 3 && /(?:sh|shell)(?:\.exe)?$/.test(program) && /^-\w*c$/.test(flag) ? script : words.join(' ');
 }
 
 /** Returns how a call ended, from the item that later versions write when it is done. */

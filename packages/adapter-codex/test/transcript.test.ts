@@ -5,6 +5,7 @@ import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
 import { adapter } from '../src/index.js';
+import { callIn } from '../src/transcript-line.js';
 import { transcript } from '../src/transcript.js';
 
 const root = new URL('../recordings/transcripts/', import.meta.url);
@@ -87,4 +88,11 @@ it('a helper counts its own tokens only, also if nothing marks the end of the co
   const reader = transcript.createReader();
   const steps = lines.flatMap(([type, payload]) => reader.read(JSON.stringify({ timestamp: '2026-01-01T00:00:00Z', type, payload })) ?? expect.fail());
   expect(steps).toMatchObject([{ payload: { session_id: parent, turn_id: parentTurn }, events: [{ data: { models: [{ input: 30 }] } }] }]);
+});
+
+it.each([
+  [['/bin/bash', '-lc', 'ls'], 'ls'],
+  [['wc', '-c', 'file'], 'wc -c file'],
+])('a command in a transcript loses only the shell that runs it: %j', (words, command) => {
+  expect(callIn({ type: 'local_shell_call', action: { command: words } })?.input).toEqual({ command });
 });
