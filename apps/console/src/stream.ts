@@ -83,13 +83,16 @@ async function readForAllTabs(tabs: BroadcastChannel, firstLoad: Promise<void>, 
 /** Yields the blocks of the Server-Sent Events. A block is an update or a sign of life. The first sign comes immediately. */
 async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
   const silence = new AbortController();
-  const response = await request(`changes?after=${appliedRevision}`, { signal: AbortSignal.any([stop, silence.signal]) });
+  const withTimeout = <T>(waiting: Promise<T>): Promise<T> => {
+    const timer = setTimeout(() => silence.abort(), SILENCE_MS);
+    return waiting.finally(() => clearTimeout(timer));
+  };
+  const response = await withTimeout(request(`changes?after=${appliedRevision}`, { signal: AbortSignal.any([stop, silence.signal]) }));
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   try {
     while (reader !== undefined) {
-      const timer = setTimeout(() => silence.abort(), SILENCE_MS);
-      const { done, value } = await reader.read().finally(() => clearTimeout(timer));
+      const { done, value } = await withTimeout(reader.read());
       if (done) return;
       const blocks = (rest + value).split('\n\n');
       rest = blocks.pop() ?? '';

@@ -55,10 +55,12 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
   const end = turn.endedAt ?? Math.max(turn.startedAt, askedAt ?? now.value);
   const mayMissCalls = isWorking && turn.calls === 0 && askedAt === undefined && end - turn.startedAt > NO_CALLS_MS;
   useEffect(() => {
-    if (!isLoaded || !hasTarget) return;
+    if (!isLoaded || !hasTarget) return undefined;
+    let isCurrent = true;
     const target = seekTime === undefined ? { call: chosenCall.value } : { time: Math.round(seekTime) };
     // Only the collector knows the index of that row. If the request fails, the list stays where it is.
-    get<TurnRows>(withQuery(path, { ...target, open: openFolds.value.join(), count: 1 })).then(({ from }) => setTargetRow(from), () => undefined);
+    get<TurnRows>(withQuery(path, { ...target, open: openFolds.value.join(), count: 1 })).then(({ from }) => isCurrent && setTargetRow(from), () => undefined);
+    return () => void (isCurrent = false);
   }, [chosenCall.value, seekTime, isLoaded]);
   useKeys({ e: () => void goToFailure(path, 'next'), E: () => void goToFailure(path, 'previous'), f: toEnd });
   const onSight = (first: number, last: number): void => {
