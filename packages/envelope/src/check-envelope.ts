@@ -117,6 +117,7 @@ function scopeIssue(type: string, present: number): EnvelopeIssue | undefined {
     const wrong = present & (BIT.session | BIT.seq | BIT.run | BIT.step);
     return wrong === 0 ? undefined : forbidden(wrong, 'an agent-scoped Event belongs to no session');
   }
+  // Commands and `attention.routed` do not come from the owner of the session.
   if (isForeignEmitter(type)) {
     if ((present & BIT.session) === 0) return missing(BIT.session, SCOPE_SECTION);
     return (present & BIT.seq) === 0 ? undefined : forbidden(BIT.seq, 'only the owner of the session numbers its Events');

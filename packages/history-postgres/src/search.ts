@@ -1,5 +1,5 @@
-// Searches Events from the newest to the oldest. `recency` orders them by hour, and then by offset (`pos`). LIKE finds candidates with the index, and
-// `matchOf` decides.
+// Searches Events from the newest to the oldest. `recency` orders them by hour, and then by offset (`pos`). So an imported Event sorts by its age, and
+// one number marks the end of a page. LIKE finds candidates with the index, and `matchOf` decides.
 import type { SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 import { LogEvent, matchOf, planSearch } from '@aepkit/history/internal';
 
@@ -22,7 +22,8 @@ const CONTEXT = `SELECT
      AND (md5(data ->> 'startEvent') = md5(hit.id) OR md5(data ->> 'endEvent') = md5(hit.id)) LIMIT 1) || owner AS call,
   (SELECT data FROM facts WHERE kind = 'turns' AND session = hit.session AND time + 0 <= hit.time
      AND coalesce(data ->> 'run' = hit.run, true) ORDER BY time + 0 DESC, number DESC LIMIT 1) || owner AS turn
-  FROM jsonb_to_recordset($1) AS hit (session bigint, time float8, id text, run text), jsonb_build_object('session', hit.session) AS owner`;
+  FROM ROWS FROM (jsonb_to_recordset($1) AS (session bigint, time float8, id text, run text)) WITH ORDINALITY AS hit,
+    jsonb_build_object('session', hit.session) AS owner ORDER BY hit.ordinality`;
 
 /** Returns a string as the index has it. The locale of the database may not know capitals outside of ASCII. */
 export function folded(text: string): string {

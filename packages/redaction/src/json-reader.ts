@@ -33,6 +33,7 @@ function secretMembers(members: readonly JsonPart[]): readonly JsonPart[] {
     if (kind === 'other' ? text === 'null' : end - start === 2) return false;
     if (kind === 'string' && isPair && PAIR_VALUE.test(name)) return true;
     if ((isWebKey && WEB_KEY.test(name)) || (isKubernetesSecret && /^(?:data|stringData)$/.test(name))) return true;
+    // A name marks all values as secret (`password`), only strings (`hasPassword`), or only strings that look secret (`vague`, such as `key`).
     const marks = credentialName(name);
     return marks === 'all' || (marks === 'strings' && /^strings?$/.test(kind)) || (marks === 'vague' && kind === 'string' && isVagueSecret(name, text, { assigned: true }));
   });

@@ -19,7 +19,7 @@ import { onAbort } from './waiting.js';
  */
 export async function serve(addresses: string | readonly string[], options: ServeOptions = {}): Promise<Server> {
   // Offer the strongest ordering that we can. The weaker offer counts, so the client chooses.
-  // `reassemble` would wait for the messages that `coalesce` drops.
+  // `detect` counts missed messages. `reassemble` also restores their order, so it would wait for the messages that `coalesce` drops.
   const settings = settingsOf(options, { offered: guaranteesOf(options, options.coalesce ? 'detect' : 'reassemble') });
   const transports = [addresses].flat().map((address) => transportOf(address, settings));
   if (transports.length === 0) throw new WeidaError('invalid-argument', 'serve() needs at least one address');

@@ -53,6 +53,7 @@ class Linker {
   add(event: RecordedEvent): void {
     const { type } = event;
     const { run, time } = this.#record;
+    // If the run ended after the time of this hook call, an import has added it already.
     const isImportedRun = type.startsWith('run.') && run !== undefined && run !== this.#session.run?.id && this.#session.hasEndedAfter(run, time);
     if (isImportedRun) return;
     if (type === 'run.started') this.#startRun(event);

@@ -31,6 +31,7 @@ export type LinkState = 'connecting' | 'open' | 'rejected';
 export interface LinkOptions extends Pick<OpenUpstreamOptions, 'positions' | 'maxSessions'> {
   readonly upstream: Upstream;
   readonly hub: Pick<Hub, 'ingest' | 'missed'>;
+  /** This endpoint and all endpoints that it reads from, directly or not. If its id is in the chain of an upstream, there is a loop. */
   readonly chain: OwnChain;
   readonly log: EndpointLog;
 }
