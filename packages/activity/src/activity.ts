@@ -124,8 +124,8 @@ export function stringAt(data: JsonValue | undefined, ...path: readonly string[]
   return value.length > MAX_TEXT_LENGTH ? value.slice(0, MAX_TEXT_LENGTH).replace(/[\uD800-\uDBFF]$/, '') : value;
 }
 
-/** Returns the number at a path if it is 0 or more, or null. */
+/** Returns the number at a path if it is between 0 and 2^53, or null. Larger numbers could add up to infinity, which JSON cannot store. */
 export function numberAt(data: JsonValue | undefined, ...path: readonly string[]): number | null {
   const value = memberAt(data, ...path);
-  return typeof value === 'number' && value >= 0 && Number.isFinite(value) ? value : null;
+  return typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER ? value : null;
 }
