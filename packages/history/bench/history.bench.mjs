@@ -96,7 +96,7 @@ const path = join(folder, 'worker-16.db');
 const opening = performance.now();
 const history = await openHistory({ path });
 say(`open a store of ${EVENTS} Events: ${(performance.now() - opening).toFixed(0)} ms`);
-// Activities and the index of words follow after the commits. They are not part of a replay.
+// The index of words follows after the commits. It is not part of a replay.
 await history.caughtUp();
 
 const texts = makeTexts(size(20_000, 500), 16);

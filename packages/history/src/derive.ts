@@ -1,5 +1,6 @@
-// Derives activities, their rows and the index of words from the log. Inside of each commit, that would more than halve the speed of ingest, so it
-// follows in steps. A step is one transaction that begins with what is stored. So any process can continue, also after a crash.
+// Derives activities, their rows and the index of words from Events. A commit writes the activities and rows of its own Events.
+// The index of words and rebuilds take longer, so they follow in steps. A step is one transaction that begins with what is stored. So any process
+// can continue, also after a crash. An upgrade needs a rebuild of all sessions. An Event that arrives out of order needs a rebuild of its session.
 // An activity is the state of one session after its Events, read in the order of their positions (epoch and seq). Only `SEQUENCED` Events count.
 import { addEvent, type Change, emptyActivity, isNext, type SessionActivity, textOfEvent, type Usage } from '@aepkit/activity';
 import { type AepEvent, epochOf } from '@aepkit/envelope';
@@ -16,7 +17,7 @@ const PAGE_CHARS = 32 * 1024;
 /** With it, each character of a text begins a group of three. That is how words of one or two characters are found. */
 const PADDING = '  ';
 
-/** Values of `activities.behind`. If an Event comes too late for its activity, the session is read again from its start. */
+/** Values of `activities.behind`. If an Event arrives out of order, its session is read again from the start. */
 const CURRENT = 0;
 const START_AGAIN = 1;
 const READING_AGAIN = 2;
@@ -28,6 +29,20 @@ export function isDerived(db: Database, part: Derived, upTo: number): boolean {
   // The offsets up to which these two tables are filled.
   const { activities, texts } = stateOf(db);
   return activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined;
+}
+
+/** A stored Event with the key of its session. */
+export type SessionEvent = readonly [session: number, json: string];
+
+/**
+ * Adds the Events of a commit to their activities and rows. Call it in the transaction of the commit, with the offsets before and after it.
+ * If a rebuild is running, the Events are left to it. Otherwise a sender that is always out of order could keep the rebuild from ending.
+ */
+export function deriveCommit(db: Database, events: readonly SessionEvent[], before: number, after: number): void {
+  if (after === before || !isDerived(db, 'rows', before)) return;
+  const step = new Step(db);
+  step.addEvents(events, after);
+  step.save();
 }
 
 /** Derives Events up to an offset for about `ms` milliseconds. Rows come first, since people watch them. Returns whether all is done. */
@@ -48,7 +63,7 @@ interface StoredActivity {
   behind: number;
 }
 
-/** Work of one transaction. Each of the three methods that read does one page of Events, and returns false if there are none left. */
+/** Work of one transaction. `readLog`, `readAgain` and `indexTexts` each do one page of Events, and return false if there are none left. */
 class Step {
   readonly #db: Database;
   readonly #state: State;
@@ -61,13 +76,19 @@ class Step {
     this.#state = stateOf(db);
   }
 
-  /** Adds new Events to their activities, in the order of arrival. */
+  /** Adds stored Events to their activities, in the order of arrival. */
   readLog(upTo: number): boolean {
     if (this.#state.activities >= upTo) return false;
     const end = Math.min(upTo, this.#state.activities + PAGE_EVENTS);
     const sql = `SELECT session, json FROM events
       WHERE offset > ? AND offset <= ? AND kind = ${SEQUENCED} AND session NOT IN (SELECT session FROM deleted) ORDER BY offset`;
-    for (const [session, json] of this.#db.arrays<[number, string]>(sql, this.#state.activities, end)) {
+    this.addEvents(this.#db.arrays<SessionEvent>(sql, this.#state.activities, end), end);
+    return true;
+  }
+
+  /** Adds the next Events of the log. `end` is the offset that they reach. */
+  addEvents(events: Iterable<SessionEvent>, end: number): void {
+    for (const [session, json] of events) {
       const event = JSON.parse(json) as AepEvent;
       const stored = this.#load(session) ?? { activity: emptyActivity(event.source, event.session ?? ''), behind: CURRENT };
       this.#sessions.set(session, stored);
@@ -76,10 +97,9 @@ class Step {
     }
     this.#state.activities = end;
     this.#writeRows();
-    return true;
   }
 
-  /** Reads a session again that had a late Event, in the order of its positions. */
+  /** Reads a session again that had an Event out of order, in the order of its positions. */
   readAgain(): boolean {
     // The query has to see the sessions that `readLog` has just marked. No session has the key 0.
     this.save();

@@ -26,8 +26,9 @@ export interface HistoryReader {
   /** Offset of the latest Event. 0 if there is none. */
   offset(): LogOffset;
   /**
-   * Resolves when activities, their rows and the search have all Events that are committed now. With `rows`, it does not wait for the search. That takes
-   * milliseconds, but longer after a flood of Events or an upgrade. Rejects with HistoryError `unavailable` if the file cannot be written.
+   * Resolves when activities, their rows and the search have all Events that are committed now. The search needs milliseconds, but longer after a
+   * flood of Events. With `rows`, it waits only for rebuilds: after an upgrade, or after an Event that arrived out of order.
+   * Rejects with HistoryError `unavailable` if the file cannot be written.
    */
   caughtUp(part?: 'rows' | 'search'): Promise<void>;
   /** Returns sessions, the one with the latest Event first. */

@@ -1,4 +1,4 @@
-// To derive means to update the activities of sessions, their rows and the search from the stored Events. That happens after their commit.
+// Reads a history without locking it. To derive means to finish the search index, or a rebuild of activities, from the stored Events.
 import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';

@@ -23,7 +23,7 @@ export interface SessionSummary {
   readonly ended: boolean;
   /** Offset of the Event that arrived last. */
   readonly offset: LogOffset;
-  /** State, turns and calls of the session. Undefined until its first Events were read, see {@link History.caughtUp}. */
+  /** State, turns and calls of the session. Undefined until a rebuild has reached the session, see {@link History.caughtUp}. */
   readonly activity: SessionActivity | undefined;
   /** Number of the latest change of its activity; 0 if there is none. */
   readonly revision: number;

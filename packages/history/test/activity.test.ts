@@ -9,11 +9,16 @@ import { rowsOf } from '../src/group-commit.js';
 import { resolveOptions } from '../src/options.js';
 import { migrate } from '../src/schema.js';
 import { Writer } from '../src/writer.js';
-import { at, itWithFile, testStore } from './support.js';
+import { at, tested, testStore } from './support.js';
 
 const TYPES = ['session.started', 'run.started', 'tool.requested', 'tool.completed', 'tool.failed', 'attention.requested', 'attention.resolved', 'run.finished', 'session.ended'];
 const SOURCE = at(0).event.source;
 const data = { tool: { name: 'Bash', call_id: 'c' }, error: {}, args_digest: 'd', duration_ms: 5, 'gen_ai.usage.input_tokens': 7 };
+
+function writerOn(db: Database): Writer {
+  migrate(db, 0);
+  return new Writer(db, resolveOptions({ path: 'unused' }));
+}
 
 function tables(db: Database): unknown {
   return ['turns', 'calls', 'requests', 'usages'].map((table) => db.prepare(`SELECT * FROM ${table} ORDER BY session, number`).all().map((row) => ({ ...row })));
@@ -26,7 +31,7 @@ function expected(events: readonly WireEvent[]): unknown {
   return ['turn', 'call', 'request', 'usage'].map((kind) => [...rows.values()].filter((change) => change.kind === kind).map(({ row }) => ({ session: 1, ...row })));
 }
 
-itWithFile('turns, calls, requests and usage are right in whatever order Events arrive, and wherever a step ends', () => {
+if (tested.isFile) it('turns, calls, requests and usage are right in whatever order Events arrive, and wherever a step ends', () => {
   fc.assert(
     fc.property(
       fc.array(fc.constantFrom(...TYPES), { minLength: 1, maxLength: 30 }).chain((types) => {
@@ -34,9 +39,8 @@ itWithFile('turns, calls, requests and usage are right in whatever order Events 
         return fc.tuple(fc.constant(events), fc.shuffledSubarray(events, { minLength: events.length }), fc.nat(4));
       }),
       ([events, arriving, period]) => {
-        const db = new Database(':memory:');
-        migrate(db, 0);
-        const writer = new Writer(db, resolveOptions({ path: 'unused' }));
+        using db = new Database(':memory:');
+        const writer = writerOn(db);
         for (const [index, event] of arriving.entries()) {
           writer.commit([rowsOf([event])]);
           // One step, which may stop before the latest Event, or in a session that is read again.
@@ -44,10 +48,58 @@ itWithFile('turns, calls, requests and usage are right in whatever order Events 
         }
         deriveSome(db, 'rows', writer.offset, Infinity);
         expect(tables(db)).toEqual(expected(events));
-        db.close();
       },
     ),
     { numRuns: 40 },
+  );
+});
+
+if (tested.isFile) it('a commit writes the activity and the rows of its Events, or stores nothing', () => {
+  using db = new Database(':memory:');
+  const writer = writerOn(db);
+  const events = TYPES.map((type, seq) => at(seq, { type, data }));
+  writer.commit([rowsOf(events.slice(0, 2))]);
+  db.exec("CREATE TRIGGER broken BEFORE INSERT ON calls BEGIN SELECT raise(FAIL, 'no room'); END");
+  expect(writer.commit([rowsOf(events.slice(2))])).toMatchObject({ batches: [{ code: 'unavailable' }], offset: 2 });
+  expect([db.value('SELECT count(*) FROM events'), tables(db)]).toEqual([2, expected(events.slice(0, 2))]);
+  db.exec('DROP TRIGGER broken');
+  writer.commit([rowsOf(events.slice(2))]);
+  expect(tables(db)).toEqual(expected(events));
+  expect(JSON.parse(db.value<string>('SELECT json FROM activities') ?? '')).toEqual(activityOf(SOURCE, 's1', events.map(({ event }) => event)));
+});
+
+if (tested.isFile) it('a rebuild ends although Events keep arriving out of order, and then commits write rows again', () => {
+  using db = new Database(':memory:');
+  const writer = writerOn(db);
+  const events = Array.from({ length: 400 }, (_, seq) => at(seq, { type: 'tool.completed', data }));
+  const early = events.slice(0, 50);
+  writer.commit([rowsOf(events.slice(50, -1))]);
+  writer.commit([rowsOf(early.splice(-1))]);
+  const upTo = writer.offset;
+  while (!deriveSome(db, 'rows', upTo, 0) && early.length > 0) writer.commit([rowsOf(early.splice(-1))]);
+  expect(early).not.toEqual([]);
+  writer.commit([rowsOf(early)]);
+  deriveSome(db, 'rows', writer.offset, Infinity);
+  writer.commit([rowsOf(events.slice(-1))]);
+  expect(tables(db)).toEqual(expected(events));
+});
+
+if (tested.isFile) it('no payload keeps an Event from being stored', () => {
+  const value = fc.oneof(fc.constantFrom<unknown>(Number.MAX_VALUE, -1, 0.5, '', '\0', 'error', 'unknown', '9999-99-99T99:99:60Z'), fc.jsonValue({ maxDepth: 1 }));
+  const members = (names: string) => fc.record(Object.fromEntries(names.split(' ').map((name) => [name, value])));
+  const payload = fc.tuple(
+    members('duration_ms gen_ai.usage.input_tokens status prompt expires_at respond_via args result'),
+    fc.record({ models: fc.array(members('model requests input output cache_read')), cost: members('total currency'), tool: members('name call_id') }, { requiredKeys: [] }),
+  );
+  fc.assert(
+    fc.property(fc.array(fc.tuple(fc.constantFrom(...TYPES, 'x.a.run.usage', 'x.a.tool.status'), payload), { minLength: 30, maxLength: 40 }), (steps) => {
+      using db = new Database(':memory:');
+      const writer = writerOn(db);
+      for (const [seq, [type, [plain, nested]]] of steps.entries()) {
+        expect(writer.commit([rowsOf([at(seq, { type, run: 'r', data: { ...plain, ...nested } })])]).batches).toEqual([['admitted']]);
+      }
+    }),
+    { numRuns: 20, examples: [[['tool.requested', 'tool.completed', 'tool.completed', 'run.finished'].map((type) => [type, [{ duration_ms: Number.MAX_VALUE }, {}]] as never)]] },
   );
 });
 

@@ -37,9 +37,8 @@ it('the history keeps every acknowledged batch whole and once, with the same tab
     expect(stderr.replace(/.*(?:Experimental|trace-warnings).*\n/g, '')).toBe('');
     for (const line of stdout.split('\n').slice(0, -1)) acknowledged.add(line);
 
-    // A reader gets a call for each Event, although no writer has run since.
+    // Each Event was committed together with its call, so nothing has to catch up.
     const stored = readHistory(path);
-    await stored.caughtUp('rows');
     expect(await stored.rows('calls', { columns: ['number'], limit: Infinity })).toHaveLength(stored.offset());
     stored.close();
 

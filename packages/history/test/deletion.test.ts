@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { withDatabase } from '../src/database.js';
 import { finishDeletion, startDeletion } from '../src/deletion.js';
 import type { History } from '../src/index.js';
-import { at, command, from, itWithFile, position, replay, testStore } from './support.js';
+import { at, command, from, position, replay, tested, testStore } from './support.js';
 
 const SECRET = 'plainly-visible-text';
 
@@ -21,7 +21,7 @@ async function fill(history: History, session: string, text: string, count = 600
   await history.append(Array.from({ length: count }, (_, seq) => at(seq, { session, source, type: 'run.started', run: `r${seq}`, data: data(seq), time: '2026-01-01T00:00:00Z' })));
 }
 
-itWithFile('the text of a deleted session is in no file of the folder', async () => {
+if (tested.isFile) it('the text of a deleted session is in no file of the folder', async () => {
   await using store = await testStore();
   const { history, path } = store;
   // Before, between and after: pages are split, merged and filled again.
@@ -43,7 +43,7 @@ itWithFile('the text of a deleted session is in no file of the folder', async ()
   expect((await history.rows('turns', { limit: Infinity })).length).toBe(1200);
 });
 
-itWithFile('a deletion continues after a crash', async () => {
+if (tested.isFile) it('a deletion continues after a crash', async () => {
   await using store = await testStore();
   await fill(store.history, SECRET, SECRET);
   await store.history.close();
@@ -146,7 +146,7 @@ it('prune during appends and a replay loses nothing of the sessions that stay', 
   expect(await history.stats()).toMatchObject({ sessions: 1, events: next });
 });
 
-itWithFile('a deletion that cannot rewrite the file names the cause', async () => {
+if (tested.isFile) it('a deletion that cannot rewrite the file names the cause', async () => {
   await using store = await testStore();
   await store.history.close();
   withDatabase(store.path, (db) => {

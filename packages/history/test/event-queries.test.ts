@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { EventQuery, History } from '../src/index.js';
-import { at, command, query, itWithFile, testStore, type TestStore } from './support.js';
+import { at, command, query, tested, testStore, type TestStore } from './support.js';
 
 async function filled(): Promise<TestStore> {
   const store = await testStore({ buffer: 2 });
@@ -73,7 +73,7 @@ describe('events', () => {
     expect(await ids(store.history, { session: 's1', source: 'aep://test/2', order: 'descending' })).toBe('2:2 2:1 2:0');
   });
 
-  itWithFile('a query for Events can end early, and reads a long log in steps', async () => {
+  if (tested.isFile) it('a query for Events can end early, and reads a long log in steps', async () => {
     await using store = await testStore();
     for (let first = 0; first < 3000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
     let seen = 0;

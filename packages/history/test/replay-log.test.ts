@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { at, command, replay, itWithFile, testStore, told } from './support.js';
+import { at, command, replay, tested, testStore, told } from './support.js';
 
 const OTHER = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
 
@@ -22,7 +22,7 @@ it('replayLog returns Events older than the buffer, but no late, duplicate or un
   expect(await told(store.history, { type: 'offset', offset: 0 })).toEqual(['s1 0:5', 's1 0:6', 's1 0:7', 's1 0:8']);
 });
 
-itWithFile('replayLog skips many unwanted Events in steps', async () => {
+if (tested.isFile) it('replayLog skips many unwanted Events in steps', async () => {
   await using store = await testStore();
   for (let first = 0; first < 3000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
   await store.history.append([at(0, OTHER)]);

@@ -1,6 +1,6 @@
 import { headOf } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
-import { ALL, at, command, from, position, replay, itWithFile, testStore, told } from './support.js';
+import { ALL, at, command, from, position, replay, tested, testStore, told } from './support.js';
 
 const SECOND = { source: 'aep://test/agent/a2/session/s1' };
 
@@ -59,7 +59,7 @@ describe('a resume from a position', () => {
     expect(await told(store.history, from(position(0, 0, 's2'), position(1)))).toEqual(['s2 0:1', '/s2', 's1 0:2', '/s1']);
   });
 
-  itWithFile('a resume reads only the Events that it returns', async () => {
+  if (tested.isFile) it('a resume reads only the Events that it returns', async () => {
     await using store = await testStore({ buffer: 10 });
     for (let first = 0; first < 10_000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
     expect(await told(store.history, from(position(9998)))).toEqual(['s1 0:9999', '/s1']);
@@ -252,7 +252,7 @@ describe('a replay up to an offset', () => {
     expect(await told(store.history, from(position(0)))).toEqual(['!s1 0:5', 's1 0:5', 's1 0:6', 's1 0:7', '/s1']);
   });
 
-  itWithFile('a replay has no gap and no duplicate, however much is written meanwhile [B-218]', async () => {
+  if (tested.isFile) it('a replay has no gap and no duplicate, however much is written meanwhile [B-218]', async () => {
     await using store = await testStore({ buffer: 1000 });
     const names = ['s1', 's2'];
     const write = (first: number) =>
@@ -274,7 +274,7 @@ describe('a replay up to an offset', () => {
     expect(next).toBeGreaterThan(4000);
   });
 
-  itWithFile('a replay contains a batch whose append has settled [B-216]', async () => {
+  if (tested.isFile) it('a replay contains a batch whose append has settled [B-216]', async () => {
     await using store = await testStore();
     for (let seq = 0; seq < 50; seq += 1) {
       await store.history.append([at(seq)]);
@@ -283,7 +283,7 @@ describe('a replay up to an offset', () => {
   });
 });
 
-itWithFile('a replayed Event has a head that agrees with its text', async () => {
+if (tested.isFile) it('a replayed Event has a head that agrees with its text', async () => {
   await using store = await testStore();
   await store.history.append([at(0), at(1, { epoch: 2, type: 'x.acme.session.synced' }), at(5, SECOND), command(), at(0, { session: 'größe', source: 'aep://test/agent/a3' })]);
   const events = (await replay(store.history, ALL)).flatMap((step) => (step.type === 'event' ? step.event : []));

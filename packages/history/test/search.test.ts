@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 import { withDatabase } from '../src/database.js';
 import type { History, SearchQuery } from '../src/index.js';
-import { at, itWithFile, testStore } from './support.js';
+import { at, tested, testStore } from './support.js';
 
 const HOUR = 3_600_000;
 const START = Date.parse('2026-03-01T10:00:00Z');
@@ -109,7 +109,7 @@ describe('search', () => {
     expect(await found(store.history, { outcomes: ['completed'] })).toEqual(['d', 'c']);
   });
 
-  itWithFile('search ends a page after bounded work', async () => {
+  if (tested.isFile) it('search ends a page after bounded work', async () => {
     await using store = await testStore();
     for (let from = 0; from < 21_000; from += 3000) await store.history.append(Array.from({ length: 3000 }, (_, index) => prompt(from + index, from + index === 0 ? 'да' : 'no')));
     const { hits, next } = await store.history.search({ text: 'да' });
@@ -118,7 +118,7 @@ describe('search', () => {
     expect(await found(store.history, { text: 'да' })).toHaveLength(1);
   }, 60_000);
 
-  itWithFile('search finds Events whose offsets need more than 32 bits', async () => {
+  if (tested.isFile) it('search finds Events whose offsets need more than 32 bits', async () => {
     await using store = await testStore();
     await store.history.close();
     withDatabase(store.path, (db) => db.run('UPDATE state SET lastOffset = :last, activities = :last, texts = :last', { last: 2 ** 32 - 2 }));

@@ -1,7 +1,6 @@
 import { wireEvent, type Position, type WireEvent } from '@aepkit/envelope';
 import type { EventLog, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { buildEvent, buildWire, tempDir, type EventOverrides } from '@aepkit/testkit';
-import { it } from 'vitest';
 import { openHistory, type EventQuery, type History, type HistoryOptions, type StoredEvent } from '../src/index.js';
 
 /** An open store in a folder of its own. */
@@ -12,13 +11,8 @@ export interface TestStore extends AsyncDisposable {
   reopen(options?: Partial<HistoryOptions>): Promise<History>;
 }
 
-/** The store under test. `@aepkit/history-postgres` replaces it, and runs the same files. */
+/** The store under test. `@aepkit/history-postgres` replaces it, and runs the same files. Tests about the file or about load check `isFile`. */
 export const tested = { open: openHistory, isFile: true };
-
-/** Declares a test for SQLite only: it is about the file, or about load. */
-export function itWithFile(title: string, test: () => void | Promise<void>, timeout?: number): void {
-  if (tested.isFile) it(title, test, timeout);
-}
 
 export async function testStore(options: Partial<HistoryOptions> = {}): Promise<TestStore> {
   const folder = await tempDir();

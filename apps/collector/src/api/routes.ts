@@ -32,8 +32,8 @@ export function readingRoutes(api: AddRoute, history: HistoryReader): void {
 }
 
 /**
- * Returns a function that adds routes whose answers have every Event that was acknowledged before the request. The history derives turns, calls and
- * the search after a commit, so these routes wait for that. After `maxWaitMs`, they answer 503 `catching-up`.
+ * Returns a function that adds routes whose answers have every Event that was acknowledged before the request. The search index and rebuilds
+ * of turns and calls follow after a commit, so these routes wait for them. After `maxWaitMs`, they answer 503 `catching-up`.
  */
 export function afterCatchingUp(api: AddRoute, history: HistoryReader, maxWaitMs: number): AddRoute {
   return (name, declaration, handle) => api(name, declaration, async (parameters, caller, c) => {

@@ -34,7 +34,7 @@ export function visibleTo<T>(reader: Principal, value: T): T {
 /** Outcomes of questions that no longer wait. */
 export const SETTLED: readonly string[] = ['answered', 'dismissed', 'auto', 'expired'];
 
-/** Returns a session for the API. Undefined until the history has derived its state, which it does after the commit. */
+/** Returns a session for the API. Undefined until the history has derived its state, as after an upgrade. */
 export function viewSession({ key, activity, marks: { name, pinned, seenAt } }: SessionSummary, now: number, reader: Principal): Session | undefined {
   return activity && { key, pinned, seenAt, ...overviewOf(visibleTo(reader, { ...activity, label: name ?? activity.label }), now, seenAt) };
 }
