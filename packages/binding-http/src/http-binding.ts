@@ -10,7 +10,7 @@ import { bodyShape, corsHeaders, errorResponse, preflightHeaders, requestView, t
 
 /**
  * URL references of the routes in the discovery document (AEP-0003 §3.4). Each has to start with `/` or be a full URL, because the document
- * has two URLs that a client may use to resolve them.
+ * is served at two paths: `/events` and `/.well-known/aep`. A relative reference would mean a different URL at each.
  */
 export interface HttpEndpoints {
   /** Default `/events`. With a path prefix: `/prefix/events`. */
@@ -121,7 +121,7 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
 }
 
 function unsupportedVersion(given: string | undefined, versions: readonly string[]): RouteError {
-  // Leave out the Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose the response.
+  // The status is 426, which usually has an Upgrade header. Leave that out: HTTP/2 forbids it, and a client behind a proxy would lose the response.
   const detail = given === undefined ? 'the header AEP-Version is missing' : 'AEP-Version is not a supported version';
   return rejection('unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, { versions });
 }

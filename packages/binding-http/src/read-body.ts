@@ -202,7 +202,7 @@ export async function readEvents(bytes: Buffer, shape: BodyShape, bounds: EventB
 
 /** Each line becomes a string of its own. So a stored Event does not keep the memory of its batch. */
 function lineParser(bytes: Buffer, { maxEventBytes }: EventBounds): (line: Line) => WireEvent {
-  // The size was checked before. `parseEvent` is faster with its default limits, so keep them if they have no effect.
+  // The size was checked before. `parseEvent` is faster without options, so pass some only if its default limit is too low.
   const options = maxEventBytes <= DEFAULT_MAX_BYTES ? undefined : { maxBytes: Infinity };
   // ASCII is decoded fastest as Latin-1.
   const encoding = isAscii(bytes) ? 'latin1' : 'utf8';

@@ -96,7 +96,7 @@ export function preflightHeaders(origin: string): Record<string, string> {
 }
 
 /** How much of a rejected body is read, and for how long. */
-const LINGER_BYTES = 67_108_864;
+const LINGER_BYTES = 64 * 1024 ** 2;
 const LINGER_MS = 3_000;
 
 /**

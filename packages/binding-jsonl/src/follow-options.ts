@@ -28,7 +28,7 @@ export type FollowedLine = JsonlItem & { readonly file: string };
  * - `opened`: starts to read `file` at `offset`. `path` differs from the followed path if the file was rotated.
  * - `rotated`: another file is at the path. `file` was read to its end, at `offset`.
  * - `truncated`: `file` was cut or rewritten after it had been read up to `offset`. Reading starts again at 0. Unread lines are lost,
- *   unless a copy was found.
+ *   unless the file was copied before the cut, as log rotation does, and that copy was found.
  * - `missing`: there is no file at the path.
  * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path. With `offset` 0, a rotated file
  *   disappeared before it was read.

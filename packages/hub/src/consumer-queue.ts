@@ -29,7 +29,7 @@ const KEEP_UP_DIVISOR = 4;
  *
  * **Dropping admitted Events loses nothing.** A live segment has exactly what fan-out gave this connection between two offsets. If it
  * outgrows the limit, its admitted Events are dropped. Later they are read from the log between the same offsets, and the segment starts
- * over after them. Redeliveries, late and unbuffered Events stay in the segment, since the log cannot deliver them again. A subscription
+ * over after them. Events with any other `Admission` stay in the segment, since a replay of the log does not have them. A subscription
  * that joins meanwhile opens a new segment, so a catch-up never sends it Events from before it existed.
  *
  * **Live Events of all sessions wait while a replay runs.** Otherwise one could overtake the history of its own session, whichever
@@ -282,7 +282,8 @@ export abstract class ConsumerQueue implements Consumer {
   #enforceLimit(): void {
     const excess = (): number => this.queuedBytes - this.hub.options.maxQueueBytes;
     if (excess() <= 0) return;
-    // The log can deliver these Events later, so this loses nothing. The first segment is being written: a catch-up would send it twice.
+    // The log can deliver these Events later, so this loses nothing. Skip the first segment: some of its Events are sent already,
+    // and a catch-up would start at its beginning and send them again.
     for (const segment of this.segments.slice(1).reverse()) {
       if (segment.type === 'live' && !segment.needsCatchUp && excess() > 0) segment.dropAdmitted();
     }

@@ -8,7 +8,7 @@ const STATUS = {
   'invalid-event': 400,
   /** The principal lacks the scope, or the role of the connection does not allow it (AEP-0003 §8). */
   unauthorized: 403,
-  /** The batch contains a command that cannot be sent this way, or that has no target (AEP-0004 §4.1). */
+  /** The batch contains a command that came with other Events, or without a duplex connection such as a WebSocket, or that has no target (AEP-0004 §4.1). */
   'command-refused': 403,
   /** `filter`, `from`, `capture` or `id` of a subscription is invalid (AEP-0003 §6.5). */
   'invalid-filter': 400,

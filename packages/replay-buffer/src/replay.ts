@@ -79,7 +79,7 @@ export class Replay {
     // If no Event is within the bound of the replay, the marker names a later one.
     const first = hasGap ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))?.next : undefined;
     if (first !== undefined) this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
-    // An anchor at the requested position comes after it.
+    // Skip Events up to and including `after`, but anchors only below it: an anchored Event comes after the Event at its position.
     yield* this.#merge([...events(this.#upTo), ...buffers.map(({ anchors }) => startRun(anchors, (anchor) => compare(anchor) < 0, this.#upTo))]);
     // Read again, since the buffer may have changed between the chunks. `Replayed` explains the three ends.
     const isKnown = this.#contents.groups.has(session) || this.#contents.evicted.positions(session).length > 0;
@@ -89,7 +89,7 @@ export class Replay {
     else this.#steps.push({ ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } });
   }
 
-  /** Merges the buffers of one session name by position (AEP-0003 §5), together with their anchored Events. */
+  /** Each source has its own buffer for a session. Merges them by position (AEP-0003 §5), with their anchors, which wrap an `event`. */
   *#merge(runs: SortedRun[]): Generator<readonly Replayed[], void, void> {
     for (let run = lowestRun(runs); run?.next !== undefined; run = lowestRun(runs)) {
       this.#add('event' in run.next ? run.next.event : run.next);

@@ -18,7 +18,7 @@ import { onAbort } from './waiting.js';
  * @throws {@link WeidaError} `invalid-argument` or `unavailable` for an address; `RangeError` for an invalid limit
  */
 export async function serve(addresses: string | readonly string[], options: ServeOptions = {}): Promise<Server> {
-  // Offer the strongest ordering that we can. The weaker offer counts, so the client chooses.
+  // Offer the strongest ordering that we can. A connection uses the weaker of the two offers, so the client's offer decides.
   // `detect` counts missed messages. `reassemble` also restores their order, so it would wait for the messages that `coalesce` drops.
   const settings = settingsOf(options, { offered: guaranteesOf(options, options.coalesce ? 'detect' : 'reassemble') });
   const transports = [addresses].flat().map((address) => transportOf(address, settings));
