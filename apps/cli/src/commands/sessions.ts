@@ -1,10 +1,13 @@
 import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
+import { lostCalls } from '@aepkit/agents/hooks';
+import { hookFolder } from '@aepkit/config/folders';
 import type { Seen, Session } from '@aepkit/console/schemas';
 import { delay, systemTimers } from '@aepkit/envelope/internal';
 
 import { clientCommand, CliError, type FlagsOf, interruptSignal, positive } from '../command.js';
 import { findEndpoint, request } from '../endpoint.js';
 import { HistoryClient, MAX_PAGE, NO_COLLECTOR, storedFolder } from '../history.js';
+import { userSettings, variable } from '../installation.js';
 import { clip, column, exactJson, oneLine, paint, print, say, shortId, stringWidth } from '../terminal.js';
 
 /** `aep status`. */
@@ -34,7 +37,7 @@ const RECENT_MS = 12 * 3_600_000;
 const ORDER: readonly Session['state'][] = ['asks-you', 'working', 'failed', 'your-turn', 'ended', 'quiet'];
 const COLOURS = { 'asks-you': 'yellow', failed: 'red', working: 'cyan', 'your-turn': 'bold', quiet: 'dim', ended: 'dim' } as const;
 /** Lines of the screen that `status` keeps free for its notes and the prompt. */
-const SPARE_ROWS = 7;
+const SPARE_ROWS = 8;
 /** Width of a line if the output is not a terminal. */
 const PIPE_COLUMNS = 160;
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
@@ -46,7 +49,7 @@ async function status(flags: FlagsOf<typeof statusCommand>): Promise<void> {
   const show = async (): Promise<void> => {
     const [all, seen] = await Promise.all([history.sessions({}, MAX_PAGE), history.get<Seen>('seen')]);
     const current = all.filter((session) => isCurrent(session, history.now, seen)).sort(byUrgency);
-    const lines = flags.json === true ? current.map(exactJson) : [...statusLines(current, history.now, seen), ...(await uplinkLines(history))];
+    const lines = flags.json === true ? current.map(exactJson) : [...statusLines(current, history.now, seen), ...lostLines(flags.url, seen), ...(await uplinkLines(history))];
     if (isRedrawn) process.stdout.write(history.isOffline ? `${CLEAR_SCREEN}${NO_COLLECTOR}\n` : CLEAR_SCREEN);
     await print(lines);
   };
@@ -85,6 +88,12 @@ function statusLines(current: readonly Session[], now: number, { seenAt, finishe
   const failures = failed === 0 ? '' : `, ${failed} failed`;
   if (finished > 0) lines.push('', `New in the last ${formatDuration(now - seenAt)}: ${formatCount(finished, 'turn')}${failures}. Clear it with --seen.`);
   return lines;
+}
+
+/** Returns a warning if your own collector has lost hook calls since the last `--seen`. The sessions above it may then be out of date. */
+function lostLines(url: string | undefined, { seenAt }: Seen): string[] {
+  const lost = (url ?? variable('AEP_URL')) === undefined ? lostCalls(hookFolder(userSettings().data)) : undefined;
+  return lost === undefined || lost.time <= seenAt ? [] : [`${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`];
 }
 
 async function uplinkLines(history: HistoryClient): Promise<string[]> {
