@@ -71,7 +71,7 @@ export async function postHook(target: HookTarget, request: HookRequest, timeout
   let parentCheck: NodeJS.Timeout | undefined;
   try {
     const answers = readAnswers(socket);
-    if (url.protocol === 'http:') await provesItself(target, socket, answers);
+    if (url.protocol === 'http:') await checkProof(target, socket, answers);
     socket.write(head, 'latin1');
     socket.write(request.body);
     let isPending = false;
@@ -122,7 +122,7 @@ function addressOf({ hostname, port }: URL, defaultPort: number): { readonly hos
 }
 
 /** Rejects unless the other side knows the secret of the collector. Only the collector can listen on the socket, so no proof is needed there. */
-async function provesItself({ url, collector }: HookTarget, socket: Socket, answers: Answers): Promise<void> {
+async function checkProof({ url, collector }: HookTarget, socket: Socket, answers: Answers): Promise<void> {
   if (collector === undefined || 'socket' in collector) return;
   const { host, pathname } = url;
   const { ask, answer } = hookProof({ secret: collector.token, host, nonce: createProofNonce() });
@@ -141,7 +141,7 @@ function requestHead({ token, url, capture }: HookTarget, { type, key, body, hol
     'content-type': type,
     'content-length': String(body.length),
     ...(key === undefined ? {} : { 'idempotency-key': key }),
-    // Limits what the collector stores of a call that is sent unread. For stricter levels in its environment, the hook command sends a record.
+    // With this header, a collector at `full` redacts the call. For lower levels, the hook command sends a record: see `mustReduce`.
     ...(capture.capture === 'redacted' ? { 'aep-capture': 'redacted' } : {}),
     ...(holdMs === 0 ? {} : { 'aep-hold': String(holdMs) }),
     ...(authorization === undefined ? {} : { authorization }),

@@ -14,7 +14,7 @@ export { parsePayload } from '@aepkit/emitter/hooks';
 /** Records in one request. */
 const BATCH_LINES = 200;
 /** Minimum time for another request, in milliseconds. */
-const LEAST_MS = 20;
+const MIN_REQUEST_MS = 20;
 
 /**
  * Reduces a call to its capture level and sends the record. If that fails, or other calls wait, it puts the record into the spool. Rejects if the
@@ -22,28 +22,28 @@ const LEAST_MS = 20;
  */
 export async function passRecord(call: HookCall, { maySend }: { readonly maySend: boolean }): Promise<void> {
   const { agent, target, key } = call;
-  // Any host will do: it is used only when the collector turns the record into Events, with its own adapter.
+  // A record has no host, so any name will do. The collector adds its own when it creates the Events.
   const adapter = (await loadAgent(agent)).adapter.create({ host: 'localhost', ...optionsOf(target) });
   const deadline = Date.now() + target.timeoutMs;
   let record: HookRecord;
   try {
     record = adapter.read(await call.payload(), { key });
   } catch (error) {
-    // The log of the collector then says that a call is lost. Errors of adapters quote nothing.
-    if (error instanceof AdapterError) await keep(call, { text: JSON.stringify({ agent, lost: error.message }), expendable: true });
+    // Leave a note in the spool, so that the collector counts the loss. The message of an adapter never quotes the call.
+    if (error instanceof AdapterError) await addToSpool(call, { text: JSON.stringify({ agent, lost: error.message }), expendable: true });
     throw error;
   }
-  // The user's own collector takes the calls that wait before it takes this one. Others get them from here.
-  const hasBacklog = !target.own && target.spool !== undefined && hasLines(target.spool);
+  // Calls in the spool have to arrive first. The user's own collector reads them itself. Any other one gets them from this process.
+  const hasBacklog = !target.isOwn && target.spool !== undefined && hasLines(target.spool);
   if (maySend && !hasBacklog && (await sendRecord(call, record, adapter))) return;
-  const spool = await keep(call, { text: JSON.stringify(record), expendable: isExpendable(record) });
+  const spool = await addToSpool(call, { text: JSON.stringify(record), expendable: isExpendable(record) });
   if (maySend && hasBacklog) await deliverSpool(spool, target, deadline);
   else report(`the call waits in ${String(target.spool)}. To see all that wait, run: aep spool`);
   // Last, so that the collector finds this call.
   if (!maySend && (await startCollector(target, process.env))) report(`started the collector. Its log is ${collectorLog()}`);
 }
 
-async function keep({ agent, target }: HookCall, line: SpoolLine): Promise<Spool> {
+async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise<Spool> {
   if (target.spool === undefined) throw new Error('this call is lost: AEP_SPOOL=off turns the spool off');
   const spool = await openSpool({ path: target.spool, maxBytes: target.spoolBytes });
   const { dropped } = await spool.append([line], agent);
@@ -56,7 +56,7 @@ async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapt
   const { target, key } = call;
   const payload = await call.payload();
   // On plain HTTP, any machine between this one and the collector could answer.
-  const waits = call.holdMs > 0 && (target.own || target.url.protocol === 'https:') && adapter.question(payload) !== undefined;
+  const waits = call.holdMs > 0 && (target.isOwn || target.url.protocol === 'https:') && adapter.question(payload) !== undefined;
   const send = (sent: HookRecord, holdMs: number): Promise<Sent> => sendCall(call, { ...recordsOf([JSON.stringify(sent)]), holdMs });
   if (waits) {
     const result = await send(adapter.read(payload, { key, isWaiting: true, expiresAt: Date.now() + call.holdMs }), call.holdMs);
@@ -82,9 +82,9 @@ function recordsOf(lines: readonly string[]): HookRequest {
 }
 
 /** Returns the options of an adapter. If the environment has an invalid setting, the call is stored without content. */
-function optionsOf({ capture }: HookTarget): Partial<AdapterOptions> {
+function optionsOf({ capture, collectorCapture }: HookTarget): Partial<AdapterOptions> {
   try {
-    return captureOptions(capture);
+    return collectorCapture === undefined ? captureOptions(capture) : captureOptions(capture, collectorCapture);
   } catch (error) {
     report(error);
     return { ceiling: 'none' };
@@ -97,11 +97,11 @@ function optionsOf({ capture }: HookTarget): Partial<AdapterOptions> {
  * @param deadline time after which no other request starts, in milliseconds since 1970
  */
 export async function deliverSpool(spool: Spool, target: HookTarget, deadline: number): Promise<DrainOutcome> {
-  const isLate = (): boolean => deadline - Date.now() < LEAST_MS;
+  const isLate = (): boolean => deadline - Date.now() < MIN_REQUEST_MS;
   const drain = (maxLines: number, isDone: () => boolean): Promise<DrainOutcome> => {
     const stop = new AbortController();
     const deliver = async (lines: readonly string[]): Promise<void> => {
-      await postHook(target, recordsOf(lines), Math.min(target.timeoutMs, Math.max(LEAST_MS, deadline - Date.now())));
+      await postHook(target, recordsOf(lines), Math.min(target.timeoutMs, Math.max(MIN_REQUEST_MS, deadline - Date.now())));
       if (isDone()) stop.abort();
     };
     return spool.drain(deliver, { maxLines, signal: stop.signal });

@@ -14,7 +14,7 @@ import { isLoopback, targetName } from '@aepkit/spool/place';
 const DEFAULT_HOOK_TIMEOUT_MS = 250;
 /** Default for `AEP_HOOK_TIMEOUT_MS` with a collector on another machine. */
 const DEFAULT_REMOTE_HOOK_TIMEOUT_MS = 2000;
-/** Default for `AEP_SPOOL_BYTES`: the maximum size of a spool in bytes, enough for 65,536 calls. */
+/** Default for `AEP_SPOOL_BYTES`, the maximum size of a spool: 256 MiB. */
 const DEFAULT_HOOK_SPOOL_BYTES = 268_435_456;
 
 /** Environment of a process. */
@@ -26,11 +26,11 @@ export interface HookTarget {
   readonly url: URL;
   readonly token: string | undefined;
   readonly timeoutMs: number;
-  /** Whether this user's collector runs on this machine, so that a payload may go there as it is. */
-  readonly own: boolean;
+  /** Whether the destination is this user's collector on this machine. Only that one may get a call with all its content. */
+  readonly isOwn: boolean;
   /**
-   * Socket of the collector, which only its owner can open. Or its address and secret: on plain HTTP it has to prove that it knows the secret. Without
-   * any of them nothing is sent.
+   * How to reach the collector without TLS. Only its owner can open a `socket`. At a `url`, the collector first has to prove that it knows the
+   * `token`. If this is undefined, calls are sent only to an HTTPS address.
    */
   readonly collector: { readonly socket: string } | Pick<OwnerToken, 'url' | 'token'> | undefined;
   /** Hook folder of the collector on this machine. Undefined if `AEP_URL` names another one. */
@@ -40,9 +40,11 @@ export interface HookTarget {
   /** Folder of the spool. Undefined if it is turned off. */
   readonly spool: string | undefined;
   readonly spoolBytes: number;
-  /** Capture levels and redaction of calls that the hook command reduces: those for another machine, and those that wait. */
+  /** Capture settings in the environment of the agent. */
   readonly capture: CaptureSettings;
-  /** Whether the hook command reduces every call. The capture settings in the agent's environment apply, whatever the collector would store. */
+  /** Capture settings that this user's collector has saved. They apply as well, so a spool has no more content than the history. */
+  readonly collectorCapture: CaptureSettings | undefined;
+  /** Whether the hook command has to apply `capture` itself, even for this user's collector. */
   readonly mustReduce: boolean;
 }
 
@@ -58,7 +60,7 @@ export interface HookCall {
   readonly holdMs: number;
   /** Called when the question starts to wait. Default: from then on, this process ends with its parent. */
   readonly onPending: (() => void) | undefined;
-  /** Calls `printReply` of `hook-record.ts`, which only `hook.ts` may load, with the response of the collector. */
+  /** Prints the answer in a response of the collector. That needs an adapter, so `hook.ts` passes a function that loads it on first use. */
   readonly printReply: (answer: string) => Promise<void>;
 }
 
@@ -72,31 +74,43 @@ export async function hookTarget(agent: string, variables: Environment): Promise
   // With a socket, this default only supplies path and Host header, so the collector can have any port.
   const base = new URL(url ?? 'http://127.0.0.1:8787');
   if (!base.pathname.endsWith('/')) base.pathname += '/';
-  const local = isLoopback(base.hostname);
+  const isLocal = isLoopback(base.hostname);
   const here = { platform: process.platform, home: homedir(), env };
   const spoolRoot = spoolFolder(here);
   const defaultSpool = folder !== undefined && env.AEP_SPOOL === undefined ? join(folder, 'spool') : undefined;
   const socket = folder !== undefined && existsSync(join(folder, 'socket')) ? { socket: join(folder, 'socket') } : undefined;
-  // Calls in the spool get the capture settings of the local collector, too. Another machine gets what the environment allows.
-  const chosen: CommandSettings = local ? readCommandSettings(hookFolder(env.AEP_DATA)) : { env: {} };
-  const own = socket ?? (local ? await readOwnerToken(hookKeyFile(base, here)) : undefined);
+  const ownCollector = socket ?? (isLocal ? await readOwnerToken(hookKeyFile(base, here)) : undefined);
+  // A local URL that needs a token leads to another collector, such as one in a container or at the end of a tunnel.
+  const isForeign = !isLocal || (ownCollector === undefined && url !== undefined && token !== undefined);
+  const saved: CommandSettings = isForeign ? { env: {} } : readCommandSettings(hookFolder(env.AEP_DATA));
+  const collectorCapture = 'AEP_CAPTURE' in saved.env ? captureOf(withoutEmpty(saved.env)) : undefined;
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
-    timeoutMs: integerInRange(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? (local ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS),
-    own: own !== undefined,
-    collector: own ?? (token === undefined ? undefined : { url: base.href, token }),
+    timeoutMs: integerInRange(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? (isLocal ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS),
+    isOwn: ownCollector !== undefined,
+    collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
-    start: chosen.start,
+    start: saved.start,
     spool: spoolRoot === undefined ? undefined : (defaultSpool ?? join(spoolRoot, 'hooks', targetName(base))),
     spoolBytes: integerInRange(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
-    capture: captureOf({ ...withoutEmpty(chosen.env), ...env }),
-    mustReduce: HOOK_ONLY_SETTINGS.some((name) => name in env) || !['', 'default', 'redacted', 'full'].includes(env.AEP_CAPTURE ?? ''),
+    // If the settings of the collector are known, a variable that the agent does not set limits nothing.
+    capture: captureOf(collectorCapture === undefined ? env : { ...NO_LIMITS, ...env }),
+    collectorCapture,
+    mustReduce: mustReduce(env),
   };
 }
 
-/** Capture settings that the collector cannot apply for the hook command. */
+const NO_LIMITS: Environment = { AEP_CAPTURE: 'full', AEP_REDACT_PII: 'false' };
+
+/** Variables that a request cannot pass on to the collector. `launch.sh` in `@aepkit/agents` has the same list. */
 const HOOK_ONLY_SETTINGS = ['AEP_CAPTURE_CATEGORY', 'AEP_REDACT_ENV', 'AEP_REDACT_FILE', 'AEP_REDACT_PREFIX', 'AEP_REDACT_HOME'];
+
+/** The only limit that the hook command leaves to the collector is `AEP_CAPTURE=redacted`. `hook-post.ts` sends it in the header `aep-capture`. */
+function mustReduce(env: Environment): boolean {
+  const { capture, 'redact-pii': redactsPii } = captureOf({ ...NO_LIMITS, ...env });
+  return !['redacted', 'full'].includes(capture) || redactsPii || HOOK_ONLY_SETTINGS.some((name) => name in env);
+}
 
 function withoutEmpty(env: Environment): Environment {
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== ''));
@@ -126,7 +140,7 @@ function integerInRange(text: string | undefined, min: number, max: number): num
 
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 
-/** Returns a ULID that names a hook call. Loading the package that makes the others takes longer than the rest of the hook command. */
+/** Creates the ULID of a hook call. `createId` of `@aepkit/envelope` does the same, but takes too long to load. */
 export function createCallKey(): string {
   let time = '';
   for (let left = Date.now(), at = 0; at < 10; at += 1, left = Math.floor(left / 32)) time = (DIGITS[left % 32] ?? '0') + time;

@@ -36,16 +36,16 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
 /** Passes on one call: a line, or else all of standard input. Never rejects. */
 async function takeCall(agent: string, options: readonly string[], line?: Buffer, onPending?: () => void): Promise<void> {
   try {
-    // First, whatever else is wrong: an agent that cannot write its call reports a broken hook.
+    // Read the input before anything can fail. If an agent cannot write its call, it reports a broken hook.
     const body = line ?? (await readInput(process.stdin));
     let parsed: Promise<unknown> | undefined;
     const payload = (): Promise<unknown> => (parsed ??= slowPart().then(({ parsePayload }) => parsePayload(body)));
     const holdMs = options.length === 0 ? 0 : await holdTimeMs(agent, payload, options);
     const target = await hookTarget(agent, process.env);
-    // A disk that hangs must not hang the agent, and `process.exit` waits for the threads that wait for it.
+    // A disk that hangs must not hang the agent. `process.exit` would wait for the blocked threads, so only a signal helps.
     // The timeout counts twice: a call that is too large is sent again as a record.
     const giveUp = setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2 * target.timeoutMs + MAX_DISK_MS + (holdMs === 0 ? 0 : holdMs + HOLD_SLACK_MS));
-    // If this is set, the launcher has sent the call already, and the collector may have taken it. By the key it stores the call once.
+    // If this is set, the launcher has sent the call already, and the collector may have taken it. With the same key, it is stored only once.
     const sentKey = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
     const printReply = async (answer: string): Promise<void> => (await slowPart()).printReply(call, answer);
     const call: HookCall = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending, printReply };
@@ -77,7 +77,7 @@ async function pass(call: HookCall, body: Buffer, { wasSent }: { readonly wasSen
   let maySend = !wasSent && (target.collector !== undefined || target.url.protocol === 'https:');
   if (!maySend && !wasSent) report(notRunning(target.url));
   // Only the user's own collector gets a payload as it came. It reduces the payload to its capture level.
-  if (maySend && target.own && !target.mustReduce) {
+  if (maySend && target.isOwn && !target.mustReduce) {
     const sent = await sendCall(call, { type: 'application/json', body });
     if (sent === 'taken' || sent === 'rejected') return;
     // A record is the call reduced to its capture level. It is small, even if the payload was too large.

@@ -1,3 +1,5 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+
 import { createIdFactory } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
@@ -53,17 +55,18 @@ describe('the target', () => {
       {
         url: 'http://127.0.0.1:8787/hooks/claude-code',
         timeoutMs: 250,
-        own: false,
+        isOwn: false,
         collector: undefined,
         capture: { capture: 'default', 'capture-category': [], 'redact-env': [], 'redact-file': undefined, 'redact-prefix': [], 'redact-pii': true },
         mustReduce: false,
         spoolBytes: 268_435_456,
       },
     ],
-    [{ AEP_URL: 'https://events.example/aep', AEP_TOKEN: 't' }, { url: 'https://events.example/aep/hooks/claude-code', timeoutMs: 2000, own: false, token: 't' }],
+    [{ AEP_URL: 'https://events.example/aep', AEP_TOKEN: 't' }, { url: 'https://events.example/aep/hooks/claude-code', timeoutMs: 2000, isOwn: false, token: 't' }],
     [{ AEP_URL: 'http://[::1]:1/', AEP_HOOK_TIMEOUT_MS: '7', AEP_SPOOL_BYTES: '8192' }, { timeoutMs: 7, spoolBytes: 8192 }],
     [{ AEP_HOOK_TIMEOUT_MS: '99999999', AEP_SPOOL_BYTES: '1', AEP_CAPTURE: 'full' }, { timeoutMs: 250, spoolBytes: 268_435_456, capture: { capture: 'full' }, mustReduce: false }],
     [{ AEP_CAPTURE: 'redacted', AEP_REDACT_PII: 'off' }, { capture: { capture: 'redacted', 'redact-pii': false }, mustReduce: false }],
+    [{ AEP_REDACT_PII: 'true' }, { mustReduce: true }],
     [{ AEP_CAPTURE: 'everything' }, { capture: { capture: 'everything' }, mustReduce: true }],
     [{ AEP_CAPTURE_CATEGORY: 'tool=none, run=full' }, { capture: { capture: 'default', 'capture-category': ['tool=none', 'run=full'] }, mustReduce: true }],
     [{ AEP_REDACT_ENV: 'DB_PASSWORD,' }, { capture: { 'redact-env': ['DB_PASSWORD'] }, mustReduce: true }],
@@ -71,10 +74,22 @@ describe('the target', () => {
     [{ AEP_SPOOL: '/s' }, { spool: '/s/hooks/local-8787' }],
     [{ AEP_SPOOL: 'off' }, { spool: undefined }],
     [{ AEP_URL: 'http://127.0.0.1.example' }, { timeoutMs: 2000 }],
-    [{ AEP_TOKEN: 'a-token' }, { own: false, collector: { url: 'http://127.0.0.1:8787/', token: 'a-token' } }],
+    [{ AEP_TOKEN: 'a-token' }, { isOwn: false, collector: { url: 'http://127.0.0.1:8787/', token: 'a-token' } }],
   ])('the hook command finds its collector from %j', async (env, expected) => {
     await using home = await tempDir();
-    const { url, ...rest } = await hookTarget('claude-code', { XDG_STATE_HOME: home.path, ...env });
+    const { url, ...rest } = await hookTarget('claude-code', { XDG_STATE_HOME: home.path, AEP_DATA: home.path, ...env });
     expect({ url: url.href, ...rest }).toMatchObject(expected);
+  });
+
+  it.each([
+    [{}, 'full', 'redacted'],
+    [{ AEP_CAPTURE: 'none' }, 'none', 'redacted'],
+    [{ AEP_URL: 'http://127.0.0.1:9', AEP_TOKEN: 't' }, 'default', undefined],
+  ])('the saved capture settings stay apart from those of the agent, and count only for its own collector: %j', async (env, ofAgent, ofCollector) => {
+    await using data = await tempDir();
+    await mkdir(data.file('hook'));
+    await writeFile(data.file('hook/settings.json'), JSON.stringify({ env: { AEP_CAPTURE: 'redacted', AEP_CAPTURE_CATEGORY: 'tool=full' } }));
+    const { capture, collectorCapture } = await hookTarget('claude-code', { XDG_STATE_HOME: data.path, AEP_DATA: data.path, ...env });
+    expect([capture.capture, capture['capture-category'], collectorCapture?.capture]).toEqual([ofAgent, [], ofCollector]);
   });
 });

@@ -67,11 +67,21 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     ['bash', {}, 'bash'],
     ['no-home', { HOME: undefined }, '/bin/sh'],
     ['perl', { PERL5OPT: '-Mnope', PERL_UNICODE: 'SDA', PERLIO: ':crlf', LC_ALL: 'xx_XX.nope', LANG: 'nope' }, '/bin/sh'],
-    ['header', { AEP_CAPTURE: 'redacted\r\nContent-Length: 1' }, '/bin/sh'],
+    ['limits', { AEP_CAPTURE: 'redacted', AEP_REDACT_PII: 'false' }, '/bin/sh'],
     ['key', { AEP_HOOK_KEY: '0'.repeat(26), AEP_DATA: '/nowhere' }, '/bin/sh'],
   ])('the launcher passes a call, whatever its environment: %s', async (session, env, shell) => {
     expect(await me.hook(call(session, 'ä'), { env, shell })).toMatchObject(SILENT);
     expect(await stored(session)).toBe(1);
+  });
+
+  it.each([
+    { AEP_CAPTURE: '0' },
+    { AEP_CAPTURE: 'full\r\nContent-Length: 1' },
+    { AEP_REDACT_PII: 'true' },
+  ])('the launcher leaves a call to Node if a header cannot carry the limit %j', async (env) => {
+    await me.hook(call('limited'), { env });
+    // This user has no hook command, so only Perl could have sent the call.
+    expect(await stored('limited')).toBe(0);
   });
 
   it('the launcher passes a call of 15 MB, and ends without one', async () => {
@@ -85,6 +95,8 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     hook.child.stdin?.write('{"session_id":');
     expect(await hook.exit).toMatchObject(SILENT);
     expect((await me.aep.run(['hooks', 'status', 'claude-code'])).stdout).toContain('1 hook call got lost');
+    expect((await me.aep.run(['status'])).stdout).toContain('1 hook call got lost');
+    expect((await me.aep.run(['status', '--seen'])).stdout).not.toContain('lost');
   });
 
   it('the launcher passes a call in pieces from an agent that never closes the pipe, although it is replaced meanwhile', async () => {

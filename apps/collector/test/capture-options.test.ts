@@ -9,8 +9,18 @@ import { startCollector } from '../src/index.js';
 const PLAIN: CaptureSettings = { capture: 'default', 'capture-category': [], 'redact-env': [], 'redact-file': undefined, 'redact-prefix': [], 'redact-home': [], 'redact-pii': true };
 
 describe('settings of capture', () => {
-  it('the adapter chooses the capture levels if there are no capture settings [B-185]', () => {
-    expect(captureOptions(PLAIN)).toMatchObject({ ceiling: undefined, ceilings: {} });
+  it('the default levels apply if there are no capture settings [B-185]', () => {
+    expect(captureOptions(PLAIN)).toMatchObject({ ceiling: 'metadata', ceilings: { attention: 'redacted', session: 'redacted' } });
+  });
+
+  it('captureOptions uses the lower level of two settings in each category, and removes the secrets of both', () => {
+    vi.stubEnv('FIRST', 'first-value');
+    vi.stubEnv('SECOND', 'second-value');
+    const agent = { ...PLAIN, capture: 'redacted', 'capture-category': ['run=none'], 'redact-env': ['FIRST'] };
+    const collector = { ...PLAIN, capture: 'metadata', 'capture-category': ['tool=full'], 'redact-env': ['SECOND'], 'redact-pii': false };
+    const { redactor, ...levels } = captureOptions(agent, collector);
+    expect(levels).toEqual({ ceiling: 'metadata', ceilings: { run: 'none', tool: 'redacted' } });
+    expect(redactor?.text('first-value second-value ada@example.org')).not.toMatch(/value|ada/);
   });
 
   it('capture settings set the level of all Events and of categories [B-187]', () => {

@@ -10,7 +10,7 @@ import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { ImportProgress } from '@aepkit/console/schemas';
 import type { TranscriptStep } from '@aepkit/emitter/hooks';
 import { SILENT_LOG } from '@aepkit/endpoint';
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';
 import { tempDir } from '@aepkit/testkit';
@@ -36,7 +36,7 @@ interface Machine {
   readonly history: History;
   /** Folder with the transcripts of a project. */
   readonly folder: string;
-  readonly hook: (payload: object, time: number) => Promise<readonly WireEvent[]>;
+  readonly hook: (payload: object, time: number, ceiling?: Capture) => Promise<readonly WireEvent[]>;
   readonly liveTokens: LiveTokens;
   readonly imports: Imports;
   /** @param isWriting whether the agent still writes the transcripts */
@@ -62,8 +62,8 @@ async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, 
   const imports = createImports(dir.path, parts, SILENT_LOG);
   const liveTokens = createLiveTokens(parts, SILENT_LOG, watchMs);
   const reader = adapter.create(options);
-  const hook = async (payload: object, time: number): Promise<readonly WireEvent[]> => {
-    const record = reader.read(payload, { time });
+  const hook = async (payload: object, time: number, ceiling?: Capture): Promise<readonly WireEvent[]> => {
+    const record = reader.read(payload, { time, ceiling });
     const events = await hookIngest.take(record, ANYBODY);
     liveTokens.hookCalled(record, 'transcript_path' in payload ? payload.transcript_path : undefined, events);
     return events;
@@ -248,6 +248,17 @@ it('tokens of a turn come right after it, also if the agent writes them late, an
     }, 3000);
     await runImport(true);
     expect(await tokens()).toBe(withHelper);
+  });
+});
+
+it('the capture level of a hook call also limits what the collector adds from the transcript', async () => {
+  const calls = recordedCalls();
+  const end = calls.findIndex(({ payload }) => payload.hook_event_name === 'Stop');
+  await withMachine(async ({ hook, events, folder }) => {
+    const path = join(folder, `${SESSION}.jsonl`);
+    for (const { payload, time } of calls.slice(0, end + 1)) await hook({ ...payload, transcript_path: path }, time, 'metadata');
+    const branch = await vi.waitUntil(async () => (await events()).find(({ type }) => type.endsWith('.session.branch')), 20_000);
+    expect(branch.data).toBeUndefined();
   });
 });
 

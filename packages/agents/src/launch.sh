@@ -14,6 +14,8 @@ unset AEP_HOOK_KEY PERL5OPT PERL_UNICODE PERLIO
 
 # Perl sends the usual call, since Node takes ten times as long to start. Only Node can wait for answers, and obey these settings.
 settings=$AEP_URL$AEP_CAPTURE_CATEGORY$AEP_REDACT_ENV$AEP_REDACT_FILE$AEP_REDACT_PREFIX$AEP_REDACT_HOME
+case $AEP_CAPTURE in '' | none | metadata | redacted | full) ;; *) settings=$AEP_CAPTURE ;; esac
+case $AEP_REDACT_PII in '' | false) ;; *) settings=$AEP_REDACT_PII ;; esac
 [ $# = 1 ] && [ -n "$perl" ] && [ -z "$settings" ] || exec "$node" "$folder/aep.mjs" hook "$@"
 
 exec "$perl" -e '
@@ -47,9 +49,8 @@ exec "$perl" -e '
     # AF_UNIX and SOCK_STREAM are both 1. The address is a sockaddr_un of Linux, or of macOS and BSD. So no module has to load.
     socket my $socket, 1, 1, 0 or die;
     connect $socket, $^O eq "linux" ? pack "S a108", 1, "$folder/socket" : pack "C2 a104", 106, 1, "$folder/socket" or die;
-    my ($capture) = ($ENV{AEP_CAPTURE} || "default") =~ /(\w*)/;
     my $request = join "\r\n", "POST /hooks/$agent HTTP/1.1", "Host: localhost", "Connection: close", "Content-Type: application/json",
-      "Content-Length: " . length $call, "Idempotency-Key: $key", $capture eq "default" ? () : "AEP-Capture: $capture", "", $call;
+      "Content-Length: " . length $call, "Idempotency-Key: $key", $ENV{AEP_CAPTURE} ? "AEP-Capture: $ENV{AEP_CAPTURE}" : (), "", $call;
     for (my $sent = 0; $sent < length $request;) { $sent += syswrite($socket, $request, 65536, $sent) || last }
     sysread $socket, my $answer, 99;
     exit if $answer =~ m{^HTTP/1.1 (2|400)}; # 400: the call cannot be read, and the collector has counted it as lost

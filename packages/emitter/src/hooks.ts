@@ -1,4 +1,5 @@
 // Entry `@aepkit/emitter/hooks`, for adapters that turn the hook calls of an agent into Events. Start with `defineAdapter`.
+export { type Ceilings, lowerCeilings, resolveCeilings } from './ceilings.js';
 export { AdapterError } from './hooks/errors.js';
 export { defineAdapter } from './hooks/define-adapter.js';
 export { isExpendable, mayBeSilent, RECORD_VERSION } from './hooks/hook-record.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 
 import type { CollectorValues } from '@aepkit/config';
-import type { AdapterOptions } from '@aepkit/emitter/hooks';
+import { type AdapterOptions, type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/emitter/hooks';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
@@ -11,24 +11,36 @@ import { createRedactor } from '@aepkit/redaction';
 export type CaptureSettings = Pick<CollectorValues, 'capture-category' | (keyof CollectorValues & `redact-${string}`)> & { readonly capture: string };
 
 /**
- * Returns the options of an adapter for these settings (AEP-0003 §9.1, §9.4). Throws RangeError for an invalid setting, and the error of the
- * file system for `redact-file`. Callers must not continue with a default, which could show more.
+ * Returns the options of an adapter (AEP-0003 §9.1, §9.4). With several settings, the lowest level counts, and the secrets of all are removed.
+ *
+ * Throws RangeError for an invalid setting, and the error of the file system for `redact-file`. Callers must not continue with a default, which
+ * could show more.
  */
-export function captureOptions(settings: CaptureSettings): Required<Pick<AdapterOptions, 'ceiling' | 'ceilings' | 'redactor'>> {
-  const { capture, 'redact-file': file } = settings;
+export function captureOptions(...all: readonly [CaptureSettings, ...CaptureSettings[]]): Ceilings & Required<Pick<AdapterOptions, 'redactor'>> {
+  const redactor = createRedactor({
+    // `names` takes the secret values themselves, not the names of variables.
+    names: all.flatMap(secretsOf),
+    homes: [homedir(), ...all.flatMap((settings) => settings['redact-home'])],
+    pii: all.some((settings) => settings['redact-pii']),
+    tokenPrefixes: all.flatMap((settings) => settings['redact-prefix']),
+  });
+  return { ...all.map(ceilingsOf).reduce(lowerCeilings), redactor };
+}
+
+function secretsOf({ 'redact-env': variables, 'redact-file': file }: CaptureSettings): string[] {
   const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
-  const secrets = [...settings['redact-env'].map((name) => process.env[name] ?? ''), ...inFile].filter((value) => value !== '');
-  const homes = [homedir(), ...settings['redact-home']];
-  // `names` takes the secret values themselves, not the names of variables.
-  const redactor = createRedactor({ names: secrets, homes, pii: settings['redact-pii'], tokenPrefixes: settings['redact-prefix'] });
+  return [...variables.map((name) => process.env[name] ?? ''), ...inFile].filter((value) => value !== '');
+}
+
+function ceilingsOf({ capture, 'capture-category': categories }: CaptureSettings): Ceilings {
   // By default the folder of a session is readable. Without it, people see an id that says nothing.
   const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};
-  for (const item of settings['capture-category']) {
+  for (const item of categories) {
     const [, category, level] = /^([a-z0-9][a-z0-9_-]{0,63})=(.+)$/.exec(item) ?? [];
     if (category === undefined) throw new RangeError('write capture-category as category=level, such as tool=redacted');
     ceilings[category] = checkLevel(level, `capture-category: ${category}`);
   }
-  return { ceiling: capture === 'default' ? undefined : checkLevel(capture, 'capture'), ceilings, redactor };
+  return resolveCeilings({ ceiling: capture === 'default' ? undefined : checkLevel(capture, 'capture'), ceilings });
 }
 
 function checkLevel(level: unknown, setting: string): Capture {

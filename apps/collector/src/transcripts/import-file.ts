@@ -1,7 +1,7 @@
 // A transcript is the file in which an agent stores a session. Its lines become steps: the hook calls that would have reported the same.
 import { type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@aepkit/agents/transcripts';
 import type { ImportProgress } from '@aepkit/console/schemas';
-import { AdapterError, callKey, type HookAdapter, type TranscriptStep } from '@aepkit/emitter/hooks';
+import { AdapterError, callKey, type Ceilings, type HookAdapter, type TranscriptStep } from '@aepkit/emitter/hooks';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { elementsOf, own } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
@@ -85,10 +85,10 @@ export function isQuiet({ modifiedAt }: Transcript): boolean {
   return Date.now() - modifiedAt > QUIET_MS;
 }
 
-/** Returns the Events of some steps. Undefined if a step is not what a hook could have sent. */
-export function eventsOf(adapter: HookAdapter, steps: readonly TranscriptStep[]): readonly WireEvent[] | undefined {
+/** Returns the Events of some steps. Undefined if a step is not what a hook could have sent. `levels` can lower those of the adapter. */
+export function eventsOf(adapter: HookAdapter, steps: readonly TranscriptStep[], levels?: Ceilings): readonly WireEvent[] | undefined {
   try {
-    return steps.flatMap(({ id, time, payload, events }) => adapter.handle(payload, { key: callKey(`${adapter.agent} ${id}`), time, events }));
+    return steps.flatMap(({ id, time, payload, events }) => adapter.handle(payload, { ...levels, key: callKey(`${adapter.agent} ${id}`), time, events }));
   } catch (error) {
     if (error instanceof AdapterError) return undefined;
     throw error;

@@ -58,9 +58,10 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
   };
 
   /** Stores tokens of turns that hooks have reported. Those from before belong to the past, which people import if they want to. */
-  const store = async ({ agent, session, run }: HookRecord, steps: readonly TranscriptStep[], endedRun: string | undefined): Promise<void> => {
+  const store = async ({ agent, session, run, ceiling, ceilings }: HookRecord, steps: readonly TranscriptStep[], endedRun: string | undefined): Promise<void> => {
     const adapter = parts.createAdapter(agent);
-    const found = adapter === undefined ? [] : (eventsOf(adapter, steps.filter(isUnreported)) ?? []);
+    // The levels of the hook call include the limit in the environment of the agent.
+    const found = adapter === undefined ? [] : (eventsOf(adapter, steps.filter(isUnreported), { ceiling, ceilings }) ?? []);
     if (found.length === 0) return;
     const known = (await parts.history.sessions({ session })).find((summary) => summary.agent === agent);
     const fresh: AepEvent[] = [];
@@ -166,7 +167,7 @@ export function followTurns(tokens: LiveTokens, { hookIngest }: TranscriptParts,
   const store = async (start: HookRecord, path: string, { payload, time, events }: TranscriptStep, signal: AbortSignal): Promise<void> => {
     // Hooks know the turn under another name.
     const call = { ...payload, session_id: start.session, turn_id: null };
-    const options = { time, events, ceiling: start.ceiling };
+    const options = { time, events, ceiling: start.ceiling, ceilings: start.ceilings };
     const stored = await hookIngest.add(start, (adapter) => (signal.aborted ? [] : adapter.handle(call, options)), FROM_TRANSCRIPTS);
     hookCalled({ ...start, hook: payload.hook_event_name as string }, path, stored);
   };

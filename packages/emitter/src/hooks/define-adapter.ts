@@ -83,7 +83,7 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
     const question = Object.hasOwn(questions, call.hook) ? questions[call.hook] : undefined;
     return question?.accepts?.(call) === false ? undefined : question;
   };
-  // These two need no state, so the definition and all its adapters share them.
+  // `question` and `reply` need no state, so the definition and all its adapters share them.
   const asking = {
     question(payload: unknown): TerminalPrompt | undefined {
       const call = hookCall(payload, spec);
@@ -136,13 +136,13 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       sessions.set(name, session);
     },
 
-    read(payload, { key, isWaiting = false, expiresAt, ceiling, time: givenTime, events: reported } = {}) {
+    read(payload, { key, isWaiting = false, expiresAt, ceiling, ceilings: categories, time: givenTime, events: reported } = {}) {
       if (key !== undefined && !isCallKey(key)) throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
       const call = hookCall(payload, spec);
       const { hook, session } = call;
       const { events, endedCalls } = reported === undefined ? mapCall(spec, call) : { events: reported };
       const request = requestMembers(isWaiting ? asking.question(payload) : undefined, expiresAt);
-      const ceilings = ceiling === undefined ? lowering.ceilings : lowerCeilings(lowering.ceilings, { ceiling, ceilings: {} });
+      const ceilings = ceiling === undefined ? lowering.ceilings : lowerCeilings(lowering.ceilings, resolveCeilings({ ceiling, ceilings: categories }));
       const run = spec.run?.(call);
       const time = givenTime ?? spec.time?.(call) ?? Number.NaN;
       const helper = spec.helper?.(call);

@@ -49,6 +49,8 @@ export interface ReadOptions {
   readonly expiresAt?: number | undefined;
   /** Highest capture level of this call, if it is lower than that of the adapter. */
   readonly ceiling?: Capture | undefined;
+  /** Levels of single categories, in place of `ceiling`. They count only together with it. */
+  readonly ceilings?: CeilingOptions['ceilings'];
   /** When it happened, in milliseconds since 1970. Default: as the agent says, or now. */
   readonly time?: number | undefined;
   /** Events of this call, in place of those that the table has for its hook. */
