@@ -1,4 +1,4 @@
-import { parseEvent } from '@aepkit/envelope';
+import { digest, parseEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
@@ -65,6 +65,20 @@ it('a record makes the Events of its call, whatever the payload has', () => {
     }),
     { numRuns: 150 },
   );
+});
+
+it('a lowered record keeps its original digest, but not text in its place', () => {
+  const digestAfter = (args_digest: string): unknown => {
+    const requested = { type: 'tool.requested', capture: 'full', data: { tool: { name: 'T' }, args: { a: 1 }, args_digest } };
+    return testAdapter().parse({ ...withEvent(requested), ceiling: 'full' }).events[0]?.data?.args_digest;
+  };
+  expect([digestAfter('0'.repeat(32)), digestAfter('content')]).toEqual(['0'.repeat(32), digest({ a: 1 })]);
+});
+
+it.each(['metadata', 'redacted'] as const)('the content of a vendor type in a record is lowered to %s', (ceiling) => {
+  const record = { ...withEvent({ type: 'x.testy.run.error', capture: 'full', data: { message: 'content' } }), ceiling: 'full' };
+  const data = ceiling === 'redacted' ? { message: '***' } : undefined;
+  expect(testAdapter({ ceiling }).parse(record).events).toEqual([{ type: 'x.testy.run.error', capture: ceiling, data }]);
 });
 
 it('a record can be any JSON', () => {

@@ -37,7 +37,7 @@ export interface HookEvent {
   readonly prompt?: string;
   /** Fields of the answered form. Default: those of the request. */
   readonly fields?: readonly JsonObject[];
-  /** Kinds of requests. If one of them is open, this request is left out. */
+  /** Marks this request as a reminder of a dialog that another hook reports, too. It is left out if a request of one of these kinds is open. */
   readonly unless?: readonly string[];
   /** Whether the end of the run ends its tool calls, too. `run.cancelled` always does. */
   readonly endsCalls?: boolean;
@@ -125,7 +125,8 @@ export function lowered(type: string, data: JsonObject, level: Capture, context:
   return defined({ capture, data: shown });
 }
 
-function loweredContent(data: JsonObject, capture: Capture, { redactor }: LowerOptions): Payload {
+/** Like {@link lowered}, for a payload that is content as a whole. */
+export function loweredContent(data: JsonObject, capture: Capture, { redactor }: LowerOptions): Payload {
   if (capture === 'redacted') return { capture, data: redactor.value(data) as JsonObject };
   return capture === 'full' ? { capture, data } : { capture };
 }

@@ -8,7 +8,7 @@ import { isCallKey } from './call-key.js';
 import { AdapterError } from './errors.js';
 import { MAX_FORM_ITEMS } from './forms.js';
 import { isRunId, type Members, membersOf } from './hook-call.js';
-import { type LowerContext, lowered, type LowerOptions, type Payload, type RecordedEvent } from './hook-event.js';
+import { type LowerContext, lowered, loweredContent, type LowerOptions, type Payload, type RecordedEvent } from './hook-event.js';
 import { fromVersion2 } from './record-2.js';
 
 /** Version of the records that this release writes. It reads version 2 as well. */
@@ -106,14 +106,19 @@ function parseEvent(value: unknown, path: string, options: LowerOptions): Record
   });
 }
 
+const DIGEST = /^[0-9a-f]{32}$/;
+
 /** Returns the part of a payload that the reader may show. Redacted content passes the pipeline of the reader as well, which may know more secrets. */
 function shownData(type: string, data: JsonObject, capture: Capture, context: LowerContext, options: LowerOptions): Payload {
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
   if (level === capture && level !== 'redacted') return { capture, data };
+  // A vendor type has no schema that says which members are content. So above `metadata`, all of them count as content.
+  if (type.startsWith('x.')) return loweredContent(data, level, options);
   const shown = lowered(type, data, level, context, options);
   // Keep the original digests, because the content may have been cut since they were taken.
-  return { ...shown, data: { ...shown.data, ...Object.fromEntries(Object.entries(data).filter(([name]) => name.endsWith('_digest'))) } };
+  const digests = Object.entries(data).filter(([name, value]) => name.endsWith('_digest') && typeof value === 'string' && DIGEST.test(value));
+  return { ...shown, data: { ...shown.data, ...Object.fromEntries(digests) } };
 }
 
 function levelOf(members: Members, name: string, path: string): Capture {
@@ -132,8 +137,8 @@ function reject(path: string, message: string): never {
 }
 
 /**
- * Returns whether a call is dropped first if there is no room (AEP-0003 §8.4). All its Events are `info` or less, and it neither starts, ends nor
- * asks anything.
+ * Returns whether a full spool may drop this hook call before others (AEP-0003 §8.4). That is so if all its Events are `info` or less, and none is
+ * about a session, a run or a request.
  */
 export function isExpendable({ events, endedCalls }: HookRecord): boolean {
   return endedCalls === undefined && events.every(({ type, severity = 'info' }) => (severity === 'info' || severity === 'debug') && !/^(?:session|run|attention)\./.test(type));
