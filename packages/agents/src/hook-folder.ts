@@ -1,4 +1,5 @@
-import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, realpathSync, type Stats, writeFileSync } from 'node:fs';
 import { chmod, readdir, readFile, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
@@ -12,6 +13,8 @@ import { HookError } from './errors.js';
 export const PROGRAM_NAME = 'aep.mjs';
 /** Folder with the plugins of all agents that need one. The build bundles them. */
 const PLUGINS = new URL('../dist/plugins/', import.meta.url);
+/** Longest wait for the name of a group, in milliseconds. */
+const MAX_LOOKUP_MS = 5000;
 
 /**
  * Writes the folder that installed hooks run: a launcher, the hook command, the plugins, and a link to this Node. Their paths last, whatever happens to the
@@ -47,12 +50,27 @@ async function rejectShared(folder: string): Promise<void> {
   const containsHome = (path: string): boolean => path === dirname(path) || homes.some((home) => `${home}/`.startsWith(`${path}/`));
   for (const start of [folder, await realpath(folder)]) {
     for (let path = start; !containsHome(path); path = dirname(path)) {
-      const { uid, mode } = await stat(path);
-      // With the sticky bit, as in /tmp, users can only rename their own files. Write access for the group of a folder is accepted.
-      const isWritableByAll = (mode & 0o1002) === 0o002;
-      if (isWritableByAll || !owners.includes(uid)) throw new Error(`other users can change ${path}. Choose a data folder that only you can change`);
+      const stats = await stat(path);
+      if (!owners.includes(stats.uid)) throw new Error(`other users can change ${path}. Choose a data folder that only you can change`);
+      if (isWritableByOthers(stats)) throw new Error(`other users can change ${path}. Choose another data folder, or run: chmod go-w ${path}`);
     }
   }
+}
+
+function isWritableByOthers({ mode, uid, gid }: Stats): boolean {
+  // With the sticky bit, as in /tmp, users can only rename their own files.
+  if ((mode & 0o1000) !== 0) return false;
+  return (mode & 0o002) !== 0 || ((mode & 0o020) !== 0 && !isPrivateGroup(uid, gid));
+}
+
+/**
+ * Returns whether a group is that of root, or the primary group of a user with the same name. Systems with the umask 002 give each user such a group.
+ * Node cannot look up groups. `id` can, also those of a directory service: it prints `uid=1000(kim) gid=1000(kim) …`.
+ */
+function isPrivateGroup(uid: number, gid: number): boolean {
+  if (gid === 0) return true;
+  const names = ignoreErrors(() => execFileSync('id', [String(uid)], { encoding: 'utf8', env: { PATH: process.env.PATH }, stdio: 'pipe', timeout: MAX_LOOKUP_MS }));
+  return new RegExp(String.raw`^uid=${uid}\((.+?)\) gid=${gid}\(\1\)`).test(names ?? '');
 }
 
 async function replaceLink(path: string, target: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { chmod, lstat, mkdir, readdir, readFile, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises';
+import { chmod, chown, lstat, mkdir, readdir, readFile, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import { tempDir, type TempDir } from '@aepkit/testkit';
@@ -226,6 +226,22 @@ describe('installHooks', () => {
     expect(await read(dir.file('.codex/hooks.json'))).toBeUndefined();
     await chmod(other.path, 0o1777);
     await installHooks('codex', { program, data: other.file('data') });
+  });
+
+  it('a group may write above the hook folder only if it is the private group of the owner', async () => {
+    await using dir = await home();
+    await using other = await tempDir();
+    await chmod(other.path, 0o775);
+    // The group of root always passes.
+    if (process.getuid?.() === 0) await chown(other.path, 0, 4242);
+    const { uid, gid } = await stat(other.path);
+    vi.stubEnv('PATH', dir.path);
+    const installWith = async (group: string): Promise<unknown> => {
+      await writeFile(dir.file('id'), `#!/bin/sh\necho 'uid=${uid}(kim) gid=${gid}(${group}) groups=1(kim)'`, { mode: 0o755 });
+      return installHooks('codex', { program, data: other.file('data') });
+    };
+    await expect(installWith('staff')).rejects.toThrow(`chmod go-w ${other.path}`);
+    await installWith('kim');
   });
 
   it('writes no path of this machine into the settings of a project', async () => {
