@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { readFile, stat, writeFile } from 'node:fs/promises';
+import { chown, readFile, stat, writeFile } from 'node:fs/promises';
 
+import { ownerTokenFile } from '@aepkit/collector/data-folder';
 import { buildWire, launch, selfSigned, tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
@@ -33,6 +34,14 @@ it('a created token works immediately, is stored as a hash, and loses its stream
   await run('revoke guest');
   expect((await get('/stream', guest)).status).toBe(401);
   await expect(stream.text()).rejects.toThrow();
+});
+
+it.runIf(process.getuid?.() === 0)('root does not change a token file that the running collector of another user could not read', async () => {
+  await using data = await tempDir();
+  await writeFile(data.file('tokens'), '', { mode: 0o600 });
+  await writeFile(ownerTokenFile(data.path), '');
+  await chown(ownerTokenFile(data.path), 4242, 4242);
+  expect(await run(`create ci --scope emit --data ${data.path}`)).toMatchObject({ code: 2, stderr: expect.stringContaining('user of the collector') as string });
 });
 
 it('aep has only the rights of a created token in AEP_TOKEN, although it finds the key of the owner', async () => {

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { realpath, rm, stat, writeFile } from 'node:fs/promises';
+import { existsSync, statSync } from 'node:fs';
+import { realpath, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -7,6 +8,7 @@ import { parseTokenFile, type TokenEntry, tokenLine } from '@aepkit/access';
 import { ownerTokenFile, tokenFile } from '@aepkit/collector/data-folder';
 import { collectorSettings, loadSettings } from '@aepkit/config';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { ignoreErrors } from '@aepkit/envelope/internal';
 import { errorCode, makeFolder, readPrivateFile, replaceFile } from '@aepkit/spool/files';
 import { Command, Option } from '@commander-js/extra-typings';
 
@@ -76,7 +78,7 @@ async function revokeToken(name: string, flags: FileFlags): Promise<void> {
     return others.join('\n');
   });
   say(`Revoked ${name}.`);
-  if (count === 0) say('No token is left in the file. Programs without a token are rejected until the collector restarts.');
+  if (count === 0) say('That was the last token in the file. After a restart, a collector without any token lets programs on this machine in again.');
 }
 
 async function listTokens({ json, ...flags }: FileFlags & { readonly json?: true }): Promise<void> {
@@ -119,10 +121,10 @@ async function changeTokens(flags: FileFlags, change: (text: string, names: read
   // If the file is a link, replace its target and keep the link.
   const file = await realpath(found.file).catch(() => found.file);
   makeFolder(dirname(file));
-  const { uid } = await stat(file).catch(() => stat(dirname(file)));
   // The new file is private to this user. A collector of another user could not read it, and would keep its old tokens.
-  // Owner 0 passes: root can read any file, and Windows reports 0 for all.
-  if (uid !== 0 && uid !== process.getuid?.()) throw new CliError(`${file} is for another user. Run this command as the user of the collector`, EXIT.usage);
+  // If a collector runs, its key belongs to its user.
+  const isForOtherUser = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)].some(belongsToOtherUser);
+  if (isForOtherUser) throw new CliError(`${file} is for another user. Run this command as the user of the collector, who has to own the file`, EXIT.usage);
   const count = await withLock(`${file}.lock`, async () => {
     const before = await readTokens(file);
     const text = change(before.text, before.entries.map(({ name }) => name));
@@ -134,6 +136,12 @@ async function changeTokens(flags: FileFlags, change: (text: string, names: read
   const owner = await readOwnerToken(ownerTokenFile(found.data));
   if (owner !== undefined) await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() => sleep(NOTICE_MS));
   return { file, count };
+}
+
+/** The owner 0 does not count: a collector of root can read any file, and Windows reports 0 for all files. */
+function belongsToOtherUser(path: string): boolean {
+  const uid = ignoreErrors(() => statSync(path).uid) ?? 0;
+  return uid !== 0 && uid !== process.getuid?.();
 }
 
 /** Without the lock, a command could write back a token that another one has just revoked. */
