@@ -145,6 +145,15 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     await test.tell('form', 'attention.answered', { answer: {}, via: 'oob' }, 1, { subject: 'form' });
   });
 
+  it('free text that equals the id of a choice is not sent as that choice', async () => {
+    const fields = [{ id: 'count', type: 'select', other: true, choices: [{ id: '1', label: 'Ten' }, { id: '2', label: 'Twenty' }] }];
+    await test.tell('free', 'attention.requested', { kind: 'form', prompt: 'How many?', fields, respond_via: ['control'] }, 0, { id: 'free' });
+    await page.getByPlaceholder('Something else').fill('2');
+    await button('Answer').click();
+    await expect.poll(() => sent).toEqual([{ answer: { values: { count: '2 ' } } }]);
+    await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, { subject: 'free' });
+  });
+
   it('title and icon of the tab count questions, and the browser notifies a person who has allowed it', async () => {
     await page.evaluate(`document.hasFocus = () => false;
       globalThis.Notification = class {

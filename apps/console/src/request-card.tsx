@@ -160,14 +160,16 @@ function Inputs({ field }: { field: Item }) {
   return (
     <>
       {choices.map((choice) => <label key={choice.id} class="line"><input {...kind} name={name} value={choice.id} />{visible(choice.label)}</label>)}
-      {other === true && <input class="field" name={name} placeholder="Something else" aria-label={`${label}: something else`} />}
+      {other === true && <input class="field" name={`other-${id}`} placeholder="Something else" aria-label={`${label}: something else`} />}
     </>
   );
 }
 
 /** Returns the answer to a field. Undefined if it was left empty. */
-function valueOf({ id, type, multi }: Item, form: FormData): unknown {
-  const values = form.getAll(inputName(id)).filter((value) => value !== '');
+function valueOf({ id, type, multi, choices }: Item, form: FormData): unknown {
+  // An answer that equals the id of a choice means that choice (AEP-0006). A space keeps free text such as `2` apart from it.
+  const texts = form.getAll(`other-${id}`).map((text) => itemsOf(choices).find((choice) => choice.id === text)?.id.concat(' ') ?? text);
+  const values = [...form.getAll(inputName(id)), ...texts].filter((value) => value !== '');
   if (type === 'boolean') return values.length > 0;
   if (values.length === 0) return undefined;
   if (multi === true) return values;

@@ -56,6 +56,15 @@ describe('a question of Claude Code', () => {
     });
   });
 
+  it('free text that equals the id of a choice is not recorded as that choice', () => {
+    const answers = { 'Which region?': '2', 'Which features?': '3', 'Which name?': 'b' };
+    const claude = testAdapter({ ceiling: 'full' });
+    claude.handle({ ...questions, hook_event_name: 'PreToolUse', tool_use_id: 't' });
+    claude.handle(questions);
+    const [answered] = claude.handle({ ...questions, hook_event_name: 'PostToolUse', tool_use_id: 't', tool_response: { answers } });
+    expect(answered?.event.data?.answer).toEqual({ values: { 1: '2 ', 2: ['3 '], 3: '2' } });
+  });
+
   it('reply gives the values of a form', () => {
     const values = { region: 'us', count: 3 };
     expect(JSON.parse(adapter.reply(elicitation, { behavior: 'allow', values }))).toEqual({ hookSpecificOutput: { hookEventName: 'Elicitation', action: 'accept', content: values } });

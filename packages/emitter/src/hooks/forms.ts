@@ -43,7 +43,9 @@ function answerOf(question: JsonObject, answer: string): JsonValue {
   const labels = optionsOf(question).map((option) => own(option, 'label'));
   const multi = own(question, 'multiSelect') === true;
   const chosen = (multi && !labels.includes(answer) ? answer.split(', ') : [answer]).map((label) => labels.indexOf(label));
-  if (chosen.includes(-1)) return multi ? [answer] : answer;
+  // An answer that equals the id of a choice means that choice (AEP-0006). A space keeps free text such as `2` apart from it.
+  const text = labels.some((_, position) => String(position + 1) === answer) ? `${answer} ` : answer;
+  if (chosen.includes(-1)) return multi ? [text] : text;
   const ids = chosen.slice(0, MAX_FORM_ITEMS).map((position) => String(position + 1));
   return multi ? ids : (ids[0] ?? answer);
 }
