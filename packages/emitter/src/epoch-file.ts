@@ -42,7 +42,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
   checkLimit('maxSessions', maxSessions);
   const counter = join(path, 'counter');
   const folder = join(path, 'sessions');
-  /** Files of the sessions that this process has opened and not ended. They are never pruned. */
+  /** Files of the sessions that this process has opened, and neither ended nor released. They are never pruned. */
   const files = new Map<string, string>();
   let isClosed = false;
 
@@ -71,6 +71,8 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
       appendFileSync(file, `\n${JSON.stringify(note)}\n`, { mode: 0o600 });
       if (note.type === 'ended') files.delete(session);
     },
+
+    release: (session) => void files.delete(session),
 
     close() {
       isClosed = true;

@@ -48,6 +48,8 @@ export interface EpochStore {
    * `onIssue`.
    */
   note?(session: string, note: SessionNote): void;
+  /** Called when this process releases a session. No more notes follow until it is opened again. Must not throw. */
+  release?(session: string): void;
   close?(): Promise<void>;
 }
 

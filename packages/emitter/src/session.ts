@@ -72,6 +72,7 @@ export class OwnedSession implements Session {
     // A later session may have the same name by now.
     if (this.isReleased) return;
     this.isReleased = true;
+    this.#host.settings.epochs?.release?.(this.name);
     this.#host.onChange();
   }
 

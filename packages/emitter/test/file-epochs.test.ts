@@ -6,7 +6,7 @@ import { launchNode, tempDir } from '@aepkit/testkit';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { EpochStoreError, fileEpochs } from '../src/epoch-file.js';
-import type { SessionMemory } from '../src/index.js';
+import { createEmitter, type SessionMemory } from '../src/index.js';
 
 const SOURCE = 'aep://h/agent/a/session/s';
 
@@ -150,6 +150,14 @@ describe('fileEpochs', () => {
     expect(await readdir(dir.file('sessions'))).toHaveLength(9);
     // Epochs are never repeated, even those of forgotten sessions.
     expect((await open('s0')).epoch).toBe(12);
+  });
+
+  it('fileEpochs forgets sessions that a running emitter has released', async () => {
+    await using dir = await tempDir();
+    const transport = { send: () => Promise.resolve() };
+    await using emitter = createEmitter({ agent: 'a', transport, epochs: fileEpochs({ path: dir.path, maxSessions: 2 }) });
+    for (const name of ['a', 'b', 'c']) (await emitter.session(name)).release();
+    expect(await readdir(dir.file('sessions'))).toHaveLength(1);
   });
 
   it('fileEpochs rejects an unusable folder and invalid options', async () => {
