@@ -12,6 +12,8 @@ describe('parsePayload', () => {
     ['UTF-16 with a byte order mark', bytes('\ufeff{"a":"é"}', 'utf16le'), { a: 'é' }],
     ['control characters in a string', '{"a":"x\ny\t","b":\n1}', { a: 'x y ', b: 1 }],
     ['a cut string', String.raw`{"a":{"b":["]","\\",{"c":"\"`, { a: { b: [']', '\\', {}] } }],
+    ['large numbers with an exponent as numbers', '[1e21,6.02e23]', [1e21, 6.02e23]],
+    ['an integer that JavaScript would write with other digits as a string', '[1152921504606846976]', ['1152921504606846976']],
     ['a cut name', '{"a":1,"b', { a: 1 }],
     ['a missing end', '{"a":[1,2],"b":{"c":3}', { a: [1, 2], b: { c: 3 } }],
   ])('parsePayload reads %s', (_, payload, value) => {

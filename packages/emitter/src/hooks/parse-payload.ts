@@ -2,13 +2,14 @@ import { ignoreErrors } from '@aepkit/envelope/internal';
 
 import { AdapterError } from './errors.js';
 
-/** A number with 16 digits or an exponent, which JavaScript may have to round. */
-const MAYBE_ROUNDED = /[[:,]\s*-?\d(?:\d{15}|[\d.]*[eE])/;
+/** Matches a number with at least 16 digits, or with an exponent. Text without one skips the slow check of each number. */
+const MAYBE_LARGE_NUMBER = /[[:,]\s*-?\d(?:\d{15}|[\d.]*[eE])/;
 
 /**
  * Parses the payload of a hook call. Throws {@link AdapterError} `invalid-payload`.
  *
- * An integer that JavaScript would round becomes a string of its digits, as RFC 8785 advises: ids of other programs have 18 and more.
+ * Ids of other programs can be integers with 18 digits, which JavaScript would round. Such an integer becomes a string, as RFC 8785 advises. So does
+ * a number that would become infinite.
  *
  * Programs between agent and hook can damage the text, and a repaired call is better than a lost one. So bytes that are not UTF-8 are replaced, and
  * control characters in strings become spaces. UTF-16 is read as well. If the text is cut off, its last member is left out.
@@ -33,9 +34,9 @@ function decode(bytes: Uint8Array): string {
 }
 
 function parse(text: string): unknown {
-  if (!MAYBE_ROUNDED.test(text)) return JSON.parse(text);
-  // Browsers of before 2025 do not pass the source, and round.
-  return JSON.parse(text, (_name: string, value: unknown, context?: { readonly source?: string }) => (typeof value === 'number' && isRounded(value, context?.source) ? context?.source : value));
+  if (!MAYBE_LARGE_NUMBER.test(text)) return JSON.parse(text);
+  // `context.source` is the number as it was written. Older JavaScript engines do not pass it, so there the number is rounded.
+  return JSON.parse(text, (_name: string, value: unknown, context?: { readonly source?: string }) => (typeof value === 'number' && losesDigits(value, context?.source) ? context?.source : value));
 }
 
 /** Returns a JSON text up to its last complete member, and closes the lists and objects that are open there. */
@@ -63,7 +64,8 @@ function stringEnd(text: string, start: number): number {
   return text.length;
 }
 
-function isRounded(value: number, source: string | undefined): boolean {
+/** A number with a fraction or an exponent is not an id, so it may be rounded. */
+function losesDigits(value: number, source: string | undefined): boolean {
   if (source === undefined || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return false;
-  return !Number.isFinite(value) || String(BigInt(value)) !== source;
+  return !Number.isFinite(value) || (/^-?\d+$/.test(source) && String(value) !== source);
 }
