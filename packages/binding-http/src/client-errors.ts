@@ -77,11 +77,12 @@ export class HttpEmitError extends CodedError<HttpEmitErrorCode> {
  *
  * - `network`: no response in time.
  * - `unauthorized`: 401 or 403. The token is missing or wrong.
- * - `not-found`: any other status than 200, also 5xx. See `status`.
+ * - `unavailable`: 408, 429 or 5xx. Try again later.
+ * - `not-found`: any other status than 200. Check the URL.
  * - `invalid-document`: the response is not a valid discovery document.
  * - `aborted`: the signal of the caller was aborted.
  */
-export type DiscoverErrorCode = 'network' | 'unauthorized' | 'not-found' | 'invalid-document' | 'aborted';
+export type DiscoverErrorCode = 'network' | 'unauthorized' | 'unavailable' | 'not-found' | 'invalid-document' | 'aborted';
 
 /** Thrown by {@link discover}. Never contains a token. */
 export class DiscoverError extends CodedError<DiscoverErrorCode> {

@@ -1,7 +1,7 @@
 import { type JsonObject, parseJson } from '@aepkit/envelope';
 import { bearer, defined, endpointUrl, type FetchLike, ignoreErrors, isObject, own, resolveLimits, responseText, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 
-import { DiscoverError } from './client-errors.js';
+import { DiscoverError, type DiscoverErrorCode } from './client-errors.js';
 
 /** Default limits of {@link discover}. */
 const LIMITS = {
@@ -62,7 +62,7 @@ export async function discover(url: string | URL, options: DiscoverOptions = {})
     const { status } = response;
     if (status !== 200) {
       await response.body?.cancel();
-      throw new DiscoverError(status === 401 || status === 403 ? 'unauthorized' : 'not-found', `the endpoint answered ${status}`, { status });
+      throw new DiscoverError(codeOf(status), `the endpoint answered ${status}`, { status });
     }
     const text = await responseText(response, maxBytes);
     if (text === undefined) throw invalid('is too large');
@@ -72,6 +72,11 @@ export async function discover(url: string | URL, options: DiscoverOptions = {})
     if (signal?.aborted === true) throw new DiscoverError('aborted', 'the caller aborted the request', { cause: signal.reason });
     throw new DiscoverError('network', 'the endpoint did not answer. Check its URL, and that it runs', { cause });
   });
+}
+
+function codeOf(status: number): DiscoverErrorCode {
+  if (status === 401 || status === 403) return 'unauthorized';
+  return status === 408 || status === 429 || status >= 500 ? 'unavailable' : 'not-found';
 }
 
 function readDocument(text: string, url: string): Discovery {

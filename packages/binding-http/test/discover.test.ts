@@ -86,7 +86,9 @@ describe('discover', () => {
     [403, 'unauthorized'],
     [404, 'not-found'],
     [204, 'not-found'],
-    [500, 'not-found'],
+    [429, 'unavailable'],
+    [500, 'unavailable'],
+    [503, 'unavailable'],
   ])('discover reports %i as %s', async (status, code) => {
     const fetch = (): Promise<Response> => Promise.resolve(new Response(null, { status }));
     expect(await failure(discover('http://h/events', { fetch }))).toMatchObject({ code, status });

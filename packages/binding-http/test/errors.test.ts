@@ -18,7 +18,7 @@ const EMIT: Readonly<Record<HttpEmitErrorCode, true>> = {
   aborted: true,
   'queue-full': true,
 };
-const DISCOVER: Readonly<Record<DiscoverErrorCode, true>> = { network: true, unauthorized: true, 'not-found': true, 'invalid-document': true, aborted: true };
+const DISCOVER: Readonly<Record<DiscoverErrorCode, true>> = { network: true, unauthorized: true, unavailable: true, 'not-found': true, 'invalid-document': true, aborted: true };
 
 describe('the errors', () => {
   it('HttpEmitError and DiscoverError have name, code and details', () => {
