@@ -51,10 +51,12 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       await Promise.all(folders.map((folder) => writeCommandSettings(folder, known)));
     };
     settings.onChange(async (changed) => {
-      options = { host, ...captureOf(changed) };
+      const next = captureOf(changed);
+      // Both steps can fail. They come first, so that the old settings then stay in force.
+      await informCommands(changed);
+      options = { host, ...next };
       // The new adapters restore their sessions from the history.
       for (const definition of definitions) adapters.set(definition.agent, definition.create(options));
-      await informCommands(changed);
     });
 
     const lastCalls = new Map<string, number>();

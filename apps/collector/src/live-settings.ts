@@ -17,7 +17,7 @@ const WATCH_MS = 1000;
 export const LIVE_KEYS: readonly (keyof CollectorValues)[] = [...CAPTURE_KEYS, ...NOTIFY_KEYS, 'autostart'];
 
 /** Settings that set-up asks for. */
-export const CHOICES = ['capture', 'autostart'] as const;
+const CHOICES = ['capture', 'autostart'] as const;
 
 /** The settings of a collector. Some of them can change while it runs: by set-up, or because the settings file was edited. */
 export type LiveSettings = ReturnType<typeof createLiveSettings>;
@@ -42,7 +42,7 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
     });
   const onFile = (): void => {
     reload().catch((error: unknown) => {
-      log.warn({ err: error }, 'the settings file was changed, but is not valid: the old settings stay in force');
+      log.warn({ err: error }, 'cannot apply the changed settings file: the old settings stay in force');
     });
   };
 
@@ -60,8 +60,13 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
       const choice = <Key extends keyof Chosen>(key: Key) => ({ value: current[key], origin: origins?.[key] ?? ('flag' as const) });
       return { capture: choice('capture'), autostart: choice('autostart') };
     },
-    /** Writes settings into the file and applies them. Throws RouteError `setting-fixed` if a flag or a variable beats the file. */
+    /**
+     * Writes settings into the file and applies them. Throws RouteError `invalid-setting` for one that set-up does not ask for, and `setting-fixed`
+     * if a flag or a variable beats the file.
+     */
     async choose(changes: SettingChanges): Promise<void> {
+      const isChoice = (key: string): boolean => CHOICES.some((choice) => choice === key);
+      if (!Object.keys(changes).every(isChoice)) throw new RouteError(400, 'invalid-setting', `set-up changes only ${CHOICES.join(' and ')}`);
       if (sources === undefined || file === undefined) throw new RouteError(409, 'setting-fixed', 'this collector has no settings file');
       const { origins } = loadSettings(collectorSettings, sources);
       const fixed = CHOICES.find((key) => key in changes && ['flag', 'environment'].includes(origins[key]));

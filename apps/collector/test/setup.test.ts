@@ -1,4 +1,4 @@
-import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { type TempDir, tempDir } from '@aepkit/testkit';
@@ -101,4 +101,16 @@ it.each([
 it('a variable of the collector beats the page, which says so', async () => {
   await start({ env: { AEP_CAPTURE: 'none' } });
   expect(await api('PUT', '/settings', { capture: 'redacted' })).toMatchObject({ status: 409, body: { error: 'setting-fixed', detail: expect.stringContaining('AEP_CAPTURE') as string } });
+});
+
+it('the old capture level stays in force if the collector cannot tell hook commands the new one', async () => {
+  await start();
+  await rm(home.file('data/hook/settings.json'));
+  await mkdir(home.file('data/hook/settings.json'));
+  expect((await api('PUT', '/settings', { capture: 'full' })).status).not.toBe(200);
+  const body = JSON.stringify({ session_id: 'one', hook_event_name: 'UserPromptSubmit', prompt: 'Say hello' });
+  await fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json' } });
+  const stored = await (await fetch(`${collector.url}/stream?from=all&live=0`, { headers: { authorization: `Bearer ${key}` } })).text();
+  expect(stored).toContain('run.started');
+  expect(stored).not.toContain('Say hello');
 });

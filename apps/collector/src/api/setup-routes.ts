@@ -4,7 +4,6 @@ import type { SettingChanges } from '@aepkit/config';
 import { AGENT_SETUP, boolean, CHOSEN, IMPORT_PROGRESS, KNOWN_AGENT, type KnownAgent, list, number, object, oneOf, optional, orNull, SETUP, string, TRANSCRIPTS } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 
-import { CHOICES } from '../live-settings.js';
 import { IMPORTABLE, type ImportQuery, type Imports } from '../transcripts/import-job.js';
 import type { CollectorContext } from './api.js';
 import { choices, inPath, text, whole } from './parameters.js';
@@ -29,9 +28,7 @@ export function setupRoutes({ api, settings, hookCommand }: CollectorContext): u
     body: object({ capture: optional(string), autostart: optional(boolean) }), answer: object({ settings: CHOSEN }),
   } as const;
   api('PUT /api/setup/settings', choosing, async ({ body }) => {
-    const unknown = Object.keys(body).find((key) => !CHOICES.some((choice) => choice === key));
-    if (unknown !== undefined) throw new RouteError(400, 'invalid-setting', `set-up changes only ${CHOICES.join(' and ')}`);
-    // `choose` checks the values.
+    // `choose` checks the keys and the values.
     await settings.choose(body as SettingChanges);
     return { settings: settings.choices() };
   });
