@@ -16,6 +16,7 @@ const TOKEN = /^[A-Za-z0-9][A-Za-z0-9._:/@[\]-]{0,127}$/;
 // The name of a run is also safe in a path (AEP-0003 §9.6).
 const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 
+/** Finds tokens that look like secrets. It is created on first use. */
 let secrets: Redactor | undefined;
 
 /** Returns whether a value is a structural word: a short name, such as that of a model, which `metadata` may show. A word that looks like a secret is not. */
@@ -70,7 +71,7 @@ export interface PayloadNames {
 /** Reads a payload. Throws {@link AdapterError} `invalid-payload`. */
 export function hookCall(payload: unknown, { session, hook }: PayloadNames = {}): HookCall {
   const members = membersOf(payload, '$', 'invalid-payload');
-  // Own members only, also for the functions of an adapter.
+  // The copy has no inherited members, so `session` and `hook` can read it directly.
   const plain = { ...(payload as object) };
   const names = { session_id: session ? session(plain) : own(plain, 'session_id'), hook_event_name: hook ? hook(plain) : own(plain, 'hook_event_name') };
   const named = membersOf(names, '$', 'invalid-payload');

@@ -17,7 +17,7 @@ type Placement = Pick<EventInfo, 'run' | 'cause'> & { readonly id: string; reado
 export class HookSession extends SessionState {
   /** A session keeps its first source, even if the host has another name now (AEP-0001 §5.2). */
   source: string;
-  /** Whether something started after the end. */
+  /** Whether the session has continued after its `session.ended`, and has not ended again. */
   resumed = false;
   /** The run that was started last, until it ends. `event` is the id of its `run.started`. */
   run: { readonly id: string; readonly event: string; readonly time: number } | undefined;
@@ -29,7 +29,7 @@ export class HookSession extends SessionState {
   #epoch = 0;
   #nextSeq = 0;
 
-  /** `deleted`: the highest position that is taken, if its Event was deleted. */
+  /** @param deleted highest position of the Events that were deleted. The session continues after it */
   constructor(agent: string, host: string, session: string, deleted?: Pick<Position, 'epoch' | 'seq'>) {
     super(MAX_REMEMBERED);
     this.#names = { host, agent, session };

@@ -41,8 +41,11 @@ class Linker {
   readonly #record: HookRecord;
   readonly #options: LinkOptions;
   readonly #session: HookSession;
-  /** Whether this hook call has allowed a tool call that is open already. An agent that asks first reports it again now, with its id. */
-  #isCallKnown = false;
+  /**
+   * Whether the next `tool.requested` of this hook call repeats an open call. Qwen Code reports a call with its permission prompt, without an id.
+   * Once the call is allowed, another hook reports the answer and then the same call with an id, so `isDuplicate` cannot match the two.
+   */
+  #isNextCallRepeated = false;
 
   constructor(record: HookRecord, options: LinkOptions) {
     this.#record = record;
@@ -61,10 +64,10 @@ class Linker {
     else if (type === 'session.ended') this.#endSession(event);
     // Hooks that are installed twice report a call twice, with the same ids.
     else if (this.#session.isDuplicate(event, time)) return;
-    else if (type === 'tool.requested' && this.#isCallKnown) return;
+    else if (type === 'tool.requested' && this.#isNextCallRepeated) return;
     else if (TOOL_ENDS.has(type)) this.#endCall(event);
     else if (type === 'attention.requested') this.#openRequest(event);
-    else if (type === 'attention.answered' && event.tool !== undefined && event.fields === undefined) this.#answerPermission(event);
+    else if (isPermissionAnswer(event)) this.#answerPermission(event);
     else if (type === 'attention.answered' || type === 'attention.resolved') this.#answerForm(event);
     else if (type === 'delegation.subagent.stopped') this.#emit(event, { run: this.#runOf(event), cause: this.#session.causeOf(event) });
     else this.#emit(event, { run: this.#runOf(event) });
@@ -127,6 +130,7 @@ class Linker {
     const call = this.#callOf(event);
     const run = call?.run ?? this.#runOf(event);
     for (const request of this.#requestsAbout(event, call)) {
+      // A rule of the agent has denied the call, so no person was needed.
       if (event.type === 'tool.denied') this.#dismiss(request, 'auto', run);
       // A tool that ran was allowed to.
       else this.#settle(request, answerTo(request, 'allow'), run);
@@ -134,31 +138,41 @@ class Linker {
     this.#emit(event, { run, cause: call?.id });
   }
 
+  /**
+   * Opens a request. Hooks report three kinds:
+   *
+   * - A full request names its tool or subject. `PermissionRequest` and `Elicitation` of Claude Code are examples.
+   * - A reminder has `unless`. `Notification` of Claude Code reports a dialog that a full request reports as well, before or after it.
+   * - A bare request has none of these. `Notification` of Gemini CLI and Copilot CLI is their only report of a permission prompt.
+   */
   #openRequest(event: RecordedEvent): void {
-    const { tool, unless } = event;
-    const open = this.#session.requests();
-    if (this.#isReminder(event)) return;
-    // A notification that the agent waits for a person does not name the call, which was reported last.
-    const isAboutLastCall = tool === undefined && event.subject === undefined && unless === undefined;
-    const call = isAboutLastCall ? this.#session.openCalls().at(-1) : tool && this.#session.findCall(tool, { preferUnasked: true });
+    if (this.#isNeedlessReminder(event)) return;
+    const { tool, subject } = event;
+    const isReminder = event.unless !== undefined;
+    const isBare = !isReminder && tool === undefined && subject === undefined;
+    // A bare request is about the call that was reported last.
+    const call = isBare ? this.#session.openCalls().at(-1) : tool && this.#session.findCall(tool, { preferUnasked: true });
     // Drop a duplicate, but only if it is certain. Different requests look the same at `none`, or if their calls were not reported yet.
     const isComparable = event.data !== undefined && (call !== undefined || tool === undefined);
-    if (isComparable && open.some((other) => other.call === call?.id && asksSame(other, event))) return;
+    if (isComparable && this.#session.requests().some((open) => open.call === call?.id && asksSame(open, event))) return;
     const run = this.#runOf(event);
-    // A notification about the same dialog can come first. It says less, so this request replaces it.
-    const kind = tool === undefined ? 'input' : 'permission';
-    const notifications = open.filter((other) => other.memory.kind === kind && other.call === undefined && other.memory.subject === undefined);
-    if (unless === undefined) for (const request of notifications) this.#dismiss(request, 'auto', run);
+    // If the reminder came first, this request replaces it, because it says more.
+    if (!isReminder) for (const reminder of this.#openReminders(tool === undefined ? 'input' : 'permission')) this.#dismiss(reminder, 'auto', run);
     this.#emit(defined({ subject: call?.name, ...event }), { run, cause: call?.id });
   }
 
-  /** Returns whether a request only repeats one that is open or was just answered. `unless` lists the kinds that it can repeat. */
-  #isReminder({ unless = [] }: RecordedEvent): boolean {
+  /** Stored Events have no `unless`. So any open request without a call and a subject counts as a reminder. */
+  #openReminders(kind: string): readonly OpenRequest[] {
+    return this.#session.requests().filter(({ call, memory }) => memory.kind === kind && call === undefined && memory.subject === undefined);
+  }
+
+  /** Returns whether the dialog of a reminder is open already, or was just answered. `unless` lists the kinds that this dialog can have. */
+  #isNeedlessReminder({ unless = [] }: RecordedEvent): boolean {
     if (this.#session.requests().some(({ memory }) => unless.includes(memory.kind))) return true;
     return unless.includes('permission') && Math.abs(this.#record.time - this.#session.permissionAnsweredAt) < LATE_REMINDER_MS;
   }
 
-  /** A person has allowed or denied a call in the terminal. At `none` the Event does not say which. */
+  /** Records that a person has allowed or denied a call in the terminal. At `none` the Event has no data, so `option` is undefined and the call stays open. */
   #answerPermission(event: RecordedEvent): void {
     const call = this.#callOf(event);
     const option = ownString(own(event.data, 'answer'), 'option');
@@ -166,8 +180,8 @@ class Linker {
     if (request !== undefined) this.#settle(request, answerTo(request, option), call?.run);
     if (call === undefined || call.unfinished) return;
     if (option === 'deny') this.#markUnfinished(call);
-    // A call with an id needs no flag, because `isDuplicate` finds it. Without a request or a digest, only the name has matched, which is too little.
-    else this.#isCallKnown = call.callId === undefined && (request !== undefined || call.digest !== undefined);
+    // Without a request or a digest, only the name of the tool has matched. That could be another call.
+    else this.#isNextCallRepeated = call.callId === undefined && (request !== undefined || call.digest !== undefined);
   }
 
   /** Answers or dismisses a form. The hook does not know the id of the request, so it is found by tool or subject. */
@@ -200,7 +214,11 @@ class Linker {
     this.#emitInferred('attention.resolved', { resolution: 'answered' }, { subject: id, run, cause });
   }
 
-  /** Closes a request that nobody answered, or that the user denied in the agent (AEP-0002 §7.2). */
+  /**
+   * Closes a request without an answer (AEP-0002 §7.2).
+   *
+   * @param resolution `dismissed`: the person left the dialog or denied it in the agent. `auto`: it was closed without a person
+   */
   #dismiss({ memory: { id } }: OpenRequest, resolution: 'dismissed' | 'auto' = 'dismissed', run = this.#session.run?.id): void {
     this.#emitInferred('attention.resolved', { resolution }, { subject: id, run, cause: id });
   }
@@ -238,10 +256,10 @@ class Linker {
 
   /** Returns the open requests about a call. If the agent asked before it reported the call, a single request about the same tool counts. */
   #requestsAbout({ tool }: RecordedEvent, call: OpenCall | undefined): readonly OpenRequest[] {
-    const about = call === undefined ? [] : this.#session.requestsAbout(call.id);
-    if (about.length > 0) return about;
-    const before = this.#session.requests().filter(({ memory, call: about }) => memory.kind === 'permission' && about === undefined && memory.subject === tool?.name);
-    return before.length === 1 ? before : [];
+    const linked = call === undefined ? [] : this.#session.requestsAbout(call.id);
+    if (linked.length > 0) return linked;
+    const unlinked = this.#session.requests().filter((open) => open.call === undefined && open.memory.kind === 'permission' && open.memory.subject === tool?.name);
+    return unlinked.length === 1 ? unlinked : [];
   }
 
   /** Returns the run of an Event. A reliable name comes first, then the open run, then any other name. */
@@ -258,6 +276,11 @@ class Linker {
     const { run } = this.#record;
     return run === undefined || this.#session.hasEnded(run) ? undefined : run;
   }
+}
+
+/** The answer to a form can name a tool as well, but it comes with the `fields` of the form. */
+function isPermissionAnswer({ type, tool, fields }: RecordedEvent): boolean {
+  return type === 'attention.answered' && tool !== undefined && fields === undefined;
 }
 
 /** Returns the `answer` for an option. It is empty for forms and requests for input, which have no options. */

@@ -47,7 +47,7 @@ export class SessionCalls {
     return this;
   }
 
-  /** Reports a hook call. `id` makes it differ from the other calls of this hook since the prompt. */
+  /** Reports a hook call. If a turn has several calls of this hook, give each its own `id`. Otherwise an import drops them as duplicates. */
   report(hook: string, members: Members = {}, id = ''): void {
     const all = { session_id: this.#session, hook_event_name: hook, time: this.#time, turn_id: this.#turn, agent_id: this.#helper, ...members };
     const payload = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as JsonObject;

@@ -27,6 +27,7 @@ export function inProcessTransport(name: string, settings: Settings): Transport 
     connect() {
       const server = servers.get(name);
       if (server === undefined) return Promise.reject(new WeidaError('unreachable'));
+      // `dialer.ts` tries again after `unreachable`, so the client waits for a free place, unless `reconnect` is off.
       if (server.links >= server.settings.maxConnections) return Promise.reject(new WeidaError('unreachable', 'the server is full. Raise its maxConnections'));
       const link = new MemoryLink(settings, server);
       server.links++;
@@ -39,7 +40,7 @@ export function inProcessTransport(name: string, settings: Settings): Transport 
 
 /** One end of a connection. The end of the client creates the `other` one for the server. */
 class MemoryLink extends Link {
-  /** Unlike on a socket, the server can send progress reports. */
+  /** In memory, the server can open any stream, also one for a report. */
   readonly canServerReport = true;
   readonly other: MemoryLink;
   readonly #server: MemoryServer;

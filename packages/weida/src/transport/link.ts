@@ -35,7 +35,10 @@ export interface LinkHandler {
 /** A connection to one peer, which carries one stream for each message. Each transport has its own subclass. */
 export abstract class Link {
   readonly identity: PeerIdentity | undefined;
-  /** Whether the server can send progress reports. On sockets, it can only send messages and replies (weida §2.1). */
+  /**
+   * Whether a queue on the server can report to a client that its message was accepted or processed: see `PushOptions.report`. A report needs its
+   * own stream. On a Unix socket, the server can only send messages and replies (weida §2.1).
+   */
   abstract readonly canServerReport: boolean;
   /** Why the link has ended. Its last streams may still be open. */
   endReason: WeidaError | undefined;
