@@ -5,7 +5,7 @@ import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { type Commands, type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 
 import type { EndpointAccess } from './endpoint-access.js';
-import type { EndpointLog } from './errors.js';
+import type { EndpointLog } from './log.js';
 import type { Watermarks } from './limits.js';
 import { type Chain, describeChain } from './upstream/chain.js';
 

@@ -1,5 +1,6 @@
 export { RouteError } from '@aepkit/envelope/internal';
-export { EndpointError, type EndpointErrorCode, type EndpointLog, explained, SILENT_LOG } from './errors.js';
+export { EndpointError, type EndpointErrorCode, explained } from './errors.js';
+export { type EndpointLog, SILENT_LOG } from './log.js';
 export { createApp, type ErrorReader, json } from './http-statuses.js';
 export { type Route, type RouteHandler, VERSION } from './routes.js';
 export { type EndpointProgram, runEndpoint } from './run-endpoint.js';

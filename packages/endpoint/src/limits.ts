@@ -5,7 +5,7 @@ import { MAX_TOKENS, type Principal } from '@aepkit/access';
 import { BoundedMap, type RouteError } from '@aepkit/envelope/internal';
 import { HubError, type Ingress } from '@aepkit/hub';
 
-import type { EndpointLog } from './errors.js';
+import type { EndpointLog } from './log.js';
 import { httpError } from './http-statuses.js';
 
 /** After a pause, a token can use the allowance of this many seconds in one burst. */

@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { describeSettings, loadSettings, type Resolved, type Settings, type SettingSources, type Values } from '@aepkit/config';
 
-import { type EndpointLog, reason } from './errors.js';
+import { reason } from './errors.js';
+import type { EndpointLog } from './log.js';
 import { type Endpoint, RELOADED_KEYS } from './start-endpoint.js';
 
 /** A program that serves until it is stopped. */

@@ -10,10 +10,11 @@ import type { Hono } from 'hono';
 
 import { EndpointAccess, parseTokens, readTokenFile } from './endpoint-access.js';
 import { type EndpointEvents, EndpointHub } from './endpoint-hub.js';
-import { type EndpointLog, explained, SILENT_LOG } from './errors.js';
+import { explained } from './errors.js';
 import { type ErrorReader, json } from './http-statuses.js';
 import { Watermarks, type WatermarkValues } from './limits.js';
 import { listen, type Listening, loadTls } from './listen.js';
+import { type EndpointLog, SILENT_LOG } from './log.js';
 import { createOwnerToken, localUrl, removeOwnerToken, writeOwnerToken } from './owner-token.js';
 import { endpointRoutes, type Route, SOCKET_PATH } from './routes.js';
 import { createUpkeep } from './upkeep.js';

@@ -8,7 +8,8 @@ import type { WireEvent } from '@aepkit/envelope';
 import { backoffMs, coalesced, delay, systemTimers } from '@aepkit/envelope/internal';
 import { type Hub, HubError } from '@aepkit/hub';
 
-import { EndpointError, type EndpointLog, reason } from '../errors.js';
+import { EndpointError, reason } from '../errors.js';
+import type { EndpointLog } from '../log.js';
 import type { OwnChain } from './chain.js';
 import { unusable, type Upstream, withOwnerToken } from './load-upstreams.js';
 import { inspectUpstream, openUpstream, type OpenUpstreamOptions, RETRY_MS, type UpstreamItem } from './open-upstream.js';
