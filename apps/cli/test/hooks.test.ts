@@ -24,7 +24,10 @@ describe('aep hooks', () => {
     expect(installed).toMatchObject({ code: 0, stdout: '', stderr: expect.stringContaining(`Claude Code has 20 hooks in ${file}\n`) as string });
     expect(await readFile(/^copy of the file before the change: (.*)$/m.exec(installed.stderr)?.[1] ?? '', 'utf8')).toBe(MODEL);
     expect(await readFile(file, 'utf8')).toContain(` && sh ${home.file('.local/share/aepkit/hook/launch')} claude-code --hold 30 2>/dev/null || cat >/dev/null"`);
-    expect((await aep.run(['hooks', 'install', 'claude-code', '--hold', '30'])).stderr).toContain('nothing to do');
+    expect(installed.stderr).toContain('To add past ones, run: aep import --from all\n');
+    const { stderr: again } = await aep.run(['hooks', 'install', 'claude-code', '--hold', '30']);
+    expect(again).toContain('nothing to do');
+    expect(again).not.toContain('aep import');
     expect(await aep.run(['hooks', 'uninstall', 'claude-code'])).toMatchObject({ code: 0 });
     expect(await readFile(file, 'utf8')).toBe(MODEL);
     expect((await aep.run(['hooks', 'uninstall', 'claude-code'])).stderr).toContain('nothing to do');

@@ -10,7 +10,7 @@ import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import { endpointOf } from '../endpoint.js';
 import { HOOK_PROGRAM, hookSocket, userSettings, variable } from '../installation.js';
 import { collectorLog, isListening } from '../start-collector.js';
-import { escapeText, paint, print, say } from '../terminal.js';
+import { escapeText, paint, print, say, sayOnce } from '../terminal.js';
 
 /** `aep hooks`. */
 export const hooksCommand = new Command('hooks').description('Connect agents to aepkit, or disconnect them.');
@@ -100,6 +100,7 @@ async function install(agent: string, { project, dryRun, hold, events }: HookFla
   if (hold === undefined && asksAfterHook) {
     say(`${title} asks for permission in its terminal. To answer in aepkit first, run: aep hooks install ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`);
   }
+  if (change.before !== change.after) sayOnce('hooks report new sessions. To add past ones, run: aep import --from all');
 }
 
 /** `aep hooks uninstall`. */
