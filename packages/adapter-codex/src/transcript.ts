@@ -1,6 +1,6 @@
 // Turns the lines of a transcript into steps: the hook calls that would have reported the same.
 import type { HelperFiles, HookEvent, TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
-import { branchEvent, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { branchEvent, errorEvent, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/envelope/internal';
 
@@ -9,7 +9,6 @@ import { addedTokens, callIn, type CallOutcome, outcomeOfItem, statusOfOutput, t
 
 /** Maximum number of calls without a result, and of helpers, that a reader remembers. */
 const MAX_OPEN = 1000;
-const MAX_ERROR_CHARS = 10_000;
 /** Older versions copy the history of a forked session without a mark where it ends. They write all of it within this time, in milliseconds. */
 const COPY_MS = 1000;
 
@@ -195,9 +194,8 @@ class Reader implements TranscriptReader {
     const message = ownString(own(event, 'error'), 'message');
     const steps = this.#endTurn(time, 'Stop', endOf(ownString(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
     if (message === undefined || steps.length === 0) return steps;
-    // No hook reports that a turn has failed. If the stored turn already has another end, this extra step still adds the error.
-    const failure: HookEvent = { type: `x.${AGENT}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
-    return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, failure)];
+    // No hook reports that a turn has failed.
+    return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, errorEvent(AGENT, message))];
   }
 
   #endTurn(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {

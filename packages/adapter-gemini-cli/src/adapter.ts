@@ -7,6 +7,7 @@ export const AGENT = 'gemini-cli';
 export const coverage: Coverage = {
   recordedVersion: '0.61.0',
   partly: {
+    turns: 'With `gemini -p`, Gemini CLI does not report an error of the model. Such a turn counts as cancelled, not as failed.',
     permissions: 'Gemini CLI does not report that you deny a call. The session asks you until its next prompt.',
   },
   missing: {

@@ -1,6 +1,6 @@
 // Turns the session files of Gemini CLI into steps: the calls that its hooks would have sent. A record is one message in such a file.
 import type { HelperFiles, HookEvent, TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
-import { countOf, messageText, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { countOf, errorEvent, messageText, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/envelope/internal';
 
@@ -12,11 +12,12 @@ const MAX_RECORDS = 20_000;
 /** `chats/{session}/{helper}.jsonl` */
 const HELPER = /[\\/]chats[\\/]([^\\/]+)[\\/][^\\/]+$/;
 
-/** The agent's first message tells the model where it works. */
+/** The agent's first message tells the model where it works, unless the setting `context.includeDirectoryTree` is off. */
 const CONTEXT = /^(?:<session_context>\s*)?This is the Gemini CLI\. We are setting up the context/;
 const FOLDER = /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
 /** After such a notice, the text before it was not the answer. */
 const BROKE_OFF = /^(?:Request cancelled|User cancelled|\[API Error)/;
+const API_ERROR = /^\[(API Error.*)\]/s;
 /** Words with which the model says what it does next. */
 const ANNOUNCEMENT = /\b(?:I will|I['’]ll|I am going to|I['’]m going to|let me(?! know)|let['’]s)\b/i;
 /** Average number of characters in a token of English text. */
@@ -37,7 +38,8 @@ export const transcript: TranscriptFormat = {
   // Despite its name, `~/.gemini/tmp` is where the agent stores its sessions.
   folders: ['tmp'],
   files: /^[^/]+\/chats\/(?:[^/]+\/)?[^/]+\.jsonl?$/,
-  createReader: (path = '') => (path.endsWith('.json') ? documentReader(new Reader(undefined)) : new Reader(HELPER.exec(path)?.[1])),
+  cwdFile: '../.project_root',
+  createReader: (path = '', cwd) => (path.endsWith('.json') ? documentReader(new Reader(undefined, cwd)) : new Reader(HELPER.exec(path)?.[1], cwd)),
 };
 
 class Reader implements TranscriptReader {
@@ -56,8 +58,9 @@ class Reader implements TranscriptReader {
   readonly #records = new BoundedMap<'seen' | 'counted'>(MAX_RECORDS);
   readonly #calls = new BoundedMap<true>(MAX_RECORDS);
 
-  constructor(parent: string | undefined) {
+  constructor(parent: string | undefined, cwd: string | undefined) {
     this.#parent = parent;
+    this.#cwd = cwd;
   }
 
   read(text: string): readonly TranscriptStep[] | undefined {
@@ -95,9 +98,19 @@ class Reader implements TranscriptReader {
     if (id === undefined || Number.isNaN(time) || time < 0) return undefined;
     if (type === 'gemini') return this.#readAnswer(record, id, time);
     if (type === 'user') return this.#readUser(record, id, time);
-    if (!this.#records.has(id) && BROKE_OFF.test(messageText(own(record, 'content')) ?? '')) this.#lastMessage = undefined;
+    return type === 'info' || type === 'warning' || type === 'error' ? this.#readNotice(record, id, time) : undefined;
+  }
+
+  #readNotice(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
+    if (this.#records.has(id)) return [];
     this.#records.set(id, 'seen');
-    return type === 'info' || type === 'warning' || type === 'error' ? [] : undefined;
+    const text = messageText(own(record, 'content')) ?? '';
+    if (BROKE_OFF.test(text)) this.#lastMessage = undefined;
+    const message = API_ERROR.exec(text)?.[1];
+    if (message === undefined || this.#run === undefined) return [];
+    const end: HookEvent = { type: 'run.failed', data: { reason: 'error', error: { message } }, endsCalls: true };
+    // Hooks report this turn as finished, so the error also gets a step of its own.
+    return [this.#step(`end ${this.#run}`, time, 'AfterAgent', {}, end), this.#step(`error ${this.#run}`, time, 'Status', {}, errorEvent(AGENT, message))];
   }
 
   #readUser(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
@@ -105,7 +118,8 @@ class Reader implements TranscriptReader {
     if (this.#records.has(id) || this.#isHelper || prompt === undefined) return [];
     this.#records.set(id, 'seen');
     if (GENERATED_ID.test(id) || CONTEXT.test(prompt)) {
-      this.#cwd ??= FOLDER.exec(prompt)?.[1];
+      // The message comes before `.project_root`, which is in lower case on Windows.
+      this.#cwd = FOLDER.exec(prompt)?.[1] ?? this.#cwd;
       return [];
     }
     const steps = [...this.end()];

@@ -66,6 +66,11 @@ it('a turn that broke off after a message of the agent is not finished', () => {
   }
 });
 
+it('the recorded turn of an agent that was killed during a call has its tokens, and no end', () => {
+  const lines = readFileSync(new URL('../killed-during-call.jsonl', root), 'utf8').trimEnd().split('\n');
+  expect(hooksOf('s.jsonl', lines)).toEqual(['SessionStart', 'BeforeAgent', 'Answer']);
+});
+
 it.each([
   ['I will run the tests to see whether the price is right now.', 40, false],
   ['Ich schreibe die Datei.', 300, false],

@@ -55,6 +55,17 @@ export async function* transcriptLines({ agent, path, session, bytes }: Transcri
   } else yield* readTranscript(path);
 }
 
+/** Maximum size of a file that contains one path, in bytes. */
+const MAX_PATH_BYTES = 4096;
+
+/** Returns the working folder of a transcript, if its agent writes that into another file. Links are not followed. */
+export async function cwdOf({ agent, path }: Transcript): Promise<string | undefined> {
+  const name = (await TRANSCRIPT_FORMATS.get(agent)?.())?.cwdFile;
+  const file = name === undefined ? undefined : await describe(agent, join(dirname(path), name));
+  if (file === undefined || file.bytes > MAX_PATH_BYTES) return undefined;
+  return await readFile(file.path, 'utf8').then((text) => text.trim() || undefined, () => undefined);
+}
+
 /** An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none, so they get -5, which is EIO. */
 function throwUnreadable(path: string, cause: unknown): never {
   throw Object.assign(new Error(`cannot read ${path}`, { cause }), { code: errorCode(cause) ?? 'EIO', errno: -5, path });

@@ -7,7 +7,7 @@ export { isToken, MAX_PAYLOAD_DEPTH } from './hooks/hook-call.js';
 export { parsePayload } from './hooks/parse-payload.js';
 export { callKey, isCallKey } from './hooks/call-key.js';
 export { formAnswers, questionAnswers, questionFields, questionReplies, schemaFields } from './hooks/forms.js';
-export { branchEvent, transcriptStep, usageEvent } from './hooks/transcript.js';
+export { branchEvent, errorEvent, transcriptStep, usageEvent } from './hooks/transcript.js';
 export { countOf, firstString, MAX_IDENTIFIER_LENGTH, messageText, objects, own, ownString, timeOf } from './members.js';
 export { commonHooks, commonSpec, commonTool, hookOutput, permissionAnswer, permissionOutput, permissionPrompt, permissionRequest } from './hooks/common-hooks.js';
 export { SessionCalls } from './hooks/session-calls.js';

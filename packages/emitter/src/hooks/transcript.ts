@@ -25,12 +25,15 @@ export interface TranscriptFormat {
    * collector reads it during each turn.
    */
   readonly followedFile?: (session: string) => string;
+  /** For transcripts that may not name their working folder: a file that contains its path, relative to the folder of the transcript. */
+  readonly cwdFile?: string;
   /**
    * Creates the reader of one file. It sees the lines from the first one on.
    *
    * @param path path of the file. Some agents say only there to which session a helper belongs.
+   * @param cwd content of `cwdFile`
    */
-  createReader(path?: string): TranscriptReader;
+  createReader(path?: string, cwd?: string): TranscriptReader;
 }
 
 /**
@@ -98,6 +101,13 @@ export interface AnswerTokens {
 export function usageEvent(agent: string, { model, input, output, cacheRead = 0, cacheWrite = 0, cacheWrite1h }: AnswerTokens): HookEvent {
   const tokens = { model, requests: 1, input, output, cache_read: cacheRead, cache_write: cacheWrite, cache_write_1h: cacheWrite1h === 0 ? undefined : cacheWrite1h };
   return { type: `x.${agent}.run.usage`, data: { models: [tokens] } };
+}
+
+const MAX_ERROR_CHARS = 10_000;
+
+/** Returns the Event for a failed turn that hooks do not report as such: `x.{agent}.run.error`. It counts even if the stored turn has another end. */
+export function errorEvent(agent: string, message: string): HookEvent {
+  return { type: `x.${agent}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
 }
 
 /** Returns the Event for the Git branch that a session works on from now on: `x.{agent}.session.branch`. Hooks do not report it. */
