@@ -1,6 +1,6 @@
 import { isCallKey } from '@aepkit/emitter/hooks';
 import type { AepEvent } from '@aepkit/envelope';
-import { own, timeMs } from '@aepkit/envelope/internal';
+import { ownString, timeMs } from '@aepkit/envelope/internal';
 import type { History, StoredEvent } from '@aepkit/history';
 
 /** The first ten characters of an id are its time. Events from transcripts have zeros there: see `callKey` in `@aepkit/emitter/hooks`. */
@@ -24,8 +24,10 @@ export class StoredSession {
   readonly #same = new Map<string, string>();
   /** The name that hooks gave to a run, by its name in the transcript. */
   readonly #runs = new Map<string, string>();
-  /** Runs with calls whose ids were not stored, as at the capture level `none`. */
-  readonly #runsWithoutCallIds = new Set<string>();
+  /** By run: the calls that hooks reported without an id, as {@link inputOf} names them. Each one matches one call of the transcript. */
+  readonly #namelessCalls = new Map<string, (string | undefined)[]>();
+  /** Ids of the Events that start the other calls of these runs. */
+  readonly #missedCalls = new Set<string>();
   /** Runs from hooks that the agent did not name. They are matched by their start. */
   readonly #namelessRuns: { readonly run: string; readonly time: number }[] = [];
   /** Whether Events of a turn were left out because hooks still report it. The file then does not count as imported, since hooks may miss something. */
@@ -67,11 +69,16 @@ export class StoredSession {
   }
 
   #add(event: AepEvent): void {
-    const { id, type, run, time } = event;
+    const { id, type, run, time, cause } = event;
     const meaning = meaningOf(event);
     if (meaning !== undefined) this.#reported.set(meaning, id);
-    else if (type.startsWith('tool.') && run !== undefined) this.#runsWithoutCallIds.add(run);
     if (run === undefined) return;
+    // An end without a cause is a call whose start was missed, or whose input was changed after it.
+    if (meaning === undefined && type.startsWith('tool.') && (type === 'tool.requested' || cause === undefined)) {
+      const calls = this.#namelessCalls.get(run) ?? [];
+      calls.push(inputOf(event));
+      this.#namelessCalls.set(run, calls);
+    }
     this.#reported.set(`run ${run}`, id);
     if (type === 'run.started') {
       this.#openRun = run;
@@ -96,7 +103,7 @@ export class StoredSession {
 
   #isLeftOut(event: AepEvent): boolean {
     const { id, type, run } = event;
-    // No hook of Codex reports that a turn has failed, so this Event adds the error even to a turn that has ended.
+    // No hook of Codex or Gemini CLI reports that a turn has failed, so this Event adds the error even to a turn that has ended.
     if (type.endsWith('.run.error')) return false;
     // A plugin reports the tokens of its turns itself.
     if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
@@ -108,8 +115,30 @@ export class StoredSession {
     if (reported !== undefined || run === undefined) return reported !== undefined;
     // Its next hook calls may tell the same.
     if (run === this.#openRun) this.hasOpenTurn = true;
-    return run === this.#openRun || (this.#runsWithoutCallIds.has(run) && /(?:^|\.)tool\./.test(type));
+    return run === this.#openRun || (/(?:^|\.)tool\./.test(type) && this.#matchNamelessCall(event, run));
   }
+
+  /** Returns whether hooks may have reported this call without an id. If calls cannot be compared, all of their run count as reported. */
+  #matchNamelessCall(event: AepEvent, run: string): boolean {
+    const calls = this.#namelessCalls.get(run);
+    if (calls === undefined) return false;
+    if (event.type !== 'tool.requested') return !this.#missedCalls.has(event.cause ?? '');
+    const input = inputOf(event);
+    if (input === undefined || calls.includes(undefined)) return true;
+    const at = calls.indexOf(input);
+    if (at < 0) this.#missedCalls.add(event.id);
+    else calls.splice(at, 1);
+    return at >= 0;
+  }
+}
+
+/**
+ * Returns tool and input of a call that has no id, as in Gemini CLI. Undefined for the end of a call, and at the capture level `none`. Also if only
+ * the transcript has an id: its input may then have another form than that of the hook.
+ */
+function inputOf({ data }: AepEvent): string | undefined {
+  const digest = ownString(data, 'args_digest');
+  return digest === undefined || ownString(data?.tool, 'call_id') !== undefined ? undefined : `${ownString(data?.tool, 'name')} ${digest}`;
 }
 
 /** Returns a name for what an Event says, which is the same for hooks and transcripts. */
@@ -120,6 +149,6 @@ function meaningOf({ type, run = '', time, data }: AepEvent): string | undefined
   if (type.endsWith('.run.usage')) return `usage ${run}`;
   if (type === 'run.started') return `start ${run}`;
   if (type.startsWith('run.')) return `end ${run}`;
-  const call = own(data?.tool, 'call_id');
-  return typeof call === 'string' ? `${type === 'tool.requested' ? 'call' : 'result'} ${call}` : undefined;
+  const call = ownString(data?.tool, 'call_id');
+  return call === undefined ? undefined : `${type === 'tool.requested' ? 'call' : 'result'} ${call}`;
 }
