@@ -1,102 +1,16 @@
-import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 import { adapter } from '@aepkit/adapter-claude-code';
 import { transcript } from '@aepkit/adapter-claude-code/transcript';
-import { adapter as codex } from '@aepkit/adapter-codex';
-import { adapter as gemini } from '@aepkit/adapter-gemini-cli';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
-import type { ImportProgress } from '@aepkit/console/schemas';
 import type { TranscriptStep } from '@aepkit/emitter/hooks';
-import { SILENT_LOG } from '@aepkit/endpoint';
-import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
-import { type History, openHistory } from '@aepkit/history';
-import type { Ingress } from '@aepkit/hub';
-import { tempDir } from '@aepkit/testkit';
-import { afterEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
-import { createHookIngest } from '../src/hooks/ingest.js';
-import { createImports, type Imports } from '../src/transcripts/import-job.js';
-import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-transcripts.js';
+import { CODEX, GEMINI, recordingsOf, withMachine } from './transcript-support.js';
 
 const RECORDED = recordingsOf(adapter.agent);
 const SESSION = 'a0000000-0000-4000-8000-00000000000a';
-const ANYBODY: Ingress = { principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false }, via: 'adapter' };
-
-afterEach(() => {
-  vi.unstubAllEnvs();
-});
-
-function recordingsOf(agent: string): string {
-  return fileURLToPath(new URL('recordings/transcripts', import.meta.resolve(`@aepkit/adapter-${agent}/package.json`)));
-}
-
-interface Machine {
-  readonly history: History;
-  /** Folder with the transcripts of a project. */
-  readonly folder: string;
-  readonly hook: (payload: object, time: number, ceiling?: Capture) => Promise<readonly WireEvent[]>;
-  readonly liveTokens: LiveTokens;
-  readonly imports: Imports;
-  /** @param isWriting whether the agent still writes the transcripts */
-  readonly runImport: (isWriting?: boolean) => Promise<ImportProgress>;
-  readonly events: () => Promise<readonly AepEvent[]>;
-}
-
-const CLAUDE = { adapter, variable: 'CLAUDE_CONFIG_DIR', folder: 'projects' };
-const CODEX = { adapter: codex, variable: 'CODEX_HOME', folder: 'sessions' };
-const GEMINI = { adapter: gemini, variable: 'HOME', folder: '.gemini/tmp' };
-
-/** A collector without its server, beside an agent that has a past. */
-async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, variable, folder } = CLAUDE, watchMs = 600_000): Promise<T> {
-  await using dir = await tempDir();
-  vi.stubEnv(variable, dir.path);
-  const past = dir.file(folder);
-  cpSync(recordingsOf(adapter.agent), past, { recursive: true });
-  const history = await openHistory({ path: dir.file('history.sqlite') });
-  const options = { host: 'box', ceiling: 'redacted' } as const;
-  const ingest = async (events: readonly WireEvent[]) => ({ admissions: await history.append(events) });
-  const hookIngest = createHookIngest({ adapters: new Map([[adapter.agent, adapter.create(options)]]), history, hub: { ingest } });
-  const parts = { createAdapter: () => adapter.create({ ...options, namedRuns: true }), hookIngest, history, flushSpools: () => Promise.resolve() };
-  const imports = createImports(dir.path, parts, SILENT_LOG);
-  const liveTokens = createLiveTokens(parts, SILENT_LOG, watchMs);
-  const reader = adapter.create(options);
-  const hook = async (payload: object, time: number, ceiling?: Capture): Promise<readonly WireEvent[]> => {
-    const record = reader.read(payload, { time, ceiling });
-    const events = await hookIngest.take(record, ANYBODY);
-    liveTokens.hookCalled(record, 'transcript_path' in payload ? payload.transcript_path : undefined, events);
-    return events;
-  };
-  try {
-    return await use({
-      history,
-      folder: dir.file('projects', '-home-dev-shop'),
-      hook,
-      liveTokens,
-      imports,
-      async runImport(isWriting = false) {
-        const time = isWriting ? Date.now() / 1000 : 1000;
-        for (const entry of readdirSync(past, { recursive: true, withFileTypes: true })) utimesSync(join(entry.parentPath, entry.name), time, time);
-        imports.start({ from: [adapter.agent] });
-        await vi.waitFor(() => {
-          expect(imports.progress()?.state).not.toBe('running');
-        }, { timeout: 20_000, interval: 5 });
-        await history.caughtUp();
-        return imports.progress()!;
-      },
-      events: async () => (await Array.fromAsync(history.events())).map(({ event }) => event),
-    });
-  } finally {
-    await liveTokens.close();
-    await history.close();
-  }
-}
-
-/** Returns what Events say, without their positions. */
-function said(events: readonly AepEvent[]): readonly string[] {
-  return events.map(({ seq: _seq, ...event }) => JSON.stringify(event)).sort();
-}
 
 it('an import stores sessions, turns, calls and tokens, and another one nothing', async () => {
   await withMachine(async ({ runImport, folder, history }) => {
@@ -164,22 +78,6 @@ it.each([
     // Hooks of Codex cannot say so.
     expect((await history.rows('calls', { session: 1, outcomes: ['failed'] })).map(({ text }) => text)).toEqual(failed);
   }, agent);
-});
-
-it('a transcript that grows between imports gives the same Events as one that is imported whole', async () => {
-  const whole = await withMachine(async ({ runImport, events }) => (await runImport(), said(await events())));
-  const file = join(RECORDED, '-home-dev-shop', `${SESSION}.jsonl`);
-  const size = readFileSync(file).length;
-  await withMachine(async ({ runImport, events, folder }) => {
-    for (let cut = 0; cut < size; cut += 701) {
-      cpSync(file, join(folder, `${SESSION}.jsonl`));
-      truncateSync(join(folder, `${SESSION}.jsonl`), cut);
-      await runImport(true);
-    }
-    cpSync(file, join(folder, `${SESSION}.jsonl`));
-    await runImport();
-    expect(said(await events())).toEqual(whole);
-  });
 });
 
 const LINES = readFileSync(join(RECORDED, '-home-dev-shop', `${SESSION}.jsonl`), 'utf8').trimEnd().split('\n');
@@ -294,5 +192,59 @@ it.each([[['UserPromptSubmit']], [['UserPromptSubmit', 'SessionEnd']]])('a turn 
     const call = { session_id: 'c0000000-0000-7000-8000-00000000000c', turn_id: 'd0000000-0000-7000-8000-000000000002', transcript_path };
     for (const name of names) await hook({ ...call, hook_event_name: name }, Date.parse('2026-10-01'));
     await expect.poll(() => history.rows('turns'), { timeout: 20_000 }).toMatchObject([{ outcome: 'failed', error: expect.any(String) as string }]);
-  }, CODEX, 20);
+  }, CODEX, { watchMs: 20 });
+});
+
+const GEMINI_FILE = 'shop/chats/session-2026-10-01T10-00-a0000000.jsonl';
+const START = Date.parse('2026-10-02');
+
+/** Returns lines of a Gemini CLI transcript. `at` is the time of a record, in seconds after the start. */
+function geminiLines(...records: readonly { readonly at: number; readonly [member: string]: unknown }[]): string {
+  return records.map(({ at, ...record }) => `${JSON.stringify({ id: `r${at}`, timestamp: new Date(START + at * 1000), ...record })}\n`).join('');
+}
+
+it.each([
+  ['missed the second of two equal calls', 'metadata', ['+ls', '-ls', '+pwd', '-pwd'], 3],
+  ['missed the first call', 'full', ['+pwd', '-pwd', '+ls', '-ls'], 3],
+  ['missed an end', 'redacted', ['+ls', '-ls', '+pwd', '+ls', '-ls'], 3],
+  ['missed a start', 'redacted', ['+ls', '-ls', '-pwd', '+ls', '-ls'], 3],
+  ['stored no input to compare', 'none', ['+ls', '-ls', '+pwd', '-pwd'], 2],
+] as const)('an import counts no call of Gemini CLI twice if hooks have %s', async (_name, ceiling, reported, calls) => {
+  await withMachine(async ({ runImport, hook, history, past }) => {
+    const toolCalls = ['ls', 'pwd', 'ls'].map((command, index) => ({ id: `c${index}`, name: 'shell', args: { command }, status: 'success' }));
+    const records = geminiLines({ at: 0, type: 'user', content: 'Look' }, { at: 1, type: 'gemini', toolCalls }, { at: 2, type: 'gemini', content: 'Done.' });
+    writeFileSync(join(past, GEMINI_FILE), `{"sessionId":"s"}\n${records}`);
+    const tools = reported.map((call) => ({ hook_event_name: call.startsWith('+') ? 'BeforeTool' : 'AfterTool', tool_name: 'shell', tool_input: { command: call.slice(1) } }));
+    for (const payload of [{ hook_event_name: 'BeforeAgent' }, ...tools, { hook_event_name: 'AfterAgent' }]) await hook({ session_id: 's', ...payload }, START);
+    await runImport();
+    const rows = await history.rows('calls');
+    expect(rows).toHaveLength(calls);
+    expect(rows.filter(({ outcome }) => outcome === 'running')).toEqual([]);
+    rmSync(join(history.path, '../transcripts.json'));
+    expect(await runImport()).toMatchObject({ events: 0 });
+  }, GEMINI, { ceiling });
+});
+
+const API_ERROR = { type: 'error', content: '[API Error: no quota left]' };
+const FAILED = { outcome: 'failed', error: 'API Error: no quota left' };
+
+it('an import shows that a turn of Gemini CLI has failed', async () => {
+  await withMachine(async ({ runImport, history, past }) => {
+    writeFileSync(join(past, GEMINI_FILE), `{"sessionId":"s"}\n${geminiLines({ at: 0, type: 'user', content: 'Look' }, { at: 1, ...API_ERROR })}`);
+    await runImport();
+    expect(await history.rows('turns')).toMatchObject([FAILED]);
+  }, GEMINI);
+});
+
+it('tokens and errors of Gemini CLI go to their own turn, also if the agent writes them after its hook', async () => {
+  await withMachine(async ({ hook, history, past }) => {
+    const path = join(past, GEMINI_FILE);
+    const records = geminiLines({ at: 1, type: 'user', content: 'One' }, { at: 2, type: 'gemini', content: 'Done.', tokens: { input: 7 } }, { at: 11, type: 'user', content: 'Two' });
+    writeFileSync(path, `{"sessionId":"s"}\n${records}`);
+    for (const [name, at] of [['BeforeAgent', 0], ['AfterAgent', 3], ['BeforeAgent', 10]] as const) await hook({ session_id: 's', hook_event_name: name }, START + at * 1000);
+    await hook({ session_id: 's', hook_event_name: 'AfterAgent', transcript_path: path }, START + 12_000);
+    await expect.poll(() => history.rows('turns'), { timeout: 20_000, interval: 5 }).toMatchObject([{ inputTokens: 7 }, { inputTokens: 0 }]);
+    appendFileSync(path, geminiLines({ at: 13, ...API_ERROR }));
+    await expect.poll(() => history.rows('turns'), { timeout: 20_000, interval: 5 }).toMatchObject([{ outcome: 'finished' }, FAILED]);
+  }, GEMINI);
 });

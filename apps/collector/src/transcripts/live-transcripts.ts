@@ -41,7 +41,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
   const reads = new Map<string, Promise<void>>();
 
   /** Reads the new lines of a transcript, and stores their tokens. Returns whether they include the hook call, so that no earlier line is missing. */
-  const readOn = async ({ agent, path }: Transcript, record: HookRecord, endedRun: string | undefined): Promise<boolean> => {
+  const readOn = async ({ agent, path }: Transcript, record: HookRecord): Promise<boolean> => {
     const format = await TRANSCRIPT_FORMATS.get(agent)?.();
     if (format === undefined) return true;
     const cursor = cursors.get(path) ?? { reader: format.createReader(path), offset: 0 };
@@ -49,16 +49,16 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     if (path.endsWith('.jsonl')) cursors.set(path, cursor);
     let hasCall = false;
     for await (const steps of newSteps(path, cursor)) {
-      // Agents have different names for the member with the id of a turn, so any member counts.
-      hasCall ||= steps.some(({ payload }) => payload.hook_event_name === record.hook && (record.run === undefined || Object.values(payload).includes(record.run)));
-      await store(record, steps, endedRun);
+      // Agents have different names for the member with the id of a turn, so any member counts. Without an id, the line could be that of an earlier turn.
+      hasCall ||= steps.some(({ payload }) => payload.hook_event_name === record.hook && record.run !== undefined && Object.values(payload).includes(record.run));
+      await store(record, steps);
       if (closing.signal.aborted) break;
     }
     return hasCall;
   };
 
   /** Stores tokens of turns that hooks have reported. Those from before belong to the past, which people import if they want to. */
-  const store = async ({ agent, session, run, ceiling, ceilings }: HookRecord, steps: readonly TranscriptStep[], endedRun: string | undefined): Promise<void> => {
+  const store = async ({ agent, session, run, ceiling, ceilings }: HookRecord, steps: readonly TranscriptStep[]): Promise<void> => {
     const adapter = parts.createAdapter(agent);
     // The levels of the hook call include the limit in the environment of the agent.
     const found = adapter === undefined ? [] : (eventsOf(adapter, steps.filter(isUnreported), { ceiling, ceilings }) ?? []);
@@ -67,8 +67,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     const fresh: AepEvent[] = [];
     for (const { event } of found) {
       if (known === undefined || event.session !== session || timeMs(event.time) < known.firstTime || (await parts.history.has(undefined, event.id))) continue;
-      // An agent that does not name its runs has just ended this one.
-      fresh.push(run === undefined && endedRun !== undefined ? { ...event, run: endedRun } : event);
+      fresh.push(run === undefined ? await inRunOfItsTime(parts.history, event) : event);
     }
     if (fresh.length > 0) await parts.hookIngest.add({ agent, session }, (live) => live.append(session, fresh), FROM_TRANSCRIPTS);
   };
@@ -78,13 +77,13 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     if (file === undefined) return;
     const deadline = performance.now() + MAX_WAIT_MS;
     for (let isComplete = false; !isComplete && !closing.signal.aborted; ) {
-      isComplete = (await readOn(file, record, endedRun)) || endedRun === undefined || performance.now() > deadline;
+      isComplete = (await readOn(file, record)) || endedRun === undefined || performance.now() > deadline;
       if (!isComplete) await delay(systemTimers, RETRY_MS, closing.signal);
     }
     // Helpers can have helpers. The loop reaches those that it adds.
     const files = new Map([[file.path, file]]);
     for (const each of files.values()) {
-      if (each !== file) await readOn(each, record, endedRun);
+      if (each !== file) await readOn(each, record);
       const place = cursors.get(each.path)?.reader.helpers?.();
       for (const helper of place === undefined ? [] : await helperTranscripts(each, place)) files.set(helper.path, helper);
     }
@@ -114,7 +113,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
       if (typeof path !== 'string') return;
       const end = events.find(({ event }) => ENDS.test(event.type))?.event;
       if (end !== undefined) enqueue(record, path, end.run);
-      // Without the name of a run, only its end says which turn the tokens belong to.
+      // If hooks do not name the run, the transcript is read only after it has ended.
       if (record.run === undefined || ENDS.test(events.at(-1)?.event.type ?? '')) working.delete(record.session);
       else working.set(record.session, { record: { ...record, events: [] }, path, until: Date.now() + QUIET_AFTER_MS });
     },
@@ -124,6 +123,14 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
       await Promise.all(reads.values());
     },
   };
+}
+
+/** Returns an Event with the stored run that started last before it. For agents whose hooks and transcripts do not name runs alike. */
+async function inRunOfItsTime(history: TranscriptParts['history'], event: AepEvent): Promise<AepEvent> {
+  for await (const { event: start } of history.events({ session: event.session, types: ['run.started'], order: 'descending' })) {
+    if (start.run !== undefined && timeMs(start.time) <= timeMs(event.time)) return { ...event, run: start.run };
+  }
+  return event;
 }
 
 /** Yields the steps in the lines that a transcript has after a cursor, a few at a time, and moves the cursor. */
