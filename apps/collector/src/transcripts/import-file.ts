@@ -1,9 +1,9 @@
 // A transcript is the file in which an agent stores a session. Its lines become steps: the hook calls that would have reported the same.
-import { type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@aepkit/agents/transcripts';
+import { cwdOf, type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@aepkit/agents/transcripts';
 import type { ImportProgress } from '@aepkit/console/schemas';
 import { AdapterError, callKey, type Ceilings, type HookAdapter, type TranscriptStep } from '@aepkit/emitter/hooks';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { elementsOf, own } from '@aepkit/envelope/internal';
+import { elementsOf, own, ownString } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';
 
@@ -39,8 +39,8 @@ export interface FileOptions {
   readonly signal: AbortSignal;
   /** Called with the number of bytes that were read so far. */
   readonly onRead: (bytes: number) => void;
-  /** Returns whether sessions of a working folder are imported. */
-  readonly isWanted: (folder: string) => boolean;
+  /** Returns whether sessions of a working folder are imported. Undefined: the transcript does not name the folder. */
+  readonly isWanted: (folder: string | undefined) => boolean;
 }
 
 /**
@@ -58,9 +58,10 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
   const adapter = parts.createAdapter(file.agent);
   if (format === undefined || adapter === undefined) return 'done';
   const { totals, signal, isWanted, onRead } = options;
-  const reader = format.createReader(file.path);
+  const reader = format.createReader(file.path, await cwdOf(file));
   const writer = createWriter(file.agent, parts, totals);
   const slices = new Slices();
+  const startsOtherProject = ({ payload }: TranscriptStep): boolean => payload.hook_event_name === 'SessionStart' && !isWanted(ownString(payload, 'cwd'));
   for await (const { lines, end } of transcriptLines(file)) {
     onRead(Math.min(end, file.bytes));
     for (const line of lines) {
@@ -68,15 +69,15 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
       // Pauses every few milliseconds, so that the collector can serve hook calls and the page.
       await slices.next();
       const steps = reader.read(line);
-      // A session of another project is skipped.
-      if (steps?.some(({ payload }) => payload.hook_event_name === 'SessionStart' && typeof payload.cwd === 'string' && !isWanted(payload.cwd)) === true) return 'done';
+      if (steps?.some(startsOtherProject) === true) return 'done';
       const events = steps && eventsOf(adapter, steps);
       if (events === undefined) countUnknown(totals, file.agent, reader.version);
       else await writer.add(events);
     }
   }
   // `end` returns the steps that the reader has left open. In a recent file, more lines may still follow.
-  if (isQuiet(file)) await writer.add(eventsOf(adapter, reader.end()) ?? []);
+  const last = isQuiet(file) ? reader.end() : [];
+  if (!last.some(startsOtherProject)) await writer.add(eventsOf(adapter, last) ?? []);
   return await writer.flush();
 }
 

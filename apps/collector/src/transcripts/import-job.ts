@@ -54,7 +54,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
         const before = progress.bytesDone;
         const onRead = (bytes: number): void => void (progress.bytesDone = before + bytes);
         // A file that the agent may still write is read again.
-        const entry = isQuiet(file) ? file : whileRecent(file);
+        const entry = isQuiet(file) ? file : toReadAgain(file, 'recent');
         const result = imported.has(file) ? 'done' : await importFile(file, parts, { totals: progress, signal, onRead, isWanted: isInside(project) }).catch((error: unknown) => {
           // Only errors of the file system have an `errno`.
           if (!(error instanceof Error && 'errno' in error)) throw error;
@@ -62,6 +62,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
           log.warn({ path: file.path, code: errorCode(error) }, 'cannot read a transcript');
         });
         if (result === 'done') imported.add(entry);
+        if (result === 'orphan') imported.add(toReadAgain(file, 'orphan'));
         // The session of a helper can come later, so the helper gets a second try at the end. The loop reaches the files that it adds.
         const isPutOff = result === 'orphan' && index < progress.files;
         if (isPutOff) files.push(file);
@@ -117,27 +118,31 @@ async function writtenSince(agent: string, since = 0): Promise<Transcript[]> {
 }
 
 async function describe(agent: string, files: readonly Transcript[], imported: ImportedFiles): Promise<FoundTranscripts> {
-  const fresh = files.filter((file) => !imported.has(file) && (isQuiet(file) || !imported.has(whileRecent(file))));
+  const fresh = files.filter((file) => !imported.has(file) && !imported.has(toReadAgain(file, 'orphan')) && (isQuiet(file) || !imported.has(toReadAgain(file, 'recent'))));
   const recentFiles = files.filter((file) => !isQuiet(file)).length;
   let since: number | null = null;
   for (const file of files.slice(0, DATED_FILES)) since = Math.min(since ?? Infinity, await startOf(file).catch(() => file.modifiedAt));
   return { agent, files: files.length, bytes: sizeOf(files), since, newFiles: fresh.length, newBytes: sizeOf(fresh), recentFiles };
 }
 
-/** Returns the entry in {@link ImportedFiles} for a file that was read before it was quiet. It no longer counts as new, but is read again. */
-function whileRecent(file: Transcript): Transcript {
-  return { ...file, path: `recent ${file.path}` };
+/**
+ * Returns the entry in {@link ImportedFiles} for a file that no longer counts as new, but is read again.
+ * - `recent`: it was read before it was quiet.
+ * - `orphan`: it is that of a helper without a session. Claude Code 2.0 leaves some at each start without a prompt.
+ */
+function toReadAgain(file: Transcript, reason: 'recent' | 'orphan'): Transcript {
+  return { ...file, path: `${reason} ${file.path}` };
 }
 
 function sizeOf(files: readonly Transcript[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** Returns whether a working folder is a project or lies in it. */
-function isInside(project: string | undefined): (folder: string) => boolean {
+/** Returns whether a working folder is a project or lies in it. An unknown folder is in no project. */
+function isInside(project: string | undefined): (folder: string | undefined) => boolean {
   if (project === undefined) return () => true;
   const root = resolve(project.startsWith('~') ? join(homedir(), project.slice(1)) : project);
-  return (folder) => folder === root || folder.startsWith(root.endsWith(sep) ? root : root + sep);
+  return (folder = '') => folder === root || folder.startsWith(root.endsWith(sep) ? root : root + sep);
 }
 
 /** Transcripts that were imported as they are now, so that the next import skips them. It is harmless to lose this list. */
