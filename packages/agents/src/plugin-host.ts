@@ -6,7 +6,7 @@ import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
 import { type PluginHost, SessionCalls } from '@aepkit/emitter/hooks';
-import { systemTimers, within } from '@aepkit/envelope/internal';
+import { addListener, systemTimers, within } from '@aepkit/envelope/internal';
 
 /** Silence after which the hook command may end, in milliseconds. The next call starts a new one. */
 const IDLE_MS = 60_000;
@@ -46,11 +46,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     now: Date.now,
     guard,
     session: (id) => new SessionCalls(id, ({ payload }) => void send(payload)),
-    onReply(listener) {
-      const onLine = guard((line: string) => listener(JSON.parse(line) as never));
-      listeners.add(onLine);
-      return () => void listeners.delete(onLine);
-    },
+    onReply: (listener) => addListener(listeners, guard((line: string) => listener(JSON.parse(line) as never))),
     flush: () => within(systemTimers, MAX_FLUSH_MS, written).then(ignore),
   };
 }

@@ -1,5 +1,5 @@
 import { decodeUtf8, DEFAULT_MAX_BYTES, EnvelopeError, parseEvent, parseJson, type WireEvent } from '@aepkit/envelope';
-import { defined, ignoreErrors, isCount, isObject } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors, isCount, isNonEmptyString, isObject } from '@aepkit/envelope/internal';
 import type { DeliveredPosition } from '@aepkit/hub';
 
 import type { Frame } from './frame.js';
@@ -105,7 +105,7 @@ function isFrameType(type: string): type is Frame['type'] {
 
 /** Returns an `id` if it can be copied into an error frame. */
 function echoed(id: unknown): string | undefined {
-  return isName(id) && id.length <= MAX_ECHOED_ID_LENGTH && id.isWellFormed() ? id : undefined;
+  return isNonEmptyString(id) && id.length <= MAX_ECHOED_ID_LENGTH && id.isWellFormed() ? id : undefined;
 }
 
 function readEvent(text: string, maxBytes: number): { readonly type: 'event'; readonly wire: WireEvent } | InvalidMessage {
@@ -132,12 +132,12 @@ const INVALID_ID = '$.id: expected a non-empty string';
 export const FRAME_READERS: Readonly<Record<Frame['type'], (members: Members) => Frame | InvalidMessage>> = {
   hello: readHello,
   // Keep any value, even null: ignoring a filter or capture level would deliver too much.
-  subscribe: ({ id, filter, from, capture }) => (isName(id) ? defined({ type: 'subscribe', id, filter, from, capture }) : invalid('invalid-filter', INVALID_ID)),
+  subscribe: ({ id, filter, from, capture }) => (isNonEmptyString(id) ? defined({ type: 'subscribe', id, filter, from, capture }) : invalid('invalid-filter', INVALID_ID)),
   subscribed: ({ id }) => withId('subscribed', id),
   unsubscribe: ({ id }) => withId('unsubscribe', id),
   unsubscribed: ({ id }) => withId('unsubscribed', id),
   roster({ id, entries }) {
-    if (entries === undefined || !isName(id)) return withId('roster', id);
+    if (entries === undefined || !isNonEmptyString(id)) return withId('roster', id);
     if (Array.isArray(entries) && entries.every((entry) => typeof membersOf(entry).session === 'string')) return { type: 'roster', id, entries };
     return { ...invalid('invalid-request', '$.entries: expected a list of objects with a session'), id };
   },
@@ -147,7 +147,7 @@ export const FRAME_READERS: Readonly<Record<Frame['type'], (members: Members) =>
   },
   'replay-exhausted'({ sub, session, earliest }) {
     const { epoch, seq } = membersOf(earliest);
-    if (typeof sub === 'string' && isName(session) && isCount(epoch) && isCount(seq)) return { type: 'replay-exhausted', sub, session, earliest: { epoch, seq } };
+    if (typeof sub === 'string' && isNonEmptyString(session) && isCount(epoch) && isCount(seq)) return { type: 'replay-exhausted', sub, session, earliest: { epoch, seq } };
     return invalid('invalid-request', '$: expected sub, session and earliest with epoch and seq');
   },
   // A `closing` is only informative, so omit its invalid parts (AEP-0003 §3.5).
@@ -161,14 +161,14 @@ function readHello({ versions, role, identity = null, capabilities = null }: Mem
   if (role !== 'emitter' && role !== 'consumer' && role !== 'both') return invalid('invalid-hello', '$.role: expected emitter, consumer or both');
   if (identity !== null && !isObject(identity)) return invalid('invalid-hello', '$.identity: expected an object');
   const { agent, instance, card } = membersOf(identity);
-  if (agent !== undefined && !isName(agent)) return invalid('invalid-hello', '$.identity.agent: expected a non-empty string');
-  if (instance !== undefined && !isName(instance)) return invalid('invalid-hello', '$.identity.instance: expected a non-empty string');
+  if (agent !== undefined && !isNonEmptyString(agent)) return invalid('invalid-hello', '$.identity.agent: expected a non-empty string');
+  if (instance !== undefined && !isNonEmptyString(instance)) return invalid('invalid-hello', '$.identity.instance: expected a non-empty string');
   if (capabilities !== null && !isObject(capabilities)) return invalid('invalid-hello', '$.capabilities: expected an object');
   return defined({ type: 'hello', versions, role, identity: identity === null ? undefined : defined({ agent, instance, card }), capabilities: capabilities ?? undefined });
 }
 
 function withId(type: 'subscribed' | 'unsubscribe' | 'unsubscribed' | 'roster', id: unknown): Frame | InvalidMessage {
-  return isName(id) ? { type, id } : invalid('invalid-request', INVALID_ID);
+  return isNonEmptyString(id) ? { type, id } : invalid('invalid-request', INVALID_ID);
 }
 
 function readPosition(entry: unknown): DeliveredPosition[] {
@@ -182,5 +182,4 @@ function membersOf(value: unknown): Members {
 }
 
 const asString = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
-const isName = (value: unknown): value is string => typeof value === 'string' && value !== '';
 const isStrings = (value: unknown): value is string[] => Array.isArray(value) && value.every((item) => typeof item === 'string');

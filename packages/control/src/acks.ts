@@ -1,7 +1,7 @@
 // The target is the agent that receives a command, and the ack is its answer: `control.accepted` or `control.rejected`.
 // This file has the time limit of an ack (its window), its results, and the way from later Events back to the command.
 import { type AepEvent, dedupeKey, isCommand } from '@aepkit/envelope';
-import { BoundedMap, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
+import { BoundedMap, isAck, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
 
 /** Default time for an ack, in milliseconds, if the `hello` of the target does not state one (AEP-0004 §3). */
 export const DEFAULT_ACK_WINDOW_MS = 10_000;
@@ -82,10 +82,10 @@ export function createCorrelation(): Correlation {
     push({ type, session, id, cause }) {
       if (session === undefined) return undefined;
       const remember = (causes: BoundedMap<Cause>, command: string, via: Link['via']): boolean =>
-        causes.set(keyInSession(session, id), { command, via }, session.length + id.length + command.length);
+        causes.set(dedupeKey({ source: session, id }), { command, via }, session.length + id.length + command.length);
       if (isCommand(type)) remember(commands, id, 'command');
       if (isCommand(type) || cause === undefined) return undefined;
-      const key = keyInSession(session, cause);
+      const key = dedupeKey({ source: session, id: cause });
       // An ack has to name the command itself.
       const found = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
       // An answer leads only to the end of its request.
@@ -99,13 +99,3 @@ export function createCorrelation(): Correlation {
 
 /** An Event that later ones can name as their cause. */
 type Cause = Omit<Link, 'role'>;
-
-/** Whether Events of this type are acks (AEP-0004 §3). */
-export function isAck(type: string): boolean {
-  return type === 'control.accepted' || type === 'control.rejected';
-}
-
-/** Returns a key for an id within a session. `dedupeKey` joins two strings without ambiguity. */
-export function keyInSession(session: string, id: string): string {
-  return dedupeKey({ source: session, id });
-}

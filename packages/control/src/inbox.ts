@@ -1,8 +1,8 @@
 // The target is the agent that receives a command. It answers with an ack: `control.accepted`, or `control.rejected`, which is called a nack.
 import { type AepEvent, type Capture, captureRank, dedupeKey, isCommand, type WireEvent } from '@aepkit/envelope';
-import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/envelope/internal';
+import { after, BoundedMap, checkInteger, isAck, MAX_TIMER_MS, systemTimers } from '@aepkit/envelope/internal';
 
-import { DEFAULT_ACK_WINDOW_MS, isAck, type RejectReason } from './acks.js';
+import { DEFAULT_ACK_WINDOW_MS, type RejectReason } from './acks.js';
 import { checkCommand } from './command.js';
 
 /** Maximum number of remembered decisions. */

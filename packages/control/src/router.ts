@@ -3,7 +3,7 @@ import { type AepEvent, comparePositions, dedupeKey, epochOf, isCommand, type Wi
 import { BoundedMap, defined, ignoreErrors, own, type SeqPosition } from '@aepkit/envelope/internal';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 
-import { acceptsOf, keyInSession } from './acks.js';
+import { acceptsOf } from './acks.js';
 
 /** Maximum number of sessions that one connection claims, and of ended ones that are remembered. */
 export const MAX_CLAIMS = 10_000;
@@ -243,7 +243,7 @@ export class Router implements Commands {
 
 /** The key contains the session. A copy for another session is another command. */
 function handedKey(command: AepEvent): string {
-  return keyInSession(command.session ?? '', dedupeKey(command));
+  return dedupeKey({ source: command.session ?? '', id: dedupeKey(command) });
 }
 
 function rejection(code: Refused['code'], detail: string): Refused {

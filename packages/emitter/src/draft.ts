@@ -1,6 +1,6 @@
 // First step of `emit`: turns its arguments into a draft. event-maker.ts then turns the draft into an Event.
 import { CATEGORIES, checkExtensions, DEFAULT_MAX_DEPTH, EnvelopeError, type ExtensionValue, isAgentScoped, isForeignEmitter, isVendorType, type JsonObject } from '@aepkit/envelope';
-import { isCapture, memberPath } from '@aepkit/envelope/internal';
+import { isAck, isCapture, memberPath } from '@aepkit/envelope/internal';
 import { typeEntry } from '@aepkit/taxonomy';
 
 import { categoryOf } from './ceilings.js';
@@ -36,7 +36,7 @@ export function createDraft(scope: 'agent' | 'session', type: unknown, emission:
   checkIdentifier('run', run, type.startsWith('run.'));
   checkIdentifier('step', step, type.startsWith('run.step.'));
   checkIdentifier('subject', subject, type.startsWith('attention.') && type !== 'attention.requested');
-  checkIdentifier('cause', cause, type === 'control.accepted' || type === 'control.rejected');
+  checkIdentifier('cause', cause, isAck(type));
   // A full queue never drops a `notice` to make room (AEP-0003 §8.4).
   const severity = given.severity ?? (type.startsWith('attention.') ? 'notice' : undefined);
   const [time, extensions, data] = [timeOf(given.time), extensionsOf(given.extensions), payloadOf(given)];

@@ -1,4 +1,4 @@
-import { BoundedMap, own, ownString } from '@aepkit/envelope/internal';
+import { BoundedMap, isAck, own, ownString } from '@aepkit/envelope/internal';
 
 import type { Draft } from './draft.js';
 import type { SessionMemory } from './epoch-store.js';
@@ -80,8 +80,6 @@ export class SessionRules extends SessionState {
     if (revision <= reached) throw new EmitterError('invalid-delta', 'must be a later revision', { path: '$.data.rev' });
   }
 }
-
-const isAck = (type: string): boolean => type === 'control.accepted' || type === 'control.rejected';
 
 function secondEnd(unit: string, path: string): EmitterError {
   return new EmitterError('second-terminal', `the ${unit} has ended before, and can end only once`, { path });

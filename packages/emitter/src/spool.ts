@@ -1,7 +1,7 @@
 // A transport that stores undelivered Events in a spool, which is a queue on disk. A drain delivers them from there.
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, backoffMs, defined, delay, ignoreErrors, serial, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
-import { openSpool, type Spool, SpoolError, type SpoolLine, type SpoolOptions } from '@aepkit/spool';
+import { after, backgroundTimers, backoffMs, defined, delay, groupAdjacent, ignoreErrors, serial, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
+import { openSpool, type Spool, SpoolError, type SpoolOptions } from '@aepkit/spool';
 
 import { TransportError, transportErrorInfo } from './errors.js';
 import { isDroppable } from './event-queue.js';
@@ -159,13 +159,15 @@ class SpoolTransport implements Required<Transport> {
   /** Writes the Events from index `start` on to the spool. Rejects if there is no room for one that must not be dropped. */
   async #store(batch: readonly WireEvent[], start: number): Promise<void> {
     let accepted = start;
-    for (const lines of groupLines(batch.slice(start))) {
+    const all = batch.slice(start).map((wire) => ({ text: wire.json, expendable: isDroppable(wire) }));
+    // The spool only reports how many lines it has stored. So those that may be dropped go in appends of their own.
+    for (const lines of groupAdjacent(all, (first, line) => first.expendable === line.expendable)) {
       const { kept, dropped } = await this.#spool.append(lines).catch((cause: unknown) => {
         const isTooLong = cause instanceof SpoolError && cause.code === 'line-too-long';
         throw new TransportError('cannot write to the spool', { retryable: !isTooLong, accepted, cause });
       });
       // The spool counts these as dropped, but they stay in the queue of the emitter.
-      const returned = lines[0]?.expendable === true ? 0 : lines.length - kept;
+      const returned = lines[0].expendable ? 0 : lines.length - kept;
       this.#waiting += lines.length - dropped;
       accepted += lines.length - returned;
       if (dropped > returned) ignoreErrors(() => this.#options.onDropped?.(dropped - returned));
@@ -246,16 +248,4 @@ class SpoolTransport implements Required<Transport> {
 
 function tookTooLong(): TransportError {
   return new TransportError('the transport took too long. Check the endpoint, or raise directTimeoutMs', { retryable: true, code: 'timeout' });
-}
-
-/** Groups successive Events by whether they may be dropped. The spool only reports how many of a group it has stored. */
-function groupLines(batch: readonly WireEvent[]): readonly (readonly SpoolLine[])[] {
-  const groups: SpoolLine[][] = [];
-  for (const wire of batch) {
-    const line = { text: wire.json, expendable: isDroppable(wire) };
-    const group = groups.at(-1);
-    if (group?.[0]?.expendable === line.expendable) group.push(line);
-    else groups.push([line]);
-  }
-  return groups;
 }

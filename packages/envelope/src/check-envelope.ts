@@ -1,7 +1,7 @@
 import { type EnvelopeIssue, issueAt } from './errors.js';
 import { AEP_VERSION, isAgentScoped, isEventType, isForeignEmitter } from './event.js';
 import { CORE_ATTRIBUTES, extensionIssue } from './extensions.js';
-import { isCount, isObject, memberPath } from './json.js';
+import { isCount, isNonEmptyString, isObject, memberPath } from './json.js';
 import { isCapture, isSeverity } from './levels.js';
 import { compactLength } from './proof.js';
 import { isRfc3339 } from './time.js';
@@ -146,10 +146,6 @@ function versionIssue(value: unknown): EnvelopeIssue {
 
 function invalid(name: string, detail: string): EnvelopeIssue {
   return issueAt('invalid-attribute', memberPath(name), SECTION, detail);
-}
-
-function isNonEmptyString(value: unknown): boolean {
-  return typeof value === 'string' && value !== '';
 }
 
 /** Returns why `isCount` rejected a value. For a positive integer, the reason can only be its size: parsing creates no small bigints. */

@@ -165,3 +165,8 @@ export function isCommand(type: string): boolean {
   if (type.charCodeAt(0) === LOWER_X) return VENDOR_COMMAND.test(type);
   return type === 'control.attention.respond' || type === 'control.cancel' || type === 'control.pause' || type === 'control.resume';
 }
+
+/** Returns whether Events of this type answer a command (AEP-0004). */
+export function isAck(type: string): boolean {
+  return type === 'control.accepted' || type === 'control.rejected';
+}

@@ -1,4 +1,5 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
+import { addListener } from '@aepkit/envelope/internal';
 import type { Admission, ReplayBuffer, Replayed, ReplayFrom, ReplayHint } from '@aepkit/replay-buffer';
 
 // All logs share these types with the replay buffer.
@@ -105,10 +106,7 @@ export function memoryLog(buffer: ReplayBuffer): EventLog {
         waiting.push({ events, resolve, reject });
       });
     },
-    onCommit(listener) {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
-    },
+    onCommit: (listener) => addListener(listeners, listener),
     offset: () => buffer.offset,
     missed: (earliest) => buffer.missed(earliest),
     replay: (from, upTo, hint) => toAsync(buffer.replay(from, upTo, hint)),

@@ -7,14 +7,22 @@ import type { EventLog, LogOffset } from './event-log.js';
 import type { Fanout } from './fanout.js';
 
 const DEFAULT_LIMITS = {
+  /** Maximum number of connections. Default 10,000. */
   maxConnections: 10_000,
+  /** Maximum number of subscriptions of a connection. Default 100. */
   maxSubscriptions: 100,
+  /** Maximum number of positions in one `from`. Default 10,000. */
   maxPositions: 10_000,
-  maxUncommittedBytes: 64 * 1024 * 1024,
-  maxQueueBytes: 4 * 1024 * 1024,
+  /** Maximum size of the Events that wait for their commit, in bytes. Each character counts as one. Default 64 MiB. */
+  maxUncommittedBytes: 67_108_864,
+  /** Maximum size of the Events that wait for one connection, in bytes. Default 4 MiB. */
+  maxQueueBytes: 4_194_304,
+  /** Maximum number of positions passed to `Sink.close`. Default 300. */
   maxDeliveredPositions: 300,
+  /** Time after which a replay that makes no progress is closed, in milliseconds. Default 30,000. */
   replayStallMs: 30_000,
-  replayWriteBytes: 64 * 1024,
+  /** Approximate size of one write of a replay or of queued Events, in bytes. A binding with small messages needs less. Default 64 KiB. */
+  replayWriteBytes: 65_536,
 };
 
 /** An error that no caller waits for: a sink that throws, or a replay that fails. */
@@ -25,7 +33,7 @@ export interface HubIncident {
 }
 
 /** Options of a {@link Hub}. `Infinity` turns a limit off. */
-export interface HubOptions {
+export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
   /** Storage of the endpoint. */
   readonly log: EventLog;
   /** Identity of this endpoint. Must differ from those of endpoints that it is connected to. */
@@ -40,22 +48,6 @@ export interface HubOptions {
   readonly experimental?: JsonObject | (() => JsonObject);
   /** `capabilities.control` (AEP-0004 §7). Default: not announced. */
   readonly control?: JsonObject;
-  /** Maximum number of connections. Default 10,000. */
-  readonly maxConnections?: number;
-  /** Maximum number of subscriptions of a connection. Default 100. */
-  readonly maxSubscriptions?: number;
-  /** Maximum number of positions in one `from`. Default 10,000. */
-  readonly maxPositions?: number;
-  /** Maximum size of the Events that wait for their commit, in bytes. Each character counts as one. Default 64 MiB. */
-  readonly maxUncommittedBytes?: number;
-  /** Maximum size of the Events that wait for one connection, in bytes. Default 4 MiB. */
-  readonly maxQueueBytes?: number;
-  /** Maximum number of positions passed to `Sink.close`. Default 300. */
-  readonly maxDeliveredPositions?: number;
-  /** Time after which a replay that makes no progress is closed, in milliseconds. Default 30,000. */
-  readonly replayStallMs?: number;
-  /** Approximate size of one write of a replay or of queued Events, in bytes. A binding with small messages needs less. Default 64 KiB. */
-  readonly replayWriteBytes?: number;
   /** Longest time that `Hub.close` waits for commits and queues, in milliseconds. Default 2,000. */
   readonly closeTimeoutMs?: number;
   /** Called for each incident. Must not throw. `stats()` counts them as well. */

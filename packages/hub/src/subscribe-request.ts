@@ -1,7 +1,7 @@
 import type { Principal, Restriction } from '@aepkit/access';
 import { compileFilter, type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
 import { CAPTURES, parseJson, type Position } from '@aepkit/envelope';
-import { isCapture, isObject, lowestPositions, own } from '@aepkit/envelope/internal';
+import { isCapture, isCount, isObject, lowestPositions, own } from '@aepkit/envelope/internal';
 
 import type { Ceiling, FilterRequest, SubscribeRequest } from './contracts.js';
 import { HubError } from './errors.js';
@@ -107,11 +107,9 @@ function checkPosition(member: unknown, i: number): Position {
 
 function checkCount(member: Record<string, unknown>, name: 'epoch' | 'seq', path: string): number {
   const value = own(member, name);
-  if (!Number.isSafeInteger(value) || (value as number) < 0) {
-    throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
-  }
+  if (!isCount(value)) throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
   // Adding 0 turns -0 into 0.
-  return (value as number) + 0;
+  return value + 0;
 }
 
 /** Sessions that the filter excludes are not replayed. Their gap markers would reveal that they exist, so these are not sent either. */

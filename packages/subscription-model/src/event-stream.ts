@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { createId } from '@aepkit/envelope';
-import { BoundedMap, checkLimit } from '@aepkit/envelope/internal';
+import { addListener, BoundedMap, checkLimit } from '@aepkit/envelope/internal';
 
 import { StreamError } from './errors.js';
 import type { Message } from './message.js';
@@ -106,10 +106,7 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
 
   return {
     head: () => positionAt(newest),
-    onAppend(listener) {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
-    },
+    onAppend: (listener) => addListener(listeners, listener),
     open(cursor) {
       const order = Number(cursor.slice(id.length + 1));
       const isStored = order === newest || (Number.isInteger(order) && stored.has(String(order + 1)));

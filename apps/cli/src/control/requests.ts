@@ -2,7 +2,7 @@
 import { formatDuration } from '@aepkit/activity';
 import { type AepEvent, canonicalJson, captureOf, captureRank, comparePositions, dedupeKey, type JsonValue, positionOf, type WireEvent } from '@aepkit/envelope';
 import { BoundedMap, elementsOf, own, ownString, timeMs } from '@aepkit/envelope/internal';
-import { gate } from '@aepkit/taxonomy';
+import { type Choice, gate } from '@aepkit/taxonomy';
 
 import { clip, escapeText, paint, stringWidth } from '../terminal.js';
 
@@ -95,12 +95,6 @@ function contentOf({ session, run, agent, subject, data }: AepEvent): string {
 const MAX_PROMPT_LINES = 40;
 const MAX_LINE_COLUMNS = 400;
 const MAX_CONTEXT_COLUMNS = 600;
-
-/** An option of a question, or a choice in a form. */
-export interface Choice {
-  readonly id: string;
-  readonly label: string;
-}
 
 /** Returns a question for people: agent, subject, text, options, and the fields of a form. */
 export function requestLines(event: AepEvent, now: number): string[] {

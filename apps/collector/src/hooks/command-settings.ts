@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { ignoreErrors } from '@aepkit/envelope/internal';
 import { makeFolder, replaceFile } from '@aepkit/spool/files';
 
 /**
@@ -24,9 +25,5 @@ export async function writeCommandSettings(folder: string, settings: CommandSett
 
 /** Returns the settings in a hook folder. If they are missing or damaged, hooks store names and numbers, and do not start the collector. */
 export function readCommandSettings(folder: string): CommandSettings {
-  try {
-    return JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings;
-  } catch {
-    return { env: {} };
-  }
+  return ignoreErrors(() => JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings) ?? { env: {} };
 }

@@ -1,6 +1,6 @@
 import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/emitter/hooks';
 import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, ownString } from '@aepkit/envelope/internal';
+import { BoundedMap, groupAdjacent, ownString } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';
 
@@ -144,7 +144,8 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
 
   const takeCalls = async (calls: readonly Indexed[], from: Ingress): Promise<RecordsTaken> => {
     const taken: RecordsTaken = { events: [], known: 0, rejected: [] };
-    for (const group of groupBySession(calls)) {
+    // Calls of one session that follow each other need only one commit.
+    for (const group of groupAdjacent(calls, (a, b) => a.record.session === b.record.session && a.record.agent === b.record.agent)) {
       const { agent, session } = group[0].record;
       const adapter = adapterOf(agent);
       await inOrder(session, async () => {
@@ -211,17 +212,6 @@ function keyOf(name: string, session: string): string {
 function isFinal(error: unknown): error is RejectedRecord['error'] {
   if (error instanceof HubError) return !['unavailable', 'overloaded', 'closing'].includes(error.code);
   return error instanceof AdapterError || error instanceof EnvelopeError;
-}
-
-/** Groups calls of the same session that follow each other. Each group needs only one commit. */
-function groupBySession(calls: readonly Indexed[]): (readonly [Indexed, ...Indexed[]])[] {
-  const groups: [Indexed, ...Indexed[]][] = [];
-  for (const call of calls) {
-    const group = groups.at(-1);
-    if (group?.[0].record.session === call.record.session && group[0].record.agent === call.record.agent) group.push(call);
-    else groups.push([call]);
-  }
-  return groups;
 }
 
 /**

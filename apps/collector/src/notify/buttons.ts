@@ -1,9 +1,8 @@
 import type { CollectorValues } from '@aepkit/config';
 import { type EndpointLog, RouteError } from '@aepkit/endpoint';
-import { backgroundTimers, delay } from '@aepkit/envelope/internal';
+import { backgroundTimers, bearer, delay } from '@aepkit/envelope/internal';
 
 import { Secrets } from '../secrets.js';
-import { ntfyHeaders } from './channels.js';
 import type { Message } from './message.js';
 
 const LIFETIME_MS = 3_600_000;
@@ -70,7 +69,7 @@ export class Buttons {
   /** Returns false if ntfy rejects the request. */
   async #read(url: string, signal: AbortSignal): Promise<boolean> {
     // ntfy repeats the last minutes, so no answer is lost between two connections. A token that comes twice does nothing.
-    const { ok, body } = await fetch(`${url}/raw?since=5m`, { headers: ntfyHeaders(this.#values), redirect: 'manual', signal });
+    const { ok, body } = await fetch(`${url}/raw?since=5m`, { headers: bearer(this.#values['notify-ntfy-token']), redirect: 'manual', signal });
     let text = '';
     for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
       text = text.slice(-OVERLAP_CHARS) + chunk;

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 
 import type { CollectorValues } from '@aepkit/config';
-import { CodedError } from '@aepkit/envelope/internal';
+import { bearer, CodedError } from '@aepkit/envelope/internal';
 import { errorCode } from '@aepkit/spool/files';
 
 import type { Message } from './message.js';
@@ -34,15 +34,10 @@ export function channelsOf(values: CollectorValues, platform: NodeJS.Platform = 
   const { 'notify-ntfy': topicUrl, 'notify-webhook': webhook, 'notify-command': command } = values;
   const channels: Channel[] = [];
   if (values['notify-desktop']) channels.push({ name: 'desktop', send: (message, signal) => run(desktopCommand(platform, message), message, signal, DESKTOP_REMEDY) });
-  if (topicUrl !== undefined) channels.push(ntfyChannel(topicUrl, ntfyHeaders(values)));
+  if (topicUrl !== undefined) channels.push(ntfyChannel(topicUrl, bearer(values['notify-ntfy-token'])));
   if (webhook !== undefined) channels.push(webhookChannel(webhook, signingKey(values)));
   if (command.length > 0) channels.push({ name: 'command', send: (message, signal) => run(command, message, signal, 'Check notify-command: a list with the program and its arguments') });
   return channels;
-}
-
-/** Returns the headers of requests to the ntfy server. */
-export function ntfyHeaders({ 'notify-ntfy-token': token }: CollectorValues): Record<string, string> {
-  return token === undefined ? {} : { authorization: `Bearer ${token}` };
 }
 
 function ntfyChannel(topicUrl: string, headers: Record<string, string>): Channel {

@@ -33,3 +33,20 @@ export function utf8Length(text: string): number {
   }
   return bytes;
 }
+
+/** Splits items into groups of neighbours that belong together, and keeps their order. */
+export function groupAdjacent<T>(items: readonly T[], belongsTo: (first: T, item: T) => boolean): [T, ...T[]][] {
+  const groups: [T, ...T[]][] = [];
+  for (const item of items) {
+    const group = groups.at(-1);
+    if (group !== undefined && belongsTo(group[0], item)) group.push(item);
+    else groups.push([item]);
+  }
+  return groups;
+}
+
+/** Adds a listener to a set. Returns the function that removes it. */
+export function addListener<T>(listeners: Set<T>, listener: T): () => void {
+  listeners.add(listener);
+  return () => void listeners.delete(listener);
+}

@@ -1,7 +1,7 @@
 // Stream rules within a session: the order of positions, starts and ends, and the acknowledgements (acks) of commands.
 // The `key` of a session includes its source. `nameKey` does not, because the source of a command is its sender.
 import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelope';
-import { own } from '@aepkit/envelope/internal';
+import { isAck, own } from '@aepkit/envelope/internal';
 
 import { type Check, keyOf, quoted, shortened, type StreamState } from './stream-state.js';
 
@@ -93,7 +93,7 @@ export function checkSessionEnd({ state, event, session, position, report }: Che
 
 /** Checks that each target has one ack per command, and that it names the command in `cause` (AEP-0004 §3). */
 export function checkAck({ state, event, session, report }: Check): void {
-  if (event.type !== 'control.accepted' && event.type !== 'control.rejected') return;
+  if (!isAck(event.type)) return;
   if (event.cause === undefined) {
     report('missing-cause', 'does not name the command that it answers', '$.cause');
     return;

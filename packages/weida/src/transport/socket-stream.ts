@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { after, systemTimers, Wakeup } from '@aepkit/envelope/internal';
 import { encodePipeChunk, PipeReader, type StreamRole } from '@aepkit/weida-codec';
 
-import { fromWire, toWeidaError } from '../errors.js';
+import { fromWire, toWeidaError, type WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { type Next, Stream } from './stream.js';
 import { writeNow } from './system-calls.js';
@@ -83,6 +83,12 @@ export class SocketStream extends Stream {
     // A plain stream has no end marker. If its sender is gone, it may have finished or died.
     this.isEndUncertain = mayBeFin && !this.#socket.writable;
     this.receiveEnd('fin');
+  }
+
+  /** Ends the link that has this as its control stream, together with its parked sockets. */
+  disconnect(parked: Iterable<Socket>, reason: WeidaError): void {
+    for (const socket of [this.#socket, ...parked]) socket.destroy();
+    this.abort(reason);
   }
 
   protected send(parts: readonly Uint8Array[], next: Next): boolean {

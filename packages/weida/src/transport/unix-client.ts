@@ -120,8 +120,7 @@ class ClientLink extends Link {
   }
 
   protected disconnect(reason: WeidaError): void {
-    for (const socket of [this.#control.socket, ...this.#parked]) socket.destroy();
-    this.#helloStream.abort(reason);
+    this.#helloStream.disconnect(this.#parked, reason);
   }
 
   #preamble(role: 'transfer' | 'reverse'): Buffer {

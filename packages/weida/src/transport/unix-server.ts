@@ -250,7 +250,6 @@ class ServerLink extends Link implements LocalGroup {
   }
 
   protected disconnect(reason: WeidaError): void {
-    for (const socket of [this.#control.socket, ...this.#parked]) socket.destroy();
-    this.#helloStream.abort(reason);
+    this.#helloStream.disconnect(this.#parked, reason);
   }
 }
