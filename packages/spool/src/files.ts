@@ -55,7 +55,7 @@ export interface ReplaceFileOptions {
 /**
  * Writes a file in one step: a crash leaves either the old content or the new one. Rejects with the error of the file system.
  *
- * It replaces a symbolic link, and does not follow it. The README of `@aepkit/cli` says why no library does this job.
+ * It replaces a symbolic link, and does not follow it. The README says why no library does this job.
  */
 export async function replaceFile(path: string, content: string | Uint8Array, { mode = 0o600, sync = false, check }: ReplaceFileOptions = {}): Promise<void> {
   // The name is not a secret. `wx` fails if it is in use.

@@ -53,6 +53,18 @@ describe('replaceFile', () => {
     expect([await readFile(dir.file('x'), 'utf8'), await readdir(dir.path)]).toEqual(['old', ['x']]);
   });
 
+  it.skipIf(process.platform === 'win32')('replaceFile fails and keeps the old content if the disk takes only a part of the new one', async () => {
+    await using dir = await tempDir();
+    await writeFile(dir.file('x'), 'old');
+    const program = `
+      import { replaceFile } from ${JSON.stringify(new URL('../dist/files.js', import.meta.url).href)};
+      await replaceFile(process.argv[1], 'x'.repeat(100_000)).catch((error) => process.stdout.write(error.code));`;
+    // The first write stops at this limit without an error. Only the next one fails.
+    const limited = ['-c', `trap '' XFSZ; ulimit -f 8; exec "$@"`, 'sh', process.execPath, '--input-type=module', '-e', program, dir.file('x')];
+    expect(execFileSync('sh', limited, { encoding: 'utf8' })).toBe('EFBIG');
+    expect([await readFile(dir.file('x'), 'utf8'), await readdir(dir.path)]).toEqual(['old', ['x']]);
+  });
+
   it('replaceFile removes its draft if the file cannot be replaced', async () => {
     await using dir = await tempDir();
     await mkdir(dir.file('folder', 'full'), { recursive: true });
